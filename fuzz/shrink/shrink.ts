@@ -2,7 +2,7 @@ import type { Fault, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro.js';
 import { withoutNeedless } from './delta.js';
-import { messageFault } from './message-faults.js';
+import { messageChoice, messageFault } from './message-faults.js';
 import { BOLDLY, PLAINER, plainerChoices, type Plainer } from './plainer.js';
 import { idleInsteadOfBusy } from './idle-instead-of-busy.js';
 import { mergedLinks } from './merged-links.js';
@@ -88,6 +88,7 @@ class Shrinker {
       if (this.size < size) await this.finely();
       if (this.size >= size) search.backTo(fine);
     }
+    await this.backToChoices();
     await this.timeAfterwards();
   }
 
@@ -339,6 +340,25 @@ class Shrinker {
     const isMore = this.size > happeningsOf(before.best);
     // Of a long story, parts that are as many and say what they are go on to shrink.
     if (is > was || (is <= FEW && (is === was || isMore))) search.backTo(before);
+  }
+
+  /** A message that chance has lost or doubled was a fault only while others were left out around it. Now it has its name again. */
+  private async backToChoices(): Promise<void> {
+    const { search, found } = this;
+    for (const fault of search.best.plan?.faults ?? []) {
+      const { best } = search;
+      if (best.others !== 'dull') return;
+      const choice = messageChoice(fault, (await search.writeOut()).messages);
+      const share = choice && found?.network?.[choice.label];
+      if (choice === null || share === undefined) continue;
+      const { faults = [], network, ...rest } = best.plan!;
+      const plan = {
+        ...rest,
+        network: { ...network, [choice.label]: share },
+        faults: faults.filter((one) => one !== fault),
+      };
+      await search.take([{ ...best, plan, overrides: { ...best.overrides, [choice.key]: 0 } }]);
+    }
   }
 
   /** Plainer in one respect after the other. */

@@ -290,9 +290,9 @@ const failingShare = z.object({ event: count, failed: count, runs: count });
 const chainLink = placedEvent.extend({
   at: z.array(z.string()).readonly().describe('Nodes or clients; empty for the whole system'),
   message: z
-    .object({ from: z.array(z.string()).readonly(), says: z.string() })
+    .object({ from: z.array(z.string()).readonly(), says: z.string(), isLost: z.boolean().optional() })
     .optional()
-    .describe('The message that arrived there'),
+    .describe('The message that arrived there, or was lost on its way there'),
   did: z.string().describe('What was done there'),
 });
 const needed = z.boolean().describe('Does the run no longer fail without it?');

@@ -51,7 +51,7 @@ export function explanationLines(
 
 /** A message that changed nothing where it arrived belongs into a diagram; in sentences, its effects say enough. */
 export function saysSomething({ message, did }: ChainLink): boolean {
-  if (message === undefined || did !== '') return true;
+  if (message === undefined || did !== '' || message.isLost === true) return true;
   return message.from.some((name) => /^c\d+$/.test(name)) || /^answer|(on its way|decisive)$/.test(message.says);
 }
 

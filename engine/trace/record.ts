@@ -27,7 +27,7 @@ export type TraceKind =
   | 'corrupt'
   /** `msg` from `peer` arrives at `node` and is handled. */
   | 'deliver'
-  /** `msg` from `peer` to `node` is lost; `why`, and in `place` whether it was judged at sending or at delivery. */
+  /** `msg` is lost; `why`. `place` says whether it was judged at sending or at delivery, and `node` is the one at that end. */
   | 'drop'
   /** A timer of `node` fires: `name`, and `body`: its key. */
   | 'timer'

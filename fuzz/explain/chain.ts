@@ -87,7 +87,8 @@ function namedIn({ judgement, violations: [violation] }: ScenarioRun): ReadonlyS
 
 function wholeStory(trace: TraceLog, last: number): number[] {
   const kinds = ['deliver', 'timer', 'ok', 'fail', 'info', 'fault', 'halt', 'start'] as const;
-  return [...trace.events(kinds)].map(({ id }) => id).filter((id) => id <= last);
+  const told = [...Array.from(trace.events(kinds), ({ id }) => id), ...fewLosses(trace)];
+  return told.filter((id) => id <= last).sort((a, b) => a - b);
 }
 
 /** What the node did that the violation names first, and what clients saw. */
@@ -103,7 +104,7 @@ function storyOfSubject(run: ScenarioRun): number[] {
 
 /** @param needed the arrivals that matter; null or none for all steps of which the protocol marked something */
 function toldEvents(trace: TraceLog, last: number, needed: ReadonlySet<number> | null): number[] {
-  const told = new Set([last, ...inOperations(trace), ...silentTimers(trace)]);
+  const told = new Set([last, ...inOperations(trace), ...silentTimers(trace), ...fewLosses(trace)]);
   for (const { id } of trace.events(['fault', 'halt', 'start'])) told.add(id);
   for (const id of needed === null || needed.size === 0 ? markedSteps(trace) : needed) {
     told.add(id);
@@ -111,6 +112,12 @@ function toldEvents(trace: TraceLog, last: number, needed: ReadonlySet<number> |
     if (kind === 'deliver') told.add(trace.event(cause).cause);
   }
   return [...told].filter((id) => id > 0 && id <= last).sort((a, b) => a - b);
+}
+
+/** Messages that the network lost by chance. In a small run each of them is needed; many are the weather, and are not told. */
+function fewLosses(trace: TraceLog): number[] {
+  const lost = [...trace.events(['drop'])].filter(({ why }) => why === 'lost');
+  return lost.length > LOSSES_MAX ? [] : lost.map(({ id }) => id);
 }
 
 /** Where something never happens: what the protocol marked, the last answer that a client got, and all the rest if that is little. */
@@ -129,6 +136,7 @@ const FEW = 16;
 /** If fewer messages than this matter, it is others that were not sent that do. */
 const THIN = 3;
 const WHOLE_MAX = 19;
+const LOSSES_MAX = 8;
 /** What a run of so many events does is not told in a few lines. */
 const LONG = 10_000;
 

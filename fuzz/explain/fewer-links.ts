@@ -14,12 +14,11 @@ export function sideBySide(links: readonly ChainLink[]): ChainLink[] {
 
 function joined(a: ChainLink, b: ChainLink): ChainLink | null {
   if (a.message === undefined || b.message === undefined || a.message.says !== b.message.says) return null;
-  const { says } = b.message;
   const [sameFrom, sameAt] = [String(a.message.from) === String(b.message.from), String(a.at) === String(b.at)];
   if (sameFrom && sameAt) return a.did === b.did ? b : null;
   if (sameFrom && a.did === b.did) return linkOf({ ...b, at: [...a.at, ...b.at] });
   if (!sameAt || sameFrom || a.did !== '') return null;
-  return linkOf({ ...b, message: { from: [...new Set([...a.message.from, ...b.message.from])], says } });
+  return linkOf({ ...b, message: { ...b.message, from: [...new Set([...a.message.from, ...b.message.from])] } });
 }
 
 /** A message that came again and again before it changed anything is told once: `b → lock  Acquire (×9)`. */

@@ -5,9 +5,7 @@ const MESSAGE_MAX = 70;
 const LINE_MAX = 50;
 
 /** An event as a diagram shows it: a message that arrived or was lost, something that was done, or both. */
-export interface DiagramLink extends Pick<ChainLink, 'time' | 'at' | 'did'> {
-  readonly message?: NonNullable<ChainLink['message']> & { readonly isLost?: boolean };
-}
+export type DiagramLink = Pick<ChainLink, 'time' | 'at' | 'did' | 'message'>;
 
 interface Diagram {
   readonly links: readonly DiagramLink[];

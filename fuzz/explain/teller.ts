@@ -21,8 +21,8 @@ export interface PlacedEvent {
 export interface ChainLink extends PlacedEvent {
   /** The nodes or clients where it happened; none for the whole system. */
   readonly at: readonly string[];
-  /** The message that arrived there. */
-  readonly message?: { readonly from: readonly string[]; readonly says: string };
+  /** The message that arrived there, or was lost on its way there. */
+  readonly message?: { readonly from: readonly string[]; readonly says: string; readonly isLost?: boolean };
   /** What was done there. */
   readonly did: string;
 }
@@ -116,7 +116,8 @@ export class Teller {
   /** @returns null where there is nothing to say */
   tell(id: number): ChainLink | null {
     const event = this.trace.event(id);
-    const { time, node } = event;
+    const { time } = event;
+    const node = event.kind === 'drop' ? this.trace.event(event.cause).peer! : event.node;
     const did = [...(this.marks.get(id) ?? []), ...(this.changes.get(id) ?? [])].join('; ') || this.idleness(event);
     const at = node === null ? [] : [node];
     const message = this.message(event);
@@ -140,24 +141,22 @@ export class Teller {
     return this.options.wholly?.has(id) === true && isIdle && !name.startsWith('reply:') ? 'nothing changes' : '';
   }
 
-  private message(event: TraceEvent): { readonly from: readonly string[]; readonly says: string } | null {
+  private message(event: TraceEvent): NonNullable<ChainLink['message']> | null {
     const { id, kind, cause, name = '', peer, body } = event;
     if (kind === 'ok') {
       const number = this.answered.get(id) ?? -1;
       const which = this.options.named?.has(number) === true ? ` to T${number}` : '';
       return { from: [this.trace.event(cause).peer ?? ''], says: `answer${which}: ${operation(body)}` };
     }
+    if (kind === 'drop') {
+      const sent = this.trace.event(cause);
+      return { from: [sent.node!], says: `${contentInWords(name, sent.body)}, lost`, isLost: true };
+    }
     if (kind !== 'deliver' || name.startsWith('reply:')) return null;
-    const { body: content } = this.trace.event(cause);
     const took = this.timeOnTheWay(event)!;
     const late = took > LATE * this.usual ? `, ${formatDuration(took)} on its way` : '';
-    const [, request] = /^request:(.*)$/.exec(name) ?? [];
-    const says =
-      request === undefined
-        ? inWords(name, content)
-        : [request, valueInWords((content as { args: Plain }).args)].filter((part) => part !== '{}').join(' ');
     const decisive = this.options.decisive?.has(id) === true ? ', decisive' : '';
-    return { from: [peer!], says: says.trimEnd() + late + decisive };
+    return { from: [peer!], says: contentInWords(name, this.trace.event(cause).body) + late + decisive };
   }
 
   private happened({ kind, name = '', why = '', body }: TraceEvent): string | null {
@@ -191,6 +190,15 @@ export function linkOf(parts: Omit<ChainLink, 'says'>): ChainLink {
       ? told
       : `${message.from.join(', ')} → ${names}  ${message.says}${did === '' ? '' : `; ${told}`}`;
   return { ...parts, says };
+}
+
+/** A message with its content; a client's request as the operation that it asks for. */
+function contentInWords(name: string, content: Plain): string {
+  if (name.startsWith('reply:')) return 'answer';
+  const [, request] = /^request:(.*)$/.exec(name) ?? [];
+  if (request === undefined) return inWords(name, content);
+  const args = valueInWords((content as { args: Plain }).args);
+  return args === '{}' ? request : `${request} ${args}`.trimEnd();
 }
 
 /** An operation without its answer: `write x = 1`, `read x`. */

@@ -37,7 +37,7 @@ function wholeValue(value: Plain): string {
 /** Without those that hold nothing. */
 function fieldsOf(value: object): Fields {
   const fields = value instanceof Map ? [...(value as ReadonlyMap<string, Plain>)] : Object.entries(value as object);
-  return (fields as Fields).filter(([key, part]) => !isNothing(part) && !TELLS_NOTHING.test(key));
+  return (fields as Fields).filter(([key, part]) => !isNothing(part) && part !== '' && !TELLS_NOTHING.test(key));
 }
 
 export function isNothing(value: Plain): boolean {

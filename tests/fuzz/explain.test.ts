@@ -176,6 +176,18 @@ it('tells without which message something would have happened', async () => {
   expect(says).toMatch(/n3 → n1 {2}InstallSnapshotReply \(term 3, .*\), decisive; n1: progress.n3.matchIndex 2/);
 });
 
+it('tells a message that the network lost, from its sender to its receiver', async () => {
+  const lossy: Repro = {
+    ...repro,
+    plan: { ...repro.plan!, network: { duplicate: 0.09, loss: 0.1 } },
+    overrides: { ...repro.overrides, 'net.loss n1>n4 AppendEntries#2': 0 },
+  };
+  const told = await chainOf(scenario, lossy);
+  const lost = told.links.filter(({ message }) => message?.isLost === true);
+  expect(lost.map(({ says }) => says)).toEqual([expect.stringMatching(/^n1 → n4 {2}AppendEntries \(.*\), lost$/)]);
+  expect(mermaidOf(told)).toMatch(/--xp\d: AppendEntries/);
+});
+
 it('draws a diagram in which text is text', () => {
   const lines = mermaidOf({ ...chain, message: 'a; %% end' }).split('\n');
   expect(lines[0]).toBe('sequenceDiagram');

@@ -56,7 +56,7 @@ function Lanes({ link: { at, message, did }, names, place }: LanesProps): JSX.El
       ))}
       {arrows.map(({ from, to }) => (
         <b
-          class={from < to ? 'right' : 'left'}
+          class={`${from < to ? 'right' : 'left'}${message?.isLost === true ? ' lost' : ''}`}
           style={{ left: percent(Math.min(from, to)), width: percent(Math.abs(from - to)) }}
         />
       ))}

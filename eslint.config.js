@@ -43,7 +43,7 @@ const mayImport = {
       'visualizer/model',
       'visualizer/paper',
     ],
-    packages: ['commander', 'jiti', 'xz-decompress', 'yaml', 'zod'],
+    packages: ['commander', 'jiti', 'xz-decompress', '@resvg/resvg-js', 'yaml', 'zod'],
     node: true,
   },
   package: { rooms: ['checkers', 'scenarios', 'visualizer/paper'], packages: [] },

@@ -35,7 +35,7 @@ const explanations = 'mutants.yaml';
  */
 export function sourcesOf(target) {
   /** @type {string[]} */
-  const files = ['tsconfig.base.json', 'bin/bundle.js'];
+  const files = ['tsconfig.base.json', 'bin/bundle.js', 'bin/style-sheets.js'];
   /** @param {string} folder */
   const walk = (folder) => {
     for (const entry of readdirSync(root + folder, { withFileTypes: true })) {

@@ -3,9 +3,9 @@
 // benchmarks, with an engine that is bundled in the same way.
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
+import { styleSheets } from './style-sheets.js';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 
@@ -50,22 +50,6 @@ function writeLicences(/** @type {import('rolldown').RolldownOutput['output']} *
   writeFileSync(`${root}dist/LICENSES.txt`, `Parts of these packages are in this folder.\n\n${texts.join('\n\n')}`);
 }
 
-/**
- * `import style from './page.css?raw'` gives a style sheet as text, as it does in Vite.
- * @type {import('rolldown').Plugin}
- */
-const styleSheets = {
-  name: 'style-sheets-as-text',
-  resolveId: {
-    filter: { id: /\.css\?raw$/ },
-    handler: (source, importer) => resolve(dirname(/** @type {string} */ (importer)), source),
-  },
-  load: {
-    filter: { id: /\.css\?raw$/ },
-    handler: (id) => `export default ${JSON.stringify(readFileSync(id.slice(0, -'?raw'.length), 'utf8'))};`,
-  },
-};
-
 const bench = process.argv[2] === 'bench';
 removeScripts();
 const { output } = await build({
@@ -75,7 +59,8 @@ const { output } = await build({
   // No module does anything but define what it exports, so that who imports one name from an index does not load all the rest.
   treeshake: { moduleSideEffects: false },
   plugins: [styleSheets],
-  external: /^(commander|fast-check|immer|jiti|playwright-core|seedrandom|simjs|tinybench|vitest|xz-decompress)\b/,
+  external:
+    /^(@resvg|commander|fast-check|immer|jiti|playwright-core|seedrandom|simjs|tinybench|vitest|xz-decompress)\b/,
   resolve: { extensionAlias: { '.js': ['.ts', '.tsx', '.js'] } },
   logLevel: 'warn',
   // It would put modules that only some need together with others, to have fewer files.

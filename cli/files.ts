@@ -121,11 +121,12 @@ function isRunning(pid: number): boolean {
  *
  * @throws UsageError when it cannot be written.
  */
-export function writeWhole(file: string, pieces: Iterable<string>): void {
+export function writeWhole(file: string, pieces: Iterable<string> | Uint8Array): void {
   const partial = isSpecial(file) ? undefined : partialName(file);
   try {
     mkdirSync(dirname(file), { recursive: true });
-    writePieces(partial ?? file, pieces);
+    if (pieces instanceof Uint8Array) writeFileSync(partial ?? file, pieces);
+    else writePieces(partial ?? file, pieces);
     if (partial !== undefined) renameSync(partial, wholeName(file));
   } catch (error) {
     if (partial !== undefined) removeIfThere(partial);

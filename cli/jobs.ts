@@ -40,6 +40,8 @@ export type Job =
       readonly source?: readonly string[];
       readonly htmlFile?: string;
       readonly traceFile?: string;
+      /** Default: `events`. */
+      readonly traceLevel?: 'events' | 'states';
       readonly historyFile?: string;
       readonly colour: boolean;
       readonly columns: number;

@@ -71,7 +71,7 @@ async function replayTrace(
   };
   const page = await forPage(scenario, job.htmlFile);
   const outputs = judged(nameOf(job.file), null, () => drawableOutputs(outputsOf(job), scenario, common));
-  const options = { ...common, ...outputLevel(outputs) };
+  const options = { ...common, ...outputLevel(outputs, job) };
   const record = job.traceFile !== undefined;
   const replay = trace.choices === null ? {} : { choices: { replay: trace.choices, record } };
   let run: ScenarioRun;
@@ -112,7 +112,7 @@ async function replayRepro(
   const page = await forPage(scenario, job.htmlFile);
   const outputs = judged(nameOf(job.file), text, () => drawableOutputs(outputsOf(job), scenario, common));
   // A trace holds every choice, so that it can be replayed strictly.
-  const options = { host, ...outputLevel(outputs), choices: { record: job.traceFile !== undefined } };
+  const options = { host, ...outputLevel(outputs, job), choices: { record: job.traceFile !== undefined } };
   const run = judged(nameOf(job.file), text, () => runRepro(known, repro, options));
   const failure = failureIn(run, repro.property);
   const shown = repro.property === undefined || failure === 'there';
@@ -167,8 +167,12 @@ function commonOptions(
   };
 }
 
-function outputLevel(job: Outputs): { trace: 'events' | 'states'; speed: 'direct' | 'recorded' } {
-  return job.htmlFile === undefined ? { trace: 'events', speed: 'direct' } : { trace: 'states', speed: 'recorded' };
+function outputLevel(
+  { htmlFile }: Outputs,
+  { traceLevel }: ReplayJob,
+): { trace: 'events' | 'states'; speed: 'direct' | 'recorded' } {
+  const hasStates = htmlFile !== undefined || traceLevel === 'states';
+  return hasStates ? { trace: 'states', speed: 'recorded' } : { trace: 'events', speed: 'direct' };
 }
 
 function outputsOf({ htmlFile, traceFile, historyFile, colour, columns }: ReplayJob): Outputs {

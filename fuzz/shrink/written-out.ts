@@ -1,8 +1,9 @@
-import type { ChoiceLog, Fault, Micros, ScriptedOperation, TraceLog } from '../../engine/index.js';
+import type { Fault, Micros, ScriptedOperation, TraceLog } from '../../engine/index.js';
 import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import { nodesOf } from '../../scenarios/scenario.js';
 import type { Repro } from '../repro.js';
+import { choicesByKey } from '../repro-of-trace.js';
 import { runRepro } from '../run-repro.js';
 import { uponEvents, uponFirstEvents } from './upon-events.js';
 
@@ -115,11 +116,6 @@ function whereAsked({ operations, trace }: ScenarioRun['result']): ScriptedOpera
 
 function merged<T extends object>(own: T | undefined, added: T | undefined): T | undefined {
   return own === undefined && added === undefined ? undefined : ({ ...own, ...added } as T);
-}
-
-function choicesByKey({ streams, which, values }: ChoiceLog): Record<string, number> {
-  const counts = streams.map(() => 0);
-  return Object.fromEntries(which.map((stream, i) => [`${streams[stream]!}#${++counts[stream]!}`, values[i]!]));
 }
 
 function messagesByKey(trace: TraceLog): Record<string, SentMessage> {

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Workplace } from './workplace.js';
 
@@ -22,4 +23,52 @@ it('names the trace that does not do', async () => {
   expect(await place.refusal(['export', 'states.jsonl', '--to', 'etcd-trace'])).toContain(
     'states.jsonl is a run of bully (raft was expected)',
   );
+});
+
+const digestOf = async (file: string): Promise<string> =>
+  (JSON.parse((await place.run(['replay', file, '--json'])).stdout) as { digest: string }).digest;
+
+it('a trace becomes a repro of the same run, and that repro a picture with the roles of nodes', async () => {
+  await place.run(['export', 'events.jsonl', '--to', 'repro', '--out', 'run.json']);
+  expect(readFileSync(place.path('run.json'), 'utf8')).not.toContain('overrides');
+  expect(await digestOf('run.json')).toBe(await digestOf('events.jsonl'));
+  const [ofRepro, ofTrace] = [
+    await place.run(['export', 'run.json', '--to', 'svg']),
+    await place.run(['export', 'states.jsonl', '--to', 'svg']),
+  ];
+  expect(ofRepro.stdout).toMatch(/^<svg /);
+  expect(ofRepro.stdout).toBe(ofTrace.stdout);
+});
+
+it('the repro of a trace whose choices were not drawn names them', async () => {
+  const dull = {
+    format: 'splitbrain-repro',
+    version: 1,
+    scenario: 'bully/coordinator-crash',
+    seed: '1',
+    others: 'dull',
+  };
+  place.write('dull.json', JSON.stringify(dull));
+  await place.run(['replay', 'dull.json', '--trace', 'dull.jsonl']);
+  await place.run(['export', 'dull.jsonl', '--to', 'repro', '--out', 'again.json']);
+  expect(await digestOf('again.json')).toBe(await digestOf('dull.json'));
+  expect(await digestOf('again.json')).not.toBe(await digestOf('events.jsonl'));
+});
+
+it('writes a picture in dots, twice as wide as the drawn one, and the page', async () => {
+  const { stdout } = await place.run(['export', 'states.jsonl', '--to', 'svg']);
+  await place.run(['export', 'states.jsonl', '--to', 'png', '--out', 'run.png']);
+  const png = readFileSync(place.path('run.png'));
+  expect(png.toString('latin1', 1, 4)).toBe('PNG');
+  expect(png.readUInt32BE(16)).toBe(2 * Number(/ width="(\d+)"/.exec(stdout)![1]));
+  await place.run(['export', 'events.jsonl', '--to', 'html', '--out', 'run.html']);
+  expect(readFileSync(place.path('run.html'), 'utf8')).toContain(await digestOf('events.jsonl'));
+});
+
+it.each([
+  [['--to', 'png'], '--to png needs a file'],
+  [['--to', 'repro', '--from', '1s'], '--to repro has the whole run'],
+  [['--to', 'htm'], 'html'],
+])('refuses %j', async (flags, says) => {
+  expect(await place.refusal(['export', 'events.jsonl', ...flags])).toContain(says);
 });

@@ -2,8 +2,8 @@ import { readHistory, valueToJson, type EvidenceBar, type HistoryFormat, type Ju
 import { historyFormats } from '../checkers/formats/history-formats.js';
 import { formatOrders } from '../checkers/report/orders.js';
 import { UsageError } from '../engine/errors.js';
+import { certify, evidenceOf, judgeHistory, knownModel } from '../scenarios/judge-history.js';
 import { nearest } from '../scenarios/nearest.js';
-import { certify, evidenceOf, judgeHistory, knownModel } from './check-history.js';
 import { checkOutputs, writeWhole } from './files.js';
 import { writeHistoryFile } from './history-file.js';
 import type { CheckedHistory, Job } from './jobs.js';

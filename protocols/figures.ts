@@ -1,4 +1,5 @@
 import type { FigureOf } from './parts/figure.js';
+import type { OverviewsOf } from './parts/overview.js';
 import { abdFigure } from './abd/figure.js';
 import { bullyFigure } from './bully/figure.js';
 import { cachingFigure } from './caching/figure.js';
@@ -12,6 +13,7 @@ import { partitionedLogFigure } from './partitioned-log/figure.js';
 import { paxosFigure } from './paxos/figure.js';
 import { primaryBackupFigure } from './primary-backup/figure.js';
 import { quorumFigure } from './quorum/figure.js';
+import { quorumOverviews } from './quorum/overviews.js';
 import { raftFigure } from './raft/figure.js';
 import { sagasFigure } from './sagas/figure.js';
 import { splitBrainFigure } from './split-brain/figure.js';
@@ -44,4 +46,9 @@ export const figures: ReadonlyMap<string, FigureOf<never>> = new Map<string, Fig
   ['chang-roberts', changRobertsFigure],
   ['lcr', lcrFigure],
   ['flood-max', floodMaxFigure],
+]);
+
+/** Pictures of the whole system, for the protocols that have some. */
+export const overviews: ReadonlyMap<string, OverviewsOf<never>> = new Map([
+  ['quorum', quorumOverviews as unknown as OverviewsOf<never>],
 ]);

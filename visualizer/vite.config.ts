@@ -4,6 +4,7 @@ import { deflateRawSync } from 'node:zlib';
 import { build, type InputOptions } from 'rolldown';
 import { defineConfig, type Plugin } from 'vite';
 import { viteSingleFile } from 'vite-plugin-singlefile';
+import { styleSheets } from '../bin/style-sheets.js';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 
@@ -13,6 +14,7 @@ async function scriptOf(entry: string, treeshake: InputOptions['treeshake'] = tr
     input: here + entry,
     platform: 'browser',
     treeshake,
+    plugins: [styleSheets],
     resolve: { extensionAlias: { '.js': ['.ts', '.tsx', '.js'] } },
     write: false,
     output: { format: 'iife', minify: true, codeSplitting: false },
@@ -39,7 +41,8 @@ function engineInPage(): Plugin {
       order: 'post',
       async handler(html) {
         const code = await scriptOf('live/engine-worker.ts', { moduleSideEffects: false });
-        const program = `${code}\nself.lessons = ${JSON.stringify(lessons())};`;
+        const given = { lessons: lessons(), verdictProgram: await scriptOf('verdict/main.tsx') };
+        const program = `${code}\nObject.assign(self, ${JSON.stringify(given)});`;
         const packed = deflateRawSync(program, { level: 9 }).toString('base64');
         return html.replace('id="engine">', () => `id="engine">${packed}`);
       },

@@ -12,7 +12,7 @@ import {
 } from '../../checkers/index.js';
 import { judgeOperations, judgeTransactions } from '../../checkers/judgement/judge.js';
 import { Beginnings, mayBeginElsewhere } from '../../checkers/models/beginnings.js';
-import { judgeTransactionsWithout, judgeWithout, type JudgedWith } from '../../cli/beginnings.js';
+import { judgeTransactionsWithout, judgeWithout, type JudgedWith } from '../../scenarios/history-beginnings.js';
 import type { HistoryEvent, Value } from '../../engine/history.js';
 import { linearizableByDefinition } from '../checkers/oracle.js';
 import { randomHistory, type HistoryShape } from '../checkers/random-history.js';

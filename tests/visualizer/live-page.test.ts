@@ -3,19 +3,35 @@ import { readFile } from 'node:fs/promises';
 import type { Browser, Page } from 'playwright-core';
 import { readRepro, runRepro } from '../../fuzz/index.js';
 import { pageParts } from '../../fuzz/page-parts.js';
-import { openRun, scenarioNamed, traceFooter, traceHeader, type Scenario } from '../../scenarios/index.js';
-import { embedRun } from '../../visualizer/embed/embed-run.js';
+import { openRun, runScenario, scenarioNamed, traceFooter, traceHeader, type Scenario } from '../../scenarios/index.js';
+import { embedRun, type PageRecord } from '../../visualizer/embed/embed-run.js';
+import { buildRunModel } from '../../visualizer/model/run-model.js';
+import { createAxis } from '../../visualizer/view/axis.js';
+import { geometryOf } from '../../visualizer/view/space-time-geometry.js';
 import { Workplace } from '../cli/workplace.js';
-import { browserMissing, launchBrowser, openPage, settle, shippedPage, type OpenedPage } from './page-browser.js';
+import {
+  browserMissing,
+  digestIn,
+  launchBrowser,
+  openAddress,
+  openPage,
+  settle,
+  shippedPage,
+  type OpenedPage,
+} from './page-browser.js';
 
 const scenario = scenarioNamed('raft/bug-stale-read') as Scenario;
 
-/** The page of a run, as the command writes it. */
-function pageOfRun(html: string, seed: string): string {
+function recordOfRun(seed: string): PageRecord {
   const run = openRun(scenario, { seed, bug: 'reads-local', trace: 'states', speed: 'recorded' }).finish();
   const events = [...run.result.trace!.events()];
   const record = { header: traceHeader(run, {}, 'states'), events, history: run.result.history };
-  return embedRun(html, { ...record, footer: traceFooter(run), ...pageParts(run, {}) });
+  return { ...record, footer: traceFooter(run), ...pageParts(run, {}) };
+}
+
+/** The page of a run, as the command writes it. */
+function pageOfRun(html: string, seed: string): string {
+  return embedRun(html, recordOfRun(seed));
 }
 
 describe.skipIf(browserMissing)('a page that runs its run again', () => {
@@ -29,8 +45,6 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
   });
   afterAll(() => browser.close());
 
-  const digest = (page: Page): Promise<string | null> =>
-    page.getByRole('button', { name: 'Copy the digest' }).locator('xpath=..').locator('code').getAttribute('title');
   const ways = (page: Page): Promise<string[]> => page.locator('.way-list button').allInnerTexts();
   /** Until the engine has run, and the page shows what came of it. */
   const changed = async (page: Page, count: number): Promise<void> => {
@@ -40,18 +54,18 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
 
   it('a click on a node, and a key, crash it; the saved way replays to the same digest', async () => {
     const { page, complaints } = opened;
-    const before = await digest(page);
+    const before = await digestIn(page);
     await page.getByRole('button', { name: /^n3: / }).click();
     await page.keyboard.press('c');
     await changed(page, 2);
-    expect(await digest(page)).not.toBe(before);
+    expect(await digestIn(page)).not.toBe(before);
     expect((await ways(page))[1]).toContain('crash n3');
     expect(await page.getByRole('button', { name: /^n3: / }).getAttribute('aria-label')).toContain('down');
 
     const saved = page.waitForEvent('download');
     await page.getByRole('button', { name: 'save this way' }).click();
     const repro = readRepro(await readFile(await (await saved).path(), 'utf8'), 'saved.json');
-    expect(runRepro(scenario, repro).result.digest).toBe(await digest(page));
+    expect(runRepro(scenario, repro).result.digest).toBe(await digestIn(page));
     expect(complaints).toEqual([]);
   });
 
@@ -129,6 +143,73 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
       await changed(page, count);
     }
     expect(complaints).toEqual([]);
+    await close();
+  });
+
+  it.each([
+    ['f', 'pause n2'],
+    ['x', 'partition {n2} | {n1 n3}'],
+    ['j', 'clock'],
+    ['w', 'crash n2'],
+  ])('the key %s does to a node what its button says', async (key, says) => {
+    const { page, close } = await openPage(browser, pageOfRun(html, '2'));
+    await page.keyboard.press('2');
+    await page.keyboard.press(key);
+    await changed(page, 2);
+    expect((await ways(page))[1]).toContain(says);
+    await close();
+  });
+
+  it('a message of those that come next arrives at once, never, or twice', async () => {
+    const { page, close } = await openPage(browser, pageOfRun(html, '2'));
+    await page.keyboard.press('Home');
+    await page.getByRole('searchbox').fill('RequestVote kind:send');
+    await page.getByRole('button', { name: 'next', exact: true }).click();
+    await page.keyboard.press('e');
+    const digests = new Set([await digestIn(page)]);
+    for (const [i, name] of ['twice', 'lose', 'now'].entries()) {
+      await page.locator('.upcoming').getByRole('button', { name }).last().click();
+      await changed(page, i + 2);
+      digests.add(await digestIn(page));
+      await page.getByRole('button', { name: 'as it was' }).click();
+    }
+    expect(digests.size).toBe(4);
+    await close();
+  });
+
+  it('a message whose head is dragged arrives where it is let go', async () => {
+    const { result } = openRun(scenario, { seed: '2', trace: 'events' }).finish();
+    const { time, node } = [...result.trace!.events(['deliver'])].find(({ name }) => name === 'RequestVote')!;
+    // The arrival is in the middle of a window of 20 ms.
+    const view = `at=${time}&axis=time&from=${time - 10_000}&to=${time + 10_000}`;
+    const { page, close } = await openAddress(browser, `#scenario=${scenario.name}&seed=2&${view}`);
+    const box = (await page.locator('.space-time canvas').last().boundingBox())!;
+    const model = buildRunModel(recordOfRun('2'));
+    const axis = createAxis(model);
+    axis.show(time - 10_000, time + 10_000);
+    const geometry = geometryOf(model, axis, box.width, box.height);
+    const y = box.y + geometry.y(node!)!;
+    await page.mouse.move(box.x + geometry.x(time), y);
+    await page.mouse.down();
+    await page.mouse.move(box.x + geometry.x(time + 8_000), y, { steps: 4 });
+    await page.mouse.up();
+    await changed(page, 2);
+    const saved = page.waitForEvent('download');
+    await page.getByRole('button', { name: 'save this way' }).click();
+    const { interventions } = readRepro(await readFile(await (await saved).path(), 'utf8'), 'saved.json');
+    expect(interventions).toMatchObject([{ do: 'delay', message: expect.stringContaining('RequestVote') as string }]);
+    expect(Math.abs((interventions![0] as { until: number }).until - time - 8_000)).toBeLessThan(100);
+    await close();
+  });
+
+  it('other seeds have the verdicts that Node gives them, and open', async () => {
+    const { page, close } = await openPage(browser, pageOfRun(html, '2'));
+    await page.getByRole('button', { name: 'other seeds' }).click();
+    const third = page.getByRole('link', { name: /^seed 3: / });
+    const { verdict, result } = runScenario(scenario, { seed: '3', bug: 'reads-local' });
+    expect(await third.getAttribute('aria-label')).toContain(`seed 3: ${verdict}`);
+    await third.click();
+    await expect.poll(() => digestIn(page), { timeout: 30_000 }).toBe(result.digest);
     await close();
   });
 
@@ -213,7 +294,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.goto(`${address.replace(/at=\d+/, 'at=99000000')}&node=n9`);
     await expect
       .poll(() => page.locator('.notices').allInnerTexts(), { timeout: 30_000 })
-      .toEqual([expect.stringMatching(/node n9, which this run does not have\n.*99 s into the run, which is over/)]);
+      .toEqual([expect.stringMatching(/99 s into the run, which is over.*\n.*node n9, which this run does not have/)]);
     await page.goto(`${address.split('#')[0]!}#scenario=raft/no-such-thing`);
     await expect
       .poll(() => page.locator('main').innerText(), { timeout: 30_000 })

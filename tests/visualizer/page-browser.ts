@@ -44,6 +44,23 @@ export function settle(page: Page): Promise<void> {
   );
 }
 
+/** Opens the page without a run at an address, such as `#scenario=raft/happy-path`, and waits until that is shown. */
+export async function openAddress(browser: Browser, address: string): Promise<OpenedPage> {
+  const opened = await openPage(browser, await shippedPage(), {}, address);
+  await opened.page.locator('h1').waitFor();
+  await settle(opened.page);
+  return opened;
+}
+
+/** The digest of the run that a page shows. */
+export function digestIn(page: Page): Promise<string | null> {
+  return page
+    .getByRole('button', { name: 'Copy the digest' })
+    .locator('xpath=..')
+    .locator('code')
+    .getAttribute('title');
+}
+
 /** A page opened from a file, with everything that it complained of or asked the network for. */
 export interface OpenedPage {
   readonly page: Page;
@@ -56,6 +73,7 @@ export async function openPage(
   browser: Browser,
   html: string,
   options: BrowserContextOptions = {},
+  address = '',
 ): Promise<OpenedPage> {
   const folder = await mkdtemp(join(tmpdir(), 'splitbrain-page-'));
   const file = join(folder, 'run.html');
@@ -69,7 +87,7 @@ export async function openPage(
   });
   page.on('pageerror', (error) => complaints.push(String(error)));
   page.on('request', (request) => requests.push(request.url()));
-  await page.goto(pathToFileURL(file).href);
+  await page.goto(pathToFileURL(file).href + address);
   // The page of a run makes itself; others are there at once.
   await page.locator('#app > *, body:not(:has(#app)) > *').first().waitFor({ state: 'attached' });
   await settle(page);

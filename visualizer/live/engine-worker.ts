@@ -29,6 +29,8 @@ interface Scope {
   goesRound(line: number): void;
   /** Texts by name: the build puts them behind this program. */
   lessons?: Readonly<Record<string, string>>;
+  /** What the page of a verdict runs; from the build, too. */
+  verdictProgram?: string;
 }
 
 /** In one run. No election needs a thousandth of it, and a browser's tab dies when its memory is full. */
@@ -38,7 +40,7 @@ const LOOPS_MS_MAX = 2_000;
 const scope = self as unknown as Scope;
 let started: LiveEngine | null = null;
 /** With the first call, when all that follows this program has run. */
-const engineOf = (): LiveEngine => (started ??= new LiveEngine(scope.lessons));
+const engineOf = (): LiveEngine => (started ??= new LiveEngine(scope.lessons, scope.verdictProgram));
 
 scope.ownCode = (modules, file) => {
   const scenario = scenarioIn(modules);

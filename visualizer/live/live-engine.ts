@@ -10,6 +10,7 @@ import { TRACE_FORMAT } from '../../engine/trace/record.js';
 import { readRepro, type Repro } from '../../fuzz/index.js';
 import { exercises, goalName } from '../../exercises/index.js';
 import { pageParts } from '../../fuzz/page-parts.js';
+import { reproOfTrace } from '../../fuzz/repro-of-trace.js';
 import { optionsOf, scenarioOf } from '../../fuzz/run-repro.js';
 import {
   catalogue,
@@ -31,6 +32,8 @@ import { REPRO_FORMAT, REPRO_VERSION } from '../../scenarios/repro-schema.js';
 import type { PageRecord } from '../embed/embed-run.js';
 import type { MessageAction, PageAction } from '../model/page-action.js';
 import { describeViolation } from '../model/sentences.js';
+import { verdictPage } from '../paper/verdict-page.js';
+import { DroppedHistory, type HistoryChoices } from './dropped-history.js';
 import { exerciseNamed, programOf } from './student-code.js';
 import type { Lesson } from '../lesson/lesson.js';
 import { readLesson, readText } from '../lesson/read-lesson.js';
@@ -90,9 +93,17 @@ export class LiveEngine {
   private readonly ways = new Map<string, Way>();
   /** Scenarios that came from files. */
   private readonly own = new Map<string, Scenario>();
+  /** The history that was read last. */
+  private history: DroppedHistory | null = null;
 
-  /** @param lessons texts in Markdown, by name: those that the page has */
-  constructor(private readonly texts: Readonly<Record<string, string>> = {}) {}
+  /**
+   * @param texts lessons in Markdown, by name: those that the page has
+   * @param verdictProgram what the page of a verdict runs
+   */
+  constructor(
+    private readonly texts: Readonly<Record<string, string>> = {},
+    private readonly verdictProgram = '',
+  ) {}
 
   /** Every scenario that a page can run. */
   list(): readonly ListedScenario[] {
@@ -141,14 +152,26 @@ export class LiveEngine {
     return this.finished(way);
   }
 
-  /** Shows what a file holds: a trace, a repro, or a scenario in YAML. @throws UsageError that names the place of a mistake. */
-  read(text: string, file: string): PageRecord {
+  /** Shows what a file holds: a trace, a repro, a scenario in YAML, or a history. @throws UsageError that names the place of a mistake. */
+  read(text: string, file: string): PageRecord | HistoryChoices {
     if (text.startsWith('{') && text.slice(0, 100).includes(TRACE_FORMAT)) return ofTrace(readTrace(text.split('\n')));
     if (text.includes(REPRO_FORMAT)) return this.open(text);
+    if (/\.m?[jt]s$/i.test(file))
+      throw new UsageError('scenario-file', 'a page cannot follow the imports of code', `npx splitbrain open ${file}`);
+    if (!/\.ya?ml$/i.test(file)) {
+      this.history = new DroppedHistory(text, file);
+      return this.history.choices();
+    }
     const scenario = readYamlScenario(text, file);
     // Only its name is known here, not its folder.
     this.learn({ ...scenario, file: undefined });
     return this.open(reproOf(scenario.name));
+  }
+
+  /** The page of the verdict on the history that was read last. @throws UsageError where it does not fit the model */
+  judgeHistory(model: string, level: string): string {
+    if (this.history === null) throw new Error('the history is gone: drop its file again');
+    return verdictPage(this.history.evidence(model, level), this.verdictProgram);
   }
 
   /** Makes a scenario of one's own known by its name. A repro names its file, so that the command finds it again. */
@@ -239,10 +262,8 @@ function reproduceLine({ scenario, seed, bug, added }: ScenarioRun, settings: Se
 }
 
 /** A trace of a scenario of the catalogue can be run again; any other can be looked at. */
-function ofTrace({ header, events, history, footer }: TraceFile): PageRecord {
-  const { file, scenario, seed, bug, settings, plan, added } = header;
+function ofTrace(trace: TraceFile): PageRecord {
+  const { header, events, history, footer } = trace;
   const record = { header, events, history, footer };
-  if (file !== undefined) return record;
-  const given = { format: REPRO_FORMAT, version: REPRO_VERSION, scenario, seed, bug, settings, plan, ...added };
-  return { ...record, repro: JSON.stringify(given) };
+  return header.file === undefined ? { ...record, repro: JSON.stringify(reproOfTrace(trace)) } : record;
 }

@@ -1,14 +1,36 @@
 /**
- * The part of the page's address after `#`. It says which run is shown, and where: scenario, seed, settings, what was done by hand, the
- * instant, the selected node. Example: `#scenario=raft/leader-crash&seed=42&set.network.loss=0.1&at=2000000&node=n2`.
+ * The part of the page's address after `#`. It says which run is shown, and how: scenario, seed, settings, what was done by hand, the
+ * instant, the selection, the view. Example: `#scenario=raft/leader-crash&seed=42&set.network.loss=0.1&at=2000000&node=n2`.
  */
 export interface Address {
   /** The text of the run's repro. */
   readonly repro: string;
-  /** Microseconds. */
-  readonly at: number | null;
-  readonly node: string | null;
+  readonly view: AddressedView;
 }
+
+/** What is left out is as the page would open the run by itself. Times are microseconds, events their numbers. */
+export interface AddressedView {
+  readonly at?: number;
+  /** Where several events happen at that instant, and the page stands before the last of them. */
+  readonly event?: number;
+  readonly node?: string;
+  /** The event that sent the selected message. */
+  readonly message?: number;
+  /** The window of the diagrams, in the unit of their `axis`: `time` or `steps`. */
+  readonly from?: number;
+  readonly to?: number;
+  readonly axis?: string;
+  /** How states are shown: `fields`, or the name of a picture. */
+  readonly state?: string;
+  /** What is switched on, with commas between: `heartbeats`, `cones`, `theatre`. */
+  readonly show?: string;
+}
+
+const VIEW_NUMBERS = ['at', 'event', 'message', 'from', 'to'] as const;
+const VIEW_WORDS = ['node', 'axis', 'state', 'show'] as const;
+const SLIDE_PARTS = ['embed', 'panel'] as const;
+/** They say how a run is shown, and not which one it is. */
+const NOT_OF_RUN: ReadonlySet<string> = new Set([...VIEW_NUMBERS, ...VIEW_WORDS, ...SLIDE_PARTS]);
 
 const REPRO = { format: 'splitbrain-repro', version: 1 };
 const SETTING = 'set.';
@@ -33,16 +55,21 @@ export function readAddress(hash: string): Address | null {
   const repro: Record<string, unknown> = { ...REPRO, seed: '1' };
   const settings: Record<string, string> = {};
   for (const [name, text] of fields) {
-    if (name === 'at' || name === 'node') continue;
+    if (NOT_OF_RUN.has(name)) continue;
     if (name.startsWith(SETTING)) settings[name.slice(SETTING.length)] = text;
     else repro[name] = TEXTS.has(name) ? text : (JSON.parse(text) as unknown);
   }
   if (Object.keys(settings).length > 0) repro['settings'] = settings;
-  const at = Number(fields.get('at') ?? Number.NaN);
-  return { repro: JSON.stringify(repro), at: Number.isFinite(at) ? at : null, node: fields.get('node') };
+  return { repro: JSON.stringify(repro), view: viewIn(fields) };
 }
 
-export function writeAddress({ repro, at, node }: Address): string {
+function viewIn(fields: URLSearchParams): AddressedView {
+  const numbers = VIEW_NUMBERS.map((name) => [name, Number(fields.get(name) ?? Number.NaN)] as const);
+  const words = VIEW_WORDS.flatMap((name) => (fields.has(name) ? [[name, fields.get(name)!] as const] : []));
+  return Object.fromEntries<number | string>([...numbers.filter(([, value]) => Number.isFinite(value)), ...words]);
+}
+
+export function writeAddress({ repro, view }: Address): string {
   const parts = JSON.parse(repro) as Readonly<Record<string, unknown>>;
   const settings = Object.entries((parts['settings'] ?? {}) as Readonly<Record<string, string>>);
   const fields = [
@@ -50,11 +77,12 @@ export function writeAddress({ repro, at, node }: Address): string {
       .filter(([name]) => !RESULTS.has(name))
       .map(([name, value]) => [name, TEXTS.has(name) ? String(value) : JSON.stringify(value)]),
     ...settings.map(([name, value]) => [SETTING + name, value]),
-    ...(at === null ? [] : [['at', String(at)]]),
-    ...(node === null ? [] : [['node', node]]),
+    ...Object.entries(view).map(([name, value]) => [name, String(value)]),
   ];
-  // Slashes and colons may stand in this part of an address, and are easier to read as they are.
-  const written = fields.map(([name, value]) => `${name}=${encodeURIComponent(value!)}`.replaceAll('%2F', '/'));
+  // Slashes and commas may stand in this part of an address, and are easier to read as they are.
+  const written = fields.map(([name, value]) =>
+    `${name}=${encodeURIComponent(value!)}`.replace(/%2[FC]/g, decodeURIComponent),
+  );
   return `#${written.join('&')}`;
 }
 
@@ -72,7 +100,5 @@ export function lessonAddress(lesson: string, index: number): string {
 /** For slides: `embed=1` leaves out what is around the panels, and `panel=cluster` all but one of them. */
 export function slideParts(hash: string): { readonly embed?: string; readonly panel?: string } {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
-  return Object.fromEntries(
-    ['embed', 'panel'].flatMap((name) => (fields.has(name) ? [[name, fields.get(name)!]] : [])),
-  );
+  return Object.fromEntries(SLIDE_PARTS.flatMap((name) => (fields.has(name) ? [[name, fields.get(name)!]] : [])));
 }

@@ -4,7 +4,7 @@ import { computed, effect, signal, untracked } from '@preact/signals';
 import type { PageRecord } from '../embed/embed-run.js';
 import { buildRunModel, type RunModel } from '../model/run-model.js';
 import { describeEvent } from '../model/sentences.js';
-import { writeAddress, type Address } from '../source/address.js';
+import type { Address } from '../source/address.js';
 import { createAxis } from './axis.js';
 import { Cluster } from './cluster.js';
 import { EventTable } from './event-table.js';
@@ -21,7 +21,9 @@ import { About, RunHeader, Violations } from './run-header.js';
 import { Scrubber } from './scrubber.js';
 import { SpaceTime } from './space-time.js';
 import { StatePanel } from './state-panel.js';
+import { stateViews } from './state-views.js';
 import { StoryPanel } from './story-panel.js';
+import { keepAddress, openAddress } from './view-address.js';
 import { RunContext, useRun, useRunEffect, type ViewContext } from './view-context.js';
 import { Ways } from './ways.js';
 
@@ -37,22 +39,22 @@ export interface AppProps {
   readonly back?: () => void;
 }
 
-/** Browsers take only so many changes of an address. */
-const ADDRESS_MS = 400;
 /** One of these has room beside the cluster in front of a class. */
 const BESIDE_CLUSTER: ReadonlySet<string> = new Set(['messages', 'clients', 'state', 'event']);
 
 /** The whole page for one run. */
 export function App(props: AppProps): JSX.Element {
-  const { live, notices, address, lesson, back } = props;
+  const { live, address, lesson, back } = props;
   const way = live?.shown.value;
   const record = way?.record ?? props.record;
   const before = live?.compares.value === true ? way?.departs?.from : undefined;
   const latest = useRef<ViewContext | null>(null);
   const view = useMemo(() => {
     const before = latest.current;
-    return (latest.current = before === null ? firstView(record, live, address, lesson) : nextView(way!, before));
+    return (latest.current = before === null ? firstView(record, live, lesson) : nextView(way!, before));
   }, [record]);
+  const missing = useMemo(() => (address === null ? [] : openAddress(view, address.view)), [address]);
+  const notices = [...missing, ...props.notices];
   useEffect(() => {
     document.title = `${record.header.scenario} · seed ${record.header.seed} · splitbrain`;
   }, [record]);
@@ -136,32 +138,19 @@ function OtherWay(props: { readonly way: Way }): JSX.Element {
   );
 }
 
-function firstView(
-  record: PageRecord,
-  live: LiveRun | null,
-  address: Address | null,
-  lesson: LessonPlayer | undefined,
-): ViewContext {
+function firstView(record: PageRecord, live: LiveRun | null, lesson: LessonPlayer | undefined): ViewContext {
   const view = viewOf(record, live, lesson === undefined);
   openOnWhatMatters(view);
   if (lesson !== undefined)
     openStep(view, stepOfRun(lesson.lesson, lesson.index.peek())?.until ?? null, lesson.step.peek().focus);
-  if (address !== null) {
-    const { at, node } = address;
-    if (at !== null) {
-      view.player.seek(at);
-      view.axis.reveal(view.axis.ofTime(at));
-    }
-    view.pinnedNode.value = node !== null && view.model.nodes.includes(node) ? node : null;
-  }
   return view;
 }
 
 /** Another way of the run: at the change that began it, or at the instant at which the last one stood. */
 function nextView({ record, departs }: Way, before: ViewContext): ViewContext {
-  const { pinnedNode, foldsHeartbeats, showsCones, byHand, player, axis, live } = before;
+  const { pinnedNode, stateView, foldsHeartbeats, showsCones, byHand, player, axis, live } = before;
   const isChange = departs?.from.record === before.model.record;
-  const shared = { pinnedNode, foldsHeartbeats, showsCones, byHand, differsAt: departs?.sameEvents ?? null };
+  const shared = { pinnedNode, stateView, foldsHeartbeats, showsCones, byHand, differsAt: departs?.sameEvents ?? null };
   // Up to the change, events have the same numbers: a message can be delayed again.
   const view = {
     ...viewOf(record, live, before.tellsAhead, before.model),
@@ -193,6 +182,7 @@ function viewOf(record: PageRecord, live: LiveRun | null, tellsAhead: boolean, l
     axis: createAxis(model, tellsAhead ? undefined : 0.8),
     pinnedNode: signal(null),
     pinnedMessage: signal(null),
+    stateView: signal(stateViews(model)[0]!),
     helpOpen: signal(false),
     foldsHeartbeats: signal(true),
     showsCones: signal(false),
@@ -244,21 +234,4 @@ function keepPlaying(view: ViewContext): () => void {
     });
     return () => cancelAnimationFrame(frame);
   });
-}
-
-/** Lets the address name what is shown, so that it can be sent to somebody, or opened again. */
-function keepAddress(view: ViewContext): () => void {
-  const { repro } = view.model.record;
-  if (repro === undefined) return () => {};
-  let timer = 0;
-  const stop = effect(() => {
-    const [at, node] = [Math.round(view.player.now.value), view.pinnedNode.value];
-    clearTimeout(timer);
-    if (view.player.playing.value) return;
-    timer = window.setTimeout(() => history.replaceState(null, '', writeAddress({ repro, at, node })), ADDRESS_MS);
-  });
-  return () => {
-    stop();
-    clearTimeout(timer);
-  };
 }

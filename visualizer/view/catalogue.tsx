@@ -30,7 +30,7 @@ export function Catalogue(props: {
         />
       </header>
       <p class="quiet">
-        Each runs here, in this page. You can also drop a trace, a repro, a scenario file or a lesson on it.
+        Each runs here, in this page. You can also drop a trace, a repro, a history, a scenario file or a lesson on it.
       </p>
       {sought.value === '' && props.lessons.length > 0 ? (
         <section class="lessons">

@@ -2,6 +2,7 @@ import type { PageRecord } from '../embed/embed-run.js';
 import type { ListedLesson, ListedScenario } from '../live/live-engine.js';
 import type { Address } from '../source/address.js';
 import type { RunProblem } from '../source/run-reading.js';
+import type { HistoryVerdictProps } from './history-verdict.js';
 import type { LessonPlayer } from './lesson-player.js';
 import type { LiveRun } from './live-run.js';
 import type { PlaygroundProps } from './playground.js';
@@ -24,4 +25,11 @@ export interface Listed {
   readonly exercises: readonly ListedLesson[];
 }
 
-export type Content = ShownRun | Listed | { readonly playground: PlaygroundProps } | { readonly problem: RunProblem };
+export interface ShownHistory {
+  readonly history: HistoryVerdictProps;
+  /** Counts the files, so that each begins with its own model. */
+  readonly drop: number;
+}
+
+export type Content =
+  ShownRun | Listed | ShownHistory | { readonly playground: PlaygroundProps } | { readonly problem: RunProblem };

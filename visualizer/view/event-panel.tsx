@@ -81,7 +81,7 @@ function Why(): JSX.Element {
                 </span>
                 <span class="grow">
                   because {describeEvent(event)}
-                  {times > 1 ? `, after ${times - 1} times before` : ''}
+                  {times > 1 ? `, ${times} times in a row` : ''}
                 </span>
                 <time>{secondsText(event.time)}</time>
               </button>

@@ -77,7 +77,7 @@ function testOf(repro: string): string | null {
 /** What the diagrams show. */
 function stretchOf({ axis, model }: ViewContext): Stretch {
   const [from, until] = [axis.from.value, axis.to.value].map((place) => Math.round(axis.toTime(place)));
-  return { from: Math.max(0, from!), until: Math.min(model.endTime, until!) };
+  return { from: Math.max(0, from!), until: axis.to.value >= axis.end.value ? model.endTime : until! };
 }
 
 function pageWith({ model }: ViewContext): string {

@@ -15,22 +15,23 @@ const GROUP_COLOURS = 6;
 /** What a node's section has on either side, in pixels. */
 const BESIDE = 6;
 
-/** The figure of a node; null where its protocol has none, or the run was recorded without states. */
-function figureOf(protocol: string, id: string, image: NodeImage | undefined): Figure | null {
-  const draw = figures.get(protocol);
-  if (draw === undefined || typeof image?.state !== 'object' || image.state === null) return null;
+/** Null for a node without a state. */
+export function picturedNode(id: string, image: NodeImage | undefined): PicturedNode<never> | null {
+  if (typeof image?.state !== 'object' || image.state === null) return null;
   const { durable, volatile } = image.state as { readonly durable?: unknown; readonly volatile?: unknown };
   const isUp = image.status === 'up' || image.status === 'paused';
+  return { id, durable, volatile: isUp ? volatile : null } as unknown as PicturedNode<never>;
+}
+
+/** The figure of a node; null where its protocol has none, or the run was recorded without states. */
+function figureOf(protocol: string, id: string, image: NodeImage | undefined): Figure | null {
+  const node = picturedNode(id, image);
   try {
-    return draw({ id, durable, volatile: isUp ? volatile : null } as unknown as PicturedNode<never>);
+    return node && (figures.get(protocol)?.(node) ?? null);
   } catch {
     // Of a protocol that only has the same name. The fields can still be seen.
     return null;
   }
-}
-
-export function hasFigures(protocol: string): boolean {
-  return figures.has(protocol);
 }
 
 /** Scrolls the panel, and never the page, to the node that is selected. */
@@ -163,7 +164,7 @@ function Cell(props: { readonly cell: FigureCell; readonly number?: number; read
 }
 
 /** Neighbouring terms get different colours; the group is written in each cell, too. */
-function colourOf(group: string | number | undefined): string {
+export function colourOf(group: string | number | undefined): string {
   if (group === undefined) return 'none';
   const number = typeof group === 'number' ? group : [...group].reduce((sum, letter) => sum + letter.charCodeAt(0), 0);
   return String(number % GROUP_COLOURS);

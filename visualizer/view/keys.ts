@@ -1,5 +1,6 @@
 import { goTo } from './go-to.js';
 import { actionsNow, doNow, toggleByHand } from './hand-actions.js';
+import { isTheatre } from './theatre.js';
 import type { ViewContext } from './view-context.js';
 
 const PAGE = 50;
@@ -57,7 +58,7 @@ export function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
       view.showsCones.value = !view.showsCones.value;
       return true;
     case 't':
-      document.documentElement.classList.toggle('presenter');
+      isTheatre.value = !isTheatre.value;
       return true;
     case 'n':
       jump(view, model.story.find((item) => item.at > player.cursor.value)?.at);

@@ -1,14 +1,15 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { signal, type ReadonlySignal } from '@preact/signals';
-import { formatDuration } from '../../engine/index.js';
 import type { PageRecord } from '../embed/embed-run.js';
 import type { LiveRecord } from '../live/live-engine.js';
 import { readAddress, readLessonAddress, slideParts, type Address } from '../source/address.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
+import { fileText } from '../source/file-text.js';
 import type { RunReading } from '../source/run-reading.js';
 import { App } from './app.js';
 import { Catalogue } from './catalogue.js';
+import { HistoryVerdict } from './history-verdict.js';
 import { makeLiveRun } from './live-run.js';
 import type { Content } from './content.js';
 import { Playground } from './playground.js';
@@ -32,11 +33,11 @@ export interface Shown {
 export function makeShown(engine: EngineInPage, embedded: RunReading | null): Shown {
   const content = signal<Content | null>(null);
   const isBusy = signal(false);
+  let drops = 0;
 
   const showRun = (record: PageRecord, notices: readonly string[], address: Address | null): void => {
     const live = canBeRepeated(record) ? makeLiveRun(engine, record) : null;
-    const missing = address === null ? [] : missingFrom(record, address);
-    content.value = { record, notices: [...missing, ...notices, ...(record.notes ?? [])], live, address };
+    content.value = { record, notices: [...notices, ...(record.notes ?? [])], live, address };
   };
   const showCatalogue = async (): Promise<void> => {
     const [scenarios, lessons] = [await engine.call('list'), await engine.call('lessons')];
@@ -77,26 +78,14 @@ export function makeShown(engine: EngineInPage, embedded: RunReading | null): Sh
     },
     read: (file) =>
       attempt(`${file.name} cannot be shown`, async () => {
-        const text = await file.text();
-        if (file.name.endsWith('.md')) return teaching.startLesson(await engine.call('readLesson', text, file.name), 0);
-        showRun(await engine.call('read', text, file.name), [], null);
+        const [text, name] = [await fileText(file), file.name.replace(/\.gz$/i, '')];
+        if (/\.md$/i.test(name)) return teaching.startLesson(await engine.call('readLesson', text, name), 0);
+        const read = await engine.call('read', text, name);
+        if ('events' in read) showRun(read, [], null);
+        else
+          content.value = { history: { ...read, judge: (...by) => engine.call('judgeHistory', ...by) }, drop: ++drops };
       }),
   };
-}
-
-/** What an address names that the run does not have any more, or never had. */
-function missingFrom({ header, events, footer }: PageRecord, { at, node }: Address): readonly string[] {
-  const end = Math.max(events.at(-1)?.time ?? 0, footer.virtualTimeUs, 1);
-  return [
-    ...(node === null || header.nodes.includes(node)
-      ? []
-      : [`the address names node ${node}, which this run does not have`]),
-    ...(at === null || at <= end
-      ? []
-      : [
-          `the address names an instant ${formatDuration(at)} into the run, which is over after ${formatDuration(end)}`,
-        ]),
-  ];
 }
 
 function canBeRepeated(record: PageRecord): record is LiveRecord {
@@ -131,6 +120,8 @@ export function Page(props: { readonly shown: Shown }): JSX.Element {
         <Problem {...content.problem} />
       ) : 'playground' in content ? (
         <Playground {...content.playground} />
+      ) : 'history' in content ? (
+        <HistoryVerdict key={content.drop} {...content.history} />
       ) : 'scenarios' in content ? (
         <Catalogue {...content} />
       ) : (

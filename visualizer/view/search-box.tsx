@@ -36,7 +36,7 @@ export function SearchBox(): JSX.Element {
       <input
         type="search"
         aria-label="Find an event"
-        placeholder="AppendEntries term>3 node:n2"
+        placeholder={`${model.messages.types[0] ?? 'timer'} node:${model.nodes.at(-1) ?? 'n1'}`}
         value={text.value}
         onInput={(event) => {
           text.value = event.currentTarget.value;

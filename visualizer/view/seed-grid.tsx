@@ -57,5 +57,5 @@ export function SeedGrid(): JSX.Element | null {
 
 function addressOf(repro: string, seed: string): string {
   const text = JSON.stringify({ ...(JSON.parse(repro) as object), seed });
-  return writeAddress({ repro: text, at: null, node: null });
+  return writeAddress({ repro: text, view: {} });
 }

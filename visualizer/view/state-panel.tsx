@@ -1,13 +1,14 @@
 import type { JSX } from 'preact';
-import { useSignal } from '@preact/signals';
 import { formatPath, type Change, type Plain, type TraceEvent } from '../../engine/index.js';
 import { valueAt } from '../../engine/trace/changes.js';
 import { formatPlain } from '../model/format-plain.js';
 import type { NodeImage } from '../model/node-states.js';
 import type { RunModel } from '../model/run-model.js';
-import { Figures, hasFigures } from './figures.js';
+import { Figures } from './figures.js';
+import { Overview } from './overview.js';
 import { PlainTree, pathKey } from './plain-tree.js';
 import { RoleGlyph } from './shapes.js';
+import { FIELDS, FIGURE, stateViews } from './state-views.js';
 import { useOfRun, useRun } from './view-context.js';
 
 const ALL = '*';
@@ -17,22 +18,25 @@ const LOOK_BACK_MAX = 500;
 
 /** Every node's state at the cursor, and what the last step changed in it. */
 export function StatePanel(): JSX.Element {
-  const { model, player, pinnedNode } = useRun();
+  const { model, player, pinnedNode, stateView } = useRun();
   const followed = useOfRun(() => nodeOfInterest(model, player.cursor.value));
   const shown = pinnedNode.value ?? followed.value;
-  const isDrawn = model.hasStates && hasFigures(model.record.header.protocol);
-  const asFields = useSignal(false);
+  const views = stateViews(model);
   const choice = (
     <div class="segmented" role="group" aria-label="Show states as">
-      <button type="button" aria-pressed={!asFields.value} onClick={() => (asFields.value = false)}>
-        figure
-      </button>
-      <button type="button" aria-pressed={asFields.value} onClick={() => (asFields.value = true)}>
-        fields
-      </button>
+      {views.map((name) => (
+        <button
+          type="button"
+          key={name}
+          aria-pressed={stateView.value === name}
+          onClick={() => (stateView.value = name)}
+        >
+          {name}
+        </button>
+      ))}
     </div>
   );
-  if (isDrawn && !asFields.value) {
+  if (stateView.value !== FIELDS) {
     return (
       <section class="panel state" aria-labelledby="state-title">
         <header class="panel-head">
@@ -40,7 +44,7 @@ export function StatePanel(): JSX.Element {
           {choice}
         </header>
         <div class="scroll-y" tabIndex={0} role="group" aria-label="State of all nodes" id="state-panel">
-          <Figures />
+          {stateView.value === FIGURE ? <Figures /> : <Overview name={stateView.value} />}
         </div>
       </section>
     );
@@ -49,7 +53,7 @@ export function StatePanel(): JSX.Element {
     <section class="panel state" aria-labelledby="state-title">
       <header class="panel-head">
         <h2 id="state-title">State</h2>
-        {isDrawn ? choice : null}
+        {views.length > 1 ? choice : null}
         <label class="inline-label">
           <input
             type="checkbox"

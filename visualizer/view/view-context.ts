@@ -15,6 +15,8 @@ export interface ViewContext {
   readonly pinnedNode: Signal<string | null>;
   /** The event that sent the message which was clicked; null for none. */
   readonly pinnedMessage: Signal<number | null>;
+  /** One of `stateViews`. */
+  readonly stateView: Signal<string>;
   readonly helpOpen: Signal<boolean>;
   /** Are heartbeats drawn as bands, and not as messages? */
   readonly foldsHeartbeats: Signal<boolean>;

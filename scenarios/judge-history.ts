@@ -26,20 +26,20 @@ import { judgeOperations, judgeTransactions, judgeWorkload } from '../checkers/j
 import { countsTime } from '../checkers/transactions/levels.js';
 import type { Micros, Value } from '../engine/index.js';
 import { InternalError, UsageError } from '../engine/errors.js';
-import { nearest } from '../scenarios/nearest.js';
-import { judgeTransactionsWithout, judgeWithout, type JudgedWith } from './beginnings.js';
+import { nearest } from './nearest.js';
+import { judgeTransactionsWithout, judgeWithout, type JudgedWith } from './history-beginnings.js';
 
 /** What a history is to be judged by, as it was asked for. */
 export interface Asked {
   readonly model: string | undefined;
   readonly consistency: string | undefined;
-  readonly staleness: StalenessBound | undefined;
-  readonly settleUs: Micros | undefined;
+  readonly staleness?: StalenessBound | undefined;
+  readonly settleUs?: Micros | undefined;
   /** What objects hold at first; undefined: their reads tell. */
-  readonly initial: Value | undefined;
-  readonly nil: 'absent' | 'unknown' | undefined;
-  readonly budget: Partial<Budget>;
-  readonly everyKey: boolean;
+  readonly initial?: Value | undefined;
+  readonly nil?: 'absent' | 'unknown' | undefined;
+  readonly budget?: Partial<Budget>;
+  readonly everyKey?: boolean;
   readonly shouldStop: () => boolean;
 }
 
@@ -86,7 +86,7 @@ function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: As
     const hint = `leave --consistency out: ${workload.name} defines the properties itself`;
     throw new UsageError('consistency', `${workload.name} is a workload, and has no levels`, hint);
   }
-  const judgement = judgeWorkload(history, workload, { budget: asked.budget, shouldStop: asked.shouldStop });
+  const judgement = judgeWorkload(history, workload, { budget: asked.budget ?? {}, shouldStop: asked.shouldStop });
   return { judgement, model: undefined };
 }
 
@@ -107,7 +107,7 @@ function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): 
       consistency: level as IsolationLevel | typeof ALL,
       hasTimes,
       initial,
-      budget: asked.budget,
+      budget: asked.budget ?? {},
       shouldStop: asked.shouldStop,
     });
   return { ...judgeTransactionsWithout(history, asked.initial, judge), model: undefined };
@@ -120,7 +120,7 @@ function judgeObjects({ history }: ReadHistory, asked: Asked): Judged {
   }
   const level = asked.consistency ?? 'linearizable';
   checkLevel(level, [...CONSISTENCY_LEVELS, ALL], 'consistency level', Object.keys(isolationLevels), 'of transactions');
-  const { staleness, settleUs, budget, everyKey, shouldStop } = asked;
+  const { staleness, settleUs, budget = {}, everyKey = false, shouldStop } = asked;
   const options = {
     everyKey,
     shouldStop,

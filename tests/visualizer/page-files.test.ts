@@ -1,0 +1,131 @@
+import { readFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Workplace } from '../cli/workplace.js';
+import { browserMissing, digestIn, launchBrowser, openAddress, openPage, type OpenedPage } from './page-browser.js';
+
+const RUN = ['raft/bug-stale-read', '--seed', '2', '--bug', 'reads-local'];
+const SOON = { timeout: 30_000 };
+
+async function drop(page: Page, name: string, content: string | Uint8Array): Promise<void> {
+  await page.evaluate(
+    ([file, bytes]) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([new Uint8Array(bytes)], file));
+      dispatchEvent(new DragEvent('drop', { dataTransfer }));
+    },
+    [name, [...Buffer.from(content)]] as const,
+  );
+}
+
+describe.skipIf(browserMissing)('files and the page', () => {
+  let browser: Browser;
+  let opened: OpenedPage;
+  let place: Workplace;
+  let digest: string;
+  const textOf = (file: string): string => readFileSync(place.path(file), 'utf8');
+
+  beforeAll(async () => {
+    place = new Workplace();
+    const files = ['--trace', 'run.jsonl', '--trace-level', 'states', '--history', 'seen.edn'];
+    ({ digest } = JSON.parse((await place.run(['run', ...RUN, ...files, '--json'])).stdout) as { digest: string });
+    browser = await launchBrowser();
+    opened = await openAddress(browser, '#scenario=raft/bug-stale-read&seed=2&bug=reads-local');
+    await opened.page.keyboard.press('0');
+  });
+  afterAll(async () => {
+    await opened.close();
+    await browser.close();
+    await place.remove();
+  });
+
+  async function exported(name: string): Promise<Buffer> {
+    const { page } = opened;
+    await page.getByRole('button', { name: 'export', exact: true }).click();
+    const saved = page.waitForEvent('download');
+    await page.getByRole('button', { name }).click();
+    return readFileSync(await (await saved).path());
+  }
+
+  it.each([
+    ['.svg', 'svg'],
+    ['Mermaid', 'mermaid'],
+    ['perfetto', 'perfetto'],
+    ['ShiViz', 'shiviz'],
+    ['Apalache', 'itf'],
+    ['etcd-io', 'etcd-trace'],
+  ])('the menu saves %s as the command writes it', async (name, form) => {
+    await place.run(['export', 'run.jsonl', '--to', form, '--out', form]);
+    expect(String(await exported(name))).toBe(textOf(form));
+  });
+
+  it('the menu saves a picture in dots, a repro, and a page that opens the same run', async () => {
+    const png = await exported('.png');
+    expect([png.toString('latin1', 1, 4), png.readUInt32BE(16)]).toEqual(['PNG', 1_800]);
+    place.write('saved.json', String(await exported('a repro')));
+    expect((await place.run(['replay', 'saved.json'])).stdout).toContain(digest);
+    const again = await openPage(browser, String(await exported('.html')));
+    expect(await digestIn(again.page)).toBe(digest);
+    expect([...again.complaints, ...opened.complaints]).toEqual([]);
+    await again.close();
+  });
+
+  it('shows a scenario, a trace in gzip, and a repro in UTF-16 that are dropped on it', async () => {
+    const { page } = opened;
+    const scenario = 'name: dropped\nsummary: Three servers.\nprotocol: raft\nnodes: 3\nuntil: 1s\n';
+    await place.run(['export', 'run.jsonl', '--to', 'repro', '--out', 'run.json']);
+    const files = {
+      'run.jsonl.gz': gzipSync(textOf('run.jsonl')),
+      'run.json': Buffer.from(`\ufeff${textOf('run.json')}`, 'utf16le'),
+    };
+    for (const [name, content] of Object.entries(files)) {
+      await drop(page, 'MINE.YML', scenario);
+      await expect.poll(() => page.locator('h1').innerText(), SOON).toBe('dropped');
+      await drop(page, name, content);
+      await expect.poll(() => digestIn(page), SOON).toBe(digest);
+    }
+  });
+
+  it('judges a history that is dropped on it, by the model and the level that are chosen', async () => {
+    const { page, complaints } = opened;
+    const verdict = (): Promise<string> => page.frameLocator('iframe').locator('h1').innerText();
+    await drop(page, 'seen.edn', textOf('seen.edn'));
+    await expect.poll(verdict, SOON).toMatch(/^✗ .*not linearizable/);
+    expect(await page.getByLabel('model').locator('option').allInnerTexts()).not.toContain('queue');
+    await page.getByLabel('level').selectOption('sequential');
+    await expect.poll(verdict, SOON).toMatch(/^✓ .*sequential/);
+    expect(complaints).toEqual([]);
+  });
+
+  it('the values of a history stay text', async () => {
+    const { page, complaints } = opened;
+    const value = '</script><img src=x onerror=alert(1)>';
+    const events = [
+      { type: 'invoke', process: 0, f: 'write', value: 1 },
+      { type: 'ok', process: 0, f: 'write', value: 1 },
+      { type: 'invoke', process: 0, f: 'read', value: null },
+      { type: 'ok', process: 0, f: 'read', value },
+    ];
+    await drop(page, '<b>.jsonl', events.map((event) => JSON.stringify(event)).join('\n'));
+    await expect.poll(() => page.locator('h1').innerText(), SOON).toBe('<b>.jsonl');
+    await expect.poll(() => page.frameLocator('iframe').locator('main').innerText(), SOON).toContain('</script><img');
+    expect(await page.frameLocator('iframe').locator('img').count()).toBe(0);
+    expect(complaints).toEqual([]);
+  });
+
+  it.each([
+    ['notes.txt', 'hello', 'a history'],
+    [
+      'odd.jsonl',
+      '{"type":"invoke","process":0,"f":"fly","value":1}',
+      'no model takes the operations of odd.jsonl: fly',
+    ],
+    ['latin.yaml', Uint8Array.of(0x61, 0xe4, 0x62), 'no text in UTF-8'],
+    ['cut.gz', gzipSync('name: x').subarray(0, 14), 'damaged or cut off'],
+    ['mine.ts', 'export {}', 'npx splitbrain open mine.ts'],
+  ])('says why %s cannot be shown', async (name, content, says) => {
+    await drop(opened.page, name, content);
+    await expect.poll(() => opened.page.locator('main').innerText(), SOON).toContain(says);
+  });
+});

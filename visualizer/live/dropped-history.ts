@@ -1,0 +1,84 @@
+import {
+  CheckError,
+  CONSISTENCY_LEVELS,
+  isolationLevels,
+  models,
+  readHistory,
+  workloadOf,
+  type EvidenceData,
+  type IsolationLevel,
+  type ReadHistory,
+} from '../../checkers/index.js';
+import { countsTime } from '../../checkers/transactions/levels.js';
+import { UsageError } from '../../engine/index.js';
+import { evidenceOf, judgeHistory, type Judged } from '../../scenarios/judge-history.js';
+
+/** What a history can be judged by, the likeliest first. A list is empty where the history leaves no choice. */
+export interface HistoryChoices {
+  readonly file: string;
+  readonly models: readonly string[];
+  readonly levels: readonly string[];
+}
+
+/** A model is tried on so many events, to see whether it takes them. */
+const TRIED_EVENTS = 1_000;
+/** Then the verdict is `undecided`; the command can go on for longer. */
+const JUDGING_MS_MAX = 20_000;
+
+/** A history from a file, judged as `splitbrain check` judges it. */
+export class DroppedHistory {
+  private readonly read: ReadHistory;
+
+  /** @throws FormatError with the place of a mistake */
+  constructor(
+    text: string,
+    private readonly file: string,
+  ) {
+    this.read = readHistory([text], { file });
+  }
+
+  choices(): HistoryChoices {
+    const { file } = this;
+    const { history, hasTimes } = this.read;
+    if (workloadOf(history) !== undefined) return { file, models: [], levels: [] };
+    if (history.some(({ f }) => f === 'txn')) {
+      const levels = (Object.keys(isolationLevels) as IsolationLevel[]).filter(
+        (level) => hasTimes || !countsTime(level),
+      );
+      return { file, models: [], levels: ['all', ...levels] };
+    }
+    const fitting = models.map(({ name }) => name).filter((name) => this.fits(name));
+    if (fitting.length > 0) return { file, models: fitting, levels: [...CONSISTENCY_LEVELS, 'all'] };
+    const names = [...new Set(history.map(({ f }) => f))].slice(0, 8).join(', ');
+    throw new UsageError(
+      'model',
+      `no model takes the operations of ${file}: ${names}`,
+      '`splitbrain check --model` tells why',
+    );
+  }
+
+  /** @param model one of `choices`, as the level is; empty where there is none to choose */
+  evidence(model: string, level: string): EvidenceData {
+    const end = performance.now() + JUDGING_MS_MAX;
+    const judged = this.judge(this.read, model, level, () => performance.now() > end);
+    return evidenceOf(judged, this.read.history);
+  }
+
+  private fits(model: string): boolean {
+    try {
+      this.judge({ ...this.read, history: this.read.history.slice(0, TRIED_EVENTS) }, model, '', () => true);
+      return true;
+    } catch (error) {
+      if (error instanceof UsageError || error instanceof CheckError) return false;
+      throw error;
+    }
+  }
+
+  private judge(read: ReadHistory, model: string, level: string, shouldStop: () => boolean): Judged {
+    return judgeHistory(read, this.file, {
+      model: model === '' ? undefined : model,
+      consistency: level === '' ? undefined : level,
+      shouldStop,
+    });
+  }
+}

@@ -69,6 +69,11 @@ export function judgeHistory(read: ReadHistory, shown: string, asked: Asked): Ju
   return located(read, shown, () => (ofTransactions ? judgeAsTransactions(read, asked) : judgeObjects(read, asked)));
 }
 
+/** The strongest level that a history with or without times can be judged by. */
+export function usualIsolationLevel(hasTimes: boolean): IsolationLevel {
+  return hasTimes ? 'strict-serializable' : STRONGEST_WITHOUT_TIMES;
+}
+
 /** What a picture of the verdict shows. */
 export function evidenceOf({ judgement, model }: Judged, history: ReadHistory['history']): EvidenceData {
   return evidenceData({ history, judgement, model });
@@ -92,7 +97,7 @@ function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: As
 
 function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): Judged {
   refuseUnused({ ...asked, initial: undefined }, 'the operations are transactions, which take null for nothing');
-  const level = asked.consistency ?? (hasTimes ? 'strict-serializable' : STRONGEST_WITHOUT_TIMES);
+  const level = asked.consistency ?? usualIsolationLevel(hasTimes);
   const known = [...Object.keys(isolationLevels), ALL];
   checkLevel(level, known, 'isolation level', CONSISTENCY_LEVELS, 'of single operations');
   if (!hasTimes && level !== ALL && countsTime(level as IsolationLevel))

@@ -91,6 +91,8 @@ describe.skipIf(browserMissing)('files and the page', () => {
     const { page, complaints } = opened;
     const verdict = (): Promise<string> => page.frameLocator('iframe').locator('h1').innerText();
     await drop(page, 'seen.edn', textOf('seen.edn'));
+    await page.getByText('which one is meant?').waitFor();
+    await page.getByLabel('model').selectOption('kv');
     await expect.poll(verdict, SOON).toMatch(/^✗ .*not linearizable/);
     expect(await page.getByLabel('model').locator('option').allInnerTexts()).not.toContain('queue');
     await page.getByLabel('level').selectOption('sequential');
@@ -109,6 +111,7 @@ describe.skipIf(browserMissing)('files and the page', () => {
     ];
     await drop(page, '<b>.jsonl', events.map((event) => JSON.stringify(event)).join('\n'));
     await expect.poll(() => page.locator('h1').innerText(), SOON).toBe('<b>.jsonl');
+    await page.getByLabel('model').selectOption('register');
     await expect.poll(() => page.frameLocator('iframe').locator('main').innerText(), SOON).toContain('</script><img');
     expect(await page.frameLocator('iframe').locator('img').count()).toBe(0);
     expect(complaints).toEqual([]);

@@ -11,9 +11,9 @@ import {
 } from '../../checkers/index.js';
 import { countsTime } from '../../checkers/transactions/levels.js';
 import { UsageError } from '../../engine/index.js';
-import { evidenceOf, judgeHistory, type Judged } from '../../scenarios/judge-history.js';
+import { evidenceOf, judgeHistory, usualIsolationLevel, type Judged } from '../../scenarios/judge-history.js';
 
-/** What a history can be judged by, the likeliest first. A list is empty where the history leaves no choice. */
+/** What a history can be judged by; of the levels, the usual one first. A list is empty where the history leaves no choice. */
 export interface HistoryChoices {
   readonly file: string;
   readonly models: readonly string[];
@@ -45,7 +45,7 @@ export class DroppedHistory {
       const levels = (Object.keys(isolationLevels) as IsolationLevel[]).filter(
         (level) => hasTimes || !countsTime(level),
       );
-      return { file, models: [], levels: ['all', ...levels] };
+      return { file, models: [], levels: [...new Set([usualIsolationLevel(hasTimes), ...levels, 'all'])] };
     }
     const fitting = models.map(({ name }) => name).filter((name) => this.fits(name));
     if (fitting.length > 0) return { file, models: fitting, levels: [...CONSISTENCY_LEVELS, 'all'] };

@@ -10,17 +10,22 @@ export interface HistoryVerdictProps extends HistoryChoices {
   readonly judge: (model: string, level: string) => Promise<string>;
 }
 
+const UNCHOSEN = 'choose …';
+
 type Judged = { readonly page: string } | { readonly problem: string };
 
 /** A history that was dropped on the page: what it is judged by, and the verdict. */
 export function HistoryVerdict({ file, models, levels, judge }: HistoryVerdictProps): JSX.Element {
-  const model = useSignal(models[0] ?? '');
+  // Adds and reads are those of a set, or of a counter: a guess could blame a history that is right.
+  const offered = models.length > 1 ? [UNCHOSEN, ...models] : models;
+  const model = useSignal(offered[0] ?? '');
   const level = useSignal(levels[0] ?? '');
   const judged = useSignal<Judged | null>(null);
   useEffect(() => {
     document.title = `${file} · splitbrain`;
     let isWanted = true;
     judged.value = null;
+    if (model.value === UNCHOSEN) return;
     void judge(model.value, level.value)
       .then(
         (page): Judged => ({ page }),
@@ -35,7 +40,7 @@ export function HistoryVerdict({ file, models, levels, judge }: HistoryVerdictPr
       <header>
         <Brand />
         <h1>{file}</h1>
-        <Choice says="model" among={models} chosen={model} />
+        <Choice says="model" among={offered} chosen={model} />
         <Choice says="level" among={levels} chosen={level} />
         {found !== null && 'page' in found ? (
           <button type="button" onClick={() => saveFile(`${file}.html`, new Blob([found.page], { type: 'text/html' }))}>
@@ -44,7 +49,9 @@ export function HistoryVerdict({ file, models, levels, judge }: HistoryVerdictPr
         ) : null}
       </header>
       {found === null ? (
-        <p role="status">judging …</p>
+        <p role="status">
+          {model.value === UNCHOSEN ? 'Several models take these operations: which one is meant?' : 'judging …'}
+        </p>
       ) : 'page' in found ? (
         <iframe title="The verdict" sandbox="allow-scripts" srcdoc={found.page} />
       ) : (

@@ -13,8 +13,8 @@ export interface ShrinkingOptions {
   readonly workers: number;
 }
 
-/** Most planted bugs of the catalogue are as small as they get after 700 runs. */
-export const SHRINK_RUNS = 2_500;
+/** Most planted bugs of the catalogue are as small as they get after 1,000 runs. */
+export const SHRINK_RUNS = 5_000;
 
 /**
  * Makes a failure small, on all workers. If a run ends differently at the two speeds of the engine, that is its failure.

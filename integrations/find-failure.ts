@@ -18,7 +18,7 @@ export interface FoundFailure {
   readonly small: ShrinkState | null;
 }
 
-const SHRINK_RUNS = 2_500;
+const SHRINK_RUNS = 5_000;
 /** Of processor time, so that a busy machine finds the same. A person waits for it, beside the search. */
 const SHRINK_MS = 10_000;
 

@@ -1,5 +1,6 @@
 import { AleaGenerators } from './alea-generators.js';
 import { ReplayMismatch } from '../errors.js';
+import type { Micros } from '../time.js';
 
 /**
  * The dull choice of a stream is the value with which nothing interesting happens. It depends on how the choice is used: a loss of
@@ -51,6 +52,8 @@ export interface ChoicesOptions {
   readonly overrides?: ReadonlyMap<string, number | 'dull'>;
   /** For choices that `overrides` does not name: drawn as usual, or the dull choice. */
   readonly missing?: 'usual' | 'dull';
+  /** Hears of each choice that is not replayed, and returns the value that the run takes. @param stream its name: `label scope` */
+  readonly revise?: (value: number, stream: string, dull: number, now: Micros) => number;
   /** How many times likelier than its nature a branch marked with `node.rarely` is taken: probability, default 0.001. */
   readonly rarely?: number;
 }
@@ -72,6 +75,7 @@ export class Choices {
   private readonly replaying: ChoiceLog | null;
   private readonly overrides: ReadonlyMap<string, number | 'dull'> | null;
   private readonly missingIsDull: boolean;
+  private readonly revise: ChoicesOptions['revise'];
   private isForked = false;
   /** Nothing is recorded, replayed or overridden: draw and be gone. */
   readonly plain: boolean;
@@ -85,13 +89,16 @@ export class Choices {
   constructor(
     private seed: string,
     options: ChoicesOptions = {},
+    private readonly now: () => Micros = () => 0,
   ) {
     this.log = options.record === true ? emptyChoiceLog() : null;
     this.replaying = options.replay ?? null;
     this.overrides = options.overrides ?? null;
     this.missingIsDull = options.missing === 'dull';
     this.rarely = options.rarely ?? RARELY;
-    this.plain = this.log === null && this.replaying === null && this.overrides === null && !this.missingIsDull;
+    this.revise = options.revise;
+    const isChosen = this.overrides !== null || this.missingIsDull || this.revise !== undefined;
+    this.plain = this.log === null && this.replaying === null && !isChosen;
   }
 
   /** Makes a stream. A caller that draws often keeps the stream. */
@@ -157,11 +164,12 @@ export class Choices {
       value = this.replayed(this.replaying, name);
     } else {
       const key = `${name}#${stream.count}`;
-      const override = this.isForked ? undefined : this.overrides?.get(key);
+      const override = this.isForked || this.overrides?.size === 0 ? undefined : this.overrides?.get(key);
       // The stream advances in any case, so that overriding one choice leaves the later ones as they are.
       const drawn = this.missingIsDull && !this.isForked ? stream.dull : this.generate(stream);
       if (override !== undefined) this.used.add(key);
       value = override === 'dull' ? stream.dull : (override ?? drawn);
+      if (this.revise !== undefined) value = this.revise(value, name, stream.dull, this.now());
     }
     if (this.log !== null) {
       if (stream.recorded < 0) stream.recorded = this.log.streams.push(name) - 1;

@@ -64,7 +64,7 @@ export class Kernel {
     readonly timerNames: Interner,
     network: NetworkOptions,
   ) {
-    this.choices = new Choices(config.seed, config.choices);
+    this.choices = new Choices(config.seed, config.choices, () => this.now);
     // The changes of a step can only be told where states are values.
     this.recorded = config.speed === 'recorded' || config.trace === 'states';
     this.valueStates = this.recorded || config.live === true;

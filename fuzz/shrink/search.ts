@@ -1,13 +1,14 @@
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro.js';
 import type { Outcome } from './outcome.js';
+import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.js';
 import type { WrittenOut } from './written-out.js';
 
 /** Runs repros for the shrinker: several at once, on workers. */
 export interface ShrinkHost {
   /** In the order of the repros. One that makes no sense has not failed. */
-  run(repros: readonly Repro[]): Promise<readonly Outcome[]>;
-  writeOut(repro: Repro): Promise<WrittenOut>;
+  run(repros: readonly Candidate[]): Promise<readonly Outcome[]>;
+  writeOut(repro: Candidate): Promise<WrittenOut>;
   stopped(): boolean;
 }
 
@@ -27,16 +28,32 @@ export interface ShrinkState {
 /** So many candidates run at once, on however many workers: which of them is taken must not depend on the machine. */
 const AT_ONCE = 8;
 /** A run with more events counts as several: so the search ends in time, and where it ends depends on no clock. */
-const EVENTS_MAX = 4_000;
+const EVENTS_MAX = 2_000;
+/** With more choices that matter, a run is no easier to understand than with the ones that its seed draws. */
+export const NAMED_MAX = 40;
+/** Of more named choices than this, some are sure to get another number when the plan changes. */
+const BY_NUMBER_MAX = 20;
+
+interface PlacedCandidate {
+  readonly candidate: Candidate;
+  /** Among all that were offered. */
+  readonly place: number;
+}
+
+export function namedChoices({ overrides = {} }: Repro): number {
+  return Object.keys(overrides).length;
+}
 
 /** The smallest repro so far. Another one takes its place only if it shows the same failure, so that the search can end at any time. */
 export class Search {
   /** With so many seeds each plan is tried. */
   rolls = 1;
+  /** Is each plan tried with the choices that the best run made at the same times, and with no seed? */
+  keepsTimes = false;
+  private written: { readonly of: Repro; readonly out: WrittenOut } | null = null;
   private runs = 1;
   /** As `runs`, but a long run counts as several. */
   private spent = 1;
-  private spentMax: number;
   /** The longest that a run of the best may have had. */
   private until = 0;
   /** Repros that did not show the failure, without their ends, and how long they ran. */
@@ -49,9 +66,7 @@ export class Search {
     public outcome: Outcome,
     private readonly host: ShrinkHost,
     private readonly options: ShrinkOptions,
-  ) {
-    this.spentMax = options.runsMax;
-  }
+  ) {}
 
   /** @returns null where the repro does not fail */
   static async from(repro: Repro, host: ShrinkHost, options: ShrinkOptions): Promise<Search | null> {
@@ -78,34 +93,47 @@ export class Search {
     this.outcome = outcome;
   }
 
-  /** Tries something that may take so many runs. */
-  async within(runs: number, attempt: () => Promise<void>): Promise<void> {
-    this.spentMax = Math.min(this.options.runsMax, this.spent + runs);
-    await attempt();
-    this.spentMax = this.options.runsMax;
-  }
-
-  writeOut(): Promise<WrittenOut> {
-    return this.host.writeOut(this.best);
+  async writeOut(): Promise<WrittenOut> {
+    if (this.written?.of !== this.best) this.written = { of: this.best, out: await this.host.writeOut(this.best) };
+    return this.written.out;
   }
 
   /** The first candidate that shows the same failure is the best from now on. @returns its place, or -1 */
-  async take(candidates: readonly Repro[]): Promise<number> {
-    const untried = candidates.filter((one) => !this.isTried(one));
-    for (let at = 0; at < untried.length; at += AT_ONCE) {
-      if (this.host.stopped() || this.spent >= this.spentMax) return -1;
-      const some = untried.slice(at, at + AT_ONCE);
-      const outcomes = await this.host.run(some);
+  async take(candidates: Iterable<Candidate>): Promise<number> {
+    for (const batch of this.untried(candidates)) {
+      if (this.host.stopped() || this.spent >= this.options.runsMax) return -1;
+      const outcomes = await this.host.run(batch.map(({ candidate }) => candidate));
       this.count(outcomes);
-      const found = await this.firstOf(some, outcomes);
-      for (const one of found < 0 ? some : some.slice(0, found)) this.failedToFail.set(withoutEnd(one), endOf(one));
-      if (found >= 0) {
-        this.best = some[found]!;
-        this.outcome = outcomes[found]!;
-        this.until = Math.max(this.until, this.best.plan?.until ?? 0);
-      }
+      const found = await this.takeFirst(batch, outcomes);
       this.options.progress?.(this.state());
-      if (found >= 0) return candidates.indexOf(untried[at + found]!);
+      if (found >= 0) return found;
+    }
+    return -1;
+  }
+
+  /** In batches, and only as far as they are asked for. */
+  private *untried(candidates: Iterable<Candidate>): Generator<readonly PlacedCandidate[]> {
+    let [batch, place]: [PlacedCandidate[], number] = [[], 0];
+    for (const candidate of candidates) {
+      if (candidate.like !== undefined || !this.isTried(candidate)) batch.push({ candidate, place });
+      place++;
+      if (batch.length < AT_ONCE) continue;
+      yield batch;
+      batch = [];
+    }
+    if (batch.length > 0) yield batch;
+  }
+
+  private async takeFirst(batch: readonly PlacedCandidate[], outcomes: readonly Outcome[]): Promise<number> {
+    for (const [i, { candidate, place }] of batch.entries()) {
+      const outcome = outcomes[i]!;
+      const repro = outcome.cause === this.found.outcome.cause ? await this.asRepro(candidate) : null;
+      if (repro !== null && (await this.breaksNothingElse(outcome, repro))) {
+        this.backTo({ best: repro, outcome });
+        this.until = Math.max(this.until, repro.plan?.until ?? 0);
+        return place;
+      }
+      if (candidate.like === undefined) this.failedToFail.set(withoutEnd(candidate), endOf(candidate));
     }
     return -1;
   }
@@ -121,31 +149,50 @@ export class Search {
     return until !== undefined && (this.found.outcome.isMissing ? until === endOf(repro) : endOf(repro) <= until);
   }
 
-  /** As `take`. Where chance is rolled again, a plan has several seeds to fail with. */
+  /** As `take`. Each plan is tried with several ways of chance. */
   async takePlans(plans: readonly RunPlan[]): Promise<number> {
-    // Without chance, all seeds are alike.
-    const rolls = this.best.others === 'dull' ? 1 : this.rolls;
-    const found = await this.take(
-      plans.flatMap((plan) =>
-        Array.from({ length: rolls }, (_, roll) => ({ ...this.best, plan, seed: this.seedOf(roll) })),
-      ),
-    );
-    return found < 0 ? found : Math.floor(found / rolls);
+    if (plans.length === 0) return -1;
+    const ways = await this.waysOfChance();
+    const found = await this.take(plans.flatMap((plan) => ways.map((way) => ({ ...way, plan }))));
+    return found < 0 ? found : Math.floor(found / ways.length);
   }
 
-  private seedOf(roll: number): string {
+  private async waysOfChance(): Promise<readonly Candidate[]> {
+    const { best } = this;
+    const named = namedChoices(best);
+    if (best.others !== 'dull' && !this.keepsTimes)
+      return Array.from({ length: this.rolls }, (_, roll) => ({ ...best, seed: this.seedOf(roll) }));
+    // Without chance, all seeds are alike.
+    if (best.others === 'dull' && named === 0) return [best];
+    const timed = this.withChoices((await this.writeOut()).choices);
+    return best.others === 'dull' && named <= BY_NUMBER_MAX ? [best, timed] : [timed];
+  }
+
+  /** The best repro, in which chance does what it did at the nearest time. */
+  withChoices(like: TimedChoices): Candidate {
+    return { ...this.best, others: 'dull', overrides: {}, like };
+  }
+
+  /** Other seeds than the one that was found; 0 is the present one. */
+  seedOf(roll: number): string {
     return roll === 0 ? this.best.seed : `${this.found.repro.seed}/${roll}`;
   }
 
-  private async firstOf(candidates: readonly Repro[], outcomes: readonly Outcome[]): Promise<number> {
-    for (const [at, outcome] of outcomes.entries()) if (await this.isSame(outcome, candidates[at]!)) return at;
-    return -1;
+  /** With its choices by their keys. Null where few were named, and now many would be: one choice has been taken for all that follow it. */
+  private async asRepro(candidate: Candidate): Promise<Repro | null> {
+    const { like, ...rest } = candidate;
+    if (like === undefined) return candidate;
+    const out = await this.host.writeOut(candidate);
+    const repro = { ...rest, overrides: overridesOf(out.choices) };
+    const wereFew = this.best.others === 'dull' && namedChoices(this.best) <= NAMED_MAX;
+    if (wereFew && namedChoices(repro) > NAMED_MAX) return null;
+    this.written = { of: repro, out };
+    return repro;
   }
 
-  /** The same cause, and nothing else that would break without it. */
-  private async isSame(outcome: Outcome, candidate: Repro): Promise<boolean> {
+  /** Would the run pass without the cause? */
+  private async breaksNothingElse(outcome: Outcome, candidate: Repro): Promise<boolean> {
     const { found } = this;
-    if (outcome.cause !== found.outcome.cause) return false;
     return found.isPlanted ? this.needsItsBug(candidate) : isWithin(outcome.marks, found.outcome.marks);
   }
 

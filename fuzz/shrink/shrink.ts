@@ -2,22 +2,16 @@ import type { Fault, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro.js';
 import { withoutNeedless } from './delta.js';
-import { messageChoice, messageFault } from './message-faults.js';
+import { fewerChoices } from './fewer-choices.js';
 import { BOLDLY, PLAINER, plainerChoices, type Plainer } from './plainer.js';
 import { idleInsteadOfBusy } from './idle-instead-of-busy.js';
 import { mergedLinks } from './merged-links.js';
 import { mergedStops } from './merged-stops.js';
 import { oneByOne } from './one-by-one.js';
 import type { WrittenOut } from './written-out.js';
-import { Search, type ShrinkHost, type ShrinkOptions, type ShrinkState } from './search.js';
+import { NAMED_MAX, namedChoices, Search, type ShrinkHost, type ShrinkOptions, type ShrinkState } from './search.js';
 
-/** With more choices that matter, a run is no easier to understand than with the ones that its seed draws. */
-const TOLD_MAX = 40;
 const ROUNDS_MAX = 4;
-/** Where more runs than this leave many choices that matter, more of them would, too. */
-const DULL_RUNS_MAX = 500;
-/** If chance did something to more messages than this, all of that becomes faults, or none. */
-const TOLD_ALONE_MAX = 5;
 /** So many operations and faults a reader takes in at once. */
 const FEW = 12;
 /** The first look at a long list. */
@@ -29,6 +23,8 @@ const ROLLS = 4;
 /** If as many as this are left, the failure takes luck: then each plan has more seeds to fail with. */
 const STUBBORN = 8;
 const ROLLS_OF_STUBBORN = 16;
+/** So many are tried for a small plan that has come from a failure with many named choices. */
+const SEEDS = 64;
 /** So many may be there only because a protocol does something after every so many operations, or to pass the time. */
 const SEVERAL = 4;
 
@@ -63,9 +59,9 @@ class Shrinker {
     await this.staySurvivable();
     search.rolls = ROLLS;
     await this.roughly();
-    if (this.size > FEW) await this.roughlyUponEvents();
     if (this.size > FEW) await this.smallerNumbers(numbers);
-    if (this.size > FEW) await this.withoutChance();
+    if (this.size >= SEVERAL) await this.keepingTimes();
+    if (this.size > FEW) await this.roughlyUponEvents();
     await this.untilNothingChanges(async () => {
       await this.endSooner();
       await this.plainer(BOLDLY);
@@ -88,7 +84,7 @@ class Shrinker {
       if (this.size < size) await this.finely();
       if (this.size >= size) search.backTo(fine);
     }
-    await this.backToChoices();
+    await this.withSeed();
     await this.timeAfterwards();
   }
 
@@ -111,19 +107,29 @@ class Shrinker {
   }
 
   /**
-   * Where a failure takes luck, each operation that is left out changes the latencies of others, and few plans fail. So chance takes its dullest way
-   * first, but for the choices that matter, and each operation has the time at which it was asked: then the others can go.
+   * Where a failure takes luck, each operation that is left out changes the choices after it, and few plans fail. So each operation keeps the time
+   * at which it was asked, and each choice the time at which it was made: then all can go that has no part in the failure.
    */
-  private async withoutChance(): Promise<void> {
+  private async keepingTimes(): Promise<void> {
     const { search } = this;
-    const { rolls } = search;
-    search.rolls = 1;
-    await search.within(DULL_RUNS_MAX, () => this.dullChoices());
-    if (search.best.others === 'dull') {
-      await this.asTimed();
-      await this.leaveOut();
-    }
-    search.rolls = rolls;
+    const before = search.now();
+    if (before.best.plan === undefined) return;
+    search.keepsTimes = true;
+    await this.asTimed();
+    await this.leaveOut();
+    search.keepsTimes = false;
+    await this.withSeed();
+    // Where something never happens, a failure needs a seed: see `fewerChoices`.
+    if (before.outcome.isMissing && search.best.others === 'dull') search.backTo(before);
+  }
+
+  /** A seed in place of hundreds of named choices. It may take a little longer to fail. */
+  private async withSeed(): Promise<void> {
+    const { search, found } = this;
+    const { others, overrides: _, plan, ...rest } = search.best;
+    if (others !== 'dull' || plan === undefined || namedChoices(search.best) <= NAMED_MAX) return;
+    const longer = { ...plan, until: Math.min(found!.until, 2 * plan.until) };
+    await search.take(Array.from({ length: SEEDS }, (_, i) => ({ ...rest, plan: longer, seed: search.seedOf(i + 1) })));
   }
 
   /** Without any chance, and with nothing that happens at the same time by chance. */
@@ -146,9 +152,8 @@ class Shrinker {
     this.search.rolls = 1;
     await this.untilNothingChanges(async () => {
       await this.endSooner();
-      await this.dullChoices();
+      await fewerChoices(this.search);
       await this.leaveOut();
-      await this.tellMessages();
       await this.plainer(PLAINER);
       await this.plainerChoices();
       await this.usualOptions();
@@ -295,72 +300,6 @@ class Shrinker {
     );
   }
 
-  /**
-   * Chance takes the dullest way everywhere, but for the choices that the failure needs. What should happen by the end may need chance: a
-   * node that always compares its data with the same neighbour never hears of the others'.
-   */
-  private async dullChoices(): Promise<void> {
-    const { search } = this;
-    if (search.outcome.isMissing) return;
-    const before = search.now();
-    const { others, overrides = {} } = search.best;
-    const choices = others === 'dull' ? overrides : (await search.writeOut()).choices;
-    const all = Object.entries(choices).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
-    const told = await withoutNeedless(all, (lists) =>
-      search.take(lists.map((list) => ({ ...before.best, others: 'dull', overrides: Object.fromEntries(list) }))),
-    );
-    if (told.length > TOLD_MAX) search.backTo(before);
-  }
-
-  /**
-   * What chance did to a message becomes a fault, if that leaves less to tell: operations that only kept the numbers of messages as they are
-   * can then go.
-   */
-  private async tellMessages(): Promise<void> {
-    const { search } = this;
-    const { overrides = {}, plan } = search.best;
-    if (plan === undefined || Object.keys(overrides).length === 0) return;
-    const { messages } = await search.writeOut();
-    const told = Object.keys(overrides).flatMap((key) => {
-      const fault = messageFault(key, messages);
-      return fault === null ? [] : [{ key, fault }];
-    });
-    const alone = told.length > 1 && told.length <= TOLD_ALONE_MAX ? told.map((one) => [one]) : [];
-    for (const some of [told, ...alone]) await this.tell(some);
-  }
-
-  private async tell(some: readonly ToldChoice[]): Promise<void> {
-    const { search } = this;
-    const before = search.now();
-    const { overrides = {} } = before.best;
-    const left = some.filter(({ key }) => key in overrides);
-    if (left.length === 0 || (await search.take([withFaults(before.best, left)])) < 0) return;
-    await this.leaveOut();
-    const [was, is] = [sizeOf(before.best), sizeOf(search.best)];
-    const isMore = this.size > happeningsOf(before.best);
-    // Of a long story, parts that are as many and say what they are go on to shrink.
-    if (is > was || (is <= FEW && (is === was || isMore))) search.backTo(before);
-  }
-
-  /** A message that chance has lost or doubled was a fault only while others were left out around it. Now it has its name again. */
-  private async backToChoices(): Promise<void> {
-    const { search, found } = this;
-    for (const fault of search.best.plan?.faults ?? []) {
-      const { best } = search;
-      if (best.others !== 'dull') return;
-      const choice = messageChoice(fault, (await search.writeOut()).messages);
-      const share = choice && found?.network?.[choice.label];
-      if (choice === null || share === undefined) continue;
-      const { faults = [], network, ...rest } = best.plan!;
-      const plan = {
-        ...rest,
-        network: { ...network, [choice.label]: share },
-        faults: faults.filter((one) => one !== fault),
-      };
-      await search.take([{ ...best, plan, overrides: { ...best.overrides, [choice.key]: 0 } }]);
-    }
-  }
-
   /** Plainer in one respect after the other. */
   private async plainer(ways: readonly Plainer[]): Promise<void> {
     for (const plainer of ways) {
@@ -370,25 +309,6 @@ class Shrinker {
   }
 }
 
-interface ToldChoice {
-  readonly key: string;
-  readonly fault: Fault;
-}
-
-/** The repro with some of its choices as faults. */
-function withFaults(repro: Repro, told: readonly ToldChoice[]): Repro {
-  const keys = new Set(told.map(({ key }) => key));
-  const overrides = Object.entries(repro.overrides ?? {}).filter(([key]) => !keys.has(key));
-  const plan = repro.plan!;
-  const faults = [...(plan.faults ?? []), ...told.map(({ fault }) => fault)];
-  return { ...repro, plan: { ...plan, faults }, overrides: Object.fromEntries(overrides) };
-}
-
 function happeningsOf({ plan }: Repro): number {
   return (plan?.faults?.length ?? 0) + (plan?.script?.length ?? 0);
-}
-
-/** How much a reader has to take in. */
-function sizeOf(repro: Repro): number {
-  return happeningsOf(repro) + Object.keys(repro.overrides ?? {}).length;
 }

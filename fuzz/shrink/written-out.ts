@@ -1,19 +1,17 @@
-import type { Fault, Micros, ScriptedOperation, TraceLog } from '../../engine/index.js';
+import type { Fault, ScriptedOperation } from '../../engine/index.js';
 import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import { nodesOf } from '../../scenarios/scenario.js';
 import type { Repro } from '../repro.js';
-import { choicesByKey } from '../repro-of-trace.js';
 import { runRepro } from '../run-repro.js';
+import { following, noting, type Candidate, type TimedChoices } from './timed-choices.js';
 import { uponEvents, uponFirstEvents } from './upon-events.js';
 
 /** A run with nothing left to chance but what the network, the disks and the protocol drew. */
 export interface WrittenOut {
   readonly plan: RunPlan;
-  /** Every choice that was made, by key. */
-  readonly choices: Readonly<Record<string, number>>;
-  /** Each message by the key that its choices have, without their label: `n1>n2 AppendEntries#3`. */
-  readonly messages: Readonly<Record<string, SentMessage>>;
+  /** Every choice that was made. */
+  readonly choices: TimedChoices;
   /** The protocol's options that are numbers, with the values that they have. */
   readonly numbers: Readonly<Record<string, number>>;
   /** The faults as they were asked for: some upon an event, and not at a time. */
@@ -26,26 +24,21 @@ export interface WrittenOut {
   readonly special: readonly string[];
 }
 
-export interface SentMessage {
-  readonly at: Micros;
-  /** How long it was on its way; null where it never arrived. */
-  readonly took: Micros | null;
-}
-
 /**
  * Runs a repro, and writes down what happened: each operation and each fault with its time, and the nodes that were meant.
  *
  * If too little was answered, clients go on to draw their operations: a script that ends would leave no client waiting for an answer.
  */
-export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'> = {}): WrittenOut {
-  const run = runRepro(scenario, repro, { ...options, choices: { record: true }, trace: 'events', evidence: false });
+export function writtenOut(scenario: Scenario, repro: Candidate, options: Pick<RunOptions, 'host'> = {}): WrittenOut {
+  const choices = {};
+  const revise = noting(choices, repro.like && following(repro.like));
+  const run = runRepro(scenario, repro, { ...options, choices: { revise }, trace: 'events', evidence: false });
   const properties = JSON.stringify(scenario.properties ?? []);
   const values = Object.entries({ ...(scenario.protocol.options as object), ...run.scenario.options });
   const asked = [...(run.scenario.faults ?? []), ...(repro.faults ?? [])];
   return {
     plan: planOf(run.scenario, repro, run),
-    choices: choicesByKey(run.result.choices!),
-    messages: messagesByKey(run.result.trace!),
+    choices,
     numbers: Object.fromEntries(values.filter(([, value]) => typeof value === 'number')) as Record<string, number>,
     asked,
     uponEvents: uponEvents(asked, run.result.struckFaults, run.result.trace!),
@@ -116,24 +109,4 @@ function whereAsked({ operations, trace }: ScenarioRun['result']): ScriptedOpera
 
 function merged<T extends object>(own: T | undefined, added: T | undefined): T | undefined {
   return own === undefined && added === undefined ? undefined : ({ ...own, ...added } as T);
-}
-
-function messagesByKey(trace: TraceLog): Record<string, SentMessage> {
-  const counts = new Map<string, number>();
-  const keys = new Map<number, string>();
-  const messages: Record<string, SentMessage> = {};
-  for (const { kind, node, peer, name, msg, time } of trace.events(['send', 'deliver'])) {
-    if (kind === 'send') {
-      const link = `${node}>${peer} ${name}`;
-      counts.set(link, (counts.get(link) ?? 0) + 1);
-      const key = `${link}#${counts.get(link)!}`;
-      keys.set(msg!, key);
-      messages[key] = { at: time, took: null };
-    } else {
-      const key = keys.get(msg!);
-      const sent = key === undefined ? undefined : messages[key];
-      if (sent?.took === null) messages[key!] = { at: sent.at, took: time - sent.at };
-    }
-  }
-  return messages;
 }

@@ -26,7 +26,7 @@ async function shrunk(
   name: string,
   bug: string | undefined,
   seed: string,
-  runsMax = 2_500,
+  runsMax = 5_000,
 ): Promise<[Scenario, Repro, ShrinkState]> {
   const scenario = scenarioNamed(name) as Scenario;
   const { repro } = fuzzSeed(scenario, seed, { settings: {}, ...(bug && { bug }) });
@@ -68,6 +68,14 @@ describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with 
     const { bug: _, ...without } = read;
     expect(runRepro(scenario, without).verdict).not.toBe('violation');
   });
+});
+
+it('takes a failure of a storm, which needs luck, from hundreds of faults and operations to a few', async () => {
+  const [scenario, , { repro, faults, operations }] = await shrunk('raft/stormy', 'counts-votes-not-voters', '3', 800);
+  expect(faults + operations).toBeLessThanOrEqual(4);
+  expect(runRepro(scenario, readRepro(reproText(repro), 'small.json')).violations[0]?.property).toBe(
+    'Leader Completeness',
+  );
 });
 
 it('tells a lost update in two reads and two writes', async () => {

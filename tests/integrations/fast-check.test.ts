@@ -46,7 +46,7 @@ describe('runs', () => {
         writeOut: (one) => Promise.resolve(writtenOut(scenario, one)),
         stopped: () => false,
       },
-      { runsMax: 300 },
+      { runsMax: 600 },
     );
     const [theirs] = counterexample!;
     // It shows this bug, and no other.

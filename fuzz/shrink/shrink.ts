@@ -60,7 +60,7 @@ class Shrinker {
     search.rolls = ROLLS;
     await this.roughly();
     if (this.size > FEW) await this.smallerNumbers(numbers);
-    if (this.size >= SEVERAL) await this.keepingTimes();
+    if (this.size >= SEVERAL || this.strikesAgain) await this.keepingTimes();
     if (this.size > FEW) await this.roughlyUponEvents();
     await this.untilNothingChanges(async () => {
       await this.endSooner();
@@ -115,6 +115,7 @@ class Shrinker {
     const before = search.now();
     if (before.best.plan === undefined) return;
     search.keepsTimes = true;
+    await this.asStruck();
     await this.asTimed();
     await this.leaveOut();
     search.keepsTimes = false;
@@ -140,6 +141,19 @@ class Shrinker {
     const { script = [], faults = [] } = (await search.writeOut()).plan;
     const plans = oneByOne({ ...best.plan, script, faults });
     await search.take(plans.map((plan) => ({ ...best, plan, others: 'dull', overrides: {} })));
+  }
+
+  /** Faults that could not be written out at first, as the run then went another way: one line may stand for sixty crashes. */
+  private async asStruck(): Promise<void> {
+    const { search } = this;
+    if (!this.strikesAgain) return;
+    const { plan, afterEvents, uponEvents } = await search.writeOut();
+    const lists = [plan.faults!, afterEvents, ...(uponEvents === null ? [] : [uponEvents])];
+    await search.takePlans(lists.map((faults) => ({ ...search.best.plan!, faults })));
+  }
+
+  private get strikesAgain(): boolean {
+    return this.search.best.plan?.faults?.some(({ times = 1 }) => times > 1) === true;
   }
 
   private async asTimed(): Promise<void> {
@@ -199,13 +213,11 @@ class Shrinker {
    */
   private async writeOut(): Promise<Readonly<Record<string, number>>> {
     const { search } = this;
-    const { plan, numbers, special, asked, uponEvents } = await search.writeOut();
+    const { plan, numbers, special, asked, afterEvents, uponEvents } = await search.writeOut();
     this.special = special;
     const added = new Set(['nodes', 'options', 'faults', 'script', 'network', 'disk']);
     const rest = Object.fromEntries(Object.entries(search.best).filter(([field]) => !added.has(field)));
-    // A fault at a time comes before all else at that instant. One that struck upon an event came after it.
-    const later = plan.faults?.map((fault): Fault => ({ ...fault, at: (fault.at ?? 0) + 1 }));
-    const plans = [plan, ...(later === undefined ? [] : [{ ...plan, faults: later }]), { ...plan, faults: asked }];
+    const plans = [plan, { ...plan, faults: afterEvents }, { ...plan, faults: asked }];
     const withPlan = (one: RunPlan): Repro => ({ ...(rest as unknown as Repro), plan: one });
     await search.take(plans.map(withPlan));
     this.uponEvents = uponEvents === null ? null : withPlan({ ...plan, faults: uponEvents });

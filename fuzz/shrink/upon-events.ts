@@ -15,6 +15,13 @@ export function uponEvents(asked: readonly Fault[], struck: readonly Fault[], tr
   return [...struck.filter((_, i) => begins[i]!.cause === 0), ...asked.filter(({ when }) => when !== undefined)];
 }
 
+/** The faults as they struck. A fault at a time comes before all else at that instant, so one that came after an event is a microsecond later. */
+export function afterEvents(struck: readonly Fault[], trace: TraceLog): Fault[] {
+  const begins = [...trace.events(['fault'])].filter(({ name }) => name === 'begin');
+  const isLater = (i: number): boolean => begins.length !== struck.length || begins[i]!.cause !== 0;
+  return struck.map((fault, i) => (isLater(i) ? { ...fault, at: (fault.at ?? 0) + 1 } : fault));
+}
+
 /**
  * Lists of faults in which one strikes in the middle of something, and does so when that happens first. Say a node was paused between a read and
  * a write, its fifth: upon its first read, a pause does the same, and the other four were there only to pass the time.

@@ -5,7 +5,7 @@ import { nodesOf } from '../../scenarios/scenario.js';
 import type { Repro } from '../repro.js';
 import { runRepro } from '../run-repro.js';
 import { following, noting, type Candidate, type TimedChoices } from './timed-choices.js';
-import { uponEvents, uponFirstEvents } from './upon-events.js';
+import { afterEvents, uponEvents, uponFirstEvents } from './upon-events.js';
 
 /** A run with nothing left to chance but what the network, the disks and the protocol drew. */
 export interface WrittenOut {
@@ -16,6 +16,8 @@ export interface WrittenOut {
   readonly numbers: Readonly<Record<string, number>>;
   /** The faults as they were asked for: some upon an event, and not at a time. */
   readonly asked: readonly Fault[];
+  /** The faults as they struck, those upon events a moment later. */
+  readonly afterEvents: readonly Fault[];
   /** The faults as they struck, those upon events as they were asked for; null where there are none of them. */
   readonly uponEvents: readonly Fault[] | null;
   /** Lists of the faults in which one strikes upon the first event of a kind. */
@@ -41,6 +43,7 @@ export function writtenOut(scenario: Scenario, repro: Candidate, options: Pick<R
     choices,
     numbers: Object.fromEntries(values.filter(([, value]) => typeof value === 'number')) as Record<string, number>,
     asked,
+    afterEvents: afterEvents(run.result.struckFaults, run.result.trace!),
     uponEvents: uponEvents(asked, run.result.struckFaults, run.result.trace!),
     uponFirstEvents: uponFirstEvents(run.result.struckFaults, run.result.trace!),
     special: [

@@ -31,7 +31,7 @@ export function choiceMeaning(key: string, value: number | 'dull'): string {
   return value === 0 ? `${what} ${least}` : `${what} ${more} than ${share} of them`;
 }
 
-function ordinal(number: string): string {
+export function ordinal(number: string): string {
   const ending = /(?<!1)[123]$/.exec(number)?.[0];
   return `${number}${ending === undefined ? 'th' : ['st', 'nd', 'rd'][Number(ending) - 1]!}`;
 }

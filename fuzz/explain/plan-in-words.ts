@@ -1,4 +1,5 @@
 import type {
+  Distribution,
   Fault,
   LinkRule,
   Micros,
@@ -8,16 +9,23 @@ import type {
   Trigger,
   Whom,
 } from '../../engine/index.js';
+import { meanOf } from '../../engine/chance/distribution-mean.js';
 import type { DiskConfig } from '../../engine/nodes/disk.js';
 import type { NetworkConfig } from '../../engine/config.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { formatDuration, formatLongDuration } from '../../engine/time.js';
+import { ordinal } from '../choice-meaning.js';
 import { inWords, valueInWords } from './words.js';
 
 /** A fault of a plan in words: `RequestVote from n5: latency 100 ms, at 1.2 s`. */
 export function faultInWords(fault: Fault): string {
-  const { at = 0, when } = fault;
-  return `${happeningInWords(fault)}, ${when === undefined ? timeInWords(at) : triggerInWords(when)}${lengthInWords(fault)}`;
+  const { at = 0, when, after = 0, times = 1, every } = fault;
+  const later = after === 0 ? '' : `${formatDuration(after)} `;
+  const begins =
+    when === undefined ? timeInWords(at) : `${later}${after === 0 ? 'upon' : 'after'} ${triggerInWords(when)}`;
+  const again =
+    times === 1 ? '' : `, up to ${times} times${every === undefined ? '' : `, every ${formatDuration(every)}`}`;
+  return `${happeningInWords(fault)}, ${begins}${lengthInWords(fault)}${again}`;
 }
 
 /** The same without its time: `RequestVote from n5: latency 100 ms`. */
@@ -36,10 +44,10 @@ export function operationInWords({ client, request, args, target, at }: Scripted
   return `${client} asks ${asked}for ${what}, ${timeInWords(at)}`;
 }
 
-/** `upon the 2nd truncated-log of n1` */
+/** `the 2nd truncated-log of n1` */
 function triggerInWords({ mark, sent, delivered, node, nth = 1 }: Trigger): string {
   const event = mark ?? (sent === undefined ? `arrival of ${delivered}` : `sending of ${sent}`);
-  return `upon the ${nth === 1 ? 'first' : `${nth}th`} ${event}${node === undefined ? '' : ` of ${whomInWords(node)}`}`;
+  return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${node === undefined ? '' : ` of ${whomInWords(node)}`}`;
 }
 
 /** `clocks: lock runs 10 % fast, a 10 % slow`; empty where all are exact. */
@@ -66,8 +74,33 @@ export function networkInWords({ links, transport, retransmit, notice, ...rule }
   return inWords(`network: ${ruleInWords(rule)}`, { links, transport, retransmit, notice } as unknown as Plain);
 }
 
-export function diskInWords(disk: DiskConfig): string {
-  return inWords('disks', disk as unknown as Plain);
+export function diskInWords({ syncLatency, torn, lyingSync, ...rest }: DiskConfig): string {
+  const parts = [
+    syncLatency === undefined ? 'a crash loses what is not synced' : `a sync takes ${durationsInWords(syncLatency)}`,
+    ...(torn === undefined || torn === 0 ? [] : [`${shareInWords(torn)} of the crashes that lose a write tear it`]),
+    ...(lyingSync === undefined || lyingSync === 0 ? [] : [`${shareInWords(lyingSync)} of the syncs lie`]),
+  ];
+  return inWords(`disks: ${parts.join(', ')}`, rest);
+}
+
+/** `1 ms to 10 ms`; of a distribution without ends, its mean. */
+function durationsInWords(durations: Distribution): string {
+  const range = rangeOf(durations);
+  if (range !== null) return [...new Set(range)].map((end) => formatDuration(end)).join(' to ');
+  const mean = meanOf(durations);
+  return mean === null ? 'a time that is drawn' : `${formatDuration(Math.round(mean))} on average`;
+}
+
+function rangeOf(durations: Distribution): readonly [Micros, Micros] | null {
+  if ('constant' in durations) return [durations.constant, durations.constant];
+  if ('uniform' in durations) return durations.uniform;
+  if (!('mixture' in durations)) return null;
+  const ends = durations.mixture.flatMap(({ of }) => rangeOf(of) ?? [Number.NaN]);
+  return ends.some(Number.isNaN) ? null : [Math.min(...ends), Math.max(...ends)];
+}
+
+function shareInWords(share: number): string {
+  return `${Math.round(share * 1_000) / 10} %`;
 }
 
 function timeInWords(at: Micros): string {
@@ -86,10 +119,19 @@ function happeningInWords(fault: Fault): string {
       return `${what.join(' ')}: ${ruleInWords(fault.rule)}`;
     }
     default: {
-      const details = { ...fault, do: undefined, whom: undefined, at: undefined, for: undefined, when: undefined };
-      return inWords(`${fault.do} ${whomInWords(fault.whom)}`, details as unknown as Plain);
+      const details = Object.entries(fault).filter(([name]) => !TOLD_APART.has(name));
+      const told = details.map(([name, value]) => [name, detailInWords(name, value)] as const);
+      return inWords(`${fault.do} ${whomInWords(fault.whom)}`, Object.fromEntries(told));
     }
   }
+}
+
+const TOLD_APART: ReadonlySet<string> = new Set(['do', 'whom', 'at', 'when', 'after', 'for', 'times', 'every']);
+
+function detailInWords(name: string, value: unknown): Plain {
+  if (name === 'processing' || name === 'syncLatency') return durationsInWords(value as Distribution);
+  if (name !== 'jump') return value as Plain;
+  return `${formatDuration(Math.abs(value as number))} ${(value as number) < 0 ? 'back' : 'ahead'}`;
 }
 
 function shapeInWords(shape: PartitionShape): string {
@@ -99,7 +141,8 @@ function shapeInWords(shape: PartitionShape): string {
 }
 
 function whomInWords(whom: Whom): string {
-  if (typeof whom === 'string') return whom;
+  if (typeof whom === 'string') return whom === 'subject' ? 'the node concerned' : whom;
+  if ('random' in whom && whom.of === undefined) return whom.random === 1 ? 'any node' : `any ${whom.random} nodes`;
   return Array.isArray(whom) ? whom.map(whomInWords).join(' ') : byFields(whom);
 }
 
@@ -108,10 +151,9 @@ function byFields(value: object): string {
 }
 
 function ruleInWords({ latency, ...rest }: LinkRule): string {
-  const constant = latency !== undefined && 'constant' in latency ? formatDuration(latency.constant) : 'another';
   const parts = Object.entries(rest).map(([name, value]) => {
-    const share = typeof value === 'number' && value <= 1 ? `${Math.round(value * 1_000) / 10} %` : valueInWords(value);
+    const share = typeof value === 'number' && value <= 1 ? shareInWords(value) : valueInWords(value);
     return value === true ? name : `${name} ${share}`;
   });
-  return [...(latency === undefined ? [] : [`latency ${constant}`]), ...parts].join(', ');
+  return [...(latency === undefined ? [] : [`latency ${durationsInWords(latency)}`]), ...parts].join(', ');
 }

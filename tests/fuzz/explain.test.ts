@@ -71,7 +71,7 @@ it('tells what a failure needs, and what could be left out', async () => {
   const { faults, operations } = await neededParts(repro, failure.cause!, host);
   expect(faults.map(({ says, needed }) => [says, needed])).toEqual([
     ['partition {n2 n3} | {n1 n4 n5}, from the beginning', true],
-    ['clock n4 (jump 1000), from the beginning', false],
+    ['clock n4 (jump 1 ms ahead), from the beginning', false],
   ]);
   expect(operations).toMatchObject([{ needed: true, says: 'c1 asks for write x 1, from the beginning' }]);
 });

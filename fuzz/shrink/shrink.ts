@@ -229,12 +229,16 @@ class Shrinker {
    * Other numbers stay, as some of them make it safe: the sizes of quorums, or the most that clocks drift.
    */
   private async smallerNumbers(numbers: Readonly<Record<string, number>>): Promise<void> {
+    // Another number makes another run, which fails only with luck; and it saves more than any single operation.
+    const { rolls } = this.search;
+    this.search.rolls = ROLLS_OF_STUBBORN;
     for (const [name, value] of Object.entries(numbers)) {
       const { plan } = this.search.best;
       if (plan === undefined || !/(After|Every|PerAppendMax|RoundsMax)$/.test(name)) continue;
       const smaller = SMALL.filter((number) => number < value);
       await this.search.takePlans(smaller.map((number) => ({ ...plan, options: { ...plan.options, [name]: number } })));
     }
+    this.search.rolls = rolls;
   }
 
   /** The few operations that are left may do without the smaller numbers. */

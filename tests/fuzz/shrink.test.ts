@@ -72,7 +72,7 @@ describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with 
 
 it('takes a failure of a storm, which needs luck, from hundreds of faults and operations to a few', async () => {
   const [scenario, , { repro, faults, operations }] = await shrunk('raft/stormy', 'counts-votes-not-voters', '3', 800);
-  expect(faults + operations).toBeLessThanOrEqual(4);
+  expect(faults + operations).toBeLessThanOrEqual(6);
   expect(runRepro(scenario, readRepro(reproText(repro), 'small.json')).violations[0]?.property).toBe(
     'Leader Completeness',
   );

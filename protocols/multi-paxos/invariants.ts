@@ -47,7 +47,8 @@ export const agreement: Invariant<MultiPaxos> = invariant({
         learned.set(slot, { entry: copyOfEntry(entry), at: id });
         forgetOldest(learned);
       } else if (!sameEntry(known.entry, entry)) {
-        return `for slot ${slot} ${known.at} has learned ${showEntry(known.entry)} and ${id} ${showEntry(entry)}`;
+        const [first, second] = showApart(known.entry, entry);
+        return `for slot ${slot} ${known.at} has learned ${first} and ${id} ${second}`;
       }
     }
     return null;
@@ -69,6 +70,12 @@ function sameFields(a: object, b: object): boolean {
   }
   for (const _ in right) fields -= 1;
   return fields === 0;
+}
+
+/** Two attempts of a client have the same command, and differ in the names of their requests. */
+function showApart(a: Entry, b: Entry): string[] {
+  const areAlike = showEntry(a) === showEntry(b);
+  return [a, b].map((entry) => (areAlike ? `${showEntry(entry)} [${entry.ref}]` : showEntry(entry)));
 }
 
 function showEntry({ command }: Entry): string {

@@ -85,6 +85,7 @@ class Shrinker {
       if (this.size >= size) search.backTo(fine);
     }
     await this.withSeed();
+    await this.withOtherLuck();
     await this.timeAfterwards();
   }
 
@@ -131,6 +132,26 @@ class Shrinker {
     if (others !== 'dull' || plan === undefined || namedChoices(search.best) <= NAMED_MAX) return;
     const longer = { ...plan, until: Math.min(found!.until, 2 * plan.until) };
     await search.take(Array.from({ length: SEEDS }, (_, i) => ({ ...rest, plan: longer, seed: search.seedOf(i + 1) })));
+  }
+
+  /** Named choices fit the plan that they came with. With other luck, the failure may do without one of its faults. */
+  private async withOtherLuck(): Promise<void> {
+    const { search, found, size } = this;
+    const before = search.now();
+    const { others, overrides: _, plan, ...rest } = before.best;
+    if (others !== 'dull' || plan === undefined || size > FEW) return;
+    const { faults = [] } = plan;
+    const weather = {
+      ...(found?.network && { network: found.network }),
+      until: Math.min(found!.until, 2 * plan.until),
+    };
+    const plans = faults.map((__, i) => ({ ...plan, ...weather, faults: faults.toSpliced(i, 1) }));
+    const seeds = Array.from({ length: Math.ceil(SEEDS / Math.max(1, faults.length)) }, (__, i) =>
+      search.seedOf(i + 1),
+    );
+    if ((await search.take(seeds.flatMap((seed) => plans.map((one) => ({ ...rest, seed, plan: one }))))) < 0) return;
+    await this.finely();
+    if (search.best.others !== 'dull') search.backTo(before);
   }
 
   /** Without any chance, and with nothing that happens at the same time by chance. */

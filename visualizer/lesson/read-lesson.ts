@@ -40,7 +40,9 @@ export function readLesson(text: string, file: string, name = file): Lesson {
     run = { ...(input.scenario === undefined ? run : {}), ...pickRun(input) };
     const shows = names || input.until !== undefined;
     const line = section.block?.line ?? section.line;
-    if (shows && run.scenario === undefined) fail(line, 1, 'scenario is missing (the name of one was expected)');
+    // A block with a mistake may have named it.
+    if (shows && run.scenario === undefined && wrong.length === 0)
+      fail(line, 1, 'scenario is missing (the name of one was expected)');
     return {
       title: section.title,
       line,

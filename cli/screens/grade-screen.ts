@@ -71,11 +71,11 @@ function briefLines(student: GradedStudent, terminal: Terminal): string[] {
   ];
 }
 
-/** The goal whose failure is told, and what went wrong. */
-function missLines({ goals }: GradedStudent, terminal: Terminal): string[] {
+/** The goal whose failure is told, and what went wrong: in the small run, whose nodes and times the chain has. */
+function missLines({ goals, explanation }: GradedStudent, terminal: Terminal): string[] {
   const missed = tellingGoal(goals);
   if (missed === undefined) return [];
-  return [`${missed.goal}: missed with seed ${missed.seed!}`, missed.message!].flatMap((text) =>
+  return [`${missed.goal}: missed with seed ${missed.seed!}`, explanation?.message ?? missed.message!].flatMap((text) =>
     paragraph(text, 4, terminal),
   );
 }

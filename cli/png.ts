@@ -2,7 +2,7 @@ import { UsageError } from '../engine/errors.js';
 
 /** Dots for each unit of the picture, as the page takes. */
 const ZOOM = 2;
-/** Without a browser, somebody has to say which font that is. */
+/** The library has no font for `sans-serif` unless it is given one. */
 const SANS_SERIF = process.platform === 'linux' ? 'DejaVu Sans' : 'Arial';
 
 /**

@@ -8,7 +8,7 @@ export interface Address {
   readonly view: AddressedView;
 }
 
-/** What is left out is as the page would open the run by itself. Times are microseconds, events their numbers. */
+/** The page takes its default for a field that is left out. Times are microseconds, events their numbers. */
 export interface AddressedView {
   readonly at?: number;
   /** Where several events happen at that instant, and the page stands before the last of them. */
@@ -22,7 +22,7 @@ export interface AddressedView {
   readonly axis?: string;
   /** How states are shown: `fields`, or the name of a picture. */
   readonly state?: string;
-  /** What is switched on, with commas between: `heartbeats`, `cones`, `theatre`. */
+  /** The switches that are on, separated by commas: `heartbeats`, `cones`, `theatre`. */
   readonly show?: string;
 }
 

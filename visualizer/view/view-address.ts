@@ -8,7 +8,7 @@ import type { ViewContext } from './view-context.js';
 /** Browsers take only so many changes of an address. */
 const ADDRESS_MS = 400;
 
-/** Lets the address name what is shown, so that it can be sent to somebody, or opened again. */
+/** Writes the run and the view into the address, so that a link opens them again. */
 export function keepAddress(view: ViewContext): () => void {
   const { repro } = view.model.record;
   if (repro === undefined) return () => {};

@@ -246,6 +246,8 @@ export class Simulation {
     kernel.choices.finish();
     const all = this.travel?.present.interventions ?? planned;
     const late = all.slice(driver.made).map((intervention) => ({ intervention, why: 'the run ended before' }));
+    const { history } = clients;
+    const latencies = clients.seen.latencies(history);
     return {
       ending: kernel.recorder.violations.length > 0 ? 'violation' : ending!,
       endingMessage: message,
@@ -253,8 +255,10 @@ export class Simulation {
       events: kernel.events,
       virtualTime: kernel.now,
       violations: kernel.recorder.violations,
-      history: clients.history,
-      latencies: clients.seen.latencies.finish(kernel.now),
+      history,
+      get latencies() {
+        return latencies();
+      },
       operations: clients.seen.asked,
       quietSince: faults.quietSince,
       marks: kernel.recorder.marks,

@@ -204,5 +204,6 @@ function mergedOptions(protocol: AnyProtocol, given: Readonly<Record<string, unk
       );
     }
   }
-  return { ...defaults, ...given };
+  // Two spreads would give the options of each run a hidden class of their own, and handlers read them all the time.
+  return Object.assign({}, defaults, given);
 }

@@ -1,4 +1,4 @@
-import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
+import type { ClientIndex, Endpoint, EventId, TextNumber } from '../kernel/numbers.js';
 import { plainly } from '../argument-errors.js';
 import { DULL, toInteger, type Stream } from '../chance/choices.js';
 import { ClientHistory } from './client-history.js';
@@ -39,6 +39,8 @@ export class Clients {
   private readonly think: Sampler;
   /** By label and scope. */
   private readonly streams = new Map<string, Map<string, Stream>>();
+  /** Of the message of each request. */
+  private readonly types = new Map<string, TextNumber>();
   private processes: number;
   private issued = 0;
 
@@ -246,7 +248,6 @@ export class Clients {
       value: valueOf(args),
       key: keyOf(args),
       sequence: ++client.sequence,
-      begunAt: this.kernel.now,
       deadline: this.kernel.now + (this.config.timeout ?? TIMEOUT),
       targets,
       beside: process !== client.process,
@@ -269,14 +270,18 @@ export class Clients {
     const { kernel } = this;
     open.attempt++;
     open.waiting = true;
-    open.asked = open.targets[open.attempt - 1] ?? open.targets.at(-1) ?? this.target(open, client.leader);
+    const { targets } = open;
+    open.asked =
+      targets.length === 0 ? this.target(open, client.leader) : targets[Math.min(open.attempt, targets.length) - 1]!;
     const { args, operation } = open;
     const { request } = operation;
     const session = this.config.retry === true ? this.session(open, client) : null;
     const ref = `${client.name}#${open.sequence}.${open.attempt}`;
     const taped = kernel.walker.tape?.length ?? NONE;
-    const body = plainly(() => kernel.copy({ ref, name: request, args, session }, () => `the request ${request}`));
-    const type = kernel.types.index(REQUEST_PREFIX + request);
+    const body = plainly(() =>
+      kernel.copy({ ref, name: request, args, session }, request, () => `the request ${request}`),
+    );
+    const type = this.typeOf(request);
     this.sender.send(kernel.nodes.count + open.client, open.asked, type, body, taped, ref.length + 16, cause);
     if (this.config.retry === true) {
       const attempt = open.attempt;
@@ -289,6 +294,12 @@ export class Clients {
         this.ask(open, event);
       });
     }
+  }
+
+  private typeOf(request: string): TextNumber {
+    let type = this.types.get(request);
+    if (type === undefined) this.types.set(request, (type = this.kernel.types.index(REQUEST_PREFIX + request)));
+    return type;
   }
 
   /** An idempotency key. Operations that overlap are of different sessions: within one they come in order. */

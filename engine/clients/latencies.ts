@@ -54,6 +54,13 @@ export function usualWindow(until: Micros): Micros {
   return ROUND_TIMES.find((time) => time >= least) ?? Math.ceil(least / US_PER_DAY) * US_PER_DAY;
 }
 
+/** The figures of a history that ends at `end`. */
+export function latenciesOf(history: readonly HistoryEvent[], window: Micros, end: Micros): Latencies {
+  const record = new LatencyRecord(window);
+  for (const event of history) record.note(event);
+  return record.finish(end);
+}
+
 /** Answers to one request: in the present window, and in those before. */
 interface Counted {
   open: number;
@@ -68,23 +75,27 @@ interface Counted {
 export class LatencyRecord {
   private readonly requests = new Map<string, Counted>();
   private readonly windows: WindowFigures[] = [];
+  /** When the open operation of each process began. */
+  private readonly begunAt = new Map<HistoryEvent['process'], Micros>();
   private from: Micros = 0;
 
   constructor(private readonly window: Micros) {}
 
-  begun(request: string, now: Micros): void {
+  /** An operation begins or ends. */
+  note({ type, process, f: request, time }: HistoryEvent): void {
+    const now = time!;
     this.goOnTo(now);
     let counted = this.requests.get(request);
     if (counted === undefined)
       this.requests.set(request, (counted = { open: 0, present: new Tally(), before: new Tally() }));
-    counted.open++;
-  }
-
-  ended(request: string, type: Exclude<HistoryEvent['type'], 'invoke'>, took: Micros, now: Micros): void {
-    this.goOnTo(now);
-    const counted = this.requests.get(request)!;
-    counted.open--;
-    counted.present.add(type, took);
+    if (type === 'invoke') {
+      counted.open++;
+      this.begunAt.set(process, now);
+    } else {
+      counted.open--;
+      counted.present.add(type, now - this.begunAt.get(process)!);
+      this.begunAt.delete(process);
+    }
   }
 
   /** The figures of a run that ends now. */

@@ -15,7 +15,6 @@ export interface Open {
   readonly key: Value | undefined;
   /** Number of the operation among its client's: with the client, its idempotency key. */
   readonly sequence: number;
-  readonly begunAt: Micros;
   readonly deadline: Micros;
   /** The nodes that its attempts ask, in this order. None: as the policy of the clients has it. */
   readonly targets: readonly number[];

@@ -2,9 +2,18 @@ import { compileDistribution, type Sampler } from '../chance/distribution.js';
 import type { NextRequest, OperationSpec } from '../config.js';
 import type { Plain } from '../protocol/shape.js';
 
+interface CourseRequest {
+  readonly request: string;
+  readonly args: Plain;
+  readonly keep: string | undefined;
+  readonly pause: Sampler | undefined;
+  readonly ifFailed: NextRequest['ifFailed'];
+  readonly ifUnknown: NextRequest['ifUnknown'];
+}
+
 /** An operation that clients may choose, with all its requests: the first one, and what comes `then`. */
 export interface Course {
-  readonly requests: readonly (NextRequest & { readonly args: Plain; readonly pause: Sampler | undefined })[];
+  readonly requests: readonly CourseRequest[];
   readonly weight: number;
   /** How often each client does it. */
   readonly times: number;
@@ -24,10 +33,13 @@ export function courseOf(
   { then = [], weight = 1, times = Infinity, ...first }: OperationSpec,
   usual: (request: string) => Plain,
 ): Course {
-  const requests = [first, ...then].map((request: NextRequest) => ({
-    ...request,
-    args: request.args ?? usual(request.request),
-    pause: request.think && compileDistribution(request.think),
+  const requests = [first, ...then].map(({ request, args, keep, think, ifFailed, ifUnknown }: NextRequest) => ({
+    request,
+    args: args ?? usual(request),
+    keep,
+    pause: think && compileDistribution(think),
+    ifFailed,
+    ifUnknown,
   }));
   return { requests, weight, times };
 }

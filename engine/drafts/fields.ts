@@ -17,7 +17,10 @@ export class FieldsPart extends Part<object, PropertyKey> implements ProxyHandle
     (whole as Fields)[key] = value;
   }
 
-  get(_: object, key: PropertyKey): unknown {
+  /** JavaScript looks for the trap at every read, and finds a field of the handler sooner than a method of its class. */
+  readonly get = this.lookUp;
+
+  protected lookUp(_: object, key: PropertyKey): unknown {
     const latest = this.latest();
     if (key === PART) return this;
     const value = (latest as Fields)[key];

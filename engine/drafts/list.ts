@@ -15,6 +15,8 @@ const TARGET: object = Object.assign([], { [PRINTED]: printed });
  */
 export class ListPart extends FieldsPart {
   readonly draft: object;
+  /** The method that a step calls again and again. */
+  private boundAt: ListPart['at'] | null = null;
 
   constructor(original: List, parent: AnyPart | null, step: Step) {
     super(original, parent, step);
@@ -25,9 +27,28 @@ export class ListPart extends FieldsPart {
     return (original as List).slice();
   }
 
-  override get(target: object, key: PropertyKey): unknown {
-    const method = typeof key === 'number' ? undefined : METHODS[key];
-    return method === undefined ? super.get(target, key) : method.bind(this);
+  // The same as for records, but apart from them: code that meets only lists is faster.
+
+  protected override read(list: object, key: PropertyKey): unknown {
+    return (list as List)[key as number];
+  }
+
+  protected override write(list: object, key: PropertyKey, value: unknown): void {
+    if (key === (list as List).length) (list as List).push(value);
+    else (list as List)[key as number] = value;
+  }
+
+  protected override lookUp(target: object, key: PropertyKey): unknown {
+    if (key === 'length') return this.list.length;
+    if (key === 'at') return (this.boundAt ??= this.at.bind(this));
+    const method = METHODS[key];
+    if (method !== undefined) return method.bind(this);
+    const index = asIndex(key);
+    return typeof index === 'number' ? this.item(index) : super.lookUp(target, key);
+  }
+
+  override set(target: object, key: PropertyKey, value: unknown): boolean {
+    return super.set(target, asIndex(key), value);
   }
 
   override getOwnPropertyDescriptor(target: object, key: PropertyKey): PropertyDescriptor | undefined {
@@ -42,16 +63,17 @@ export class ListPart extends FieldsPart {
 
   private item(index: number): unknown {
     const value = this.list[index];
-    return isObject(value) ? this.member(keyOf(index), value) : value;
+    return isObject(value) ? this.member(index, value) : value;
   }
 
   at(index: number): unknown {
     const from = Math.trunc(index) || 0;
-    return this.item(from < 0 ? from + this.list.length : from);
+    const { length } = this.list;
+    return from >= length || from < -length ? undefined : this.item(from < 0 ? from + length : from);
   }
 
   push(...items: readonly unknown[]): number {
-    for (const item of items) this.put(String(this.list.length), item);
+    for (const item of items) this.put(this.list.length, item);
     return this.list.length;
   }
 
@@ -104,21 +126,20 @@ export class ListPart extends FieldsPart {
   }
 }
 
-/** Keys of the first items, as texts: to make one takes longer than to find its item. */
-const KEYS = Array.from({ length: 1_024 }, (_, index) => String(index));
-
-function keyOf(index: number): string {
-  return KEYS[index] ?? String(index);
+/** A proxy is told of `list[5]` with the text "5". Any other key stays as it is. */
+function asIndex(key: PropertyKey): PropertyKey {
+  if (typeof key !== 'string') return key;
+  const index = Number(key) >>> 0;
+  return String(index) === key ? index : key;
 }
 
 type Method = (this: ListPart, ...given: never[]) => unknown;
-const { at, push, slice, values, some, every, forEach, filter, map } = ListPart.prototype as unknown as Record<
+const { push, slice, values, some, every, forEach, filter, map } = ListPart.prototype as unknown as Record<
   string,
   Method
 >;
 /** By the names that handlers use. */
 const METHODS = Object.assign(Object.create(null) as object, {
-  at,
   push,
   slice,
   values,
@@ -128,4 +149,4 @@ const METHODS = Object.assign(Object.create(null) as object, {
   filter,
   map,
   [Symbol.iterator]: values,
-}) as Readonly<Record<string | symbol, Method | undefined>>;
+}) as Readonly<Record<PropertyKey, Method | undefined>>;

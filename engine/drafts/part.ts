@@ -36,42 +36,20 @@ interface Drafted<Key> {
   readonly key: Key;
   readonly draft: object;
   readonly before: Drafted<Key> | null;
+  /** How many these are. */
+  readonly count: number;
 }
 
 /** Most steps look at a few members of an object. To go through these takes less time than to make a Map. */
 const FEW = 8;
 
-/** Drafts of members by their keys. */
-class Members<Key> {
-  count = 0;
-  latest: Drafted<Key> | null = null;
-  private all: Map<Key, object> | null = null;
-
-  get(key: Key): object | undefined {
-    if (this.all !== null) return this.all.get(key);
-    for (let one = this.latest; one !== null; one = one.before) if (one.key === key) return one.draft;
-    return undefined;
-  }
-
-  add(key: Key, draft: object): void {
-    this.latest = { key, draft, before: this.latest };
-    if (++this.count > FEW) this.index(key, draft);
-  }
-
-  private index(key: Key, draft: object): void {
-    if (this.all === null) {
-      this.all = new Map();
-      for (let one = this.latest; one !== null; one = one.before) this.all.set(one.key, one.draft);
-    }
-    this.all.set(key, draft);
-  }
-}
-
 /** A list, record, Map or Set of the state: the original and, once something in it has changed, a copy. */
 export abstract class Part<Whole extends object, Key> implements AnyPart {
   private copy: Whole | null = null;
   /** Drafts of members, as long as there is no copy to put them into. */
-  private drafts: Members<Key> | null = null;
+  private drafts: Drafted<Key> | null = null;
+  /** The same by key, where they are more than a few. */
+  private manyDrafts: Map<Key, object> | null = null;
   /** Where the copy may have drafts, or new objects with drafts in them. */
   private places: Key[] | null = null;
 
@@ -101,11 +79,11 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
     const copy = (this.copy = this.copyOf(this.original));
     if (this.drafts !== null) {
       this.places = [];
-      for (let one = this.drafts.latest; one !== null; one = one.before) {
+      for (let one: Drafted<Key> | null = this.drafts; one !== null; one = one.before) {
         this.places.push(one.key);
         this.write(copy, one.key, one.draft);
       }
-      this.drafts = null;
+      this.drafts = this.manyDrafts = null;
     }
     return copy;
   }
@@ -119,14 +97,34 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
       this.put(key, draft);
       return draft;
     }
-    let draft = this.drafts?.get(key);
-    if (draft === undefined) (this.drafts ??= new Members()).add(key, (draft = step.draftOf(value, this, step)));
+    return this.draftAt(key) ?? this.keepDraft(key, step.draftOf(value, this, step));
+  }
+
+  private draftAt(key: Key): object | undefined {
+    if (this.manyDrafts !== null) return this.manyDrafts.get(key);
+    for (let one = this.drafts; one !== null; one = one.before) if (one.key === key) return one.draft;
+    return undefined;
+  }
+
+  private keepDraft(key: Key, draft: object): object {
+    const before = this.drafts;
+    const count = (before?.count ?? 0) + 1;
+    this.drafts = { key, draft, before, count };
+    if (count > FEW) this.index(key, draft);
     return draft;
+  }
+
+  private index(key: Key, draft: object): void {
+    if (this.manyDrafts === null) {
+      this.manyDrafts = new Map();
+      for (let one = this.drafts; one !== null; one = one.before) this.manyDrafts.set(one.key, one.draft);
+    }
+    this.manyDrafts.set(key, draft);
   }
 
   /** Would it change nothing to put `value` there? */
   protected isThere(key: Key, value: unknown): boolean {
-    return Object.is(this.read(this.latest(), key), value) || (isObject(value) && this.drafts?.get(key) === value);
+    return Object.is(this.read(this.latest(), key), value) || (isObject(value) && this.draftAt(key) === value);
   }
 
   protected put(key: Key, value: unknown): void {

@@ -18,11 +18,15 @@ import type { Micros } from '../time.js';
 import { KIND, NONE } from '../trace/log.js';
 import { namesOf, struckFault } from './struck-fault.js';
 import { Survival } from './survival.js';
-import { resolveWhom, type WhomContext } from './whom.js';
+import { ascending, resolveWhom, type WhomContext } from './whom.js';
 
 interface Waiting {
   readonly fault: Fault;
   readonly number: number;
+  /** The mark, and the types of message, that it waits for. */
+  readonly mark: string | undefined;
+  readonly sent: string | undefined;
+  readonly delivered: string | undefined;
   /** Events of this kind, at any node. */
   came: number;
   seen: number;
@@ -122,7 +126,8 @@ export class FaultDriver {
   private plan(fault: Fault, number: number): void {
     const times = fault.times ?? 1;
     if (fault.when !== undefined) {
-      this.waiting.push({ fault, number, came: 0, seen: 0, left: times });
+      const { mark, sent, delivered } = fault.when;
+      this.waiting.push({ fault, number, mark, sent, delivered, came: 0, seen: 0, left: times });
       return;
     }
     const first = (fault.at ?? 0) + (fault.after ?? 0);
@@ -137,9 +142,9 @@ export class FaultDriver {
 
   private notice(kind: number, node: Endpoint, peer: Endpoint, name: number, event: EventId): void {
     for (const waiting of this.waiting) {
-      if (waiting.left === 0) continue;
+      const wanted = nameAwaited(waiting, kind);
+      if (wanted === undefined || waiting.left === 0 || this.kernel.types.text(name) !== wanted) continue;
       const when = waiting.fault.when!;
-      if (!this.isKind(when, kind, name)) continue;
       waiting.came++;
       if (!this.isAbout(when, node, peer)) continue;
       waiting.seen++;
@@ -147,16 +152,6 @@ export class FaultDriver {
       waiting.left--;
       this.noticed.push({ fault: waiting.fault, number: waiting.number, subject: node, peer, event });
     }
-  }
-
-  private isKind(when: Trigger, kind: number, name: number): boolean {
-    const text = (wanted: string | undefined): boolean =>
-      wanted !== undefined && this.kernel.types.text(name) === wanted;
-    return (
-      (kind === KIND.mark && text(when.mark)) ||
-      (kind === KIND.send && text(when.sent)) ||
-      (kind === KIND.deliver && text(when.delivered))
-    );
   }
 
   private isAbout(when: Trigger, node: Endpoint, peer: Endpoint): boolean {
@@ -344,7 +339,7 @@ export class FaultDriver {
     const note: Plain = {
       fault: strike,
       family: familyOf(fault),
-      nodes: this.names([...new Set(nodes)].sort((a, b) => a - b)),
+      nodes: this.names(ascending(nodes)),
       ...partition,
     };
     return kernel.recorder.recordFault(phase, cause, sentence, note);
@@ -366,6 +361,12 @@ export class FaultDriver {
       nobody: this.missing.note,
     };
   }
+}
+
+function nameAwaited(waiting: Waiting, kind: number): string | undefined {
+  if (kind === KIND.mark) return waiting.mark;
+  if (kind === KIND.send) return waiting.sent;
+  return kind === KIND.deliver ? waiting.delivered : undefined;
 }
 
 function scope(from: ReadonlySet<number> | undefined, to: ReadonlySet<number> | undefined): Partial<ScopedRule> {

@@ -10,7 +10,7 @@ const TIMING: ReadonlySet<string> = new Set(['at', 'when', 'after', 'times', 'ev
  */
 export function struckFault(fault: Fault, at: Micros, meant: object): Fault {
   const struck: Record<string, unknown> = {};
-  for (const [field, value] of Object.entries(fault)) if (!TIMING.has(field)) struck[field] = value;
+  for (const field in fault) if (!TIMING.has(field)) struck[field] = fault[field as keyof Fault];
   return Object.assign(struck, meant, { at }) as unknown as Fault;
 }
 

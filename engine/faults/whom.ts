@@ -25,7 +25,7 @@ export interface WhomContext {
  * @throws UsageError for a name that is nothing.
  */
 export function resolveWhom(whom: Whom, context: WhomContext): readonly number[] {
-  return [...new Set(resolve(whom, context))].sort((a, b) => a - b);
+  return ascending(resolve(whom, context));
 }
 
 /** The same where a selector is names of nodes and nothing else, and so means the same at every moment; null where it is not. */
@@ -33,7 +33,12 @@ export function nodesByName(whom: Whom, nodes: NodeTable): readonly number[] | n
   const names = typeof whom === 'string' ? [whom] : isList(whom) ? whom : [];
   const indices = names.map((name) => (typeof name === 'string' ? nodes.index(name) : -1));
   if (indices.length === 0 || indices.includes(-1)) return null;
-  return [...new Set(indices)].sort((a, b) => a - b);
+  return ascending(indices);
+}
+
+/** Each endpoint once, in ascending order. */
+export function ascending(endpoints: readonly number[]): readonly number[] {
+  return endpoints.length < 2 ? endpoints : [...new Set(endpoints)].sort((a, b) => a - b);
 }
 
 function resolve(whom: Whom, context: WhomContext): number[] {
@@ -80,7 +85,7 @@ function range(ids: readonly string[]): string {
 }
 
 function all({ nodes }: WhomContext): number[] {
-  return Array.from({ length: nodes.count }, (_, i) => i);
+  return nodes.ids.map((_, i) => i);
 }
 
 function running(context: WhomContext): number[] {

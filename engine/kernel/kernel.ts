@@ -52,6 +52,9 @@ export class Kernel {
   readonly drafts: boolean;
   /** Are messages numbered by link and type, so that a hand can name them? */
   readonly countsMessages: boolean;
+  /** Of the configuration, which is slow to read in every step: each run's has another hidden class. */
+  readonly bug: string | undefined;
+  readonly syncsBeforeSend: boolean;
   readonly walker: ContentWalker | ContentCopier;
   /** The event whose step is under way; 0 between steps. */
   current = 0;
@@ -74,6 +77,8 @@ export class Kernel {
     this.trace = isTraced ? new TraceLog(nameOf, types) : null;
     this.recorder = new Recorder(config, this.digest, this.trace, types, nameOf, () => this.now);
     this.drafts = this.valueStates || config.disk !== undefined;
+    this.bug = config.bug;
+    this.syncsBeforeSend = config.disk?.syncBeforeSend !== false;
     this.walker =
       config.digest === 'header'
         ? new ContentCopier()
@@ -158,10 +163,10 @@ export class Kernel {
     this.defer(node, this.pending.add(PENDING.call, node, NONE, CALL.turnComes, NONE, cause, 0, late));
   }
 
-  /** Copies and hashes a content. `what` names it when it is no plain data. */
-  copy(value: unknown, what: () => string): Plain {
+  /** Copies and hashes a content. `what` names it when it is no plain data. @param kind the same for contents that are likely to be alike */
+  copy(value: unknown, kind: string, what: () => string): Plain {
     try {
-      const copy = this.walker.copy(value);
+      const copy = this.walker.copy(value, ~kind.length);
       return this.recorded ? freeze(copy, true) : copy;
     } catch (problem) {
       throw locateProblem(problem, value, what());

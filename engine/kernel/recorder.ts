@@ -13,7 +13,8 @@ import { OBSERVED_KINDS, type Violation } from '../trace/record.js';
 /** Told of every event where a fault of the plan waits for one. Numbers as in the columns of the trace. */
 export type EventWatcher = (kind: number, node: Endpoint, peer: Endpoint, name: TextNumber, event: EventId) => void;
 
-const OBSERVED: ReadonlySet<number> = new Set(OBSERVED_KINDS.map((kind) => KIND[kind]));
+/** By the number of a kind. */
+const IS_OBSERVED = KINDS.map((kind) => (OBSERVED_KINDS as readonly string[]).includes(kind));
 
 /** The columns of an event besides its kind, node and cause; what an event leaves out is `NONE`, or no body. */
 interface Columns {
@@ -56,6 +57,7 @@ export class Recorder {
   /** Did an observer ask for that? */
   stopped = false;
   private readonly compare: boolean;
+  private readonly observer: SimulationConfig['observer'];
   private watcher: EventWatcher | null = null;
   /** Must anybody be told of events: a watcher, an observer, a comparison? */
   private isHeard: boolean;
@@ -69,6 +71,7 @@ export class Recorder {
     private readonly now: () => Micros,
   ) {
     this.compare = config.compare === true;
+    this.observer = config.observer;
     this.isHeard = this.compare || config.observer !== undefined;
   }
 
@@ -237,7 +240,7 @@ export class Recorder {
   private tell(id: number, kind: number, node: Endpoint, peer: Endpoint, name: TextNumber, body: Plain): void {
     if (this.compare) this.trace!.addLanes(...this.digest.lanes);
     if (this.watcher !== null) this.watcher(kind, node, peer, name, id);
-    if (this.config.observer !== undefined && OBSERVED.has(kind)) this.observe(id, kind, node, name, body);
+    if (this.observer !== undefined && IS_OBSERVED[kind]!) this.observe(id, kind, node, name, body);
   }
 
   private observe(id: number, kind: number, node: Endpoint, name: TextNumber, body: Plain): void {
@@ -249,6 +252,6 @@ export class Recorder {
     };
     if (name !== NONE) seen.name = this.types.text(name);
     if (body !== undefined) seen.body = body;
-    if (this.config.observer!(seen) === 'stop') this.stopping = this.stopped = true;
+    if (this.observer!(seen) === 'stop') this.stopping = this.stopped = true;
   }
 }

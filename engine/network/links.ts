@@ -40,6 +40,8 @@ export interface Cut {
 /** One type of message on one link: the rule in force, and the streams of its choices. */
 export interface Route {
   version: number;
+  /** The version in which the rules last changed. Cuts change more often, and leave the rule as it is. */
+  rulesVersion: number;
   sampler: Sampler;
   loss: number;
   duplicate: number;
@@ -99,6 +101,7 @@ export class Links {
     (a, b) => this.owesNothing(a, b),
   );
   version = 1;
+  private rulesVersion = 1;
   readonly cuts: Cut[] = [];
   private readonly all: (Map<number, Link> | undefined)[] = [];
   /** Links between the first endpoints, for small systems all there are: found without hashing. */
@@ -180,11 +183,11 @@ export class Links {
 
   addRule(rule: ScopedRule): void {
     this.addedRules.push(rule);
-    this.changed();
+    this.rulesVersion = ++this.version;
   }
 
   removeRule(rule: ScopedRule): void {
-    this.changed();
+    this.rulesVersion = ++this.version;
     const at = this.addedRules.indexOf(rule);
     if (at >= 0) this.addedRules.splice(at, 1);
   }
@@ -239,14 +242,22 @@ export class Links {
     }
   }
 
-  /** The last rule that says something about each part wins. */
   private resolve(link: Link, type: TextNumber): Route {
-    const cut = this.cutOn(link);
+    const known = link.routes[type];
+    const route = known?.rulesVersion === this.rulesVersion ? known : this.applyRules(link, type);
+    const isCut = this.cutOn(link) !== null;
+    route.version = this.version;
+    route.plain = hasOnlyLatency(route) && !route.sampler.constant && !isCut && link.connection === null;
+    return route;
+  }
+
+  private applyRules(link: Link, type: TextNumber): Route {
     const rule = this.ruleFor(link, this.typeName(type));
     const sampler = this.sampler(rule.latency ?? DEFAULT_LATENCY);
     const { loss = 0, duplicate = 0, corrupt = 0, bandwidth = 0, hold = false } = rule;
     const route: Route = link.routes[type] ?? {
       version: 0,
+      rulesVersion: 0,
       sampler,
       loss: 0,
       duplicate: 0,
@@ -260,7 +271,7 @@ export class Links {
       duplicates: null,
       corruptions: null,
     };
-    route.version = this.version;
+    route.rulesVersion = this.rulesVersion;
     route.sampler = sampler;
     route.loss = loss;
     route.duplicate = duplicate;
@@ -268,7 +279,6 @@ export class Links {
     route.noticed = rule.corruptionNoticed ?? true;
     route.bandwidth = bandwidth;
     route.hold = hold;
-    route.plain = hasOnlyLatency(rule) && !sampler.constant && cut === null && link.connection === null;
     link.routes[type] = route;
     return route;
   }
@@ -286,14 +296,15 @@ export class Links {
     return (samplers[type] = isCommon && hasOnlyLatency(rule) ? this.sampler(rule.latency ?? DEFAULT_LATENCY) : null);
   }
 
+  /** The last rule that says something about each part wins. */
   private ruleFor(link: Pick<Link, 'from' | 'to'>, type: string | undefined): LinkRule {
-    let merged: LinkRule = {};
+    const merged: LinkRule = {};
     for (const rules of [this.baseRules, this.addedRules]) {
       for (const scoped of rules) {
         if (scoped.from !== undefined && !scoped.from.has(link.from)) continue;
         if (scoped.to !== undefined && !scoped.to.has(link.to)) continue;
         if (scoped.types !== undefined && (type === undefined || !scoped.types.has(type))) continue;
-        merged = { ...merged, ...scoped.rule };
+        Object.assign(merged, scoped.rule);
       }
     }
     return merged;

@@ -143,7 +143,7 @@ export class MessageSender {
   /** The damaged content that will arrive. The fields that the engine itself adds to a message stay whole. */
   private damaged({ from, to }: MessageIds, body: Plain, choice: number): Plain {
     const changed = this.flipped(from, to, body, choice);
-    this.kernel.copy(changed, () => 'a damaged message');
+    this.kernel.copy(changed, 'damaged', () => 'a damaged message');
     return changed;
   }
 

@@ -90,7 +90,7 @@ export class Disk {
       this.lied = this.covered;
     } else {
       for (let i = 0; i < this.covered; i++) this.lay(this.writes[i]!);
-      this.writes = this.writes.slice(this.covered);
+      this.writes = this.covered === this.writes.length ? [] : this.writes.slice(this.covered);
       this.lied = 0;
     }
     this.covered = 0;

@@ -10,6 +10,7 @@ import { TableWorld } from './nodes.js';
 
 interface Checked {
   readonly invariant: Invariant<object>;
+  readonly afterStep: Invariant<object>['afterStep'];
   /** Is it the one that notes, for all that share its memory? */
   readonly notes: boolean;
   /** Its name in messages, and its key for the thread that watches this one. */
@@ -32,7 +33,7 @@ function checkedBy(invariants: readonly Invariant<object>[], code: ProtocolCode)
     const title = `the invariant "${invariant.name}"`;
     const notes = note !== undefined && !noting.has(note);
     if (notes) noting.add(note);
-    return { invariant, title, key: code.keyOf(title), broken: false, notes };
+    return { invariant, afterStep: invariant.afterStep, title, key: code.keyOf(title), broken: false, notes };
   });
 }
 
@@ -95,7 +96,7 @@ export class Invariants implements KeepsItsPast {
       try {
         if (checked.notes) checked.invariant.note!(memories[i], view, world);
         if (checked.broken) continue;
-        message = checked.invariant.afterStep(memories[i], view, world);
+        message = checked.afterStep.call(checked.invariant, memories[i], view, world);
       } catch (error) {
         this.threw(checked, node, event, error);
         continue;

@@ -1,5 +1,5 @@
 import type { Endpoint, EventId, PendingPlace } from '../kernel/numbers.js';
-import { DULL } from '../chance/choices.js';
+import { DULL, type Stream } from '../chance/choices.js';
 import { compileDistribution, type Distribution, type Sampler } from '../chance/distribution.js';
 import type { DiskConfig, Durable } from './disk.js';
 import { Disk } from './disk.js';
@@ -29,7 +29,8 @@ export class Lifecycle {
   private readonly processing = new Map<number, { readonly sampler: Sampler; readonly label: string }>();
   private readonly syncLatency: Sampler | null;
   private readonly slowSyncs = new Map<number, Sampler>();
-  private readonly diskStreams = new Map<string, ReturnType<Kernel['choices']['stream']>>();
+  /** By node and label. */
+  private readonly streams: (Map<string, Stream> | undefined)[] = [];
 
   constructor(
     private readonly kernel: Kernel,
@@ -90,7 +91,7 @@ export class Lifecycle {
     const { protocol } = nodes.runtimes[node]!;
     if (nodes.durables[node] === undefined) {
       nodes.durables[node] = this.made(protocol, 'durable');
-      if (this.disk !== undefined) nodes.disks[node] = emptyDisk(nodes.durables[node] as Durable);
+      if (this.disk !== undefined) nodes.disks[node] = idleState(new Disk(nodes.durables[node] as Durable));
     }
     nodes.volatiles[node] = this.made(protocol, 'volatile');
     nodes.status[node] = STATUS.up;
@@ -122,7 +123,7 @@ export class Lifecycle {
     let lost = 0;
     if (state !== undefined) {
       lost = state.disk.crash(this.disk!, this.draw(node));
-      nodes.disks[node] = { ...emptyDisk({}), disk: state.disk };
+      nodes.disks[node] = idleState(state.disk);
       // Only the content of its disk is left of the node.
       nodes.durables[node] = state.disk.content;
     }
@@ -423,19 +424,17 @@ export class Lifecycle {
 
   private draw(node: Endpoint): (label: string, dull: number) => number {
     return (label, dull) => {
-      const key = `${node} ${label}`;
-      let stream = this.diskStreams.get(key);
-      if (stream === undefined) {
-        stream = this.kernel.choices.stream(label, this.nodes.ids[node]!, dull);
-        this.diskStreams.set(key, stream);
-      }
-      return this.kernel.choices.draw(stream);
+      const { choices } = this.kernel;
+      const own = (this.streams[node] ??= new Map());
+      let stream = own.get(label);
+      if (stream === undefined) own.set(label, (stream = choices.stream(label, this.nodes.ids[node]!, dull)));
+      return choices.draw(stream);
     };
   }
 }
 
-function emptyDisk(durable: Durable): DiskState {
-  return { disk: new Disk(durable), written: 0, synced: 0, covering: 0, held: [], tokens: [], coveredTokens: [] };
+function idleState(disk: Disk): DiskState {
+  return { disk, written: 0, synced: 0, covering: 0, held: [], tokens: [], coveredTokens: [] };
 }
 
 function nothing(): void {

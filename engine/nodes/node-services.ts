@@ -42,15 +42,15 @@ export class NodeServices implements StepHost {
   }
 
   isBug(node: Endpoint, name: string): boolean {
-    const { config, nodes } = this.kernel;
-    return config.bug === name && Object.hasOwn(nodes.runtimes[node]!.protocol.bugs, name);
+    const { bug, nodes } = this.kernel;
+    return bug === name && Object.hasOwn(nodes.runtimes[node]!.protocol.bugs, name);
   }
 
   mark(node: Endpoint, name: string, detail: Plain, why: string | undefined): void {
     const { kernel } = this;
     const isEmpty = detail === undefined;
     const taped = isEmpty ? NONE : (kernel.walker.tape?.length ?? NONE);
-    const copy = isEmpty ? undefined : kernel.copy(detail, () => `${kernel.endpointName(node)}'s mark ${name}`);
+    const copy = isEmpty ? undefined : kernel.copy(detail, name, () => `${kernel.endpointName(node)}'s mark ${name}`);
     kernel.recorder.recordMark(node, kernel.current, name, copy, taped, why);
   }
 

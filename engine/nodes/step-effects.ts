@@ -54,7 +54,7 @@ export class StepEffects {
       disk.written++;
     }
     const drives = kernel.nodes.runtimes[node]!.drivesDisk;
-    const waits = !drives && kernel.config.disk!.syncBeforeSend !== false && disk.synced < disk.written;
+    const waits = !drives && kernel.syncsBeforeSend && disk.synced < disk.written;
     if (waits) disk.held.push({ write: disk.written, event, sends: [] });
     const halted = this.all(node, event, count, waits);
     if (!drives && disk.synced < disk.written) this.hooks.needSync(node);
@@ -123,8 +123,12 @@ export class StepEffects {
     waits: boolean,
   ): void {
     const { kernel } = this;
-    if (waits) kernel.nodes.disks[from]!.held.at(-1)!.sends.push({ to, type, body, taped, bytes });
-    else this.sender.send(from, to, type, body, taped, bytes, event);
+    if (waits) {
+      const { held } = kernel.nodes.disks[from]!;
+      held[held.length - 1]!.sends.push({ to, type, body, taped, bytes });
+    } else {
+      this.sender.send(from, to, type, body, taped, bytes, event);
+    }
   }
 
   private answer(node: Endpoint, event: EventId, i: number, body: Plain, waits: boolean): void {

@@ -19,7 +19,7 @@ export class GrowingList<T> implements KeepsItsPast {
   }
 
   toArray(): T[] {
-    return this.chunks.flat();
+    return ([] as T[]).concat(...this.chunks);
   }
 
   copy(): GrowingList<T> {

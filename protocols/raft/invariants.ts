@@ -1,6 +1,5 @@
 import { invariant, type Invariant, type NodeView, type World } from '../../engine/index.js';
 import { copyOfEntry, sameEntry, showEntry } from './entry.js';
-import { entryAt, indexBeforeLog, lastIncludedIndex, lastLogIndex, termAt } from './log.js';
 import {
   appliesWhatIsCommitted,
   latestConfigurationInForce,
@@ -9,6 +8,7 @@ import {
   snapshotsKeepUp,
   stateFitsRole,
 } from './role-invariants.js';
+import { entryIn, lastOf, logEnd, logStart, snapshotEnd, termIn } from './seen-log.js';
 import type { Entry, Raft, Vote } from './shape.js';
 
 /*
@@ -102,7 +102,7 @@ interface KnownLog {
 function firstNewIndex(known: KnownLog, node: View): number {
   const { durable } = node;
   const { log } = durable;
-  const before = indexBeforeLog(durable);
+  const before = logStart(durable) - 1;
   if (before > known.before) known.terms.splice(0, before - known.before);
   else if (before < known.before) known.terms = [];
   known.before = before;
@@ -144,11 +144,11 @@ export const leaderAppendOnly: Invariant<Raft> = invariant({
     }
     const { currentTerm: term, log } = node.durable;
     const before = leading.get(node.id);
-    const last = log[log.length - 1];
+    const last = lastOf(log);
     // Most steps append nothing.
     if (before?.term === term && before.lastIndex === last?.index && before.lastTerm === last.term) return;
-    const lastIndex = lastLogIndex(node.durable);
-    const lastTerm = termAt(node.durable, lastIndex) ?? 0;
+    const lastIndex = logEnd(node.durable);
+    const lastTerm = termIn(node.durable, lastIndex) ?? 0;
     if (before === undefined || before.term !== term) {
       leading.set(node.id, { term, lastIndex, lastTerm });
       return;
@@ -156,7 +156,7 @@ export const leaderAppendOnly: Invariant<Raft> = invariant({
     if (lastIndex < before.lastIndex) {
       return `${node.id}, leader of term ${term}, cut its log from ${before.lastIndex} to ${lastIndex} entries`;
     }
-    const found = termAt(node.durable, before.lastIndex);
+    const found = termIn(node.durable, before.lastIndex);
     if (found !== undefined && found !== before.lastTerm) {
       return `${node.id}, leader of term ${term}, put an entry of term ${found} in the place of entry ${before.lastIndex} of term ${before.lastTerm}`;
     }
@@ -207,8 +207,8 @@ export const logMatching: Invariant<Raft> = invariant({
     // not look.
     for (const node of world.nodes) {
       if (!node.up) continue;
-      const last = lastLogIndex(node.durable);
-      for (let index = indexBeforeLog(node.durable) + 1; index <= last; index += 1) {
+      const last = logEnd(node.durable);
+      for (let index = logStart(node.durable); index <= last; index += 1) {
         const difference = compareWithFirstSeen(seen, node, index);
         if (difference !== null) return difference;
       }
@@ -218,10 +218,10 @@ export const logMatching: Invariant<Raft> = invariant({
 });
 
 function compareWithFirstSeen(seen: LogMatchingMemory['seen'], node: View, index: number): string | null {
-  const entry = entryAt(node.durable, index);
+  const entry = entryIn(node.durable, index);
   if (entry === undefined) return null;
   if (entry.index !== index) return `${node.id} keeps entry ${entry.index} in the place of entry ${index}`;
-  const previousTerm = termAt(node.durable, index - 1);
+  const previousTerm = termIn(node.durable, index - 1);
   let atIndex = seen.get(index);
   if (atIndex === undefined) {
     atIndex = [];
@@ -261,15 +261,15 @@ function ofTerm(atIndex: readonly FirstSeen[], term: number): FirstSeen | undefi
 function lastThatCounts(node: View, world: World<Raft>, index: number): number {
   const { durable, synced } = node;
   if (synced === durable) return index;
-  const onDisk = lastLogIndex(synced);
+  const onDisk = logEnd(synced);
   let counts = index;
   while (counts > onDisk && !isInAnotherLog(node, world, counts)) counts -= 1;
   return counts;
 }
 
 function isInAnotherLog({ id, durable }: View, world: World<Raft>, index: number): boolean {
-  const term = termAt(durable, index);
-  for (const other of world.nodes) if (other.id !== id && termAt(other.durable, index) === term) return true;
+  const term = termIn(durable, index);
+  for (const other of world.nodes) if (other.id !== id && termIn(other.durable, index) === term) return true;
   return false;
 }
 
@@ -322,11 +322,10 @@ function lastCommitBefore(commits: readonly Commit[], term: number): Commit | un
 
 /** Looks for the last committed entry only. If that is there, so are those before it, or Log Matching is broken. */
 function missingEntry(leader: View, commit: Commit | undefined): string | null {
-  if (commit === undefined || commit.index < lastIncludedIndex(leader.durable)) return null;
-  const found = termAt(leader.durable, commit.index);
+  if (commit === undefined || commit.index < snapshotEnd(leader.durable)) return null;
+  const found = termIn(leader.durable, commit.index);
   if (found === commit.term) return null;
-  const there =
-    found === undefined ? `its log ends at ${lastLogIndex(leader.durable)}` : `there it has one of term ${found}`;
+  const there = found === undefined ? `its log ends at ${logEnd(leader.durable)}` : `there it has one of term ${found}`;
   return (
     `${leader.id} leads term ${leader.durable.currentTerm} without entry ${commit.index} of term ${commit.term},` +
     ` which ${commit.leader} committed in term ${commit.committedIn}: ${there}`
@@ -336,9 +335,9 @@ function missingEntry(leader: View, commit: Commit | undefined): string | null {
 /** @returns the commit, if the highest index that any leader has committed has risen in this step. */
 function noteCommit(commits: Commit[], node: View, world: World<Raft>): Commit | null {
   const index = lastThatCounts(node, world, node.volatile.commitIndex);
-  const last = commits.at(-1);
+  const last = lastOf(commits);
   if (last !== undefined && last.index >= index) return null;
-  const term = termAt(node.durable, index);
+  const term = termIn(node.durable, index);
   if (term === undefined || index === 0) return null;
   const { currentTerm } = node.durable;
   if (last !== undefined && last.committedIn === currentTerm && last.leader === node.id) {
@@ -377,7 +376,7 @@ export const stateMachineSafety: Invariant<Raft> = invariant({
     if (node.volatile.lastApplied === before) return;
     const lastApplied = lastThatCounts(node, world, node.volatile.lastApplied);
     upTo.set(node.id, lastApplied);
-    const included = lastIncludedIndex(node.durable);
+    const included = snapshotEnd(node.durable);
     if (included > before) {
       const difference = compareSnapshot(applied, node);
       if (difference !== null) return difference;
@@ -391,7 +390,7 @@ export const stateMachineSafety: Invariant<Raft> = invariant({
 });
 
 function compareApplied(applied: AppliedMemory['applied'], node: View, index: number): string | null {
-  const entry = entryAt(node.durable, index);
+  const entry = entryIn(node.durable, index);
   if (entry === undefined) return null;
   const known = applied.get(index);
   if (known === undefined) {

@@ -36,8 +36,8 @@ export function lastLogTerm(durable: Durable): number {
 
 /** Undefined if the entry has been discarded after a snapshot, or the log ends before it. */
 export function entryAt({ log }: Durable, index: number): Entry | undefined {
-  const first = log.at(0);
-  return first === undefined || index < first.index ? undefined : log.at(index - first.index);
+  const first = log.at(0)?.index;
+  return first === undefined || index < first ? undefined : log.at(index - first);
 }
 
 /** The entry's term: 0 at index 0, undefined before the snapshot's last entry and after the end of the log. */

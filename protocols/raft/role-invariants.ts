@@ -1,5 +1,5 @@
 import { invariant, plainEquals, type Invariant, type NodeView } from '../../engine/index.js';
-import { entryAt, lastIncludedIndex, lastLogIndex, termAt } from './log.js';
+import { entryIn, lastOf, logEnd, snapshotEnd, termIn } from './seen-log.js';
 import type { Raft } from './shape.js';
 
 type View = NodeView<Raft>;
@@ -47,7 +47,7 @@ export const snapshotsKeepUp: Invariant<Raft> = invariant({
   source: 'Raft paper, section 7',
   memory: () => null,
   afterStep(_, { id, options, durable, volatile }) {
-    const included = durable.snapshot?.lastIncludedIndex ?? 0;
+    const included = snapshotEnd(durable);
     const since = volatile.lastApplied - included;
     if (since < 0) return `${id} has applied ${volatile.lastApplied} entries, and its snapshot holds ${included}`;
     return since < options.snapshotAfter ? null : `${id} has applied ${since} entries since its last snapshot`;
@@ -72,6 +72,7 @@ export const noForgottenClients: Invariant<Raft> = invariant<Raft>()({
   source: 'Raft paper, section 8',
   memory: () => null,
   afterStep(_, { id, volatile }) {
+    if (volatile.updates.size === 0) return null;
     // The longest wait is looked at: that costs the same, however many there are.
     const [index] = volatile.updates.keys();
     if (index === undefined || index > volatile.lastApplied) return null;
@@ -98,16 +99,16 @@ export const latestConfigurationInForce: Invariant<Raft> = invariant({
   memory: () => ({ servers: new Map<string, KnownMembers>() }),
   afterStep({ servers }, { id, durable, volatile }) {
     const { log, snapshot } = durable;
-    const lastEntry = log[log.length - 1];
-    const inForce = volatile.configurations[volatile.configurations.length - 1];
+    const lastEntry = lastOf(log);
+    const inForce = lastOf(volatile.configurations);
     const known = servers.get(id);
     if (known?.lastEntry === lastEntry && known?.inForce === inForce && known?.snapshot === snapshot) return;
     if (inForce === undefined) return;
     if (snapshot !== null && snapshot.configuration.index > snapshot.lastIncludedIndex)
       return `the snapshot of ${id} ends at entry ${snapshot.lastIncludedIndex}, and has the configuration of entry ${snapshot.configuration.index}`;
-    const last = lastLogIndex(durable);
+    const last = logEnd(durable);
     const configuration = latestConfigurationIn(durable, known);
-    servers.set(id, { lastEntry, snapshot, inForce, last, term: termAt(durable, last), configuration });
+    servers.set(id, { lastEntry, snapshot, inForce, last, term: termIn(durable, last), configuration });
     if (inForce.index === configuration) return;
     return `${id} uses the configuration of entry ${inForce.index}, and the latest one in its log is entry ${configuration}`;
   },
@@ -115,10 +116,10 @@ export const latestConfigurationInForce: Invariant<Raft> = invariant({
 
 /** Looks from the end of the log backwards, as far as to the end that is known, if that is still in the log. */
 function latestConfigurationIn(durable: Durable, known: KnownMembers | undefined): number {
-  const isExtended = known !== undefined && termAt(durable, known.last) === known.term;
-  const from = isExtended ? known.last : lastIncludedIndex(durable);
-  for (let index = lastLogIndex(durable); index > from; index -= 1) {
-    if (entryAt(durable, index)?.command.op === 'configuration') return index;
+  const isExtended = known !== undefined && termIn(durable, known.last) === known.term;
+  const from = isExtended ? known.last : snapshotEnd(durable);
+  for (let index = logEnd(durable); index > from; index -= 1) {
+    if (entryIn(durable, index)?.command.op === 'configuration') return index;
   }
   return isExtended ? known.configuration : (durable.snapshot?.configuration.index ?? 0);
 }

@@ -2,26 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
 import { VERSION } from '../scenarios/version.js';
-import { addCap } from './commands/cap.js';
-import { addCheck } from './commands/check.js';
-import { addExplain } from './commands/explain.js';
-import { addExport } from './commands/export.js';
-import { addFollow } from './commands/follow.js';
-import { addFuzz } from './commands/fuzz.js';
-import { addGrade } from './commands/grade.js';
-import { addImport } from './commands/import.js';
-import { addList } from './commands/list.js';
-import { addMerge } from './commands/merge.js';
-import { addMutate } from './commands/mutate.js';
-import { addNew } from './commands/new.js';
-import { addOpen } from './commands/open.js';
-import { addReplay } from './commands/replay.js';
-import { addRun } from './commands/run.js';
-import { addScript } from './commands/script.js';
-import { addShrink } from './commands/shrink.js';
-import { addStudy } from './commands/study.js';
-import { addVerify } from './commands/verify.js';
-import { addZoo } from './commands/zoo.js';
+import { commandsFor } from './commands/index.js';
 import type { CommandContext } from './context.js';
 import { EXIT, type ExitCode } from './exit.js';
 import { exitWithThreads } from './exit-with-threads.js';
@@ -89,13 +70,17 @@ export async function execute(argv: readonly string[], context: CommandContext):
   const done = (status: ExitCode): void => {
     code = status;
   };
-  const program = makeProgram(context, done);
+  const program = await makeProgram(context, done, argv[0]);
   await program.parseAsync(argv, { from: 'user' });
   return code;
 }
 
-/** The command line: what may be typed, and what is done then. */
-export function makeProgram(context: CommandContext, done: (code: ExitCode) => void): Command {
+/** The command line: what may be typed, and what is done then. @param verb the first word, if it is known */
+export async function makeProgram(
+  context: CommandContext,
+  done: (code: ExitCode) => void,
+  verb = '',
+): Promise<Command> {
   const { terminal } = context;
   const program = new Command('splitbrain')
     .description(
@@ -114,26 +99,7 @@ export function makeProgram(context: CommandContext, done: (code: ExitCode) => v
       'after',
       '\nFor a first look:\n  splitbrain run raft/leader-crash --seed 42\n  splitbrain run raft/bug-stale-read\n  splitbrain fuzz raft/leader-crash --bug counts-votes-not-voters',
     );
-  addList(program, context, done);
-  addRun(program, context, done);
-  addReplay(program, context, done);
-  addCheck(program, context, done);
-  addFuzz(program, context, done);
-  addMerge(program, context, done);
-  addShrink(program, context, done);
-  addExplain(program, context, done);
-  addScript(program, context, done);
-  addFollow(program, context, done);
-  addVerify(program, context, done);
-  addMutate(program, context, done);
-  addCap(program, context, done);
-  addZoo(program, context, done);
-  addGrade(program, context, done);
-  addOpen(program, context, done);
-  addImport(program, context, done);
-  addStudy(program, context, done);
-  addExport(program, context, done);
-  addNew(program, context, done);
+  for (const add of await commandsFor(verb)) add(program, context, done);
   for (const command of program.commands) command.exitOverride().copyInheritedSettings(program);
   return program;
 }

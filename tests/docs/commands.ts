@@ -43,7 +43,7 @@ export async function complaintAbout({ words, named }: ShownCommand): Promise<st
   const stream = { write: (text: string) => void (told += text) };
   const terminal = terminalOf({ stdout: stream, stderr: stream, env: {} });
   const pool = new Pool();
-  const program = makeProgram({ terminal, pool, interrupted: () => false }, () => undefined);
+  const program = await makeProgram({ terminal, pool, interrupted: () => false }, () => undefined);
   let complaint: string | null = null;
   for (const command of program.commands) {
     command.action((target: unknown, flags: Flags) => {

@@ -110,11 +110,11 @@ async function reproIn(file: string, { pool }: CommandContext): Promise<Repro> {
   if (isRepro(file)) return readRepro(readText(file), file);
   const trace = readTraceEvents(linesOf(new TextPieces(file)), () => {});
   const drawn = reproOfTrace(trace);
-  const chosen = trace.choices === null ? [] : [{ ...drawn, overrides: choicesByKey(trace.choices) }];
-  for (const repro of [drawn, ...chosen]) {
-    const { digest } = await pool.run({ ...UNSEEN, file, source: [reproText(repro)] });
-    if (digest === trace.footer.digest) return repro;
-  }
+  const isSame = async (repro: Repro): Promise<boolean> =>
+    (await pool.run({ ...UNSEEN, file, source: [reproText(repro)] })).digest === trace.footer.digest;
+  if (await isSame(drawn)) return drawn;
+  const chosen = trace.choices && { ...drawn, overrides: choicesByKey(trace.choices) };
+  if (chosen !== null && (await isSame(chosen))) return chosen;
   throw new UsageError(
     'trace',
     `no repro gives the run of ${shown(file)} again`,

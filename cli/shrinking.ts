@@ -86,6 +86,7 @@ export function reproHost(workers: number, { pool, interrupted }: CommandContext
     },
     writeOut: (repro) => pool.run({ kind: 'write-out', repro }),
     stopped: interrupted,
+    workers,
   };
 }
 

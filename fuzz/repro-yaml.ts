@@ -13,7 +13,7 @@ export function reproYaml(repro: Repro, schema?: string): string {
 }
 
 function linesOf(value: object, indent: string): string[] {
-  if (Array.isArray(value)) return value.map((item) => `${indent}- ${flow(item)}`);
+  if (Array.isArray(value)) return value.map((item: object) => `${indent}- ${flow(item)}${commentOnItem(item)}`);
   return Object.entries(value).flatMap(([name, part]: [string, unknown]) => {
     const key = `${indent}${flow(name)}:`;
     const comment = commentOn(name, part);
@@ -37,6 +37,10 @@ function commentOn(field: string, value: unknown): string {
   if (field === 'others' && value === 'dull') return ' # where chance decides, nothing interesting happens';
   if (field === 'overrides') return ' # but for these choices, each a number in [0, 1) or dull';
   return '';
+}
+
+function commentOnItem(item: object): string {
+  return 'do' in item && item.do === 'reseed' ? ' # from here on, all choices are drawn by chance' : '';
 }
 
 function flow(value: unknown): string {

@@ -1,5 +1,5 @@
 import { UsageError } from '../engine/index.js';
-import type { Added, Scenario, ScenarioRun, Settings, RunPlan } from '../scenarios/index.js';
+import type { Added, ScenarioRun, Settings, RunPlan } from '../scenarios/index.js';
 import { LocatedDocument } from '../scenarios/located-document.js';
 import { parseWith } from '../scenarios/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../scenarios/repro-schema.js';
@@ -31,7 +31,7 @@ export interface Repro extends Added {
 
 /** What a run that ends badly leaves behind. */
 export interface Shown {
-  readonly scenario: Scenario;
+  readonly scenario: { readonly name: string; readonly file?: string | undefined; readonly plan?: RunPlan | undefined };
   readonly seed: string;
   readonly bug: string | undefined;
   readonly property: string | undefined;

@@ -20,6 +20,8 @@ export interface Stream {
   readonly scope: string;
   /** The value with which nothing interesting happens, e.g. "not lost": shrinking tries it first. */
   readonly dull: number;
+  /** `label scope`, once a choice of it was recorded, replayed or overridden. */
+  name: string | undefined;
   /** Choices drawn so far, counted where they are recorded, replayed or overridden. */
   count: number;
   /** Where its generator is, -1 before the first draw. */
@@ -52,7 +54,7 @@ export interface ChoicesOptions {
   readonly overrides?: ReadonlyMap<string, number | 'dull'>;
   /** For choices that `overrides` does not name: drawn as usual, or the dull choice. */
   readonly missing?: 'usual' | 'dull';
-  /** Hears of each choice that is not replayed, and returns the value that the run takes. @param stream its name: `label scope` */
+  /** Hears of each choice that is not replayed, up to a fork, and returns the value that the run takes. @param stream its name: `label scope` */
   readonly revise?: (value: number, stream: string, dull: number, now: Micros) => number;
   /** How many times likelier than its nature a branch marked with `node.rarely` is taken: probability, default 0.001. */
   readonly rarely?: number;
@@ -62,7 +64,12 @@ const RARELY = 0.001;
 
 /** Names a choice in a repro: `net.loss n1>n2 AppendEntries#3`. */
 export function choiceKey(label: string, scope: string, number: number): string {
-  return `${streamName(label, scope)}#${number}`;
+  return keyIn(streamName(label, scope), number);
+}
+
+/** The same by the name of the stream. */
+export function keyIn(stream: string, number: number): string {
+  return `${stream}#${number}`;
 }
 
 function streamName(label: string, scope: string): string {
@@ -103,7 +110,7 @@ export class Choices {
 
   /** Makes a stream. A caller that draws often keeps the stream. */
   stream(label: string, scope: string, dull: number): Stream {
-    return { label, scope, dull, count: 0, generator: -1, generation: this.generation, recorded: -1 };
+    return { label, scope, dull, name: undefined, count: 0, generator: -1, generation: this.generation, recorded: -1 };
   }
 
   /** The one stream of this label and scope, for callers that draw rarely and keep no stream. */
@@ -158,18 +165,16 @@ export class Choices {
   /** `draw` where choices are recorded, replayed or overridden. */
   private choose(stream: Stream): number {
     stream.count++;
-    const name = streamName(stream.label, stream.scope);
+    const name = (stream.name ??= streamName(stream.label, stream.scope));
     let value: number;
     if (this.replaying !== null) {
       value = this.replayed(this.replaying, name);
     } else {
-      const key = `${name}#${stream.count}`;
-      const override = this.isForked || this.overrides?.size === 0 ? undefined : this.overrides?.get(key);
+      const override = this.overrideOf(name, stream.count);
       // The stream advances in any case, so that overriding one choice leaves the later ones as they are.
       const drawn = this.missingIsDull && !this.isForked ? stream.dull : this.generate(stream);
-      if (override !== undefined) this.used.add(key);
       value = override === 'dull' ? stream.dull : (override ?? drawn);
-      if (this.revise !== undefined) value = this.revise(value, name, stream.dull, this.now());
+      if (this.revise !== undefined && !this.isForked) value = this.revise(value, name, stream.dull, this.now());
     }
     if (this.log !== null) {
       if (stream.recorded < 0) stream.recorded = this.log.streams.push(name) - 1;
@@ -177,6 +182,14 @@ export class Choices {
       this.log.values.push(value);
     }
     return value;
+  }
+
+  private overrideOf(name: string, number: number): number | 'dull' | undefined {
+    if (this.isForked || this.overrides === null || this.overrides.size === 0) return undefined;
+    const key = keyIn(name, number);
+    const override = this.overrides.get(key);
+    if (override !== undefined) this.used.add(key);
+    return override;
   }
 
   private replayed(replaying: ChoiceLog, name: string): number {

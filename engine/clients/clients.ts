@@ -1,4 +1,4 @@
-import type { ClientIndex, Endpoint, EventId, TextNumber } from '../kernel/numbers.js';
+import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import { plainly } from '../argument-errors.js';
 import { DULL, toInteger, type Stream } from '../chance/choices.js';
 import { ClientHistory } from './client-history.js';
@@ -39,8 +39,6 @@ export class Clients {
   private readonly think: Sampler;
   /** By label and scope. */
   private readonly streams = new Map<string, Map<string, Stream>>();
-  /** Of the message of each request. */
-  private readonly types = new Map<string, TextNumber>();
   private processes: number;
   private issued = 0;
 
@@ -281,7 +279,7 @@ export class Clients {
     const body = plainly(() =>
       kernel.copy({ ref, name: request, args, session }, request, () => `the request ${request}`),
     );
-    const type = this.typeOf(request);
+    const type = kernel.types.index(REQUEST_PREFIX + request);
     this.sender.send(kernel.nodes.count + open.client, open.asked, type, body, taped, ref.length + 16, cause);
     if (this.config.retry === true) {
       const attempt = open.attempt;
@@ -294,12 +292,6 @@ export class Clients {
         this.ask(open, event);
       });
     }
-  }
-
-  private typeOf(request: string): TextNumber {
-    let type = this.types.get(request);
-    if (type === undefined) this.types.set(request, (type = this.kernel.types.index(REQUEST_PREFIX + request)));
-    return type;
   }
 
   /** An idempotency key. Operations that overlap are of different sessions: within one they come in order. */

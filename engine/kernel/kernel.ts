@@ -71,7 +71,7 @@ export class Kernel {
     // The changes of a step can only be told where states are values.
     this.recorded = config.speed === 'recorded' || config.trace === 'states';
     this.valueStates = this.recorded || config.live === true;
-    this.countsMessages = config.live === true || (config.interventions ?? []).length > 0;
+    this.countsMessages = config.live === true || (config.interventions ?? []).some((one) => 'message' in one);
     const nameOf = (index: number): string => this.endpointName(index);
     const isTraced = (config.trace ?? 'off') !== 'off' || config.compare === true;
     this.trace = isTraced ? new TraceLog(nameOf, types) : null;

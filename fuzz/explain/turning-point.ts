@@ -1,5 +1,6 @@
 import type { Repro } from '../repro.js';
 import type { Outcome } from '../shrink/outcome.js';
+import { peaceOf, withPeace } from '../shrink/peace.js';
 import type { ShrinkHost } from '../shrink/search.js';
 
 /**
@@ -36,9 +37,13 @@ export async function turningPoint(
   events: number,
   host: ShrinkHost,
 ): Promise<TurningPoint | null> {
+  // Where chance goes on afresh before its peace, it needs no other turn there.
+  const peace = await eventsBeforePeace(repro, host);
   const shares = new Map<number, FailingShare>();
   const shareAt = async (event: number): Promise<FailingShare> => {
-    const known = shares.get(event) ?? (await failingShare(repro, failure, event, host));
+    const known =
+      shares.get(event) ??
+      (await failingShare(event < peace ? withPeace(repro, undefined) : repro, failure, event, host));
     shares.set(event, known);
     return known;
   };
@@ -55,6 +60,13 @@ export async function turningPoint(
     else before = middle;
   }
   return rise(before, after) < LEAST_RISE ? null : { before, after, curve };
+}
+
+async function eventsBeforePeace(repro: Repro, host: ShrinkHost): Promise<number> {
+  const until = peaceOf(repro);
+  if (until === undefined || repro.plan === undefined) return 0;
+  const [outcome] = await host.run([{ ...repro, plan: { ...repro.plan, until } }]);
+  return outcome!.events;
 }
 
 /** Less than this may be chance: the error of a share of 60 runs is up to 0.13 at 95 %. */

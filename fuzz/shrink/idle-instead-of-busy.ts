@@ -1,5 +1,6 @@
 import type { Micros, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
+import { namesIn } from './node-names.js';
 
 /** Fewer operations than this keep no node busy for long. */
 const MANY = 5;
@@ -15,11 +16,10 @@ const TO: readonly number[] = [1, 1.05, 1.1];
  */
 export function idleInsteadOfBusy(at: Micros): (plan: RunPlan) => readonly RunPlan[] {
   return (plan) => {
-    const { nodes, script = [], faults = [] } = plan;
+    const { script = [], faults = [] } = plan;
     const few = script.filter((one, i) => script.findIndex((other) => isAlike(one, other)) === i);
     if (script.length < MANY || few.length > script.length / 2) return [];
-    const names = typeof nodes === 'number' ? Array.from({ length: nodes }, (_, i) => `n${i + 1}`) : nodes;
-    return names.flatMap((whom) =>
+    return namesIn(plan).flatMap((whom) =>
       FROM.flatMap((from) =>
         TO.map((to) => {
           const pause = { do: 'pause', whom, at: Math.round(at * from), for: Math.round(at * (to - from)) } as const;

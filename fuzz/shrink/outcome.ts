@@ -1,8 +1,9 @@
 import type { Micros, Violation } from '../../engine/index.js';
-import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
+import type { ScenarioRun } from '../../scenarios/index.js';
 import { OnlineProperties } from '../../scenarios/online-properties.js';
 import { nodesOf } from '../../scenarios/scenario.js';
 import { causeOf } from './cause.js';
+import type { TimedChoices } from './timed-choices.js';
 
 /** What a run did, as far as shrinking needs to know it. */
 export interface Outcome {
@@ -15,27 +16,28 @@ export interface Outcome {
    * soon, and that would be another cause.
    */
   readonly isMissing: boolean;
+  /** Where something is missing: since when the system had time for it. */
+  readonly peaceFrom: Micros;
   /** The marks that protocol code made, each once. */
   readonly marks: readonly string[];
   /** How long it was. */
   readonly events: number;
+  /** Of a candidate that took its choices from another run, and failed: those that it made. */
+  readonly choices?: TimedChoices;
 }
 
 export function outcomeOf(run: ScenarioRun): Outcome {
   const [first] = run.violations;
+  const { marks, events, virtualTime } = run.result;
+  const counted = { cause: causeOf(run), marks: [...marks.keys()], events };
+  if (first !== undefined && isMissing(run, first)) return { ...counted, isMissing: true, ...timeForIt(run, first) };
   // A history is refuted by its operations together, and some that confirm it may be answered later than those that are named.
   const isOfHistory = first?.evidence !== undefined && first.event === undefined;
-  const at = (isOfHistory ? undefined : first?.time) ?? run.result.virtualTime;
-  return {
-    cause: causeOf(run),
-    at,
-    isMissing: first !== undefined && isMissing(run.scenario, first),
-    marks: [...run.result.marks.keys()],
-    events: run.result.events,
-  };
+  const at = (isOfHistory ? undefined : first?.time) ?? virtualTime;
+  return { ...counted, isMissing: false, at, peaceFrom: at };
 }
 
-function isMissing(scenario: Scenario, { property, node }: Violation): boolean {
+function isMissing({ scenario, weaker }: ScenarioRun, { property, node }: Violation): boolean {
   const { protocol, properties = [], check } = scenario;
   const invariant = protocol.invariants?.find(({ name }) => name === property);
   // An invariant that looks at the end as well may break before, by the step of a node.
@@ -43,5 +45,20 @@ function isMissing(scenario: Scenario, { property, node }: Violation): boolean {
   const own = properties.filter((one) => (one.name ?? one.property) === property);
   // What a single event breaks has happened. Anything else may still come.
   if (own.length > 0) return !new OnlineProperties(own, nodesOf(scenario)).names.includes(property);
-  return property === 'progress' || (check !== undefined && 'settle' in check);
+  if (property === 'progress') return true;
+  // Replicas may still come to agree; reads that contradict each other do so for good.
+  const pattern = weaker?.levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
+  return check !== undefined && 'settle' in check && pattern === 'Diverged';
+}
+
+/** The stretch of time in which what is missing should have happened: as long as the scenario allows, or all after the last fault and request. */
+function timeForIt(
+  { scenario, result }: ScenarioRun,
+  { property, time, evidence }: Violation,
+): Pick<Outcome, 'peaceFrom' | 'at'> {
+  const { progress, check } = scenario;
+  const settle = evidence !== undefined && check !== undefined && 'settle' in check ? check.settle : undefined;
+  const allowed = property === 'progress' ? progress : settle;
+  if (allowed !== undefined && time !== undefined) return { peaceFrom: Math.max(0, time - allowed), at: time };
+  return { peaceFrom: Math.max(result.quietSince, result.operations.at(-1)?.at ?? 0), at: result.virtualTime };
 }

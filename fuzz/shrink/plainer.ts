@@ -1,7 +1,8 @@
-import type { Fault, LinkRule, Micros, ScriptedOperation, Whom } from '../../engine/index.js';
+import type { Fault, LinkRule, Micros, ScriptedOperation } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { allTypes } from './merged-links.js';
+import { fewerNodes } from './node-names.js';
 import { fewerSteps, joinedTransactions, oneKey, plainKeys, smallValues } from './plainer-arguments.js';
 
 /** Plans that are plainer than this one in one respect, the plainest first. @param special nodes that must stay */
@@ -36,7 +37,6 @@ export const PLAINER: readonly Plainer[] = [
   roundOperations,
   roundFaults,
   smallValues,
-  roundEnd,
 ];
 
 const BEGINNINGS: Readonly<Partial<Record<Fault['do'], Fault['do']>>> = {
@@ -63,57 +63,6 @@ function withDurations(plan: RunPlan): RunPlan[] {
 function isEndedBy(fault: Fault, end: Fault): boolean {
   if (end.do === 'heal') return fault.do === 'partition' && (end.name === undefined || end.name === fault.name);
   return 'whom' in fault && 'whom' in end && JSON.stringify(fault.whom) === JSON.stringify(end.whom);
-}
-
-function fewerNodes(plan: RunPlan, special: readonly string[]): RunPlan[] {
-  const names = typeof plan.nodes === 'number' ? numbered(plan.nodes) : plan.nodes;
-  const others = names.filter((name, i) =>
-    typeof plan.nodes === 'number' ? !special.some((one) => names.indexOf(one) >= i) : !special.includes(name),
-  );
-  return others.toReversed().map((gone) => {
-    const left = names.filter((name) => name !== gone);
-    if (typeof plan.nodes !== 'number')
-      return { ...withNames(plan, (name) => (name === gone ? null : name)), nodes: left };
-    // Numbers stay without gaps: without n2, the former n3 is n2.
-    const renamed = (name: string): string | null =>
-      names.includes(name) ? (numbered(left.length)[left.indexOf(name)] ?? null) : name;
-    return { ...withNames(plan, renamed), nodes: left.length };
-  });
-}
-
-function numbered(count: number): string[] {
-  return Array.from({ length: count }, (_, i) => `n${i + 1}`);
-}
-
-/** The plan with other names for nodes. What strikes or asks only those that have none is left out. */
-function withNames(plan: RunPlan, nameOf: (name: string) => string | null): RunPlan {
-  const list = (names: readonly Whom[]): Whom[] => names.flatMap((name) => whom(name) ?? []);
-  const whom = (named: Whom): Whom | null => {
-    if (typeof named === 'string') return nameOf(named);
-    if (!Array.isArray(named)) return named;
-    const left = list(named as readonly Whom[]);
-    return left.length === 0 ? null : left.length === 1 ? left[0]! : left;
-  };
-  const faults = plan.faults?.flatMap((fault): Fault[] => {
-    if (fault.do === 'partition') {
-      const { shape } = fault;
-      if ('groups' in shape)
-        return [{ ...fault, shape: { groups: shape.groups.flatMap((group) => whom(group) ?? []) } }];
-      if (!('from' in shape)) return [fault];
-      const [from, to] = [whom(shape.from), whom(shape.to)];
-      return from === null || to === null ? [] : [{ ...fault, shape: { from, to } }];
-    }
-    const ends = Object.entries(fault).map(([field, value]) =>
-      ['whom', 'from', 'to'].includes(field) ? [field, whom(value as Whom)] : [field, value],
-    );
-    return ends.some(([, value]) => value === null) ? [] : [Object.fromEntries(ends) as Fault];
-  });
-  const script = plan.script?.flatMap((one): ScriptedOperation[] => {
-    if (one.target === undefined) return [one];
-    const target = [one.target].flat().flatMap((name) => nameOf(name) ?? []);
-    return target.length === 0 ? [] : [{ ...one, target: target.length === 1 ? target[0]! : target }];
-  });
-  return { ...plan, ...(faults && { faults }), ...(script && { script }) };
 }
 
 /**
@@ -264,20 +213,8 @@ function plainerLatency(rule: LinkRule): LinkRule[] {
   return plainerTimes(latency.constant).map((constant) => ({ ...rule, latency: { constant } }));
 }
 
-function roundEnd(plan: RunPlan): RunPlan[] {
+export function roundEnd(plan: RunPlan): RunPlan[] {
   return plainerTimes(plan.until)
     .filter((until) => until > plan.until)
     .map((until) => ({ ...plan, until }));
-}
-
-const CHOICES: readonly number[] = [0, 0.5, 0.1, 0.9, 0.25, 0.75, 0.01, 0.99, 0.001, 0.999];
-
-/** The same choices with one value less exact. */
-export function plainerChoices(
-  overrides: Readonly<Record<string, number | 'dull'>>,
-): Record<string, number | 'dull'>[] {
-  return Object.entries(overrides).flatMap(([key, value]) => {
-    const now = typeof value === 'number' ? CHOICES.indexOf(value) : 0;
-    return CHOICES.slice(0, now < 0 ? CHOICES.length : now).map((plain) => ({ ...overrides, [key]: plain }));
-  });
 }

@@ -1,6 +1,8 @@
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro.js';
+import { NO_FAILURE } from './no-failure.js';
 import type { Outcome } from './outcome.js';
+import { latestPeace, peaceOf, withPeace } from './peace.js';
 import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.js';
 import type { WrittenOut } from './written-out.js';
 
@@ -8,8 +10,10 @@ import type { WrittenOut } from './written-out.js';
 export interface ShrinkHost {
   /** In the order of the repros. One that makes no sense has not failed. */
   run(repros: readonly Candidate[]): Promise<readonly Outcome[]>;
-  writeOut(repro: Candidate): Promise<WrittenOut>;
+  writeOut(repro: Repro): Promise<WrittenOut>;
   stopped(): boolean;
+  /** How many repros it runs at the same time. Default 1. */
+  readonly workers?: number;
 }
 
 export interface ShrinkOptions {
@@ -25,8 +29,8 @@ export interface ShrinkState {
   readonly operations: number;
 }
 
-/** So many candidates run at once, on however many workers: which of them is taken must not depend on the machine. */
-const AT_ONCE = 8;
+/** So many candidates a worker is given at once, at most. */
+const FOR_A_WORKER_MAX = 4;
 /** A run with more events counts as several: so the search ends in time, and where it ends depends on no clock. */
 const EVENTS_MAX = 2_000;
 /** With more choices that matter, a run is no easier to understand than with the ones that its seed draws. */
@@ -40,6 +44,10 @@ interface PlacedCandidate {
   readonly place: number;
 }
 
+export function happeningsOf({ plan }: Repro): number {
+  return (plan?.faults?.length ?? 0) + (plan?.script?.length ?? 0);
+}
+
 export function namedChoices({ overrides = {} }: Repro): number {
   return Object.keys(overrides).length;
 }
@@ -51,6 +59,10 @@ export class Search {
   /** Is each plan tried with the choices that the best run made at the same times, and with no seed? */
   keepsTimes = false;
   private written: { readonly of: Repro; readonly out: WrittenOut } | null = null;
+  /** Of those that were taken, the one with the fewest lines. */
+  private shortest: Pick<Search, 'best' | 'outcome'> | null = null;
+  /** Where something is missing: did the run that was found pass without its faults? */
+  private neededFaults: boolean | undefined;
   private runs = 1;
   /** As `runs`, but a long run counts as several. */
   private spent = 1;
@@ -93,60 +105,97 @@ export class Search {
     this.outcome = outcome;
   }
 
+  /** A search that was stopped halfway may have thousands of named choices. An earlier repro with a seed is then easier to read. */
+  endReadably(): void {
+    if (namedChoices(this.best) > NAMED_MAX && this.shortest !== null) this.backTo(this.shortest);
+  }
+
   async writeOut(): Promise<WrittenOut> {
     if (this.written?.of !== this.best) this.written = { of: this.best, out: await this.host.writeOut(this.best) };
     return this.written.out;
   }
 
-  /** The first candidate that shows the same failure is the best from now on. @returns its place, or -1 */
-  async take(candidates: Iterable<Candidate>): Promise<number> {
-    for (const batch of this.untried(candidates)) {
-      if (this.host.stopped() || this.spent >= this.options.runsMax) return -1;
+  /**
+   * The first candidate that shows the same failure is the best from now on. Those after it may have run beside it, and do not count: so the
+   * result does not depend on the number of workers.
+   *
+   * @param runsMax of this call alone
+   * @returns its place, or -1
+   */
+  async take(candidates: Iterable<Candidate>, runsMax = Infinity): Promise<number> {
+    const end = Math.min(this.options.runsMax, this.spent + runsMax);
+    for (const batch of this.batches(candidates)) {
+      if (this.host.stopped() || this.spent >= end) return -1;
       const outcomes = await this.host.run(batch.map(({ candidate }) => candidate));
-      this.count(outcomes);
-      const found = await this.takeFirst(batch, outcomes);
-      this.options.progress?.(this.state());
-      if (found >= 0) return found;
+      for (const [i, { candidate, place }] of batch.entries()) {
+        if (this.spent >= end) return -1;
+        if (!this.isTried(candidate) && (await this.accepts(candidate, outcomes[i]!))) return place;
+      }
     }
     return -1;
   }
 
-  /** In batches, and only as far as they are asked for. */
-  private *untried(candidates: Iterable<Candidate>): Generator<readonly PlacedCandidate[]> {
-    let [batch, place]: [PlacedCandidate[], number] = [[], 0];
-    for (const candidate of candidates) {
-      if (candidate.like !== undefined || !this.isTried(candidate)) batch.push({ candidate, place });
+  /** Only as far as they are asked for. The longer none fails, the more run at once, so that workers wait less for one another. */
+  private *batches(candidates: Iterable<Candidate>): Generator<readonly PlacedCandidate[]> {
+    const { workers = 1 } = this.host;
+    let [batch, place, done]: [PlacedCandidate[], number, number] = [[], 0, 0];
+    for (const offered of candidates) {
+      const candidate = this.withPeace(offered);
+      if (!this.isTried(candidate)) batch.push({ candidate, place });
       place++;
-      if (batch.length < AT_ONCE) continue;
+      if (batch.length < (workers === 1 ? 1 : workers * Math.min(1 + done, FOR_A_WORKER_MAX))) continue;
       yield batch;
       batch = [];
+      done++;
     }
     if (batch.length > 0) yield batch;
   }
 
-  private async takeFirst(batch: readonly PlacedCandidate[], outcomes: readonly Outcome[]): Promise<number> {
-    for (const [i, { candidate, place }] of batch.entries()) {
-      const outcome = outcomes[i]!;
-      const repro = outcome.cause === this.found.outcome.cause ? await this.asRepro(candidate) : null;
-      if (repro !== null && (await this.breaksNothingElse(outcome, repro))) {
-        this.backTo({ best: repro, outcome });
-        this.until = Math.max(this.until, repro.plan?.until ?? 0);
-        return place;
-      }
-      if (candidate.like === undefined) this.failedToFail.set(withoutEnd(candidate), endOf(candidate));
+  private async accepts(candidate: Candidate, first: Outcome): Promise<boolean> {
+    this.count(first);
+    const [fair, outcome] = await this.fairly(candidate, first);
+    const repro = outcome.cause === this.found.outcome.cause ? this.asRepro(fair, outcome) : null;
+    const isTaken = repro !== null && (await this.breaksNothingElse(outcome, repro));
+    if (isTaken) {
+      this.backTo({ best: repro, outcome });
+      if (this.shortest === null || linesOf(repro) <= linesOf(this.shortest.best)) this.shortest = this.now();
+      this.until = Math.max(this.until, repro.plan?.until ?? 0);
+    } else if (candidate.like === undefined) {
+      this.failedToFail.set(this.keyOf(candidate), endOf(candidate));
     }
-    return -1;
+    this.options.progress?.(this.state());
+    return isTaken;
   }
 
-  private count(outcomes: readonly Outcome[]): void {
-    this.runs += outcomes.length;
-    for (const { events } of outcomes) this.spent += Math.max(1, events / EVENTS_MAX);
+  /** See `peace.ts`. A repro that a person has made dull to its end stays so. */
+  private withPeace(candidate: Candidate): Candidate {
+    const { repro, outcome } = this.found;
+    if (!outcome.isMissing || (repro.others === 'dull' && peaceOf(repro) === undefined)) return candidate;
+    return withPeace(candidate, candidate.others === 'dull' ? latestPeace(this.outcome) : undefined);
+  }
+
+  /** If the system was left in peace sooner than before, the candidate runs again, with chance that goes on sooner. */
+  private async fairly(candidate: Candidate, outcome: Outcome): Promise<readonly [Candidate, Outcome]> {
+    if (outcome.cause !== this.found.outcome.cause || isFair(candidate, outcome)) return [candidate, outcome];
+    const sooner = withPeace(candidate, latestPeace(outcome));
+    const [again = NO_FAILURE] = await this.host.run([sooner]);
+    this.count(again);
+    return [sooner, isFair(sooner, again) ? again : NO_FAILURE];
+  }
+
+  private count({ events }: Outcome): void {
+    this.runs++;
+    this.spent += Math.max(1, events / EVENTS_MAX);
+  }
+
+  private isTried(candidate: Candidate): boolean {
+    return candidate.like === undefined && endOf(candidate) <= (this.failedToFail.get(this.keyOf(candidate)) ?? -1);
   }
 
   /** What a run did not show, it does not show in less time either, unless the failure is that something never happens. */
-  private isTried(repro: Repro): boolean {
-    const until = this.failedToFail.get(withoutEnd(repro));
-    return until !== undefined && (this.found.outcome.isMissing ? until === endOf(repro) : endOf(repro) <= until);
+  private keyOf(repro: Repro): string {
+    const { plan, ...rest } = repro;
+    return JSON.stringify(this.found.outcome.isMissing ? repro : [rest, plan && { ...plan, until: 0 }]);
   }
 
   /** As `take`. Each plan is tried with several ways of chance. */
@@ -164,8 +213,13 @@ export class Search {
       return Array.from({ length: this.rolls }, (_, roll) => ({ ...best, seed: this.seedOf(roll) }));
     // Without chance, all seeds are alike.
     if (best.others === 'dull' && named === 0) return [best];
-    const timed = this.withChoices((await this.writeOut()).choices);
+    const timed = this.withChoices(await this.choices());
     return best.others === 'dull' && named <= BY_NUMBER_MAX ? [best, timed] : [timed];
+  }
+
+  /** Every choice of the best run. */
+  async choices(): Promise<TimedChoices> {
+    return this.outcome.choices ?? (await this.writeOut()).choices;
   }
 
   /** The best repro, in which chance does what it did at the nearest time. */
@@ -179,21 +233,35 @@ export class Search {
   }
 
   /** With its choices by their keys. Null where few were named, and now many would be: one choice has been taken for all that follow it. */
-  private async asRepro(candidate: Candidate): Promise<Repro | null> {
+  private asRepro(candidate: Candidate, { choices = {} }: Outcome): Repro | null {
     const { like, ...rest } = candidate;
     if (like === undefined) return candidate;
-    const out = await this.host.writeOut(candidate);
-    const repro = { ...rest, overrides: overridesOf(out.choices) };
+    const repro = { ...rest, overrides: overridesOf(choices) };
     const wereFew = this.best.others === 'dull' && namedChoices(this.best) <= NAMED_MAX;
-    if (wereFew && namedChoices(repro) > NAMED_MAX) return null;
-    this.written = { of: repro, out };
-    return repro;
+    return wereFew && namedChoices(repro) > NAMED_MAX ? null : repro;
   }
 
   /** Would the run pass without the cause? */
   private async breaksNothingElse(outcome: Outcome, candidate: Repro): Promise<boolean> {
     const { found } = this;
-    return found.isPlanted ? this.needsItsBug(candidate) : isWithin(outcome.marks, found.outcome.marks);
+    if (found.isPlanted) return this.needsItsBug(candidate);
+    if (!isWithin(outcome.marks, found.outcome.marks)) return false;
+    if (!found.outcome.isMissing || candidate.plan === undefined) return true;
+    const needsFaults = await this.passesWithoutFaults(candidate);
+    // The first plan is the found one, written out.
+    this.neededFaults ??= needsFaults;
+    return needsFaults || !this.neededFaults;
+  }
+
+  /**
+   * Much never happens for other reasons in a smaller system. Say no leader was elected after a crash: with one node alone, which waits for the
+   * votes of others, none is elected even without the crash.
+   */
+  private async passesWithoutFaults(candidate: Repro): Promise<boolean> {
+    if ((candidate.plan!.faults ?? []).length === 0) return false;
+    const [outcome = NO_FAILURE] = await this.host.run([{ ...candidate, plan: { ...candidate.plan!, faults: [] } }]);
+    this.count(outcome);
+    return outcome.cause !== this.found.outcome.cause;
   }
 
   /**
@@ -204,7 +272,7 @@ export class Search {
     const { plan } = candidate;
     const longer = plan && { plan: { ...plan, until: Math.max(plan.until, this.until) } };
     const [outcome] = await this.host.run([withoutBug({ ...candidate, ...longer })]);
-    if (outcome !== undefined) this.count([outcome]);
+    if (outcome !== undefined) this.count(outcome);
     return outcome?.cause === null || (outcome?.isMissing === true && !this.found.outcome.isMissing);
   }
 }
@@ -218,8 +286,12 @@ function isWithin(marks: readonly string[], found: readonly string[]): boolean {
   return marks.every((mark) => found.includes(mark));
 }
 
-function withoutEnd({ plan, ...rest }: Repro): string {
-  return JSON.stringify([rest, plan && { ...plan, until: 0 }]);
+function linesOf(repro: Repro): number {
+  return happeningsOf(repro) + namedChoices(repro);
+}
+
+function isFair(repro: Repro, outcome: Outcome): boolean {
+  return (peaceOf(repro) ?? 0) <= latestPeace(outcome);
 }
 
 function endOf({ plan }: Repro): number {

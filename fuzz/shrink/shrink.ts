@@ -1,15 +1,26 @@
-import type { Fault, ScriptedOperation } from '../../engine/index.js';
+import type { Fault, Micros, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro.js';
 import { withoutNeedless } from './delta.js';
-import { fewerChoices } from './fewer-choices.js';
-import { BOLDLY, PLAINER, plainerChoices, type Plainer } from './plainer.js';
+import { fewerChoices, plainerChoices } from './fewer-choices.js';
+import { BOLDLY, PLAINER, roundEnd, type Plainer } from './plainer.js';
 import { idleInsteadOfBusy } from './idle-instead-of-busy.js';
+import { withoutIdleTimes } from './idle-times.js';
 import { mergedLinks } from './merged-links.js';
 import { mergedStops } from './merged-stops.js';
 import { oneByOne } from './one-by-one.js';
+import { OtherLuck, SPARE } from './other-luck.js';
+import { oneKey } from './plainer-arguments.js';
 import type { WrittenOut } from './written-out.js';
-import { NAMED_MAX, namedChoices, Search, type ShrinkHost, type ShrinkOptions, type ShrinkState } from './search.js';
+import {
+  happeningsOf,
+  NAMED_MAX,
+  namedChoices,
+  Search,
+  type ShrinkHost,
+  type ShrinkOptions,
+  type ShrinkState,
+} from './search.js';
 
 const ROUNDS_MAX = 4;
 /** So many operations and faults a reader takes in at once. */
@@ -23,8 +34,6 @@ const ROLLS = 4;
 /** If as many as this are left, the failure takes luck: then each plan has more seeds to fail with. */
 const STUBBORN = 8;
 const ROLLS_OF_STUBBORN = 16;
-/** So many are tried for a small plan that has come from a failure with many named choices. */
-const SEEDS = 64;
 /** So many may be there only because a protocol does something after every so many operations, or to pass the time. */
 const SEVERAL = 4;
 
@@ -40,12 +49,16 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
   const search = await Search.from(repro, host, options);
   if (search === null) return null;
   await new Shrinker(search).shrink();
+  search.endReadably();
   return search.state();
 }
 
 class Shrinker {
   /** The plan as it was found. */
   private found: RunPlan | undefined;
+  /** Where something is missing: so long the system had for it in the run that was found. */
+  private recovery: Micros = 0;
+  private luck: OtherLuck | null = null;
   private special: readonly string[] = [];
   /** As it was found, with faults upon events where some struck so. */
   private uponEvents: Repro | null = null;
@@ -56,17 +69,20 @@ class Shrinker {
     const { search } = this;
     const numbers = await this.writeOut();
     this.found = search.best.plan;
+    this.luck = this.found === undefined ? null : new OtherLuck(search, this.found);
+    this.recovery = search.outcome.at - search.outcome.peaceFrom;
     await this.staySurvivable();
     search.rolls = ROLLS;
     await this.roughly();
     if (this.size > FEW) await this.smallerNumbers(numbers);
-    if (this.size >= SEVERAL || this.strikesAgain) await this.keepingTimes();
-    if (this.size > FEW) await this.roughlyUponEvents();
-    await this.untilNothingChanges(async () => {
+    if (!this.clientsDraw && (this.size >= SEVERAL || this.strikesAgain)) await this.keepingTimes();
+    if (this.size > FEW && search.best.others !== 'dull') await this.roughlyUponEvents();
+    await this.whileItHelps(async () => {
       await this.endSooner();
       await this.plainer(BOLDLY);
       await this.leaveOut();
-      await this.plainer([idleInsteadOfBusy(search.outcome.at), mergedLinks, mergedStops]);
+      if (!search.outcome.isMissing) await this.plainer([idleInsteadOfBusy(search.outcome.at)]);
+      await this.plainer([mergedLinks, mergedStops]);
     });
     if (this.size >= STUBBORN) search.rolls = ROLLS_OF_STUBBORN;
     if (search.state().operations >= SEVERAL) {
@@ -84,7 +100,7 @@ class Shrinker {
       if (this.size < size) await this.finely();
       if (this.size >= size) search.backTo(fine);
     }
-    await this.withSeed();
+    await this.luck?.takeSeed();
     await this.withOtherLuck();
     await this.timeAfterwards();
   }
@@ -113,45 +129,30 @@ class Shrinker {
    */
   private async keepingTimes(): Promise<void> {
     const { search } = this;
-    const before = search.now();
-    if (before.best.plan === undefined) return;
+    if (search.best.plan === undefined) return;
     search.keepsTimes = true;
     await this.asStruck();
     await this.asTimed();
+    if (this.size > FEW) await this.plainer([oneKey]);
     await this.leaveOut();
     search.keepsTimes = false;
-    await this.withSeed();
-    // Where something never happens, a failure needs a seed: see `fewerChoices`.
-    if (before.outcome.isMissing && search.best.others === 'dull') search.backTo(before);
+    if (this.size <= FEW) await this.luck?.takeSeed();
+    await withoutIdleTimes(this.search);
+    await this.endSooner();
+    if (namedChoices(search.best) > NAMED_MAX) await fewerChoices(search);
   }
 
-  /** A seed in place of hundreds of named choices. It may take a little longer to fail. */
-  private async withSeed(): Promise<void> {
-    const { search, found } = this;
-    const { others, overrides: _, plan, ...rest } = search.best;
-    if (others !== 'dull' || plan === undefined || namedChoices(search.best) <= NAMED_MAX) return;
-    const longer = { ...plan, until: Math.min(found!.until, 2 * plan.until) };
-    await search.take(Array.from({ length: SEEDS }, (_, i) => ({ ...rest, plan: longer, seed: search.seedOf(i + 1) })));
-  }
-
-  /** Named choices fit the plan that they came with. With other luck, the failure may do without one of its faults. */
+  /** With other luck, the failure may do with a part of its plan. */
   private async withOtherLuck(): Promise<void> {
-    const { search, found, size } = this;
-    const before = search.now();
-    const { others, overrides: _, plan, ...rest } = before.best;
-    if (others !== 'dull' || plan === undefined || size > FEW) return;
-    const { faults = [] } = plan;
-    const weather = {
-      ...(found?.network && { network: found.network }),
-      until: Math.min(found!.until, 2 * plan.until),
-    };
-    const plans = faults.map((__, i) => ({ ...plan, ...weather, faults: faults.toSpliced(i, 1) }));
-    const seeds = Array.from({ length: Math.ceil(SEEDS / Math.max(1, faults.length)) }, (__, i) =>
-      search.seedOf(i + 1),
-    );
-    if ((await search.take(seeds.flatMap((seed) => plans.map((one) => ({ ...rest, seed, plan: one }))))) < 0) return;
-    await this.finely();
-    if (search.best.others !== 'dull') search.backTo(before);
+    const { search } = this;
+    while (this.size >= SEVERAL) {
+      const [before, size] = [search.now(), this.size];
+      if ((await this.luck?.takePart()) !== true) return;
+      search.rolls = ROLLS;
+      await this.leaveOut();
+      await this.finely();
+      if (this.size >= size || (before.best.others === 'dull' && search.best.others !== 'dull')) search.backTo(before);
+    }
   }
 
   /** Without any chance, and with nothing that happens at the same time by chance. */
@@ -173,6 +174,11 @@ class Shrinker {
     await search.takePlans(lists.map((faults) => ({ ...search.best.plan!, faults })));
   }
 
+  /** Then a run has thousands of choices that cannot be left out with an operation. */
+  private get clientsDraw(): boolean {
+    return (this.search.best.plan?.clients?.operations.length ?? 0) > 0;
+  }
+
   private get strikesAgain(): boolean {
     return this.search.best.plan?.faults?.some(({ times = 1 }) => times > 1) === true;
   }
@@ -185,12 +191,13 @@ class Shrinker {
 
   private async finely(): Promise<void> {
     this.search.rolls = 1;
-    await this.untilNothingChanges(async () => {
+    await this.whileItHelps(async () => {
       await this.endSooner();
-      await fewerChoices(this.search);
+      if (!this.clientsDraw) await fewerChoices(this.search);
       await this.leaveOut();
+      await withoutIdleTimes(this.search);
       await this.plainer(PLAINER);
-      await this.plainerChoices();
+      await plainerChoices(this.search);
       await this.usualOptions();
     });
   }
@@ -212,14 +219,18 @@ class Shrinker {
         return fault.for === undefined || at + fault.for <= end || at >= end ? fault : { ...fault, for: end - at };
       });
     });
-    await search.takePlans([...(outcome.isMissing ? [] : ended.map((faults) => ({ ...plan, faults }))), plan]);
+    const peaceful = outcome.isMissing ? [] : ended.map((faults) => ({ ...plan, faults }));
+    await search.takePlans([...peaceful, plan, ...roundEnd(best.plan)]);
   }
 
-  private async untilNothingChanges(change: () => Promise<void>): Promise<void> {
+  /** Again and again, for as long as the repro gets shorter. */
+  private async whileItHelps(change: () => Promise<void>): Promise<void> {
+    const length = (): number =>
+      JSON.stringify({ ...this.search.best, plan: { ...this.search.best.plan, until: 0 } }).length;
     for (let round = 0; round < ROUNDS_MAX; round++) {
-      const before = JSON.stringify(this.search.best);
+      const before = length();
       await change();
-      if (JSON.stringify(this.search.best) === before) return;
+      if (length() >= before) return;
     }
   }
 
@@ -289,15 +300,6 @@ class Shrinker {
     }
   }
 
-  private async plainerChoices(): Promise<void> {
-    const { search } = this;
-    for (;;) {
-      const { best } = search;
-      const plainer = plainerChoices(best.overrides ?? {}).map((overrides) => ({ ...best, overrides }));
-      if ((await search.take(plainer)) < 0) return;
-    }
-  }
-
   /** Where nothing happens that should, a majority must have been able to do it. */
   private async staySurvivable(): Promise<void> {
     const { best, outcome } = this.search;
@@ -306,9 +308,11 @@ class Shrinker {
 
   private async endSooner(): Promise<void> {
     const { plan } = this.search.best;
-    const { at, isMissing } = this.search.outcome;
-    if (plan === undefined || isMissing || at >= plan.until) return;
-    await this.search.takePlans([at, at + 1, at + 1_000].map((until) => ({ ...plan, until })));
+    const { at, isMissing, peaceFrom } = this.search.outcome;
+    const end = isMissing ? peaceFrom + this.recovery + SPARE : at;
+    const ends = [end, end + 1, end + 1_000];
+    if (plan === undefined) return;
+    await this.search.takePlans(ends.filter((until) => until < plan.until).map((until) => ({ ...plan, until })));
   }
 
   /** Fewer operations and faults. @param parts how finely they are divided */
@@ -344,8 +348,4 @@ class Shrinker {
         if ((await this.search.takePlans(plainer(plan, this.special))) < 0) break;
     }
   }
-}
-
-function happeningsOf({ plan }: Repro): number {
-  return (plan?.faults?.length ?? 0) + (plan?.script?.length ?? 0);
 }

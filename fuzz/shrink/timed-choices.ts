@@ -1,4 +1,5 @@
 import type { ChoicesOptions, Micros } from '../../engine/index.js';
+import { keyIn } from '../../engine/chance/choices.js';
 import type { Repro } from '../repro.js';
 
 /*
@@ -83,5 +84,5 @@ export function dullBut(timed: TimedChoices, kept: readonly LivelyChoice[]): Tim
 
 /** As a repro names them, beside `others: dull`. */
 export function overridesOf(timed: TimedChoices): Record<string, number> {
-  return Object.fromEntries(livelyChoices(timed).map(({ stream, place, value }) => [`${stream}#${place + 1}`, value]));
+  return Object.fromEntries(livelyChoices(timed).map(({ stream, place, value }) => [keyIn(stream, place + 1), value]));
 }

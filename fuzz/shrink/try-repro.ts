@@ -3,13 +3,18 @@ import type { RunOptions, Scenario } from '../../scenarios/index.js';
 import { runRepro } from '../run-repro.js';
 import { NO_FAILURE } from './no-failure.js';
 import { outcomeOf, type Outcome } from './outcome.js';
-import { following, type Candidate } from './timed-choices.js';
+import { following, noting, type Candidate } from './timed-choices.js';
 
 /** What a repro does that a shrinker made. One that makes no sense does not fail. */
 export function tryRepro(scenario: Scenario, repro: Candidate, options: Pick<RunOptions, 'host'> = {}): Outcome {
-  const choices = repro.like === undefined ? {} : { revise: following(repro.like) };
+  const { like } = repro;
+  const made = {};
+  const choices = like === undefined ? {} : { revise: noting(made, following(like)) };
+  // Where replicas have time to agree, only the evidence tells which reads came too late to differ.
+  const evidence = scenario.check !== undefined && 'settle' in scenario.check;
   try {
-    return outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence: false }));
+    const outcome = outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence }));
+    return like === undefined || outcome.cause === null ? outcome : { ...outcome, choices: made };
   } catch (error) {
     if (error instanceof UsageError) return NO_FAILURE;
     throw error;

@@ -10,15 +10,15 @@ const EVENTS = { deliver: 'delivered', send: 'sent', mark: 'mark' } as const;
  * @returns null where none struck upon an event
  */
 export function uponEvents(asked: readonly Fault[], struck: readonly Fault[], trace: TraceLog): Fault[] | null {
-  const begins = [...trace.events(['fault'])].filter(({ name }) => name === 'begin');
-  if (begins.length !== struck.length || begins.every(({ cause }) => cause === 0)) return null;
-  return [...struck.filter((_, i) => begins[i]!.cause === 0), ...asked.filter(({ when }) => when !== undefined)];
+  const causes = causesOfFaults(trace);
+  if (causes.length !== struck.length || causes.every((cause) => cause === 0)) return null;
+  return [...struck.filter((_, i) => causes[i] === 0), ...asked.filter(({ when }) => when !== undefined)];
 }
 
 /** The faults as they struck. A fault at a time comes before all else at that instant, so one that came after an event is a microsecond later. */
 export function afterEvents(struck: readonly Fault[], trace: TraceLog): Fault[] {
-  const begins = [...trace.events(['fault'])].filter(({ name }) => name === 'begin');
-  const isLater = (i: number): boolean => begins.length !== struck.length || begins[i]!.cause !== 0;
+  const causes = causesOfFaults(trace);
+  const isLater = (i: number): boolean => causes.length !== struck.length || causes[i] !== 0;
   return struck.map((fault, i) => (isLater(i) ? { ...fault, at: (fault.at ?? 0) + 1 } : fault));
 }
 
@@ -45,4 +45,9 @@ export function uponFirstEvents(struck: readonly Fault[], trace: TraceLog): Faul
     });
   });
   return [...lists.map(({ fault }) => [fault]), ...lists.map(({ i, fault }) => struck.with(i, fault))];
+}
+
+/** Of each fault that began, the event that it followed; 0 where it came at its time. */
+function causesOfFaults(trace: TraceLog): number[] {
+  return [...trace.events(['fault'])].filter(({ name }) => name === 'begin').map(({ cause }) => cause);
 }

@@ -4,7 +4,7 @@ import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import { nodesOf } from '../../scenarios/scenario.js';
 import type { Repro } from '../repro.js';
 import { runRepro } from '../run-repro.js';
-import { following, noting, type Candidate, type TimedChoices } from './timed-choices.js';
+import { noting, type TimedChoices } from './timed-choices.js';
 import { afterEvents, uponEvents, uponFirstEvents } from './upon-events.js';
 
 /** A run with nothing left to chance but what the network, the disks and the protocol drew. */
@@ -31,9 +31,9 @@ export interface WrittenOut {
  *
  * If too little was answered, clients go on to draw their operations: a script that ends would leave no client waiting for an answer.
  */
-export function writtenOut(scenario: Scenario, repro: Candidate, options: Pick<RunOptions, 'host'> = {}): WrittenOut {
+export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'> = {}): WrittenOut {
   const choices = {};
-  const revise = noting(choices, repro.like && following(repro.like));
+  const revise = noting(choices);
   const run = runRepro(scenario, repro, { ...options, choices: { revise }, trace: 'events', evidence: false });
   const properties = JSON.stringify(scenario.properties ?? []);
   const values = Object.entries({ ...(scenario.protocol.options as object), ...run.scenario.options });

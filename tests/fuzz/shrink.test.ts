@@ -71,7 +71,12 @@ describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with 
 });
 
 it('takes a failure of a storm, which needs luck, from hundreds of faults and operations to a few', async () => {
-  const [scenario, , { repro, faults, operations }] = await shrunk('raft/stormy', 'counts-votes-not-voters', '3', 800);
+  const [scenario, , { repro, faults, operations }] = await shrunk(
+    'raft/stormy',
+    'counts-votes-not-voters',
+    '3',
+    1_000,
+  );
   expect(faults + operations).toBeLessThanOrEqual(6);
   expect(runRepro(scenario, readRepro(reproText(repro), 'small.json')).violations[0]?.property).toBe(
     'Leader Completeness',
@@ -124,4 +129,28 @@ it('does not shrink what does not fail', async () => {
   const scenario = scenarioNamed('abd/happy-path') as Scenario;
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   expect(await shrink(repro, hostFor(scenario), { runsMax: 100 })).toBeNull();
+});
+
+it('comes to the same result in the same number of runs, however many run at once', async () => {
+  const scenario = scenarioNamed('leases/stormy') as Scenario;
+  const { repro } = fuzzSeed(scenario, '1', { settings: {}, bug: 'forgets-leases' });
+  const withWorkers = (workers: number): Promise<ShrinkState | null> =>
+    shrink(repro!, { ...hostFor(scenario), workers }, { runsMax: 300 });
+  expect(await withWorkers(3)).toEqual(await withWorkers(1));
+});
+
+it('leaves chance as it is in the time that replicas have to agree, and makes it dull before', async () => {
+  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750);
+  expect(repro.others).toBe('dull');
+  const lastAsked = Math.max(...repro.plan!.script!.map(({ at }) => at));
+  const [peace] = readRepro(reproText(repro), 'small.json').interventions!;
+  expect(peace).toMatchObject({ do: 'reseed' });
+  expect(peace!.afterTime).toBeLessThanOrEqual(lastAsked + 500_000);
+  expect(repro.plan!.until - peace!.afterTime!).toBeGreaterThan(10_000_000);
+  expect(runRepro(scenario, repro).violations[0]?.property).toBe('Convergence');
+});
+
+it('ends with a seed where it is stopped among hundreds of named choices', async () => {
+  const [, , { repro }] = await shrunk('bully/stormy-quorum', 'forgets-next-check', '12', 150);
+  expect(repro.overrides).toBeUndefined();
 });

@@ -1,0 +1,60 @@
+import type { Fault, ScriptedOperation, Whom } from '../../engine/index.js';
+import type { RunPlan } from '../../scenarios/index.js';
+
+/** Plans with one node fewer. @param special nodes that must stay */
+export function fewerNodes(plan: RunPlan, special: readonly string[]): RunPlan[] {
+  const names = namesIn(plan);
+  const others = names.filter((name, i) =>
+    typeof plan.nodes === 'number' ? !special.some((one) => names.indexOf(one) >= i) : !special.includes(name),
+  );
+  return others.toReversed().map((gone) => {
+    const left = names.filter((name) => name !== gone);
+    if (typeof plan.nodes !== 'number')
+      return { ...withNames(plan, (name) => (name === gone ? null : name)), nodes: left };
+    // Numbers stay without gaps: without n2, the former n3 is n2.
+    const renamed = (name: string): string | null =>
+      names.includes(name) ? (numbered(left.length)[left.indexOf(name)] ?? null) : name;
+    return { ...withNames(plan, renamed), nodes: left.length };
+  });
+}
+
+export function namesIn({ nodes }: RunPlan): readonly string[] {
+  return typeof nodes === 'number' ? numbered(nodes) : nodes;
+}
+
+function numbered(count: number): string[] {
+  return Array.from({ length: count }, (_, i) => `n${i + 1}`);
+}
+
+/** The plan with other names for nodes. What strikes or asks only those that have none is left out. */
+export function withNames(plan: RunPlan, nameOf: (name: string) => string | null): RunPlan {
+  const list = (names: readonly Whom[]): Whom[] => names.flatMap((name) => whom(name) ?? []);
+  const whom = (named: Whom): Whom | null => {
+    if (typeof named === 'string') return nameOf(named);
+    if (!Array.isArray(named)) return named;
+    const left = list(named as readonly Whom[]);
+    return left.length === 0 ? null : left.length === 1 ? left[0]! : left;
+  };
+  const faults = plan.faults?.flatMap((fault): Fault[] => {
+    if (fault.do === 'partition') {
+      const { shape } = fault;
+      if ('groups' in shape) {
+        const groups = shape.groups.map(whom).filter((group) => group !== null);
+        return groups.length < 2 ? [] : [{ ...fault, shape: { groups } }];
+      }
+      if (!('from' in shape)) return [fault];
+      const [from, to] = [whom(shape.from), whom(shape.to)];
+      return from === null || to === null ? [] : [{ ...fault, shape: { from, to } }];
+    }
+    const ends = Object.entries(fault).map(([field, value]) =>
+      ['whom', 'from', 'to'].includes(field) ? [field, whom(value as Whom)] : [field, value],
+    );
+    return ends.some(([, value]) => value === null) ? [] : [Object.fromEntries(ends) as Fault];
+  });
+  const script = plan.script?.flatMap((one): ScriptedOperation[] => {
+    if (one.target === undefined) return [one];
+    const target = [one.target].flat().flatMap((name) => nameOf(name) ?? []);
+    return target.length === 0 ? [] : [{ ...one, target: target.length === 1 ? target[0]! : target }];
+  });
+  return { ...plan, ...(faults && { faults }), ...(script && { script }) };
+}

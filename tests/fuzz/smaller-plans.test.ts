@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { idleTimes, planWithout } from '../../fuzz/shrink/idle-times.js';
+import { fewerNodes } from '../../fuzz/shrink/node-names.js';
+import { partOfPlan } from '../../fuzz/shrink/parts-of-plan.js';
+import type { RunPlan } from '../../scenarios/index.js';
+
+const plan: RunPlan = {
+  nodes: 4,
+  script: [{ at: 3_100_000, client: 'c1', request: 'read', target: 'n2' }],
+  faults: [
+    { do: 'partition', shape: { groups: [['n1', 'n2', 'n3'], ['n4']] }, at: 100_000, for: 4_000_000 },
+    { do: 'crash', whom: 'n1', at: 3_000_000, for: 50_000 },
+  ],
+  until: 5_000_000,
+};
+
+it('keeps the sides of a partition together when a node is left out', () => {
+  const [withoutFourth, withoutThird] = fewerNodes(plan, []);
+  expect(withoutThird!.faults![0]).toMatchObject({ shape: { groups: [['n1', 'n2'], 'n3'] } });
+  // One side alone is no partition.
+  expect(withoutFourth!.faults).toEqual([plan.faults![1]]);
+});
+
+it('cuts out the longest time in which nothing happens, also from the faults that last through it', () => {
+  expect(planWithout(plan, idleTimes(plan)[0]!)).toMatchObject({
+    script: [{ at: 700_000 }],
+    faults: [
+      { at: 100_000, for: 1_600_000 },
+      { at: 600_000, for: 50_000 },
+    ],
+    until: 2_600_000,
+  });
+});
+
+it('draws parts of a plan that are smaller than it, and leave special nodes where they are', () => {
+  const parts = Array.from({ length: 200 }, (_, seed) => partOfPlan(plan, ['n1'], String(seed)));
+  expect(new Set(parts.map(({ faults, script }) => faults!.length + script!.length))).toEqual(new Set([0, 1, 2]));
+  expect(new Set(parts.map(({ nodes }) => nodes))).toEqual(new Set([2, 3, 4]));
+  const crashed = parts.flatMap(({ faults }) => faults!.flatMap((fault) => (fault.do === 'crash' ? [fault.whom] : [])));
+  expect(new Set(crashed)).toEqual(new Set(['n1']));
+});

@@ -1,4 +1,4 @@
-import type { Change, Plain } from '../../engine/index.js';
+import { plainEquals, type Change, type Plain } from '../../engine/index.js';
 import { formatPath, valueAt } from '../../engine/trace/changes.js';
 import { isEmpty, isNothing, TELLS_NOTHING, valueInWords } from './words.js';
 
@@ -27,6 +27,13 @@ export function changesInWords({ changes, before, after, marked }: ToldStep): st
   const places = new Map(changes.map(({ path }) => placeOf(path, after)).map((place) => [formatPath(place), place]));
   const [stored, variables]: [string[], string[]] = [[], []];
   for (const place of places.values()) {
+    const list = place.slice(0, -1);
+    const shift = place[0] === 'durable' ? shiftInWords(valueAt(before, list), valueAt(after, list)) : null;
+    if (shift !== null) {
+      const says = `${formatPath(list.slice(1))} ${shift}`;
+      if (marked === undefined && !stored.includes(says)) stored.push(says);
+      continue;
+    }
     const [half] = place;
     const [was, is] = [valueAt(before, place), valueAt(after, place)];
     const name = formatPath(place.slice(1));
@@ -45,6 +52,23 @@ export function changesInWords({ changes, before, after, marked }: ToldStep): st
   // What a protocol keeps in maps and lists is told where it is all that a step did.
   const all = allChangesInWords({ changes, before, after, marked, isTimer: true });
   return all.filter((says) => !says.endsWith(' {}')).slice(0, CHANGES_MAX);
+}
+
+/**
+ * A list that has lost its first items, as a log does after a snapshot. Place by place, each of the others would seem to be overwritten.
+ *
+ * @returns null for any other change
+ */
+function shiftInWords(was: Plain, is: Plain): string | null {
+  if (!Array.isArray(was) || !Array.isArray(is) || was.length < 2) return null;
+  const [old, now] = [was as readonly Plain[], is as readonly Plain[]];
+  const startsAt = (place: number): boolean => old.slice(place).every((item, i) => plainEquals(item, now[i]));
+  const lost = old.findIndex((_, place) => startsAt(place));
+  if (lost === 0 || (lost < 0 && now.length >= old.length) || plainEquals(old[0], now[0])) return null;
+  const gets = now.slice(lost < 0 ? 0 : old.length - lost);
+  const loses =
+    lost < 0 ? `loses all its ${old.length} items` : `loses its first ${lost === 1 ? 'item' : `${lost} items`}`;
+  return gets.length === 0 ? loses : `${loses}, and gets ${valueInWords(gets.length === 1 ? gets[0] : gets)}`;
 }
 
 /**

@@ -16,7 +16,7 @@ function joined(a: ChainLink, b: ChainLink): ChainLink | null {
   if (a.message === undefined || b.message === undefined || a.message.says !== b.message.says) return null;
   const [sameFrom, sameAt] = [String(a.message.from) === String(b.message.from), String(a.at) === String(b.at)];
   if (sameFrom && sameAt) return a.did === b.did ? b : null;
-  if (sameFrom && a.did === b.did) return linkOf({ ...b, at: [...a.at, ...b.at] });
+  if (sameFrom && a.did === b.did) return linkOf({ ...b, at: [...new Set([...a.at, ...b.at])] });
   if (!sameAt || sameFrom || a.did !== '') return null;
   return linkOf({ ...b, message: { ...b.message, from: [...new Set([...a.message.from, ...b.message.from])] } });
 }
@@ -46,7 +46,9 @@ export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySe
     if (did.startsWith('no answer to ')) return 'no answer';
     // The nodes, the name of the message, and the first thing that was done.
     const first = did.replace(/^timer [^;]+; /, '').split(/ \(|;/)[0];
-    return [at, message?.from, message?.says.split(' ')[0], first].join();
+    // An answer is known by its request: `answer: read`.
+    const name = /^(?:answer[^:]*: )?\S+/.exec(message?.says ?? '')?.[0];
+    return [at, message?.from, name, first].join();
   });
   const firstOfKind = new Set([...kinds.values()].map(([link]) => link!));
   const stops = beforeStops(links);

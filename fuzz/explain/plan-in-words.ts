@@ -45,9 +45,11 @@ export function operationInWords({ client, request, args, target, at }: Scripted
 }
 
 /** `the 2nd truncated-log of n1` */
-function triggerInWords({ mark, sent, delivered, node, nth = 1 }: Trigger): string {
+function triggerInWords({ mark, sent, delivered, node, nth = 1, from = 0 }: Trigger): string {
   const event = mark ?? (sent === undefined ? `arrival of ${delivered}` : `sending of ${sent}`);
-  return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${node === undefined ? '' : ` of ${whomInWords(node)}`}`;
+  const where = node === undefined ? '' : ` of ${whomInWords(node)}`;
+  const since = from === 0 ? '' : ` from ${formatDuration(from)} on`;
+  return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${where}${since}`;
 }
 
 /** `clocks: lock runs 10 % fast, a 10 % slow`; empty where all are exact. */
@@ -71,7 +73,8 @@ function speedInWords(ppm: number): string {
 }
 
 export function networkInWords({ links, transport, retransmit, notice, ...rule }: NetworkConfig): string {
-  return inWords(`network: ${ruleInWords(rule)}`, { links, transport, retransmit, notice } as unknown as Plain);
+  const times = { retransmit: retransmit && formatDuration(retransmit), notice: notice && formatDuration(notice) };
+  return inWords(`network: ${ruleInWords(rule)}`.trimEnd(), { links, transport, ...times } as unknown as Plain);
 }
 
 export function diskInWords({ syncLatency, torn, lyingSync, ...rest }: DiskConfig): string {

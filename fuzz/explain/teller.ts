@@ -164,7 +164,9 @@ export class Teller {
       case 'timer':
         return inWords(`timer ${name}`, body);
       case 'fault':
-        return `${why}${name === 'end' ? ' is over' : ''}`;
+        if (name !== 'end') return why;
+        // Each node says that it starts again.
+        return why.startsWith('crash ') ? null : `${why} is over`;
       case 'invoke':
         return `asks for ${asked(body)}`;
       case 'fail':

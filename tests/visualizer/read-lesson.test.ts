@@ -61,6 +61,7 @@ describe('a lesson', () => {
     ['', 'x.md:1:1: a lesson begins with its title (# Why majorities)'],
     ['# T\n', 'x.md:1:1: a lesson has at least one step (## Two of three are enough)'],
     [lesson('until: 1 s'), 'x.md:6:1: scenario is missing (the name of one was expected)'],
+    [lesson('until: 1 s').replace(/^# .*/, ''), /with its title[^]*scenario is missing/],
     [lesson(RUN, 'untill: 1 s'), 'x.md:7:1: untill: unknown key "untill"; did you mean until?'],
     [lesson(RUN, 'focus: 3'), 'x.md:7:8: focus: a text or a list was expected, found 3'],
     [lesson(RUN, 'seed: [1'), /^x\.md:[78]:\d+: /],

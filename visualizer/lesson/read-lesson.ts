@@ -33,15 +33,18 @@ export function readLesson(text: string, file: string, name = file): Lesson {
   if (title === null) fail(1, 1, 'a lesson begins with its title (# Why majorities)');
   if (sections.length === 0) fail(1, 1, 'a lesson has at least one step (## Two of three are enough)');
   let run: RunInput = {};
+  let isBlockWrong = false;
   const steps = sections.map((section): Step => {
+    const mistakes = wrong.length;
     const input = readBlock(section.block, fail);
+    isBlockWrong ||= wrong.length > mistakes;
     const names = input.scenario !== undefined || input.seed !== undefined || input.bug !== undefined || !!input.set;
     // Another scenario has other settings and bugs.
     run = { ...(input.scenario === undefined ? run : {}), ...pickRun(input) };
     const shows = names || input.until !== undefined;
     const line = section.block?.line ?? section.line;
     // A block with a mistake may have named it.
-    if (shows && run.scenario === undefined && wrong.length === 0)
+    if (shows && run.scenario === undefined && !isBlockWrong)
       fail(line, 1, 'scenario is missing (the name of one was expected)');
     return {
       title: section.title,

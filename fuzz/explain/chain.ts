@@ -1,4 +1,4 @@
-import type { TraceLog } from '../../engine/index.js';
+import type { TraceEvent, TraceLog } from '../../engine/index.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { nodesOf } from '../../scenarios/scenario.js';
 import type { Repro } from '../repro.js';
@@ -55,7 +55,7 @@ export async function chainOf(
   };
 }
 
-/** One event of a repro's run. */
+/** One event of a repro's run. If there is nothing to say of it, as of the end of a sync, its cause is told. */
 export function eventInWords(
   scenario: Scenario,
   repro: Repro,
@@ -63,8 +63,13 @@ export function eventInWords(
   options: Pick<RunOptions, 'host'> = {},
 ): PlacedEvent | null {
   const trace = runRepro(scenario, repro, { ...options, ...WITH_STATES }).result.trace!;
-  const told = new Set([event]);
-  return new Teller(trace, told).tell(event) ?? new Teller(trace, told, { wholly: told }).tell(event);
+  for (let id = event; id > 0; id = trace.event(id).cause) {
+    const told = new Set([id]);
+    const words = new Teller(trace, told).tell(id) ?? new Teller(trace, told, { wholly: told }).tell(id);
+    if (words === null) continue;
+    return id === event ? words : { event, time: trace.event(event).time, says: `it follows from ${words.says}` };
+  }
+  return null;
 }
 
 function wholly(run: ScenarioRun, told: readonly number[]): ChainLink[] {
@@ -74,9 +79,14 @@ function wholly(run: ScenarioRun, told: readonly number[]): ChainLink[] {
 function linksOf(run: ScenarioRun, told: readonly number[], options: TellerOptions = {}): ChainLink[] {
   const trace = run.result.trace!;
   const teller = new Teller(trace, new Set(told), { ...options, silent: silentTimers(trace), named: namedIn(run) });
-  const links = toldOnce(sideBySide(told.flatMap((id) => teller.tell(id) ?? [])));
+  const links = toldOnce(sideBySide(told.flatMap((id) => (endsCrash(trace.event(id)) ? null : teller.tell(id)) ?? [])));
   const isLong = outcomeOf(run).isMissing && links.length > FEW;
   return isLong ? withoutRepeats(links, options.decisive ?? new Set()) : links;
+}
+
+/** That needs no line: each node says that it starts again. */
+function endsCrash({ kind, name, why = '' }: TraceEvent): boolean {
+  return kind === 'fault' && name === 'end' && why.startsWith('crash ');
 }
 
 /** `T3 read [1]` names the transaction whose invocation has the index 3. */

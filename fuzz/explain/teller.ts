@@ -164,9 +164,7 @@ export class Teller {
       case 'timer':
         return inWords(`timer ${name}`, body);
       case 'fault':
-        if (name !== 'end') return why;
-        // Each node says that it starts again.
-        return why.startsWith('crash ') ? null : `${why} is over`;
+        return `${why}${name === 'end' ? ' is over' : ''}`;
       case 'invoke':
         return `asks for ${asked(body)}`;
       case 'fail':

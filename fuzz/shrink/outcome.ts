@@ -30,7 +30,11 @@ export function outcomeOf(run: ScenarioRun): Outcome {
   const [first] = run.violations;
   const { marks, events, virtualTime } = run.result;
   const counted = { cause: causeOf(run), marks: [...marks.keys()], events };
-  if (first !== undefined && isMissing(run, first)) return { ...counted, isMissing: true, ...timeForIt(run, first) };
+  if (first !== undefined && isMissing(run, first)) {
+    // Replicas that have not converged are one failure, whichever values they have.
+    const cause = counted.cause !== null && first.evidence !== undefined ? first.property : counted.cause;
+    return { ...counted, cause, isMissing: true, ...timeForIt(run, first) };
+  }
   // A history is refuted by its operations together, and some that confirm it may be answered later than those that are named.
   const isOfHistory = first?.evidence !== undefined && first.event === undefined;
   const at = (isOfHistory ? undefined : first?.time) ?? virtualTime;

@@ -87,7 +87,8 @@ export class Choices {
   /** Nothing is recorded, replayed or overridden: draw and be gone. */
   readonly plain: boolean;
   private readonly used = new Set<string>();
-  private readonly shared = new Map<string, Stream>();
+  /** By label and scope. */
+  private readonly shared = new Map<string, Map<string, Stream>>();
   private readonly generators = new AleaGenerators();
   private position = 0;
   /** How many forks there were. */
@@ -113,11 +114,12 @@ export class Choices {
     return { label, scope, dull, name: undefined, count: 0, generator: -1, generation: this.generation, recorded: -1 };
   }
 
-  /** The one stream of this label and scope, for callers that draw rarely and keep no stream. */
+  /** The one stream of this label and scope, for callers that keep no stream. */
   sharedStream(label: string, scope: string, dull: number): Stream {
-    const name = `${label.length} ${label} ${scope}`;
-    let stream = this.shared.get(name);
-    if (stream === undefined) this.shared.set(name, (stream = this.stream(label, scope, dull)));
+    let streams = this.shared.get(label);
+    if (streams === undefined) this.shared.set(label, (streams = new Map<string, Stream>()));
+    let stream = streams.get(scope);
+    if (stream === undefined) streams.set(scope, (stream = this.stream(label, scope, dull)));
     return stream;
   }
 

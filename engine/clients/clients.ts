@@ -1,6 +1,6 @@
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import { plainly } from '../argument-errors.js';
-import { DULL, toInteger, type Stream } from '../chance/choices.js';
+import { DULL, toInteger } from '../chance/choices.js';
 import { ClientHistory } from './client-history.js';
 import { ClientTargets } from './client-targets.js';
 import type { ClientsConfig, ScriptedOperation } from '../config.js';
@@ -37,8 +37,6 @@ export class Clients {
   private readonly workload: Workload;
   private readonly targets: ClientTargets;
   private readonly think: Sampler;
-  /** By label and scope. */
-  private readonly streams = new Map<string, Map<string, Stream>>();
   private processes: number;
   private issued = 0;
 
@@ -387,11 +385,8 @@ export class Clients {
   }
 
   private draw(label: string, scope: string): number {
-    let streams = this.streams.get(label);
-    if (streams === undefined) this.streams.set(label, (streams = new Map<string, Stream>()));
-    let stream = streams.get(scope);
-    if (stream === undefined) streams.set(scope, (stream = this.kernel.choices.stream(label, scope, DULL.middle)));
-    return this.kernel.choices.draw(stream);
+    const { choices } = this.kernel;
+    return choices.draw(choices.sharedStream(label, scope, DULL.middle));
   }
 }
 

@@ -1,4 +1,4 @@
-import { toInteger, type Choices, type Stream } from '../chance/choices.js';
+import { toInteger, type Choices } from '../chance/choices.js';
 import type { Sampler } from '../chance/distribution.js';
 import type { ClientsConfig, ScriptedOperation } from '../config.js';
 import { UsageError } from '../errors.js';
@@ -56,8 +56,6 @@ export class Workload {
   private readonly courses: readonly Course[];
   private readonly rounds = new Rounds();
   private readonly kept: KeptResults;
-  /** By label and client. */
-  private readonly streams = new Map<string, Map<string, Stream>>();
   /** By client and key; null where no request can ask for it, as it grows with both. */
   private readonly seen: Map<string, Plain> | null;
   private readonly contexts = new Map<string, Plain>();
@@ -206,11 +204,7 @@ export class Workload {
   }
 
   private draw(label: string, client: string): number {
-    let streams = this.streams.get(label);
-    if (streams === undefined) this.streams.set(label, (streams = new Map<string, Stream>()));
-    let stream = streams.get(client);
-    if (stream === undefined) streams.set(client, (stream = this.choices.stream(label, client, 0)));
-    return this.choices.draw(stream);
+    return this.choices.draw(this.choices.sharedStream(label, client, 0));
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Endpoint, EventId, PendingPlace } from '../kernel/numbers.js';
-import { DULL, type Stream } from '../chance/choices.js';
+import { DULL } from '../chance/choices.js';
 import { compileDistribution, type Distribution, type Sampler } from '../chance/distribution.js';
 import type { DiskConfig, Durable } from './disk.js';
 import { Disk } from './disk.js';
@@ -29,8 +29,6 @@ export class Lifecycle {
   private readonly processing = new Map<number, { readonly sampler: Sampler; readonly label: string }>();
   private readonly syncLatency: Sampler | null;
   private readonly slowSyncs = new Map<number, Sampler>();
-  /** By node and label. */
-  private readonly streams: (Map<string, Stream> | undefined)[] = [];
 
   constructor(
     private readonly kernel: Kernel,
@@ -423,13 +421,8 @@ export class Lifecycle {
   }
 
   private draw(node: Endpoint): (label: string, dull: number) => number {
-    return (label, dull) => {
-      const { choices } = this.kernel;
-      const own = (this.streams[node] ??= new Map());
-      let stream = own.get(label);
-      if (stream === undefined) own.set(label, (stream = choices.stream(label, this.nodes.ids[node]!, dull)));
-      return choices.draw(stream);
-    };
+    const { choices } = this.kernel;
+    return (label, dull) => choices.draw(choices.sharedStream(label, this.nodes.ids[node]!, dull));
   }
 }
 

@@ -15,6 +15,7 @@ import { MessageSender } from './network/message-sender.js';
 import { Invariants } from './nodes/invariants.js';
 import { Lifecycle } from './nodes/lifecycle.js';
 import { NodeGroups } from './nodes/node-groups.js';
+import { nodeNames } from './nodes/node-names.js';
 import { NodeTimers } from './nodes/node-timers.js';
 import { NodeTable, TableWorld } from './nodes/nodes.js';
 import type { StepHooks } from './nodes/step-hooks.js';
@@ -51,7 +52,7 @@ export class System {
   constructor(given: SimulationConfig) {
     const config = (this.config = withDiskWhereFaulty(given));
     checkConfig(config);
-    const ids = namesOf(config.nodes).map(nodeId);
+    const ids = nodeNames(config.nodes).map(nodeId);
     const groups = new NodeGroups(ids.length, config.groupSize ?? ids.length);
     this.nodes = new NodeTable(ids, new ProtocolCode(config.host), groups);
     const types = new Interner();
@@ -180,10 +181,6 @@ class FollowUp implements StepHooks {
 function withDiskWhereFaulty(config: SimulationConfig): SimulationConfig {
   const faulty = config.disk === undefined && (config.faults ?? []).some((fault) => fault.do === 'disk');
   return faulty ? { ...config, disk: {} } : config;
-}
-
-function namesOf(nodes: number | readonly string[]): readonly string[] {
-  return typeof nodes === 'number' ? Array.from({ length: nodes }, (_, i) => `n${i + 1}`) : nodes;
 }
 
 function clientCount(config: SimulationConfig): number {

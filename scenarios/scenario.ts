@@ -1,4 +1,5 @@
 import { UsageError, type AnyProtocol } from '../engine/index.js';
+import { nodeNames } from '../engine/nodes/node-names.js';
 import { modelNamed, type AnyModel, type StalenessBound } from '../checkers/index.js';
 import { unknownNames, unknownName } from './known-names.js';
 import { missingNodes } from './missing-nodes.js';
@@ -159,7 +160,7 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, versions: read
 
 /** The nodes that are there from the beginning. */
 export function nodesOf({ nodes }: Scenario): readonly string[] {
-  return typeof nodes === 'number' ? Array.from({ length: nodes }, (_, i) => `n${i + 1}`) : nodes;
+  return nodeNames(nodes);
 }
 
 /** What its check allows reads to be behind, where that is bounded staleness. */

@@ -1,6 +1,6 @@
 import type { Micros, ScriptedOperation } from '../../engine/index.js';
+import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { RunPlan } from '../../scenarios/index.js';
-import { namesIn } from './node-names.js';
 
 /** Fewer operations than this keep no node busy for long. */
 const MANY = 5;
@@ -19,7 +19,7 @@ export function idleInsteadOfBusy(at: Micros): (plan: RunPlan) => readonly RunPl
     const { script = [], faults = [] } = plan;
     const few = script.filter((one, i) => script.findIndex((other) => isAlike(one, other)) === i);
     if (script.length < MANY || few.length > script.length / 2) return [];
-    return namesIn(plan).flatMap((whom) =>
+    return nodeNames(plan.nodes).flatMap((whom) =>
       FROM.flatMap((from) =>
         TO.map((to) => {
           const pause = { do: 'pause', whom, at: Math.round(at * from), for: Math.round(at * (to - from)) } as const;

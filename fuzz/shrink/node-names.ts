@@ -1,9 +1,10 @@
 import type { Fault, ScriptedOperation, Whom } from '../../engine/index.js';
+import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { RunPlan } from '../../scenarios/index.js';
 
 /** Plans with one node fewer. @param special nodes that must stay */
 export function fewerNodes(plan: RunPlan, special: readonly string[]): RunPlan[] {
-  const names = namesIn(plan);
+  const names = nodeNames(plan.nodes);
   const others = names.filter((name, i) =>
     typeof plan.nodes === 'number' ? !special.some((one) => names.indexOf(one) >= i) : !special.includes(name),
   );
@@ -13,17 +14,9 @@ export function fewerNodes(plan: RunPlan, special: readonly string[]): RunPlan[]
       return { ...withNames(plan, (name) => (name === gone ? null : name)), nodes: left };
     // Numbers stay without gaps: without n2, the former n3 is n2.
     const renamed = (name: string): string | null =>
-      names.includes(name) ? (numbered(left.length)[left.indexOf(name)] ?? null) : name;
+      names.includes(name) ? (nodeNames(left.length)[left.indexOf(name)] ?? null) : name;
     return { ...withNames(plan, renamed), nodes: left.length };
   });
-}
-
-export function namesIn({ nodes }: RunPlan): readonly string[] {
-  return typeof nodes === 'number' ? numbered(nodes) : nodes;
-}
-
-function numbered(count: number): string[] {
-  return Array.from({ length: count }, (_, i) => `n${i + 1}`);
 }
 
 /** The plan with other names for nodes. What strikes or asks only those that have none is left out. */

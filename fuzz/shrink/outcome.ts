@@ -1,5 +1,5 @@
 import type { Micros, Violation } from '../../engine/index.js';
-import type { ScenarioRun } from '../../scenarios/index.js';
+import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { OnlineProperties } from '../../scenarios/online-properties.js';
 import { nodesOf } from '../../scenarios/scenario.js';
 import { causeOf } from './cause.js';
@@ -42,7 +42,7 @@ export function outcomeOf(run: ScenarioRun): Outcome {
 }
 
 function isMissing({ scenario, weaker }: ScenarioRun, { property, node }: Violation): boolean {
-  const { protocol, properties = [], check } = scenario;
+  const { protocol, properties = [] } = scenario;
   const invariant = protocol.invariants?.find(({ name }) => name === property);
   // An invariant that looks at the end as well may break before, by the step of a node.
   if (invariant !== undefined) return invariant.atEnd !== undefined && node === undefined;
@@ -52,17 +52,21 @@ function isMissing({ scenario, weaker }: ScenarioRun, { property, node }: Violat
   if (property === 'progress') return true;
   // Replicas may still come to agree; reads that contradict each other do so for good.
   const pattern = weaker?.levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
-  return check !== undefined && 'settle' in check && pattern === 'Diverged';
+  return settleOf(scenario) !== undefined && pattern === 'Diverged';
 }
 
-/** The stretch of time in which what is missing should have happened: as long as the scenario allows, or all after the last fault and request. */
+/** The system had this stretch of time to recover: as long as the scenario allows, or all after the last fault and request. */
 function timeForIt(
   { scenario, result }: ScenarioRun,
   { property, time, evidence }: Violation,
 ): Pick<Outcome, 'peaceFrom' | 'at'> {
-  const { progress, check } = scenario;
-  const settle = evidence !== undefined && check !== undefined && 'settle' in check ? check.settle : undefined;
-  const allowed = property === 'progress' ? progress : settle;
+  const settle = evidence === undefined ? undefined : settleOf(scenario);
+  const allowed = property === 'progress' ? scenario.progress : settle;
   if (allowed !== undefined && time !== undefined) return { peaceFrom: Math.max(0, time - allowed), at: time };
   return { peaceFrom: Math.max(result.quietSince, result.operations.at(-1)?.at ?? 0), at: result.virtualTime };
+}
+
+/** The time that the scenario's check gives replicas to agree. */
+export function settleOf({ check }: Scenario): Micros | undefined {
+  return check !== undefined && 'settle' in check ? check.settle : undefined;
 }

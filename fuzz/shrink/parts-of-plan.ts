@@ -1,9 +1,10 @@
 import type { Fault, Micros, ScriptedOperation } from '../../engine/index.js';
+import { nodeNames } from '../../engine/nodes/node-names.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { Dice } from '../../scenarios/dice.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { idleTimes, planWithout } from './idle-times.js';
-import { fewerNodes, namesIn, withNames } from './node-names.js';
+import { fewerNodes, withNames } from './node-names.js';
 
 /** A fault or an operation may come up to ten of one of these sooner or later. */
 const STEPS: readonly Micros[] = [US_PER_MS, 10 * US_PER_MS, 10 * US_PER_MS, 50 * US_PER_MS];
@@ -19,7 +20,7 @@ const STEPS: readonly Micros[] = [US_PER_MS, 10 * US_PER_MS, 10 * US_PER_MS, 50 
 export function partOfPlan(plan: RunPlan, special: readonly string[], seed: string): RunPlan {
   const dice = new Dice(seed);
   const some = someOf(plan, dice);
-  const names = namesIn(plan).filter((name) => !special.includes(name));
+  const names = nodeNames(plan.nodes).filter((name) => !special.includes(name));
   const faults = some.faults.flatMap((one, i) => {
     const alone = { ...plan, script: [], faults: [moved(one, dice, `fault ${i}`)] };
     return elsewhere(alone, names, dice, `fault ${i}`).faults!;

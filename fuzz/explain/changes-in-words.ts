@@ -26,15 +26,18 @@ export interface ToldStep {
 export function changesInWords({ changes, before, after, marked }: ToldStep): string[] {
   const places = new Map(changes.map(({ path }) => placeOf(path, after)).map((place) => [formatPath(place), place]));
   const [stored, variables]: [string[], string[]] = [[], []];
+  /** Of each list on the disk: has it lost its beginning? Then it is told once, and not place by place. */
+  const isShifted = new Map<string, boolean>();
   for (const place of places.values()) {
-    const list = place.slice(0, -1);
-    const shift = place[0] === 'durable' ? shiftInWords(valueAt(before, list), valueAt(after, list)) : null;
-    if (shift !== null) {
-      const says = `${formatPath(list.slice(1))} ${shift}`;
-      if (marked === undefined && !stored.includes(says)) stored.push(says);
-      continue;
-    }
     const [half] = place;
+    const list = place.slice(0, -1);
+    const key = formatPath(list);
+    if (half === 'durable' && !isShifted.has(key)) {
+      const shift = shiftInWords(valueAt(before, list), valueAt(after, list));
+      isShifted.set(key, shift !== null);
+      if (shift !== null && marked === undefined) stored.push(`${formatPath(list.slice(1))} ${shift}`);
+    }
+    if (isShifted.get(key) === true) continue;
     const [was, is] = [valueAt(before, place), valueAt(after, place)];
     const name = formatPath(place.slice(1));
     // A node that starts has all of its state at once.

@@ -75,7 +75,7 @@ export async function execute(argv: readonly string[], context: CommandContext):
   return code;
 }
 
-/** The command line: what may be typed, and what is done then. @param verb the first word, if it is known */
+/** Builds the parser of the command line. @param verb the first word; if it names a command, only that one is loaded */
 export async function makeProgram(
   context: CommandContext,
   done: (code: ExitCode) => void,

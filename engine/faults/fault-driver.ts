@@ -23,7 +23,7 @@ import { ascending, resolveWhom, type WhomContext } from './whom.js';
 interface Waiting {
   readonly fault: Fault;
   readonly number: number;
-  /** The mark, and the types of message, that it waits for. */
+  /** The mark, and the types of message, that it waits for. They are read at every event, and a trigger has no fixed shape. */
   readonly mark: string | undefined;
   readonly sent: string | undefined;
   readonly delivered: string | undefined;

@@ -166,6 +166,7 @@ export class Kernel {
   /** Copies and hashes a content. `what` names it when it is no plain data. @param kind the same for contents that are likely to be alike */
   copy(value: unknown, kind: string, what: () => string): Plain {
     try {
+      // A number below zero is no message's type: it only tells the walker which contents are alike.
       const copy = this.walker.copy(value, ~kind.length);
       return this.recorded ? freeze(copy, true) : copy;
     } catch (problem) {

@@ -2,7 +2,7 @@ import { UsageError } from '../engine/errors.js';
 import { DETERMINISM } from '../fuzz/determinism.js';
 import type { Outcome, Repro, ShrinkState } from '../fuzz/index.js';
 import { NO_FAILURE } from '../fuzz/shrink/no-failure.js';
-import type { ShrinkHost } from '../fuzz/shrink/search.js';
+import type { ShrinkHost } from '../fuzz/shrink/workers.js';
 import { shrink } from '../fuzz/shrink/shrink.js';
 import type { CommandContext } from './context.js';
 import { StrayHandler } from './pool.js';

@@ -1,7 +1,7 @@
 import type { Fault, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro.js';
-import type { ShrinkHost } from '../shrink/search.js';
+import type { ShrinkHost } from '../shrink/workers.js';
 import { clocksInWords, diskInWords, faultInWords, networkInWords, operationInWords } from './plan-in-words.js';
 
 /** Which parts of a repro's plan its failure needs, each tried by leaving it out. */

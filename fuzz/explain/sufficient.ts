@@ -1,7 +1,7 @@
 import type { Fault } from '../../engine/index.js';
 import type { Repro } from '../repro.js';
 import { withoutNeedless } from '../shrink/delta.js';
-import type { ShrinkHost } from '../shrink/search.js';
+import type { ShrinkHost } from '../shrink/workers.js';
 import { faultInWords } from './plan-in-words.js';
 
 /** Faults of which the failure needs no others: with them alone the run fails for the same cause. */

@@ -1,7 +1,7 @@
 import type { Repro } from '../repro.js';
 import type { Outcome } from '../shrink/outcome.js';
 import { peaceOf, withPeace } from '../shrink/peace.js';
-import type { ShrinkHost } from '../shrink/search.js';
+import type { ShrinkHost } from '../shrink/workers.js';
 
 /**
  * Of so many runs that are the same up to an event, and after it go on with chance afresh, how many fail for the same cause, and not much

@@ -4,17 +4,8 @@ import { NO_FAILURE } from './no-failure.js';
 import type { Outcome } from './outcome.js';
 import { latestPeace, peaceOf, withPeace } from './peace.js';
 import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.js';
+import type { Workers } from './workers.js';
 import type { WrittenOut } from './written-out.js';
-
-/** Runs repros for the shrinker: several at once, on workers. */
-export interface ShrinkHost {
-  /** In the order of the repros. One that makes no sense has not failed. */
-  run(repros: readonly Candidate[]): Promise<readonly Outcome[]>;
-  writeOut(repro: Repro): Promise<WrittenOut>;
-  stopped(): boolean;
-  /** How many repros it runs at the same time. Default 1. */
-  readonly workers?: number;
-}
 
 export interface ShrinkOptions {
   /** How many runs it may take; long ones count as several. */
@@ -29,8 +20,6 @@ export interface ShrinkState {
   readonly operations: number;
 }
 
-/** So many candidates a worker is given at once, at most. */
-const FOR_A_WORKER_MAX = 4;
 /** A run with more events counts as several: so the search ends in time, and where it ends depends on no clock. */
 const EVENTS_MAX = 2_000;
 /** With more choices that matter, a run is no easier to understand than with the ones that its seed draws. */
@@ -76,16 +65,17 @@ export class Search {
     private readonly found: { readonly repro: Repro; readonly outcome: Outcome; readonly isPlanted: boolean },
     public best: Repro,
     public outcome: Outcome,
-    private readonly host: ShrinkHost,
+    private readonly workers: Workers,
     private readonly options: ShrinkOptions,
   ) {}
 
   /** @returns null where the repro does not fail */
-  static async from(repro: Repro, host: ShrinkHost, options: ShrinkOptions): Promise<Search | null> {
-    const [outcome, mended] = await host.run(repro.bug === undefined ? [repro] : [repro, withoutBug(repro)]);
+  static async from(repro: Repro, workers: Workers, options: ShrinkOptions): Promise<Search | null> {
+    const repros = repro.bug === undefined ? [repro] : [repro, withoutBug(repro)];
+    const [outcome, mended] = await Promise.all(repros.map((one) => workers.run(one)));
     if (outcome === undefined || outcome.cause === null) return null;
     const isPlanted = mended?.cause === null;
-    return new Search({ repro, outcome, isPlanted }, repro, outcome, host, options);
+    return new Search({ repro, outcome, isPlanted }, repro, outcome, workers, options);
   }
 
   state(): ShrinkState {
@@ -111,7 +101,7 @@ export class Search {
   }
 
   async writeOut(): Promise<WrittenOut> {
-    if (this.written?.of !== this.best) this.written = { of: this.best, out: await this.host.writeOut(this.best) };
+    if (this.written?.of !== this.best) this.written = { of: this.best, out: await this.workers.writeOut(this.best) };
     return this.written.out;
   }
 
@@ -124,31 +114,22 @@ export class Search {
    */
   async take(candidates: Iterable<Candidate>, runsMax = Infinity): Promise<number> {
     const end = Math.min(this.options.runsMax, this.spent + runsMax);
-    for (const batch of this.batches(candidates)) {
-      if (this.host.stopped() || this.spent >= end) return -1;
-      const outcomes = await this.host.run(batch.map(({ candidate }) => candidate));
-      for (const [i, { candidate, place }] of batch.entries()) {
-        if (this.spent >= end) return -1;
-        if (!this.isTried(candidate) && (await this.accepts(candidate, outcomes[i]!))) return place;
-      }
+    if (this.spent >= end) return -1;
+    const fails = ({ cause }: Outcome): boolean => cause === this.found.outcome.cause;
+    for await (const [{ candidate, place }, outcome] of this.workers.inOrder(this.untried(candidates), fails)) {
+      if (!this.isTried(candidate) && (await this.accepts(candidate, outcome))) return place;
+      if (this.spent >= end) break;
     }
     return -1;
   }
 
-  /** Only as far as they are asked for. The longer none fails, the more run at once, so that workers wait less for one another. */
-  private *batches(candidates: Iterable<Candidate>): Generator<readonly PlacedCandidate[]> {
-    const { workers = 1 } = this.host;
-    let [batch, place, done]: [PlacedCandidate[], number, number] = [[], 0, 0];
+  private *untried(candidates: Iterable<Candidate>): Generator<PlacedCandidate, void> {
+    let place = 0;
     for (const offered of candidates) {
       const candidate = this.withPeace(offered);
-      if (!this.isTried(candidate)) batch.push({ candidate, place });
+      if (!this.isTried(candidate)) yield { candidate, place };
       place++;
-      if (batch.length < (workers === 1 ? 1 : workers * Math.min(1 + done, FOR_A_WORKER_MAX))) continue;
-      yield batch;
-      batch = [];
-      done++;
     }
-    if (batch.length > 0) yield batch;
   }
 
   private async accepts(candidate: Candidate, first: Outcome): Promise<boolean> {
@@ -178,7 +159,7 @@ export class Search {
   private async fairly(candidate: Candidate, outcome: Outcome): Promise<readonly [Candidate, Outcome]> {
     if (outcome.cause !== this.found.outcome.cause || isFair(candidate, outcome)) return [candidate, outcome];
     const sooner = withPeace(candidate, latestPeace(outcome));
-    const [again = NO_FAILURE] = await this.host.run([sooner]);
+    const again = await this.workers.run(sooner);
     this.count(again);
     return [sooner, isFair(sooner, again) ? again : NO_FAILURE];
   }
@@ -259,7 +240,7 @@ export class Search {
    */
   private async passesWithoutFaults(candidate: Repro): Promise<boolean> {
     if ((candidate.plan!.faults ?? []).length === 0) return false;
-    const [outcome = NO_FAILURE] = await this.host.run([{ ...candidate, plan: { ...candidate.plan!, faults: [] } }]);
+    const outcome = await this.workers.run({ ...candidate, plan: { ...candidate.plan!, faults: [] } });
     this.count(outcome);
     return outcome.cause !== this.found.outcome.cause;
   }
@@ -271,9 +252,9 @@ export class Search {
   private async needsItsBug(candidate: Repro): Promise<boolean> {
     const { plan } = candidate;
     const longer = plan && { plan: { ...plan, until: Math.max(plan.until, this.until) } };
-    const [outcome] = await this.host.run([withoutBug({ ...candidate, ...longer })]);
-    if (outcome !== undefined) this.count(outcome);
-    return outcome?.cause === null || (outcome?.isMissing === true && !this.found.outcome.isMissing);
+    const outcome = await this.workers.run(withoutBug({ ...candidate, ...longer }));
+    this.count(outcome);
+    return outcome.cause === null || (outcome.isMissing && !this.found.outcome.isMissing);
   }
 }
 

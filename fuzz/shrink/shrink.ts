@@ -11,16 +11,9 @@ import { mergedStops } from './merged-stops.js';
 import { oneByOne } from './one-by-one.js';
 import { OtherLuck, SPARE } from './other-luck.js';
 import { oneKey } from './plainer-arguments.js';
+import { Workers, type ShrinkHost } from './workers.js';
 import type { WrittenOut } from './written-out.js';
-import {
-  happeningsOf,
-  NAMED_MAX,
-  namedChoices,
-  Search,
-  type ShrinkHost,
-  type ShrinkOptions,
-  type ShrinkState,
-} from './search.js';
+import { happeningsOf, NAMED_MAX, namedChoices, Search, type ShrinkOptions, type ShrinkState } from './search.js';
 
 const ROUNDS_MAX = 4;
 /** So many operations and faults a reader takes in at once. */
@@ -46,9 +39,11 @@ type Happening = { readonly fault: Fault } | { readonly operation: ScriptedOpera
  * @returns null where the repro does not fail
  */
 export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOptions): Promise<ShrinkState | null> {
-  const search = await Search.from(repro, host, options);
+  const workers = new Workers(host);
+  const search = await Search.from(repro, workers, options);
   if (search === null) return null;
   await new Shrinker(search).shrink();
+  await workers.idle();
   search.endReadably();
   return search.state();
 }

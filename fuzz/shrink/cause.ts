@@ -15,6 +15,14 @@ export function causeIn(property: string, message: string): string {
   return `${property}: ${withoutNames(message)}`;
 }
 
+/**
+ * A cause up to the word that follows its first name or number: `Convergence: # has`. Where something is missing in the end, the rest
+ * describes a state, and a smaller run has a smaller one.
+ */
+export function beginningOf(cause: string): string {
+  return /^[^#]*#\W*\w+/.exec(cause)?.[0] ?? cause;
+}
+
 function withoutNames(message: string): string {
   return message
     .replaceAll(/"[^"]*"|\[[^\]]*\]|\b(?:null|true|false|[a-z])\b|\d+(?:\.\d+)?/g, '#')

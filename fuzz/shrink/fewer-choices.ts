@@ -38,7 +38,7 @@ async function leaveOut(
   function* candidates(lists: readonly (readonly LivelyChoice[])[]): Generator<Candidate> {
     for (const list of lists) yield search.withChoices(dullBut(all, list));
   }
-  await withoutNeedless(lively, (lists) => search.take(candidates(lists)), finest);
+  await search.checkingLast(() => withoutNeedless(lively, (lists) => search.take(candidates(lists)), finest));
 }
 
 /** In rising order. */

@@ -30,13 +30,18 @@ export async function withoutIdleTimes(search: Search): Promise<void> {
   }
 }
 
-/** Stretches in which no fault begins or ends and no operation is asked; the longest first. */
-export function idleTimes({ script = [], faults = [] }: RunPlan): Cut[] {
-  const times = [
+/** The beginning, and each time at which a fault begins or ends or an operation is asked; in rising order. */
+export function timesOf({ script = [], faults = [] }: RunPlan): Micros[] {
+  return [
     0,
     ...script.map(({ at }) => at),
     ...faults.flatMap(({ when, at = 0, for: lasts = 0 }) => (when === undefined ? [at, at + lasts] : [])),
   ].sort((a, b) => a - b);
+}
+
+/** Stretches between two of these times; the longest first. */
+export function idleTimes(plan: RunPlan): Cut[] {
+  const times = timesOf(plan);
   const cuts = times.slice(1).flatMap((next, i) =>
     SETTLING.map((settling) => {
       const from = times[i]! + settling;

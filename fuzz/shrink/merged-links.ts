@@ -28,6 +28,15 @@ export function allTypes(plan: RunPlan): RunPlan[] {
   });
 }
 
+/** Plans in which the network is always as a fault made all of its links for a while. The named choices tell which message it hit. */
+export function asWeather(plan: RunPlan): RunPlan[] {
+  const { faults = [] } = plan;
+  return faults.flatMap((fault, i) => {
+    if (fault.do !== 'link' || (fault.from ?? fault.to ?? fault.types ?? fault.rule.hold) !== undefined) return [];
+    return [{ ...plan, network: { ...plan.network, ...fault.rule }, faults: faults.toSpliced(i, 1) }];
+  });
+}
+
 function merged(one: LinkFault, other: LinkFault, rule: LinkRule): LinkFault {
   const at = Math.min(one.at ?? 0, other.at ?? 0);
   const end = Math.max(endOf(one), endOf(other));

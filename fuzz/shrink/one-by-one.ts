@@ -1,6 +1,7 @@
-import type { Fault, Micros, ScriptedOperation } from '../../engine/index.js';
+import type { Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
+import { happenings, type Happening } from './happenings.js';
 
 /**
  * The time between one and the next: enough for an answer, or for a new leader, too. A fault is over before the next one comes, or lasts for as
@@ -22,17 +23,16 @@ const REORDERED_MAX = 4;
  */
 export function oneByOne(plan: RunPlan): RunPlan[] {
   const { script = [], faults = [] } = plan;
-  const all: readonly (Fault | ScriptedOperation)[] = [...faults, ...script];
+  const all = happenings(plan);
   const inOrder = all.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
   const orders = all.length <= REORDERED_MAX ? ordersOf(inOrder) : [inOrder];
   return WAYS.flatMap(({ gap, isShort }) =>
     orders.map((order) => {
-      const at = (one: Fault | ScriptedOperation): Micros => (order.indexOf(one) + 1) * gap;
+      const at = (one: Happening): Micros => (order.indexOf(one) + 1) * gap;
       const lasting = (fault: Fault): Fault => {
         const { at: begin = 0, for: lasts } = fault;
         if (lasts === undefined) return { ...fault, at: at(fault) };
-        const isDuring = (one: Fault | ScriptedOperation): boolean =>
-          (one.at ?? 0) > begin && (one.at ?? 0) <= begin + lasts;
+        const isDuring = (one: Happening): boolean => (one.at ?? 0) > begin && (one.at ?? 0) <= begin + lasts;
         const during = isShort ? 0 : all.filter(isDuring).length;
         return { ...fault, at: at(fault), for: (during + 0.5) * gap };
       };

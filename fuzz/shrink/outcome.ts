@@ -1,9 +1,13 @@
 import type { Micros, Violation } from '../../engine/index.js';
+import { US_PER_SECOND } from '../../engine/time.js';
 import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { OnlineProperties } from '../../scenarios/online-properties.js';
 import { nodesOf } from '../../scenarios/scenario.js';
-import { causeOf } from './cause.js';
+import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
+
+/** A smaller run may need so much more time than the one before it. */
+export const SPARE: Micros = 2 * US_PER_SECOND;
 
 /** What a run did, as far as shrinking needs to know it. */
 export interface Outcome {
@@ -32,7 +36,7 @@ export function outcomeOf(run: ScenarioRun): Outcome {
   const counted = { cause: causeOf(run), marks: [...marks.keys()], events };
   if (first !== undefined && isMissing(run, first)) {
     // Replicas that have not converged are one failure, whichever values they have.
-    const cause = counted.cause !== null && first.evidence !== undefined ? first.property : counted.cause;
+    const cause = counted.cause && (first.evidence === undefined ? beginningOf(counted.cause) : first.property);
     return { ...counted, cause, isMissing: true, ...timeForIt(run, first) };
   }
   // A history is refuted by its operations together, and some that confirm it may be answered later than those that are named.

@@ -1,5 +1,6 @@
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro.js';
+import { happeningsOf } from './happenings.js';
 import { NO_FAILURE } from './no-failure.js';
 import type { Outcome } from './outcome.js';
 import { latestPeace, peaceOf, withPeace } from './peace.js';
@@ -21,20 +22,20 @@ export interface ShrinkState {
 }
 
 /** A run with more events counts as several: so the search ends in time, and where it ends depends on no clock. */
-const EVENTS_MAX = 2_000;
+const EVENTS_MAX = 1_100;
+/** To set up a run takes as long as so many events. */
+const SETTING_UP = 500;
 /** With more choices that matter, a run is no easier to understand than with the ones that its seed draws. */
 export const NAMED_MAX = 40;
 /** Of more named choices than this, some are sure to get another number when the plan changes. */
 const BY_NUMBER_MAX = 20;
 
+const IN_PLAN: ReadonlySet<string> = new Set(['nodes', 'options', 'faults', 'script', 'network', 'disk']);
+
 interface PlacedCandidate {
   readonly candidate: Candidate;
   /** Among all that were offered. */
   readonly place: number;
-}
-
-export function happeningsOf({ plan }: Repro): number {
-  return (plan?.faults?.length ?? 0) + (plan?.script?.length ?? 0);
 }
 
 export function namedChoices({ overrides = {} }: Repro): number {
@@ -52,6 +53,8 @@ export class Search {
   private shortest: Pick<Search, 'best' | 'outcome'> | null = null;
   /** Where something is missing: did the run that was found pass without its faults? */
   private neededFaults: boolean | undefined;
+  /** Which repros are run without their planted bug: the `last` one of a step, or `each` for good. Undefined: each, but for such steps. */
+  private checks: 'each' | 'last' | undefined;
   private runs = 1;
   /** As `runs`, but a long run counts as several. */
   private spent = 1;
@@ -85,6 +88,11 @@ export class Search {
     return { repro, runs: this.runs, faults: faults?.length ?? 0, operations: script?.length ?? 0 };
   }
 
+  /** Long runs count as several. */
+  get runsLeft(): number {
+    return this.options.runsMax - this.spent;
+  }
+
   /** To come back to, where the next steps lead to nothing better. */
   now(): Pick<Search, 'best' | 'outcome'> {
     return { best: this.best, outcome: this.outcome };
@@ -98,6 +106,23 @@ export class Search {
   /** A search that was stopped halfway may have thousands of named choices. An earlier repro with a seed is then easier to read. */
   endReadably(): void {
     if (namedChoices(this.best) > NAMED_MAX && this.shortest !== null) this.backTo(this.shortest);
+  }
+
+  /**
+   * For a step that takes many repros in a row: only its last one is run without the planted bug, which saves a run for each. If that
+   * one fails without the bug, the step is done again, and from then on each repro is checked.
+   */
+  async checkingLast(step: () => Promise<unknown>): Promise<void> {
+    if (this.found.isPlanted && this.checks === undefined) {
+      const [before, shortest] = [this.now(), this.shortest];
+      this.checks = 'last';
+      await step();
+      this.checks = this.best === before.best || (await this.needsItsBug(this.best)) ? undefined : 'each';
+      if (this.checks === undefined) return;
+      this.backTo(before);
+      this.shortest = shortest;
+    }
+    await step();
   }
 
   async writeOut(): Promise<WrittenOut> {
@@ -166,7 +191,7 @@ export class Search {
 
   private count({ events }: Outcome): void {
     this.runs++;
-    this.spent += Math.max(1, events / EVENTS_MAX);
+    this.spent += Math.max(1, (SETTING_UP + events) / (SETTING_UP + EVENTS_MAX));
   }
 
   private isTried(candidate: Candidate): boolean {
@@ -198,7 +223,7 @@ export class Search {
     return best.others === 'dull' && named <= BY_NUMBER_MAX ? [best, timed] : [timed];
   }
 
-  /** Every choice of the best run. */
+  /** The choices of the best run. */
   async choices(): Promise<TimedChoices> {
     return this.outcome.choices ?? (await this.writeOut()).choices;
   }
@@ -206,6 +231,18 @@ export class Search {
   /** The best repro, in which chance does what it did at the nearest time. */
   withChoices(like: TimedChoices): Candidate {
     return { ...this.best, others: 'dull', overrides: {}, like };
+  }
+
+  /** The best repro with this plan, in which chance does what another seed draws. */
+  withSeed(roll: number, plan: RunPlan): Repro {
+    const { others: _, overrides: __, ...rest } = this.withPlan(plan);
+    return { ...rest, seed: this.seedOf(roll) };
+  }
+
+  /** The best repro with this plan, which holds all that a swarm has added. */
+  withPlan(plan: RunPlan): Repro {
+    const rest = Object.entries(this.best).filter(([field]) => !IN_PLAN.has(field));
+    return { ...(Object.fromEntries(rest) as unknown as Repro), plan };
   }
 
   /** Other seeds than the one that was found; 0 is the present one. */
@@ -225,7 +262,7 @@ export class Search {
   /** Would the run pass without the cause? */
   private async breaksNothingElse(outcome: Outcome, candidate: Repro): Promise<boolean> {
     const { found } = this;
-    if (found.isPlanted) return this.needsItsBug(candidate);
+    if (found.isPlanted) return this.checks === 'last' || this.needsItsBug(candidate);
     if (!isWithin(outcome.marks, found.outcome.marks)) return false;
     if (!found.outcome.isMissing || candidate.plan === undefined) return true;
     const needsFaults = await this.passesWithoutFaults(candidate);
@@ -246,7 +283,7 @@ export class Search {
   }
 
   /**
-   * A planted bug can be left out: then the run must not fail, in all the time that the found one had. Only progress may be missing, where
+   * A planted bug can be left out: then the run must not fail, in all the time that any run before it had. Only progress may be missing, where
    * that was not the failure: few operations are left that could make it.
    */
   private async needsItsBug(candidate: Repro): Promise<boolean> {

@@ -1,19 +1,22 @@
-import type { Fault, Micros, ScriptedOperation } from '../../engine/index.js';
+import type { Fault, Micros } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro.js';
 import { withoutNeedless } from './delta.js';
 import { fewerChoices, plainerChoices } from './fewer-choices.js';
+import { happenings, happeningsOf, withHappenings, type Happening } from './happenings.js';
 import { BOLDLY, PLAINER, roundEnd, type Plainer } from './plainer.js';
 import { idleInsteadOfBusy } from './idle-instead-of-busy.js';
 import { withoutIdleTimes } from './idle-times.js';
-import { mergedLinks } from './merged-links.js';
+import { asWeather, mergedLinks } from './merged-links.js';
 import { mergedStops } from './merged-stops.js';
 import { oneByOne } from './one-by-one.js';
-import { OtherLuck, SPARE } from './other-luck.js';
+import { takeEarlierFailure, takeSeed } from './other-seeds.js';
+import { SPARE } from './outcome.js';
 import { oneKey } from './plainer-arguments.js';
+import { Walk } from './walk.js';
 import { Workers, type ShrinkHost } from './workers.js';
 import type { WrittenOut } from './written-out.js';
-import { happeningsOf, NAMED_MAX, namedChoices, Search, type ShrinkOptions, type ShrinkState } from './search.js';
+import { NAMED_MAX, namedChoices, Search, type ShrinkOptions, type ShrinkState } from './search.js';
 
 const ROUNDS_MAX = 4;
 /** So many operations and faults a reader takes in at once. */
@@ -30,8 +33,6 @@ const ROLLS_OF_STUBBORN = 16;
 /** So many may be there only because a protocol does something after every so many operations, or to pass the time. */
 const SEVERAL = 4;
 
-type Happening = { readonly fault: Fault } | { readonly operation: ScriptedOperation };
-
 /**
  * Makes a failure small: the same cause with fewer and plainer operations, faults, nodes and choices. Every repro that it has taken on the
  * way has failed, so that it can be stopped at any time.
@@ -42,61 +43,62 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
   const workers = new Workers(host);
   const search = await Search.from(repro, workers, options);
   if (search === null) return null;
-  await new Shrinker(search).shrink();
+  const found = await takeWrittenOut(search);
+  if (found !== null) await new Shrinker(search, found).shrink();
   await workers.idle();
   search.endReadably();
   return search.state();
 }
 
-class Shrinker {
-  /** The plan as it was found. */
-  private found: RunPlan | undefined;
-  /** Where something is missing: so long the system had for it in the run that was found. */
-  private recovery: Micros = 0;
-  private luck: OtherLuck | null = null;
-  private special: readonly string[] = [];
-  /** As it was found, with faults upon events where some struck so. */
-  private uponEvents: Repro | null = null;
+/**
+ * Gives every fault and operation, drawn or triggered, the time and the nodes that it had, as far as the run still fails then.
+ *
+ * @returns null where the search has ended before it had a plan
+ */
+async function takeWrittenOut(search: Search): Promise<WrittenOut | null> {
+  const { plan, drawn } = await search.writeOut();
+  const isByChance = search.best.others !== 'dull' && !search.outcome.isMissing;
+  if (isByChance && happeningsOf({ plan }) > FEW) await takeEarlierFailure(search, drawn);
+  const found = await search.writeOut();
+  const lists = [found.plan.faults!, found.afterEvents, drawn.faults!];
+  const plans = [...lists.map((faults) => ({ ...found.plan, faults })), found.drawn];
+  await search.take(plans.map((one) => search.withPlan(one)));
+  return search.best.plan === undefined ? null : { ...found, plan: { ...search.best.plan, until: plan.until } };
+}
 
-  constructor(private readonly search: Search) {}
+class Shrinker {
+  /** Where something is missing: so long the system had for it in the run that was found. */
+  private readonly recovery: Micros;
+  private readonly walk: Walk;
+  /** The run that was found, written out. */
+  private readonly first: Repro;
+
+  /** @param found the run that all begins with */
+  constructor(
+    private readonly search: Search,
+    private readonly found: WrittenOut,
+  ) {
+    this.walk = new Walk(search, found.plan);
+    this.first = search.best;
+    this.recovery = search.outcome.at - search.outcome.peaceFrom;
+  }
 
   async shrink(): Promise<void> {
     const { search } = this;
-    const numbers = await this.writeOut();
-    this.found = search.best.plan;
-    this.luck = this.found === undefined ? null : new OtherLuck(search, this.found);
-    this.recovery = search.outcome.at - search.outcome.peaceFrom;
     await this.staySurvivable();
     search.rolls = ROLLS;
     await this.roughly();
-    if (this.size > FEW) await this.smallerNumbers(numbers);
+    if (this.size > FEW) await this.smallerCounts();
     if (!this.clientsDraw && (this.size >= SEVERAL || this.strikesAgain)) await this.keepingTimes();
     if (this.size > FEW && search.best.others !== 'dull') await this.roughlyUponEvents();
-    await this.whileItHelps(async () => {
-      await this.endSooner();
-      await this.plainer(BOLDLY);
-      await this.leaveOut();
-      if (!search.outcome.isMissing) await this.plainer([idleInsteadOfBusy(search.outcome.at)]);
-      await this.plainer([mergedLinks, mergedStops]);
-    });
+    if (this.size > FEW) await this.fewerWithSmallerCounts();
+    if (this.size > FEW && !search.outcome.isMissing) await this.walk.downTo(STUBBORN);
+    await this.boldly();
     if (this.size >= STUBBORN) search.rolls = ROLLS_OF_STUBBORN;
-    if (search.state().operations >= SEVERAL) {
-      await this.smallerNumbers(numbers);
-      await this.leaveOut();
-    }
-    const [rough, rolls] = [search.now(), search.rolls];
+    if (search.state().operations >= SEVERAL) await this.fewerWithSmallerCounts();
     await this.oneByOne();
     await this.finely();
-    if (this.size >= SEVERAL) {
-      const [fine, size] = [search.now(), this.size];
-      search.backTo(rough);
-      search.rolls = rolls;
-      await this.leaveOutPastimes();
-      if (this.size < size) await this.finely();
-      if (this.size >= size) search.backTo(fine);
-    }
-    await this.luck?.takeSeed();
-    await this.withOtherLuck();
+    await this.walkOn();
     await this.timeAfterwards();
   }
 
@@ -111,9 +113,10 @@ class Shrinker {
    * faults that strike upon events, as they were asked for.
    */
   private async roughlyUponEvents(): Promise<void> {
-    const { search, uponEvents, size } = this;
+    const { search, size } = this;
+    const { plan, uponEvents: faults } = this.found;
     const before = search.now();
-    if (uponEvents === null || (await search.take([uponEvents])) < 0) return;
+    if (faults === null || (await search.take([{ ...this.first, plan: { ...plan, faults } }])) < 0) return;
     await this.roughly();
     if (this.size >= size) search.backTo(before);
   }
@@ -124,39 +127,50 @@ class Shrinker {
    */
   private async keepingTimes(): Promise<void> {
     const { search } = this;
-    if (search.best.plan === undefined) return;
     search.keepsTimes = true;
     await this.asStruck();
     await this.asTimed();
     if (this.size > FEW) await this.plainer([oneKey]);
     await this.leaveOut();
+    if (this.size > FEW) await this.fewerWithSmallerCounts();
     search.keepsTimes = false;
-    if (this.size <= FEW) await this.luck?.takeSeed();
+    if (this.size <= FEW) await takeSeed(search, this.found.plan.until);
     await withoutIdleTimes(this.search);
     await this.endSooner();
     if (namedChoices(search.best) > NAMED_MAX) await fewerChoices(search);
   }
 
-  /** With other luck, the failure may do with a part of its plan. */
-  private async withOtherLuck(): Promise<void> {
+  private async boldly(): Promise<void> {
     const { search } = this;
-    while (this.size >= SEVERAL) {
-      const [before, size] = [search.now(), this.size];
-      if ((await this.luck?.takePart()) !== true) return;
+    await this.whileItHelps(async () => {
+      await this.endSooner();
+      await this.plainer(BOLDLY);
+      await this.leaveOut();
+      if (!search.outcome.isMissing) await this.plainer([idleInsteadOfBusy(search.outcome.at)]);
+      await this.plainer([mergedLinks, mergedStops]);
+    });
+  }
+
+  /** A walk leaves odd times and many choices behind. It is worth them only if it leads to a smaller run, and to one that can be read. */
+  private async walkOn(): Promise<void> {
+    const { search, size } = this;
+    const before = search.now();
+    await this.walk.downTo(SEVERAL - 1);
+    if (this.size < size) {
       search.rolls = ROLLS;
       await this.leaveOut();
       await this.finely();
-      if (this.size >= size || (before.best.others === 'dull' && search.best.others !== 'dull')) search.backTo(before);
     }
+    if (this.size >= size || (isAllNamed(before.best) && !isAllNamed(search.best))) search.backTo(before);
   }
 
   /** Without any chance, and with nothing that happens at the same time by chance. */
   private async oneByOne(): Promise<void> {
     const { search } = this;
     const { best, outcome } = search;
-    if (best.plan === undefined || outcome.isMissing) return;
+    if (outcome.isMissing) return;
     const { script = [], faults = [] } = (await search.writeOut()).plan;
-    const plans = oneByOne({ ...best.plan, script, faults });
+    const plans = oneByOne({ ...this.plan, script, faults });
     await search.take(plans.map((plan) => ({ ...best, plan, others: 'dull', overrides: {} })));
   }
 
@@ -166,22 +180,22 @@ class Shrinker {
     if (!this.strikesAgain) return;
     const { plan, afterEvents, uponEvents } = await search.writeOut();
     const lists = [plan.faults!, afterEvents, ...(uponEvents === null ? [] : [uponEvents])];
-    await search.takePlans(lists.map((faults) => ({ ...search.best.plan!, faults })));
+    await search.takePlans(lists.map((faults) => ({ ...this.plan, faults })));
   }
 
   /** Then a run has thousands of choices that cannot be left out with an operation. */
   private get clientsDraw(): boolean {
-    return (this.search.best.plan?.clients?.operations.length ?? 0) > 0;
+    return (this.plan.clients?.operations.length ?? 0) > 0;
   }
 
   private get strikesAgain(): boolean {
-    return this.search.best.plan?.faults?.some(({ times = 1 }) => times > 1) === true;
+    return this.plan.faults?.some(({ times = 1 }) => times > 1) === true;
   }
 
   private async asTimed(): Promise<void> {
     const { search } = this;
     const { script } = (await search.writeOut()).plan;
-    if (script !== undefined) await search.takePlans([{ ...search.best.plan!, script }]);
+    if (script !== undefined) await search.takePlans([{ ...this.plan, script }]);
   }
 
   private async finely(): Promise<void> {
@@ -191,10 +205,12 @@ class Shrinker {
       if (!this.clientsDraw) await fewerChoices(this.search);
       await this.leaveOut();
       await withoutIdleTimes(this.search);
+      if (!this.search.outcome.isMissing) await this.plainer([asWeather]);
       await this.plainer(PLAINER);
       await plainerChoices(this.search);
       await this.usualOptions();
     });
+    await takeSeed(this.search, this.found.plan.until);
   }
 
   /**
@@ -202,10 +218,9 @@ class Shrinker {
    * much longer than to the failure.
    */
   private async timeAfterwards(): Promise<void> {
-    const { search, found } = this;
-    const { best, outcome } = search;
-    if (best.plan === undefined || found === undefined) return;
-    const plan = { ...best.plan, until: found.until };
+    const { search } = this;
+    const { outcome } = search;
+    const plan = { ...this.plan, until: this.found.plan.until };
     const { faults = [] } = plan;
     const ended = [100_000, 10_000, 1_000, 1].map((unit) => {
       const end = Math.ceil(outcome.at / unit) * unit;
@@ -215,13 +230,12 @@ class Shrinker {
       });
     });
     const peaceful = outcome.isMissing ? [] : ended.map((faults) => ({ ...plan, faults }));
-    await search.takePlans([...peaceful, plan, ...roundEnd(best.plan)]);
+    await search.takePlans([...peaceful, plan, ...roundEnd(this.plan)]);
   }
 
   /** Again and again, for as long as the repro gets shorter. */
   private async whileItHelps(change: () => Promise<void>): Promise<void> {
-    const length = (): number =>
-      JSON.stringify({ ...this.search.best, plan: { ...this.search.best.plan, until: 0 } }).length;
+    const length = (): number => JSON.stringify({ ...this.search.best, plan: { ...this.plan, until: 0 } }).length;
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const before = length();
       await change();
@@ -229,118 +243,76 @@ class Shrinker {
     }
   }
 
+  private get plan(): RunPlan {
+    return this.search.best.plan!;
+  }
+
   private get size(): number {
     return happeningsOf(this.search.best);
   }
 
-  /**
-   * Gives every fault and operation, drawn or triggered, the time and the nodes that it had.
-   *
-   * @returns the protocol's options that are numbers
-   */
-  private async writeOut(): Promise<Readonly<Record<string, number>>> {
+  /** A protocol that does something after every hundred entries needs a hundred operations to show it, or a smaller number among its options. */
+  private async smallerCounts(): Promise<void> {
     const { search } = this;
-    const { plan, numbers, special, asked, afterEvents, uponEvents } = await search.writeOut();
-    this.special = special;
-    const added = new Set(['nodes', 'options', 'faults', 'script', 'network', 'disk']);
-    const rest = Object.fromEntries(Object.entries(search.best).filter(([field]) => !added.has(field)));
-    const plans = [plan, { ...plan, faults: afterEvents }, { ...plan, faults: asked }];
-    const withPlan = (one: RunPlan): Repro => ({ ...(rest as unknown as Repro), plan: one });
-    await search.take(plans.map(withPlan));
-    this.uponEvents = uponEvents === null ? null : withPlan({ ...plan, faults: uponEvents });
-    return numbers;
+    // Another number makes another run, which fails only with luck; and it saves more than any single operation.
+    const { rolls } = search;
+    search.rolls = ROLLS_OF_STUBBORN;
+    for (const [name, value] of Object.entries(this.found.counts)) {
+      const { plan } = this;
+      const smaller = SMALL.filter((number) => number < value);
+      await search.takePlans(smaller.map((number) => ({ ...plan, options: { ...plan.options, [name]: number } })));
+    }
+    search.rolls = rolls;
   }
 
-  /**
-   * A protocol that does something after every hundred entries needs a hundred operations to show it, or a smaller number among its options.
-   * Other numbers stay, as some of them make it safe: the sizes of quorums, or the most that clocks drift.
-   */
-  private async smallerNumbers(numbers: Readonly<Record<string, number>>): Promise<void> {
-    // Another number makes another run, which fails only with luck; and it saves more than any single operation.
-    const { rolls } = this.search;
-    this.search.rolls = ROLLS_OF_STUBBORN;
-    for (const [name, value] of Object.entries(numbers)) {
-      const { plan } = this.search.best;
-      if (plan === undefined || !/(After|Every|PerAppendMax|RoundsMax)$/.test(name)) continue;
-      const smaller = SMALL.filter((number) => number < value);
-      await this.search.takePlans(smaller.map((number) => ({ ...plan, options: { ...plan.options, [name]: number } })));
-    }
-    this.search.rolls = rolls;
+  private async fewerWithSmallerCounts(): Promise<void> {
+    const { best } = this.search;
+    await this.smallerCounts();
+    if (this.search.best !== best) await this.leaveOut();
   }
 
   /** The few operations that are left may do without the smaller numbers. */
   private async usualOptions(): Promise<void> {
-    const { plan } = this.search.best;
-    if (plan === undefined || JSON.stringify(plan.options) === JSON.stringify(this.found?.options)) return;
-    const { options: _, ...rest } = plan;
-    await this.search.takePlans([{ ...rest, ...(this.found?.options && { options: this.found.options }) }]);
-  }
-
-  /**
-   * Operations may be there only to pass the time: one client's wait for each other, and a fault has to strike in the middle of one. Where each has
-   * the time at which it was asked, or the fault strikes upon the first event of its kind, the others can go.
-   */
-  private async leaveOutPastimes(): Promise<void> {
-    const { search } = this;
-    const asTimed = ({ plan }: WrittenOut): RunPlan[] => [
-      { ...search.best.plan!, ...(plan.script && { script: plan.script }) },
-    ];
-    const uponEvents = ({ uponFirstEvents }: WrittenOut): RunPlan[] =>
-      uponFirstEvents.map((faults) => ({ ...search.best.plan!, faults }));
-    for (const others of [asTimed, uponEvents]) {
-      const [before, size] = [search.now(), this.size];
-      if ((await search.takePlans(others(await search.writeOut()))) < 0) continue;
-      await this.leaveOut();
-      if (this.size >= size) search.backTo(before);
-    }
+    const { options: smaller, ...rest } = this.plan;
+    const { options } = this.found.plan;
+    if (JSON.stringify(smaller) !== JSON.stringify(options))
+      await this.search.takePlans([{ ...rest, ...(options && { options }) }]);
   }
 
   /** Where nothing happens that should, a majority must have been able to do it. */
   private async staySurvivable(): Promise<void> {
-    const { best, outcome } = this.search;
-    if (best.plan !== undefined && outcome.isMissing) await this.search.takePlans([{ ...best.plan, survivable: true }]);
+    if (this.search.outcome.isMissing) await this.search.takePlans([{ ...this.plan, survivable: true }]);
   }
 
   private async endSooner(): Promise<void> {
-    const { plan } = this.search.best;
+    const { plan } = this;
     const { at, isMissing, peaceFrom } = this.search.outcome;
     const end = isMissing ? peaceFrom + this.recovery + SPARE : at;
     const ends = [end, end + 1, end + 1_000];
-    if (plan === undefined) return;
     await this.search.takePlans(ends.filter((until) => until < plan.until).map((until) => ({ ...plan, until })));
   }
 
   /** Fewer operations and faults. @param parts how finely they are divided */
   private async leaveOut(parts = Infinity): Promise<void> {
-    const { best, outcome } = this.search;
-    const { plan } = best;
-    if (plan === undefined) return;
+    const { search, plan } = this;
     const faults = plan.faults ?? [];
     // Without what ends a fault, that would last for ever.
-    const needed = outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
-    const all: Happening[] = [
-      ...faults.filter((fault) => !needed.includes(fault)).map((fault) => ({ fault })),
-      ...(plan.script ?? []).map((operation) => ({ operation })),
-    ];
-    await withoutNeedless(
-      all,
-      (lists) =>
-        this.search.takePlans(
-          lists.map((list) => ({
-            ...plan,
-            faults: [...needed, ...list.flatMap((one) => ('fault' in one ? [one.fault] : []))],
-            script: list.flatMap((one) => ('operation' in one ? [one.operation] : [])),
-          })),
-        ),
-      Math.max(1, Math.ceil(all.length / parts)),
-    );
+    const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
+    const all = happenings(plan).filter((one) => !needed.includes(one as Fault));
+    const first = (lists: readonly (readonly Happening[])[]): Promise<number> =>
+      search.takePlans(lists.map((list) => withHappenings(plan, [...needed, ...list])));
+    await search.checkingLast(() => withoutNeedless(all, first, Math.max(1, Math.ceil(all.length / parts))));
   }
 
   /** Plainer in one respect after the other. */
   private async plainer(ways: readonly Plainer[]): Promise<void> {
-    for (const plainer of ways) {
-      for (let { plan } = this.search.best; plan !== undefined; { plan } = this.search.best)
-        if ((await this.search.takePlans(plainer(plan, this.special))) < 0) break;
-    }
+    await this.search.checkingLast(async () => {
+      for (const plainer of ways) while ((await this.search.takePlans(plainer(this.plan, this.found.special))) >= 0);
+    });
   }
+}
+
+/** Has it few named choices, and leaves nothing else to chance? */
+function isAllNamed(repro: Repro): boolean {
+  return repro.others === 'dull' && namedChoices(repro) <= NAMED_MAX;
 }

@@ -55,6 +55,11 @@ export function noting(noted: Record<string, TimedStream>, first?: Revise): Revi
   };
 }
 
+/** Without the streams in which all is dull. They say nothing, and a small run has little else to send to a worker. */
+export function livelyStreams(timed: TimedChoices): TimedChoices {
+  return Object.fromEntries(Object.entries(timed).filter(([, { dull, values }]) => values.some((one) => one !== dull)));
+}
+
 /** A choice that is not the dull one. */
 export interface LivelyChoice {
   readonly stream: string;

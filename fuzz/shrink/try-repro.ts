@@ -3,7 +3,7 @@ import type { RunOptions, Scenario } from '../../scenarios/index.js';
 import { runRepro } from '../run-repro.js';
 import { NO_FAILURE } from './no-failure.js';
 import { outcomeOf, settleOf, type Outcome } from './outcome.js';
-import { following, noting, type Candidate } from './timed-choices.js';
+import { following, livelyStreams, noting, type Candidate } from './timed-choices.js';
 
 /** What a repro does that a shrinker made. One that makes no sense does not fail. */
 export function tryRepro(scenario: Scenario, repro: Candidate, options: Pick<RunOptions, 'host'> = {}): Outcome {
@@ -14,7 +14,7 @@ export function tryRepro(scenario: Scenario, repro: Candidate, options: Pick<Run
   const evidence = settleOf(scenario) !== undefined;
   try {
     const outcome = outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence }));
-    return like === undefined || outcome.cause === null ? outcome : { ...outcome, choices: made };
+    return like === undefined || outcome.cause === null ? outcome : { ...outcome, choices: livelyStreams(made) };
   } catch (error) {
     if (error instanceof UsageError) return NO_FAILURE;
     throw error;

@@ -23,28 +23,26 @@ export function afterEvents(struck: readonly Fault[], trace: TraceLog): Fault[] 
 }
 
 /**
- * Lists of faults in which one strikes in the middle of something, and does so when that happens first. Say a node was paused between a read and
+ * Faults that strike in the middle of something, and do so when that happens first. Say a node was paused between a read and
  * a write, its fifth: upon its first read, a pause does the same, and the other four were there only to pass the time.
  *
  * @param struck as they struck, each at its time
- * @returns first those in which this one is alone
  */
-export function uponFirstEvents(struck: readonly Fault[], trace: TraceLog): Fault[][] {
+export function uponFirstEvents(struck: readonly Fault[], trace: TraceLog): Fault[] {
   const happened = Object.entries(EVENTS).map(([kind, trigger]) => ({
     trigger,
     events: [...trace.events([kind as keyof typeof EVENTS])],
   }));
-  const lists = struck.flatMap((fault, i) => {
+  return struck.flatMap((fault) => {
     if (!('whom' in fault) || typeof fault.whom !== 'string' || fault.at === undefined) return [];
     const { at, whom, ...rest } = fault;
     return happened.flatMap(({ trigger, events }) => {
       const last = events.findLast(({ node, time }) => node === whom && time < at);
       if (last?.name === undefined) return [];
       const when = { [trigger]: last.name, node: whom };
-      return [{ i, fault: { ...rest, whom, when, after: at - last.time } as Fault }];
+      return [{ ...rest, whom, when, after: at - last.time } as Fault];
     });
   });
-  return [...lists.map(({ fault }) => [fault]), ...lists.map(({ i, fault }) => struck.with(i, fault))];
 }
 
 /** Of each fault that began, the event that it followed; 0 where it came at its time. */

@@ -4,24 +4,27 @@ import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import { nodesOf } from '../../scenarios/scenario.js';
 import type { Repro } from '../repro.js';
 import { runRepro } from '../run-repro.js';
-import { noting, type TimedChoices } from './timed-choices.js';
+import { livelyStreams, noting, type TimedChoices } from './timed-choices.js';
 import { afterEvents, uponEvents, uponFirstEvents } from './upon-events.js';
+
+/** Options that a smaller run may lower. Other numbers stay, as some make a protocol safe: the sizes of quorums, or the most that clocks drift. */
+const COUNT = /(After|Every|PerAppendMax|RoundsMax)$/;
 
 /** A run with nothing left to chance but what the network, the disks and the protocol drew. */
 export interface WrittenOut {
   readonly plan: RunPlan;
-  /** Every choice that was made. */
+  /** As it was asked for: clients draw their operations, and faults draw their nodes or wait for an event. */
+  readonly drawn: RunPlan;
+  /** The choices that were made. */
   readonly choices: TimedChoices;
-  /** The protocol's options that are numbers, with the values that they have. */
-  readonly numbers: Readonly<Record<string, number>>;
-  /** The faults as they were asked for: some upon an event, and not at a time. */
-  readonly asked: readonly Fault[];
+  /** The protocol's options that count entries or rounds, with their values. */
+  readonly counts: Readonly<Record<string, number>>;
   /** The faults as they struck, those upon events a moment later. */
   readonly afterEvents: readonly Fault[];
   /** The faults as they struck, those upon events as they were asked for; null where there are none of them. */
   readonly uponEvents: readonly Fault[] | null;
-  /** Lists of the faults in which one strikes upon the first event of a kind. */
-  readonly uponFirstEvents: readonly (readonly Fault[])[];
+  /** Faults that strike upon the first event of a kind, in place of one that struck soon after such an event. */
+  readonly uponFirstEvents: readonly Fault[];
   /** Nodes that the scenario's own properties name, or that have a role of their own: others cannot take their place. */
   readonly special: readonly string[];
 }
@@ -37,12 +40,15 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
   const run = runRepro(scenario, repro, { ...options, choices: { revise }, trace: 'events', evidence: false });
   const properties = JSON.stringify(scenario.properties ?? []);
   const values = Object.entries({ ...(scenario.protocol.options as object), ...run.scenario.options });
+  const counts = values.filter(([name, value]) => typeof value === 'number' && COUNT.test(name));
   const asked = [...(run.scenario.faults ?? []), ...(repro.faults ?? [])];
+  const plan = planOf(run.scenario, repro, run);
+  const { clients, script = [] } = run.scenario;
   return {
-    plan: planOf(run.scenario, repro, run),
-    choices,
-    numbers: Object.fromEntries(values.filter(([, value]) => typeof value === 'number')) as Record<string, number>,
-    asked,
+    plan,
+    drawn: { ...plan, ...(clients && { clients }), script: [...script, ...(repro.script ?? [])], faults: asked },
+    choices: livelyStreams(choices),
+    counts: Object.fromEntries(counts) as Record<string, number>,
     afterEvents: afterEvents(run.result.struckFaults, run.result.trace!),
     uponEvents: uponEvents(asked, run.result.struckFaults, run.result.trace!),
     uponFirstEvents: uponFirstEvents(run.result.struckFaults, run.result.trace!),

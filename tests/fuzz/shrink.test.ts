@@ -71,16 +71,25 @@ describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with 
 });
 
 it('takes a failure of a storm, which needs luck, from hundreds of faults and operations to a few', async () => {
-  const [scenario, , { repro, faults, operations }] = await shrunk(
-    'raft/stormy',
-    'counts-votes-not-voters',
-    '3',
-    1_000,
-  );
+  const [scenario, , { repro, faults, operations }] = await shrunk('raft/stormy', 'counts-votes-not-voters', '3');
   expect(faults + operations).toBeLessThanOrEqual(6);
   expect(runRepro(scenario, readRepro(reproText(repro), 'small.json')).violations[0]?.property).toBe(
     'Leader Completeness',
   );
+});
+
+it.each([
+  ['raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4'],
+  ['multi-paxos/stormy-reconfiguration', 'leaves-window', '1'],
+])('comes as far as a person in %s, where each fault of the first small run is needed', async (name, bug, seed) => {
+  const { faults: needed = [], script = [] } = minima.find((least) => least.bug === bug)!.plan!;
+  const [, , { faults, operations }] = await shrunk(name, bug, seed);
+  expect(faults + operations).toBeLessThanOrEqual(needed.length + script.length);
+});
+
+it('begins with a seed that fails sooner', async () => {
+  const [scenario, found, { repro }] = await shrunk('raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4', 100);
+  expect(tryRepro(scenario, repro).at).toBeLessThan(tryRepro(scenario, found).at / 4);
 });
 
 it('tells a lost update in two reads and two writes', async () => {

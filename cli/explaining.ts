@@ -43,10 +43,10 @@ export async function explained(
   if (outcome === undefined || outcome.cause === null) return null;
   const needed = await neededParts(repro, outcome.cause, host);
   terminal.progress('explaining   how it came about');
-  const { events, links, message } = await pool.run({ kind: 'chain', repro });
+  const { events, links, message, mistake } = await pool.run({ kind: 'chain', repro });
   terminal.progress('explaining   where it turned');
   const turning = events > turningEventsMax ? null : await turningPoint(repro, outcome, events, host);
   const turned = turning && (await pool.run({ kind: 'event', repro, event: turning.after.event }));
   terminal.settle();
-  return { file, property: repro.property ?? null, message, needed, turning, turned, chain: links };
+  return { file, property: repro.property ?? null, message, needed, turning, turned, chain: links, mistake };
 }

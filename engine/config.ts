@@ -174,6 +174,8 @@ export interface SimulationConfig {
   readonly options?: Readonly<Record<string, unknown>>;
   readonly nodeOptions?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   readonly bug?: string;
+  /** The planted bug is mended after the step of this event. Default: never. */
+  readonly bugUntil?: number;
   readonly seed: string;
   readonly network?: NetworkConfig;
   readonly clocks?: ClockConfig & {

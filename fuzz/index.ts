@@ -21,6 +21,7 @@ export {
   type ShrinkState,
   type WrittenOut,
 } from './shrink/index.js';
+export type { Mistake } from './explain/mistake.js';
 export { chainOf, eventInWords, type CausalChain } from './explain/chain.js';
 export type { ChainLink, PlacedEvent } from './explain/teller.js';
 export { mermaidOf } from './explain/mermaid.js';

@@ -35,6 +35,8 @@ import { Watch, type OnlineFindings } from './watch.js';
 export interface RunOptions extends Added {
   readonly seed: string;
   readonly bug?: string;
+  /** The planted bug is mended after the step of this event. Default: never. */
+  readonly bugUntil?: number;
   readonly speed?: 'direct' | 'recorded';
   readonly trace?: TraceLevel;
   readonly compare?: boolean;
@@ -84,7 +86,7 @@ export interface ScenarioRun {
 export function simulationConfig(scenario: Scenario, options: RunOptions): SimulationConfig {
   const bug = bugOf(scenario, options);
   if (bug !== undefined) checkBugName(scenario, bug);
-  const { seed, speed, trace, compare, choices, fork, interventions, live, host } = options;
+  const { seed, bugUntil, speed, trace, compare, choices, fork, interventions, live, host } = options;
   const {
     nodes,
     options: own,
@@ -126,7 +128,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
       history,
       latencyWindow,
     }),
-    ...given({ bug, speed, trace, compare, choices, fork, interventions, live, host }),
+    ...given({ bug, bugUntil, speed, trace, compare, choices, fork, interventions, live, host }),
   };
 }
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Explanation } from '../../fuzz/explain/explanation.js';
-import { count, explainShape } from '../reports.js';
+import { explainShape } from '../explain-report.js';
+import { count } from '../reports.js';
 
 const goal = z.object({
   goal: z.string(),

@@ -1,6 +1,6 @@
 import { legible } from '../../checkers/report/legible.js';
-import type { ChainLink, Needed, PlacedEvent, SufficientSet, TurningPoint } from '../../fuzz/index.js';
-import { neededText, sufficientText, type Explanation } from '../../fuzz/explain/explanation.js';
+import type { ChainLink, Mistake, Needed, PlacedEvent, SufficientSet, TurningPoint } from '../../fuzz/index.js';
+import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../fuzz/explain/explanation.js';
 import { intervalOf, type FailingShare } from '../../fuzz/explain/turning-point.js';
 import type { Terminal } from '../terminal.js';
 import { counted, paragraph, secondsText } from './layout.js';
@@ -25,7 +25,7 @@ export function explainScreen(explanation: Explanation, terminal: Terminal): str
  * @param linksMax of a longer chain only the end is told
  */
 export function explanationLines(
-  { file, needed, sufficient, turning, turned, chain }: Explanation,
+  { file, needed, sufficient, turning, turned, chain, mistake }: Explanation,
   terminal: Terminal,
   linksMax = LINKS_MAX,
 ): string[] {
@@ -34,7 +34,7 @@ export function explanationLines(
   // To leave out a few would save no room.
   const skipped = links.length > linksMax + 3 ? links.length - linksMax : 0;
   // In hundredths of a second, all that a short run does would happen at once.
-  const isShort = (links.at(-1)?.time ?? 0) < 100_000;
+  const digits = (links.at(-1)?.time ?? 0) < 100_000 ? 3 : 2;
   const all = linksMax < LINKS_MAX ? `explain ${legible(file)}\` tells more` : `explain --html\` shows all`;
   const more = `… ${counted(skipped, 'event')} before; \`splitbrain ${all}`;
   return [
@@ -45,7 +45,10 @@ export function explanationLines(
     ...(turning === null ? [] : [title('where it turned'), ...turningLines(turning, turned, terminal), '']),
     title('how it came about'),
     ...(skipped === 0 ? [] : paragraph(more, 4, terminal)),
-    ...links.slice(skipped).flatMap((link) => eventLines(link, terminal, isShort ? 3 : 2)),
+    ...links.slice(skipped).flatMap((link) => eventLines(link, terminal, digits)),
+    ...(mistake === null
+      ? []
+      : ['', title('where the planted bug struck'), ...mistakeLines(mistake, terminal, digits)]),
   ];
 }
 
@@ -59,6 +62,14 @@ export function saysSomething({ message, did }: ChainLink): boolean {
 export function eventLines({ time, says }: PlacedEvent, terminal: Terminal, digits = 2): string[] {
   const [first = '', ...rest] = paragraph(legible(says), 14, terminal);
   return [`${terminal.paint('dim', secondsText(time, digits).padStart(11))}   ${first.trimStart()}`, ...rest];
+}
+
+function mistakeLines(mistake: Mistake, terminal: Terminal, digits: number): string[] {
+  return [
+    ...paragraph(legible(mistake.summary), 4, terminal),
+    ...eventLines(mistake.step, terminal, digits),
+    ...mistakeTexts(mistake).flatMap((text) => paragraph(legible(text), 14, terminal)),
+  ];
 }
 
 function neededLines(needed: Needed, terminal: Terminal): string[] {

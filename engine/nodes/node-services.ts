@@ -42,8 +42,9 @@ export class NodeServices implements StepHost {
   }
 
   isBug(node: Endpoint, name: string): boolean {
-    const { bug, nodes } = this.kernel;
-    return bug === name && Object.hasOwn(nodes.runtimes[node]!.protocol.bugs, name);
+    const { bug, nodes, current, config } = this.kernel;
+    if (bug !== name || current > (config.bugUntil ?? Infinity)) return false;
+    return Object.hasOwn(nodes.runtimes[node]!.protocol.bugs, name);
   }
 
   mark(node: Endpoint, name: string, detail: Plain, why: string | undefined): void {

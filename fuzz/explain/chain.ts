@@ -1,14 +1,16 @@
-import type { TraceEvent, TraceLog } from '../../engine/index.js';
+import type { Micros, TraceEvent, TraceLog } from '../../engine/index.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { nodesOf } from '../../scenarios/scenario.js';
 import type { Repro } from '../repro.js';
 import { runRepro, scenarioOf } from '../run-repro.js';
 import { outcomeOf } from '../shrink/outcome.js';
+import { latestPeace } from '../shrink/peace.js';
 import { sideBySide, toldOnce, withoutRepeats } from './fewer-links.js';
 import { failingStep } from './last-causes.js';
+import { mistakeOf, type Mistake } from './mistake.js';
 import { arrivalsOf, decisiveMessages, neededMessages } from './needed-messages.js';
 import { silentTimers } from './silent-timers.js';
-import { Teller, type ChainLink, type PlacedEvent, type TellerOptions } from './teller.js';
+import { stepInWords, Teller, type ChainLink, type PlacedEvent, type TellerOptions } from './teller.js';
 
 const WITH_STATES = { trace: 'states', speed: 'recorded' } as const;
 
@@ -19,6 +21,7 @@ export interface CausalChain {
   readonly links: readonly ChainLink[];
   /** What was broken, in the words of the check. */
   readonly message: string;
+  readonly mistake: Mistake | null;
 }
 
 /** Tells what led to a violation: the messages that matter, the steps that sent them, what clients did, and the faults. */
@@ -32,7 +35,8 @@ export async function chainOf(
   const { plan: _, ...rest } = repro;
   const run = runRepro(planned, rest, { ...options, ...WITH_STATES });
   const trace = run.result.trace!;
-  const { isMissing } = outcomeOf(run);
+  const outcome = outcomeOf(run);
+  const { isMissing } = outcome;
   const last = isMissing ? trace.length : (failingStep(run) ?? trace.length);
   const links = async (): Promise<ChainLink[]> => {
     const needed = isMissing ? null : await neededMessages(planned, rest, run, options);
@@ -42,34 +46,26 @@ export async function chainOf(
     if (!isMissing) return linksOf(run, toldEvents(trace, last, needed));
     if (markedSteps(trace).size === 0) return wholly(run, storyOfSubject(run));
     const decisive = last < LONG ? decisiveMessages(planned, rest, run, options) : new Set<number>();
-    return linksOf(
-      run,
-      [...new Set([...markedEvents(run), ...decisive])].sort((a, b) => a - b),
-      { decisive },
-    );
+    const told = [...new Set([...markedEvents(run), ...decisive, ...fewLosses(trace, latestPeace(outcome))])];
+    const inTime = told.filter((id) => trace.event(id).time <= outcome.at).sort((a, b) => a - b);
+    return linksOf(run, inTime, { decisive });
   };
   return {
     events: last,
     links: await links(),
     message: run.violations[0]?.message ?? '',
+    mistake: mistakeOf(planned, rest, options),
   };
 }
 
-/** One event of a repro's run. If there is nothing to say of it, as of the end of a sync, its cause is told. */
+/** One event of a repro's run. */
 export function eventInWords(
   scenario: Scenario,
   repro: Repro,
   event: number,
   options: Pick<RunOptions, 'host'> = {},
 ): PlacedEvent | null {
-  const trace = runRepro(scenario, repro, { ...options, ...WITH_STATES }).result.trace!;
-  for (let id = event; id > 0; id = trace.event(id).cause) {
-    const told = new Set([id]);
-    const words = new Teller(trace, told).tell(id) ?? new Teller(trace, told, { wholly: told }).tell(id);
-    if (words === null) continue;
-    return id === event ? words : { event, time: trace.event(event).time, says: `it follows from ${words.says}` };
-  }
-  return null;
+  return stepInWords(runRepro(scenario, repro, { ...options, ...WITH_STATES }).result.trace!, event);
 }
 
 function wholly(run: ScenarioRun, told: readonly number[]): ChainLink[] {
@@ -125,8 +121,8 @@ function toldEvents(trace: TraceLog, last: number, needed: ReadonlySet<number> |
 }
 
 /** Messages that the network lost by chance. In a small run each of them is needed; many are the weather, and are not told. */
-function fewLosses(trace: TraceLog): number[] {
-  const lost = [...trace.events(['drop'])].filter(({ why }) => why === 'lost');
+function fewLosses(trace: TraceLog, until: Micros = Infinity): number[] {
+  const lost = [...trace.events(['drop'])].filter(({ why, time }) => why === 'lost' && time <= until);
   return lost.length > LOSSES_MAX ? [] : lost.map(({ id }) => id);
 }
 

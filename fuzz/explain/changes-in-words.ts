@@ -1,6 +1,16 @@
 import { plainEquals, type Change, type Plain } from '../../engine/index.js';
 import { formatPath, valueAt } from '../../engine/trace/changes.js';
-import { isEmpty, isNothing, TELLS_NOTHING, valueInWords } from './words.js';
+import {
+  hasNamedFields,
+  isEmpty,
+  isNothing,
+  isRecord,
+  namedInWords,
+  repeats,
+  TELLS_NOTHING,
+  valueInWords,
+  wholeValue,
+} from './words.js';
 
 const CHANGES_MAX = 2;
 const ALL_MAX = 4;
@@ -45,16 +55,34 @@ export function changesInWords({ changes, before, after, marked }: ToldStep): st
     const areVariables = isVariable(was) && isVariable(is);
     const isTold = marked !== undefined && (areVariables || place.length > 2 || repeats(marked, is));
     const isCounted = place.length > 2 && typeof was === 'number' && is === was + 1;
-    if (half === 'durable' && !isEmpty(was) && !isTold && !isCounted)
-      stored.push(`${name} was ${valueInWords(was)}, is ${isEmpty(is) ? 'gone' : valueInWords(is)}`);
+    if (half === 'durable' && !isEmpty(was) && !isTold && !isCounted) stored.push(replacedInWords(name, was, is));
     else if (half === 'volatile' && place.length === 2 && marked === undefined && areVariables)
       variables.push(`${name} ${String(is)}`);
   }
-  const told = [...stored, ...variables];
+  const told = [...stored, ...variables].filter((says) => says !== '');
   if (told.length > 0 || marked !== undefined) return told.slice(0, CHANGES_MAX);
   // What a protocol keeps in maps and lists is told where it is all that a step did.
   const all = allChangesInWords({ changes, before, after, marked, isTimer: true });
   return all.filter((says) => !says.endsWith(' {}')).slice(0, CHANGES_MAX);
+}
+
+/** Of a record with named fields, those that differ: `replica was {seq 1}, is {seq 2}`. If that is one list which has grown, its new items. */
+function replacedInWords(name: string, was: Plain, is: Plain): string {
+  if (was === undefined || was === null) return `${name} is ${valueInWords(is)}`;
+  if (isEmpty(is)) return `${name} was ${valueInWords(was)}, is gone`;
+  if (!isRecord(was) || !isRecord(is) || ![was, is].some(hasNamedFields)) {
+    const isLonger = added(was, is) !== is;
+    return `${name} ${isLonger ? newValue(was, is, '') : `was ${valueInWords(was)}, is ${valueInWords(is)}`}`;
+  }
+  const fields = Object.keys({ ...was, ...is }).filter(
+    (field) => !tellsNothing([field]) && wholeValue(was[field] ?? null) !== wholeValue(is[field] ?? null),
+  );
+  const [first] = fields;
+  if (fields.length === 0) return '';
+  if (fields.length === 1) return replacedInWords(`${name}.${first}`, was[first!], is[first!]);
+  const part = (record: typeof was): string =>
+    namedInWords(fields.flatMap((field) => (isNothing(record[field]) ? [] : [[field, record[field]] as const])));
+  return `${name} was ${part(was)}, is ${part(is)}`;
 }
 
 /**
@@ -131,17 +159,6 @@ function listOrPlace(path: Change['path'], before: Plain, after: Plain): Change[
   };
   const depth = path.findIndex((_, i) => isList(path.slice(0, i)));
   return depth < 0 ? path : path.slice(0, depth);
-}
-
-/** `vote granted (term 3, to n1)` has said that the vote is `3 n1` now. */
-function repeats(told: string, value: Plain): boolean {
-  const words = new Set(told.split(/[^\w.-]+/));
-  return (
-    !isNothing(value) &&
-    valueInWords(value)
-      .split(/[^\w.-]+/)
-      .every((word) => word === '' || words.has(word))
-  );
 }
 
 /** A field; or one entry of a list or a map. */

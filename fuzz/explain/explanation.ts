@@ -1,4 +1,5 @@
 import type { ChainLink, PlacedEvent } from './teller.js';
+import type { Mistake } from './mistake.js';
 import type { Needed } from './needed.js';
 import type { SufficientSet } from './sufficient.js';
 import type { TurningPoint } from './turning-point.js';
@@ -16,6 +17,16 @@ export interface Explanation {
   /** The event at the turning point. */
   readonly turned: PlacedEvent | null;
   readonly chain: readonly ChainLink[];
+  /** Of a run with a planted bug: the step in which that did its harm. */
+  readonly mistake: Mistake | null;
+}
+
+/** What the step does with the bug, and what without: a line each, if there is anything. */
+export function mistakeTexts({ withBug, withoutBug }: Mistake): string[] {
+  return [
+    ...(withBug.length === 0 ? [] : [`with the bug: ${withBug.join('; ')}`]),
+    ...(withoutBug.length === 0 ? [] : [`without it: ${withoutBug.join('; ')}`]),
+  ];
 }
 
 export function neededText({ faults, operations }: Omit<Needed, 'settings'>): string {

@@ -21,12 +21,16 @@ function joined(a: ChainLink, b: ChainLink): ChainLink | null {
   return linkOf({ ...b, message: { ...b.message, from: [...new Set([...a.message.from, ...b.message.from])] } });
 }
 
-/** A message that came again and again before it changed anything is told once: `b → lock  Acquire (×9)`. */
+/** A message that came again and again before it changed anything is told once: `b → lock  Acquire (×9)`. So are lost ones of one type on one link. */
 export function toldOnce(links: readonly ChainLink[]): ChainLink[] {
-  const same = grouped(links, ({ message, did, says }) => (message === undefined || did !== '' ? null : says));
+  const keyOf = ({ at, message, did, says }: ChainLink): string | null => {
+    if (message === undefined || did !== '') return null;
+    return message.isLost === true ? [message.from, at, message.says.split(/[ ,]/, 1)].join() : says;
+  };
+  const same = grouped(links, keyOf);
   return links.flatMap((link) => {
-    const { message, did, says } = link;
-    const equal = did === '' ? same.get(says) : undefined;
+    const { message } = link;
+    const equal = same.get(keyOf(link) ?? '');
     if (message === undefined || equal === undefined || equal.length <= OFTEN_MAX) return link;
     return link === equal[0]
       ? linkOf({ ...link, message: { ...message, says: `${message.says} (×${equal.length})` } })

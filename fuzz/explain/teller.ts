@@ -8,7 +8,7 @@ import {
 } from '../../engine/index.js';
 import { changesBetween } from '../../engine/trace/changes.js';
 import { allChangesInWords, changesInWords } from './changes-in-words.js';
-import { inWords, valueInWords } from './words.js';
+import { inWords, isEmpty, repeats, valueInWords } from './words.js';
 
 /** An event in words. */
 export interface PlacedEvent {
@@ -60,18 +60,24 @@ export class Teller {
   ) {
     if (options.wholly !== undefined)
       for (const { cause } of trace.events(['send', 'mark', 'timer', 'sync'])) this.effective.add(cause);
-    for (const { kind, cause, name = '', peer, body, why } of trace.events(['mark', 'duplicate'])) {
-      const step = kind === 'mark' ? cause : trace.event(cause).cause;
-      const reason = why === undefined ? '' : `: ${why}`;
-      const says =
-        kind === 'mark' ? inWords(name.replaceAll('-', ' '), body) + reason : `its ${name} will reach ${peer} twice`;
-      this.marks.set(step, [...(this.marks.get(step) ?? []), says]);
-    }
+    this.gatherMarks();
     if (options.named !== undefined) this.gatherAnswers();
     this.gatherChanges(told);
     const times = [...told].map((id) => this.timeOnTheWay(trace.event(id)) ?? 0);
     const some = times.filter((time) => time > 0).sort((a, b) => a - b);
     this.usual = some[some.length >> 1] ?? 0;
+  }
+
+  private gatherMarks(): void {
+    const add = (step: number, says: string): unknown => this.marks.set(step, [...(this.marks.get(step) ?? []), says]);
+    for (const mark of this.trace.events(['mark'])) add(mark.cause, markInWords(mark));
+    const doubled = new Map<string, { readonly step: number; readonly name: string; readonly peers: string[] }>();
+    for (const { cause, name = '', peer } of this.trace.events(['duplicate'])) {
+      const step = this.trace.event(cause).cause;
+      const peers = doubled.get(`${step} ${name}`)?.peers ?? [];
+      doubled.set(`${step} ${name}`, { step, name, peers: [...peers, peer!] });
+    }
+    for (const { step, name, peers } of doubled.values()) add(step, `its ${name} will reach ${peers.join(', ')} twice`);
   }
 
   private gatherAnswers(): void {
@@ -146,7 +152,9 @@ export class Teller {
     if (kind === 'ok') {
       const number = this.answered.get(id) ?? -1;
       const which = this.options.named?.has(number) === true ? ` to T${number}` : '';
-      return { from: [this.trace.event(cause).peer ?? ''], says: `answer${which}: ${operation(body)}` };
+      const reply = this.trace.event(cause);
+      const says = `answer${which}: ${operation(body)}`;
+      return { from: [reply.peer ?? ''], says: says + this.untoldResult(reply, says) };
     }
     if (kind === 'drop') {
       const sent = this.trace.event(cause);
@@ -157,6 +165,14 @@ export class Teller {
     const late = took > LATE * this.usual ? `, ${formatDuration(took)} on its way` : '';
     const decisive = this.options.decisive?.has(id) === true ? ', decisive' : '';
     return { from: [peer!], says: contentInWords(name, this.trace.event(cause).body) + late + decisive };
+  }
+
+  /** A history may keep what was asked, and not what came back: `propose = a`, though the answer is that b was chosen. */
+  private untoldResult({ kind, cause }: TraceEvent, told: string): string {
+    const { result } = (kind === 'deliver' ? this.trace.event(cause).body : {}) as { readonly result?: Plain };
+    return isEmpty(result) || result === true || repeats(told, result)
+      ? ''
+      : `, with the result ${valueInWords(result)}`;
   }
 
   private happened({ kind, name = '', why = '', body }: TraceEvent): string | null {
@@ -192,9 +208,27 @@ export function linkOf(parts: Omit<ChainLink, 'says'>): ChainLink {
   return { ...parts, says };
 }
 
+/** One event. If there is nothing to say of it, as of the end of a sync, its cause is told. */
+export function stepInWords(trace: TraceLog, event: number): PlacedEvent | null {
+  const { kind, time, node, name, body } = trace.event(event);
+  for (let id = event; id > 0; id = trace.event(id).cause) {
+    const told = new Set([id]);
+    const words = new Teller(trace, told).tell(id) ?? new Teller(trace, told, { wholly: told }).tell(id);
+    if (words !== null) return { event, time, says: id === event ? words.says : `it follows from ${words.says}` };
+    if (kind === 'timer') return { event, time, says: `${node}: ${inWords(`timer ${name}`, body)}` };
+    if (kind === 'start') return { event, time, says: `${node}: starts` };
+  }
+  return null;
+}
+
+export function markInWords({ name = '', body, why }: TraceEvent): string {
+  const says = inWords(name.replaceAll('-', ' '), body);
+  return why === undefined || says.includes(why) ? says : `${says}: ${why}`;
+}
+
 /** A message with its content; a client's request as the operation that it asks for. */
-function contentInWords(name: string, content: Plain): string {
-  if (name.startsWith('reply:')) return 'answer';
+export function contentInWords(name: string, content: Plain): string {
+  if (name.startsWith('reply:')) return inWords(name === 'reply:redirect' ? 'redirect' : 'answer', content);
   const [, request] = /^request:(.*)$/.exec(name) ?? [];
   if (request === undefined) return inWords(name, content);
   const args = valueInWords((content as { args: Plain }).args);

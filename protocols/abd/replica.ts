@@ -12,7 +12,7 @@ export function onQuery(node: AbdNode, { operation, key }: MessageOfType<Abd, 'Q
 export function onUpdate(node: AbdNode, message: MessageOfType<Abd, 'Update'>, from: NodeId): void {
   const { operation, key, tag, value } = message;
   if (isHigher(node, tag, node.durable.registers.get(key)?.tag ?? null)) store(node, key, { tag, value });
-  else node.mark('kept-newer', undefined, 'what it holds has a higher tag');
+  else node.mark('kept-newer', undefined, 'what it holds has this tag or a higher one');
   node.send(from, { type: 'UpdateReply', operation });
 }
 

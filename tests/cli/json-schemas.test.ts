@@ -1,19 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { fuzzShape, mergeShape } from '../../cli/campaign-reports.js';
+import { explainShape } from '../../cli/explain-report.js';
 import { capShape } from '../../cli/cap-report.js';
 import { followShape } from '../../cli/follow-report.js';
 import { gradeShape } from '../../cli/grade/report.js';
 import { mutateShape } from '../../cli/mutate/report.js';
-import {
-  checkShape,
-  explainShape,
-  listShape,
-  replayShape,
-  runOutputShape,
-  shrinkShape,
-  verifyShape,
-} from '../../cli/reports.js';
+import { checkShape, listShape, replayShape, runOutputShape, shrinkShape, verifyShape } from '../../cli/reports.js';
 import { scriptShape } from '../../cli/script-report.js';
 import { zooShape } from '../../cli/zoo-report.js';
 import { toyScenario, Workplace } from './workplace.js';

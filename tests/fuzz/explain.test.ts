@@ -188,6 +188,10 @@ it('tells a message that the network lost, from its sender to its receiver', asy
   expect(mermaidOf(told)).toMatch(/--xp\d: AppendEntries/);
 });
 
+it('tells what a client got where its history keeps only what it asked', async () => {
+  expect((await explained('paxos-adopts-last-promise')).says).toMatch(/answer: propose = \w+, with the result \w+/);
+});
+
 it('draws a diagram in which text is text', () => {
   const lines = mermaidOf({ ...chain, message: 'a; %% end' }).split('\n');
   expect(lines[0]).toBe('sequenceDiagram');

@@ -25,6 +25,7 @@ const EXPLANATION: Explanation = {
     { event: 3, time: 1_000, says: EVIL, at: [], did: EVIL },
     { event: 9, time: 2_000, says: EVIL, at: ['n1', EVIL], message: { from: ['c1'], says: EVIL }, did: EVIL },
   ],
+  mistake: { summary: EVIL, step: { event: 9, time: 2_000, says: EVIL }, withBug: [EVIL], withoutBug: [EVIL] },
 };
 
 describe.skipIf(browserMissing)('the page of explain --html', () => {
@@ -43,6 +44,7 @@ describe.skipIf(browserMissing)('the page of explain --html', () => {
       'Which of its faults suffice',
       'What it needs',
       'Where it turned',
+      'Where the planted bug struck',
       'How it came about',
       'The repro',
     ]);

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
-import { neededText, sufficientText, type Explanation } from '../../fuzz/explain/explanation.js';
+import { formatDuration } from '../../engine/time.js';
+import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../fuzz/explain/explanation.js';
 import { intervalOf, type FailingShare, type TurningPoint } from '../../fuzz/explain/turning-point.js';
 import type { Repro } from '../../fuzz/index.js';
 import { reproText } from '../../fuzz/repro-text.js';
@@ -10,7 +11,7 @@ import { Plot } from './plot.js';
 
 /** A page that explains a failure. */
 export function explainPage(explanation: Explanation, repro: Repro): string {
-  const { file, property, message, needed, sufficient, turning, turned, chain } = explanation;
+  const { file, property, message, needed, sufficient, turning, turned, chain, mistake } = explanation;
   const title = `✗ ${property ?? 'a failure'}: ${repro.scenario}`;
   const about = [`seed ${repro.seed}`, repro.bug === undefined ? '' : `planted bug ${repro.bug}`, file];
   const [which, ...sets] = sufficient === undefined ? [] : sufficientText(sufficient);
@@ -30,6 +31,16 @@ export function explainPage(explanation: Explanation, repro: Repro): string {
       <p>{neededText(needed)}</p>
       <Texts texts={[...[...needed.faults, ...needed.operations].map(({ says }) => says), ...needed.settings]} />
       {turning === null ? null : <Turning turning={turning} says={turned?.says ?? ''} />}
+      {mistake === null ? null : (
+        <>
+          <h2>Where the planted bug struck</h2>
+          <p>{mistake.summary}</p>
+          <p>
+            At {formatDuration(mistake.step.time)}: {mistake.step.says}
+          </p>
+          <Texts texts={mistakeTexts(mistake)} />
+        </>
+      )}
       <h2>How it came about</h2>
       <ChainDiagram chain={chain} message={message} />
       <h2>The repro</h2>

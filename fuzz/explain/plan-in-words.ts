@@ -44,10 +44,10 @@ export function operationInWords({ client, request, args, target, at }: Scripted
   return `${client} asks ${asked}for ${what}, ${timeInWords(at)}`;
 }
 
-/** `the 2nd truncated-log of n1` */
+/** `the 2nd truncated-log of n1`, `the first arrival of Prepare at n2` */
 function triggerInWords({ mark, sent, delivered, node, nth = 1, from = 0 }: Trigger): string {
   const event = mark ?? (sent === undefined ? `arrival of ${delivered}` : `sending of ${sent}`);
-  const where = node === undefined ? '' : ` of ${whomInWords(node)}`;
+  const where = node === undefined ? '' : ` ${mark === undefined ? 'at' : 'of'} ${whomInWords(node)}`;
   const since = from === 0 ? '' : ` from ${formatDuration(from)} on`;
   return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${where}${since}`;
 }

@@ -1,13 +1,9 @@
 import type { Micros, Violation } from '../../engine/index.js';
-import { US_PER_SECOND } from '../../engine/time.js';
 import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { OnlineProperties } from '../../scenarios/online-properties.js';
 import { nodesOf } from '../../scenarios/scenario.js';
 import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
-
-/** A smaller run may need so much more time than the one before it. */
-export const SPARE: Micros = 2 * US_PER_SECOND;
 
 /** What a run did, as far as shrinking needs to know it. */
 export interface Outcome {

@@ -1,11 +1,10 @@
 import type { Micros } from '../../engine/index.js';
-import { US_PER_MS } from '../../engine/time.js';
+import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { Dice } from '../../scenarios/dice.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { happeningsOf } from './happenings.js';
 import { timesOf } from './idle-times.js';
 import { nearbyPlan, partOfPlan, type Leeway } from './nearby-plans.js';
-import { SPARE } from './outcome.js';
 import type { Search } from './search.js';
 import type { Candidate, TimedChoices } from './timed-choices.js';
 
@@ -15,6 +14,8 @@ const PATIENCE = 1_200;
 const RESERVE = 400;
 /** Of the candidates, so many are parts of the plan; of the others, so many have a new seed. Both were chosen on the planted bugs. */
 const [PARTS, NEW_SEEDS] = [0.25, 0.2];
+/** A smaller run may need so much more time than the one before it. */
+export const SPARE: Micros = 2 * US_PER_SECOND;
 /** A plan that differs little may fail so much later. */
 const A_LITTLE_LATER: Micros = 500 * US_PER_MS;
 

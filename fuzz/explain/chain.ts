@@ -10,9 +10,7 @@ import { failingStep } from './last-causes.js';
 import { mistakeOf, type Mistake } from './mistake.js';
 import { arrivalsOf, decisiveMessages, neededMessages } from './needed-messages.js';
 import { silentTimers } from './silent-timers.js';
-import { stepInWords, Teller, type ChainLink, type PlacedEvent, type TellerOptions } from './teller.js';
-
-const WITH_STATES = { trace: 'states', speed: 'recorded' } as const;
+import { stepInWords, Teller, WITH_STATES, type ChainLink, type PlacedEvent, type TellerOptions } from './teller.js';
 
 /** What led to a violation, in the order of time. */
 export interface CausalChain {

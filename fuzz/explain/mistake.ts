@@ -4,7 +4,7 @@ import type { RunOptions, Scenario } from '../../scenarios/index.js';
 import type { Repro } from '../repro.js';
 import { runRepro } from '../run-repro.js';
 import { outcomeOf } from '../shrink/outcome.js';
-import { contentInWords, markInWords, stepInWords, type PlacedEvent } from './teller.js';
+import { contentInWords, markInWords, stepInWords, WITH_STATES, type PlacedEvent } from './teller.js';
 import { TELLS_NOTHING, valueInWords } from './words.js';
 
 /** The step in which a planted bug did its harm. */
@@ -35,7 +35,7 @@ export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOpt
   );
   if (bug === undefined || protocol === undefined) return null;
   const traceOf = (bugUntil: number): TraceLog =>
-    runRepro(scenario, repro, { ...options, bugUntil, trace: 'states', speed: 'recorded' }).result.trace!;
+    runRepro(scenario, repro, { ...options, bugUntil, ...WITH_STATES }).result.trace!;
   const { cause, events } = outcomeOf(runRepro(scenario, repro, options));
   const fails = (bugUntil: number): boolean =>
     outcomeOf(runRepro(scenario, repro, { ...options, bugUntil })).cause === cause;
@@ -55,12 +55,12 @@ export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOpt
 function differences(wrong: TraceLog, right: TraceLog, step: number): Pick<Mistake, 'withBug' | 'withoutBug'> {
   const [a, b] = [stateAfter(wrong, step), stateAfter(right, step)];
   const places = differingPlaces(a, b);
-  const only = (trace: TraceLog, other: TraceLog, state: Plain): string[] => {
-    const others = deeds(other, step);
-    const own = deeds(trace, step).filter((deed) => !others.includes(deed));
+  const [wrongDeeds, rightDeeds] = [deeds(wrong, step), deeds(right, step)];
+  const only = (all: readonly string[], others: readonly string[], state: Plain): string[] => {
+    const own = all.filter((deed) => !others.includes(deed));
     return [...own, ...places.map((place) => placeInWords(state, place))].slice(0, DIFFERENCES_MAX);
   };
-  return { withBug: only(wrong, right, a), withoutBug: only(right, wrong, b) };
+  return { withBug: only(wrongDeeds, rightDeeds, a), withoutBug: only(rightDeeds, wrongDeeds, b) };
 }
 
 /** A short value is told whole (`votedFor is 4 n2`), of a long one the parts that differ. Times are told only if nothing else differs. */

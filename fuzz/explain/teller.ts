@@ -27,6 +27,9 @@ export interface ChainLink extends PlacedEvent {
   readonly did: string;
 }
 
+/** A run needs these options for its steps to be told. */
+export const WITH_STATES = { trace: 'states', speed: 'recorded' } as const;
+
 /** A message that takes longer than so many of the usual ones is late. */
 const LATE = 4;
 
@@ -167,7 +170,7 @@ export class Teller {
     return { from: [peer!], says: contentInWords(name, this.trace.event(cause).body) + late + decisive };
   }
 
-  /** A history may keep what was asked, and not what came back: `propose = a`, though the answer is that b was chosen. */
+  /** Some histories record only the request's value: they say `propose = a` when the node answered b. This adds the answer. */
   private untoldResult({ kind, cause }: TraceEvent, told: string): string {
     const { result } = (kind === 'deliver' ? this.trace.event(cause).body : {}) as { readonly result?: Plain };
     return isEmpty(result) || result === true || repeats(told, result)

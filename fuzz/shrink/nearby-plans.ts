@@ -8,7 +8,7 @@ import { idleTimes, planWithout } from './idle-times.js';
 import { fewerNodes, withNames } from './node-names.js';
 import type { WrittenOut } from './written-out.js';
 
-/** What is known of a failure beside its plan. */
+/** A change must keep the special nodes; it may use these options and these faults upon events. */
 export type Leeway = Pick<WrittenOut, 'special' | 'counts' | 'uponFirstEvents'>;
 
 /** @param dice of this change alone */

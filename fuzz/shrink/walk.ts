@@ -57,10 +57,10 @@ export class Walk {
     const plan = search.best.plan!;
     const until = (later: Micros): Micros => Math.min(this.found.until, (isMissing ? plan.until : at) + later);
     const whole = { ...plan, ...(network && { network }), ...(disk && { disk }), until: until(SPARE) };
+    const near = isMissing ? plan : { ...plan, until: until(A_LITTLE_LATER) };
     for (let step = this.steps + 1; step <= this.steps + 4 * PATIENCE; step++) {
       const seed = search.seedOf(step);
       const dice = new Dice(seed);
-      const near = isMissing ? plan : { ...plan, until: until(A_LITTLE_LATER) };
       const next = dice.chance('part', PARTS) ? null : nearbyPlan(near, leeway, seed);
       // What should happen in the end does not happen either if a fault comes too late for it.
       if (next === null || (isMissing && lastTime(next) > lastTime(plan)))

@@ -43,10 +43,10 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
   const counts = values.filter(([name, value]) => typeof value === 'number' && COUNT.test(name));
   const asked = [...(run.scenario.faults ?? []), ...(repro.faults ?? [])];
   const plan = planOf(run.scenario, repro, run);
-  const { clients, script = [] } = run.scenario;
+  const { clients } = run.scenario;
   return {
     plan,
-    drawn: { ...plan, ...(clients && { clients }), script: [...script, ...(repro.script ?? [])], faults: asked },
+    drawn: { ...plan, ...(clients && { clients }), script: scriptOf(run.scenario, repro), faults: asked },
     choices: livelyStreams(choices),
     counts: Object.fromEntries(counts) as Record<string, number>,
     afterEvents: afterEvents(run.result.struckFaults, run.result.trace!),
@@ -73,7 +73,7 @@ function planOf(scenario: Scenario, added: Repro, { result, violations }: Scenar
   const { nodes, standby, zones, options, nodeOptions, clocks, clients, until } = scenario;
   const { struckFaults } = result;
   const asking = violations[0]?.property === 'progress' ? clients : undefined;
-  const script = asking === undefined ? whereAsked(result) : [...(scenario.script ?? []), ...(added.script ?? [])];
+  const script = asking === undefined ? whereAsked(result) : scriptOf(scenario, added);
   const plan = {
     nodes,
     standby,
@@ -89,6 +89,10 @@ function planOf(scenario: Scenario, added: Repro, { result, violations }: Scenar
     until,
   };
   return Object.fromEntries(Object.entries(plan).filter(([, part]) => part !== undefined)) as unknown as RunPlan;
+}
+
+function scriptOf(scenario: Scenario, added: Repro): ScriptedOperation[] {
+  return [...(scenario.script ?? []), ...(added.script ?? [])];
 }
 
 /**

@@ -25,7 +25,7 @@ export function addExplain(program: Command, context: CommandContext, done: (cod
     .command('explain')
     .summary('say why a run fails')
     .description(
-      'Tells what a failure needs, the event at which it became likely, and what led to it. A repro that was not shrunk is shrunk first; ' +
+      'Tells what a failure needs, the event at which it became likely, what led to it, and where a planted bug struck. A repro that was not shrunk is shrunk first; ' +
         'of its own faults, the sets are told that suffice.',
     )
     .argument('<repro>', 'a repro that `fuzz` or `shrink` wrote')

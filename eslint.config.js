@@ -171,7 +171,7 @@ const localeMethods = [
 const sandboxSyntax = [
   {
     selector: ':matches(BinaryExpression[operator="**"], AssignmentExpression[operator="**="])',
-    message: 'Powers differ between JavaScript engines: multiply, or use engine/chance/math.ts.',
+    message: 'Powers differ between JavaScript engines: multiply, or use engine/random/math.ts.',
   },
   {
     selector: 'CallExpression[callee.property.name=/^(sort|toSorted)$/][arguments.length=0]',
@@ -261,7 +261,7 @@ export default tseslint.config(
         ...inexactMath.map((property) => ({
           object: 'Math',
           property,
-          message: 'Its last bits differ between JavaScript engines: use engine/chance/math.ts.',
+          message: 'Its last bits differ between JavaScript engines: use engine/random/math.ts.',
         })),
         ...localeMethods.map((property) => ({ property, message: 'It depends on where the run takes place.' })),
       ],

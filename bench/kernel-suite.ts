@@ -1,4 +1,4 @@
-import { Choices } from '../engine/chance/choices.js';
+import { Choices } from '../engine/random/choices.js';
 import { Digest } from '../engine/kernel/digest.js';
 import { EventQueue } from '../engine/kernel/queue.js';
 import type { BenchSuite } from './suites.js';

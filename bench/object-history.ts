@@ -1,4 +1,4 @@
-import { Choices } from '../engine/chance/choices.js';
+import { Choices } from '../engine/random/choices.js';
 import type { HistoryEvent, Value } from '../engine/history.js';
 import { BEHAVIOURS, type Behaviour, type ObjectName } from './object-behaviours.js';
 

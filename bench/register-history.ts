@@ -1,4 +1,4 @@
-import { Choices } from '../engine/chance/choices.js';
+import { Choices } from '../engine/random/choices.js';
 import type { HistoryEvent } from '../engine/history.js';
 
 export interface RegisterHistoryOptions {

@@ -1,5 +1,5 @@
 import type { ClientsConfig, SimulationConfig } from './config.js';
-import { checkDistribution } from './chance/distribution-check.js';
+import { checkDistribution } from './random/distribution-check.js';
 import type { Intervention } from './control/intervention.js';
 import { UsageError } from './errors.js';
 import type { Fault } from './faults/fault.js';

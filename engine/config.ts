@@ -1,7 +1,7 @@
-import type { ChoicesOptions } from './chance/choices.js';
+import type { ChoicesOptions } from './random/choices.js';
 import type { ClockConfig } from './nodes/clock.js';
 import type { DiskConfig } from './nodes/disk.js';
-import type { Distribution } from './chance/distribution.js';
+import type { Distribution } from './random/distribution.js';
 import type { Fault, Whom } from './faults/fault.js';
 import type { Intervention } from './control/intervention.js';
 import type { LinkRule } from './network/links.js';

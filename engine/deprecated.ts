@@ -33,7 +33,7 @@ export {
   type Stream,
   /** @deprecated Use `node.random.integer`. */
   toInteger,
-} from './chance/choices.js';
+} from './random/choices.js';
 export {
   /** @deprecated Distributions are data in a configuration, and the engine draws from them. */
   compileDistribution,
@@ -41,7 +41,7 @@ export {
   DistributionError,
   /** @deprecated Distributions are data in a configuration, and the engine draws from them. */
   type Sampler,
-} from './chance/distribution.js';
+} from './random/distribution.js';
 export {
   /** @deprecated Use the type `FaultFamily`. */
   FAULT_FAMILIES,

@@ -39,7 +39,7 @@ export type { RequestKinds } from './protocol/request-kinds.js';
 
 // What protocols may use in place of what differs from machine to machine.
 export { formatDuration, ms, parseDuration, seconds, type Micros } from './time.js';
-export { exp, inverseNormal, ln, pow } from './chance/math.js';
+export { exp, inverseNormal, ln, pow } from './random/math.js';
 export { plainEquals } from './content/plain.js';
 export { emptyLine, enterLine, leaveLine, type Line } from './protocol/line.js';
 
@@ -62,14 +62,14 @@ export type {
   SimulationConfig,
   TargetPolicy,
 } from './config.js';
-export type { Distribution } from './chance/distribution.js';
+export type { Distribution } from './random/distribution.js';
 export type { LinkRule } from './network/links.js';
 export type { DiskConfig } from './nodes/disk.js';
 export { TRUE_CLOCKS, type ClockConfig } from './nodes/clock.js';
 export type { Action, Fault, FaultFamily, PartitionShape, Trigger, Whom } from './faults/fault.js';
 export type { IdleFault } from './faults/idle-fault.js';
 export type { Statistics } from './kernel/kernel.js';
-export { choiceKey, type ChoiceLog, type ChoicesOptions } from './chance/choices.js';
+export { choiceKey, type ChoiceLog, type ChoicesOptions } from './random/choices.js';
 export { InternalError, ProtocolFault, ReplayMismatch, UsageError } from './errors.js';
 
 // Simulations that are driven by hand.

@@ -1,4 +1,4 @@
-import type { ChoiceLog } from './chance/choices.js';
+import type { ChoiceLog } from './random/choices.js';
 import type { Latencies } from './clients/latencies.js';
 import type { ScriptedOperation, SimulationConfig } from './config.js';
 import { Driver, type UnusedIntervention } from './control/driver.js';

@@ -1,5 +1,5 @@
 import type { ChoiceLog, TraceFrame } from '../engine/index.js';
-import { keyIn } from '../engine/chance/choices.js';
+import { keyIn } from '../engine/random/choices.js';
 import { addedBy } from '../scenarios/added.js';
 import type { Added, RunPlan } from '../scenarios/index.js';
 import { reproOf, type Repro } from './repro.js';

@@ -1,5 +1,5 @@
-import { AleaGenerators } from '../engine/chance/alea-generators.js';
-import { seedOfStream } from '../engine/chance/choices.js';
+import { AleaGenerators } from '../engine/random/alea-generators.js';
+import { seedOfStream } from '../engine/random/choices.js';
 import { FITS, quantile, type Law } from './laws.js';
 
 /** The law that describes times best, and whether it does so well. */

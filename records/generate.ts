@@ -1,4 +1,4 @@
-import { singleDraw } from '../engine/chance/single-draw.js';
+import { singleDraw } from '../engine/random/single-draw.js';
 import { quantile, type Law } from './laws.js';
 
 /**

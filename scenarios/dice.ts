@@ -1,5 +1,5 @@
-import { toInteger } from '../engine/chance/choices.js';
-import { singleDraw } from '../engine/chance/single-draw.js';
+import { toInteger } from '../engine/random/choices.js';
+import { singleDraw } from '../engine/random/single-draw.js';
 
 /**
  * What a swarm draws from: streams that the run itself never uses. Each draw has a label of its own, so that a new draw leaves

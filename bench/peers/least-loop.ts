@@ -1,4 +1,4 @@
-import { AleaGenerators } from '../../engine/chance/alea-generators.js';
+import { AleaGenerators } from '../../engine/random/alea-generators.js';
 import { Digest } from '../../engine/kernel/digest.js';
 import type { AnyProtocol, NodeId } from '../../engine/index.js';
 import { EventQueue } from '../../engine/kernel/queue.js';

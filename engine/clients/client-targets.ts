@@ -2,7 +2,7 @@ import type { ClientIndex } from '../kernel/numbers.js';
 import type { ClientsConfig } from '../config.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { NONE } from '../trace/log.js';
-import { toInteger } from '../chance/choices.js';
+import { toInteger } from '../random/choices.js';
 import { nodesByName, resolveWhom, type WhomContext } from '../faults/whom.js';
 
 /** One attempt of a client. */

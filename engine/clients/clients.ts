@@ -1,15 +1,15 @@
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import { plainly } from '../argument-errors.js';
-import { DULL, toInteger } from '../chance/choices.js';
+import { DULL, toInteger } from '../random/choices.js';
 import { ClientHistory } from './client-history.js';
 import { ClientTargets } from './client-targets.js';
 import type { ClientsConfig, ScriptedOperation } from '../config.js';
-import { compileDistribution, type Sampler } from '../chance/distribution.js';
+import { compileDistribution, type Sampler } from '../random/distribution.js';
 import { assert, UsageError } from '../errors.js';
 import type { HistoryEvent, Value } from '../history.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
-import { ln } from '../chance/math.js';
+import { ln } from '../random/math.js';
 import type { MessageSender } from '../network/message-sender.js';
 import type { Client, Open } from './open-operation.js';
 import { isRecord, keyOf, valueOf } from './operation-value.js';

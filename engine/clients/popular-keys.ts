@@ -1,4 +1,4 @@
-import { pow } from '../chance/math.js';
+import { pow } from '../random/math.js';
 
 /** Keys of which some are asked for more than others, by Zipf's law: the n-th one 1/n^skew as often as the first. */
 export class PopularKeys {

@@ -1,4 +1,4 @@
-import { compileDistribution, type Sampler } from '../chance/distribution.js';
+import { compileDistribution, type Sampler } from '../random/distribution.js';
 import type { NextRequest, OperationSpec } from '../config.js';
 import type { Plain } from '../protocol/shape.js';
 

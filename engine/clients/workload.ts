@@ -1,5 +1,5 @@
-import { toInteger, type Choices } from '../chance/choices.js';
-import type { Sampler } from '../chance/distribution.js';
+import { toInteger, type Choices } from '../random/choices.js';
+import type { Sampler } from '../random/distribution.js';
 import type { ClientsConfig, ScriptedOperation } from '../config.js';
 import { UsageError } from '../errors.js';
 import type { NodeTable } from '../nodes/nodes.js';

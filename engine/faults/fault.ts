@@ -1,5 +1,5 @@
 import type { ClockConfig } from '../nodes/clock.js';
-import type { Distribution } from '../chance/distribution.js';
+import type { Distribution } from '../random/distribution.js';
 import type { LinkRule } from '../network/links.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';

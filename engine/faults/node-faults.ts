@@ -1,5 +1,5 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
-import type { Distribution } from '../chance/distribution.js';
+import type { Distribution } from '../random/distribution.js';
 import { UsageError } from '../errors.js';
 import type { Action, Fault } from './fault.js';
 import type { Kernel } from '../kernel/kernel.js';

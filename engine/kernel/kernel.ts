@@ -1,7 +1,7 @@
 import { freeze } from 'immer';
 import { assert } from '../errors.js';
 import type { Endpoint, EventId, PendingPlace } from './numbers.js';
-import { Choices } from '../chance/choices.js';
+import { Choices } from '../random/choices.js';
 import { Clocks } from '../nodes/clock.js';
 import type { SimulationConfig } from '../config.js';
 import { ContentCopier } from '../content/content-copier.js';

@@ -1,8 +1,8 @@
 import type { Endpoint, TextNumber } from '../kernel/numbers.js';
-import type { Choices, Stream } from '../chance/choices.js';
+import type { Choices, Stream } from '../random/choices.js';
 import type { Links } from './links.js';
 import { SIDE_MAX } from './links.js';
-import type { Sampler } from '../chance/distribution.js';
+import type { Sampler } from '../random/distribution.js';
 import type { Micros } from '../time.js';
 
 /**

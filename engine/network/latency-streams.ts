@@ -1,5 +1,5 @@
 import type { Endpoint, TextNumber } from '../kernel/numbers.js';
-import type { Choices, Stream } from '../chance/choices.js';
+import type { Choices, Stream } from '../random/choices.js';
 import { LinkNumbers } from './link-numbers.js';
 
 /**

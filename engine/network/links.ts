@@ -1,7 +1,7 @@
 import type { Endpoint, TextNumber } from '../kernel/numbers.js';
-import type { Choices, Stream } from '../chance/choices.js';
+import type { Choices, Stream } from '../random/choices.js';
 import { Connections, type Connection } from './connections.js';
-import { compileDistribution, type Distribution, type Sampler } from '../chance/distribution.js';
+import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import { LatencyStreams } from './latency-streams.js';
 import type { Micros } from '../time.js';
 

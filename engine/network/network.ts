@@ -1,5 +1,5 @@
 import type { Endpoint, TextNumber } from '../kernel/numbers.js';
-import { DULL, type Choices } from '../chance/choices.js';
+import { DULL, type Choices } from '../random/choices.js';
 import { LatencyOnlyLinks } from './latency-only-links.js';
 import { Links, type Link, type Names, type NetworkOptions, type Route } from './links.js';
 import { US_PER_SECOND, type Micros } from '../time.js';

@@ -1,4 +1,4 @@
-import { DULL, toInteger } from '../chance/choices.js';
+import { DULL, toInteger } from '../random/choices.js';
 import type { PartitionShape, Whom } from '../faults/fault.js';
 import type { Cut } from './links.js';
 import { resolveWhom, type WhomContext } from '../faults/whom.js';

@@ -1,5 +1,5 @@
 import type { Endpoint } from '../kernel/numbers.js';
-import { DULL, toInteger, type Choices } from '../chance/choices.js';
+import { DULL, toInteger, type Choices } from '../random/choices.js';
 import { UsageError } from '../errors.js';
 import type { Micros } from '../time.js';
 

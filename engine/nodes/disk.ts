@@ -1,5 +1,5 @@
-import { DULL, toInteger } from '../chance/choices.js';
-import type { Distribution } from '../chance/distribution.js';
+import { DULL, toInteger } from '../random/choices.js';
+import type { Distribution } from '../random/distribution.js';
 import type { Immutable } from '../control/memento.js';
 import { plainEquals } from '../content/plain.js';
 import type { Damage } from '../protocol/node.js';

@@ -1,6 +1,6 @@
 import type { Endpoint, EventId, PendingPlace } from '../kernel/numbers.js';
-import { DULL } from '../chance/choices.js';
-import { compileDistribution, type Distribution, type Sampler } from '../chance/distribution.js';
+import { DULL } from '../random/choices.js';
+import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import type { DiskConfig, Durable } from './disk.js';
 import { Disk } from './disk.js';
 import { assert } from '../errors.js';

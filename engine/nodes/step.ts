@@ -1,5 +1,5 @@
 import type { Endpoint } from '../kernel/numbers.js';
-import { DULL, toInteger, type Choices, type Stream } from '../chance/choices.js';
+import { DULL, toInteger, type Choices, type Stream } from '../random/choices.js';
 import type { Immutable } from '../control/memento.js';
 import { ProtocolFault } from '../errors.js';
 import type { Node, Random } from '../protocol/node.js';

@@ -1,4 +1,4 @@
-import { emptyChoiceLog, type ChoiceLog } from '../chance/choices.js';
+import { emptyChoiceLog, type ChoiceLog } from '../random/choices.js';
 import { UsageError } from '../errors.js';
 import type { HistoryEvent } from '../history.js';
 import { fromJson, toJson } from '../content/plain.js';

@@ -9,7 +9,7 @@ import type {
   Trigger,
   Whom,
 } from '../../engine/index.js';
-import { meanOf } from '../../engine/chance/distribution-mean.js';
+import { meanOf } from '../../engine/random/distribution-mean.js';
 import type { DiskConfig } from '../../engine/nodes/disk.js';
 import type { NetworkConfig } from '../../engine/config.js';
 import type { RunPlan } from '../../scenarios/index.js';

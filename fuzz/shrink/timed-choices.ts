@@ -1,5 +1,5 @@
 import type { ChoicesOptions, Micros } from '../../engine/index.js';
-import { keyIn } from '../../engine/chance/choices.js';
+import { keyIn } from '../../engine/random/choices.js';
 import type { Repro } from '../repro.js';
 
 /*

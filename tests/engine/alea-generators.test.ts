@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import alea from 'seedrandom/lib/alea.js';
 import { expect, it } from 'vitest';
-import { AleaGenerators } from '../../engine/chance/alea-generators.js';
+import { AleaGenerators } from '../../engine/random/alea-generators.js';
 
 it('gives the numbers that seedrandom gives, whatever the seed and however draws are mixed', () => {
   fc.assert(

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { choiceKey, ms, ReplayMismatch, Simulation, type SimulationConfig } from '../../engine/index.js';
-import { Choices, toInteger } from '../../engine/chance/choices.js';
+import { Choices, toInteger } from '../../engine/random/choices.js';
 import { gossip } from './gossip.js';
 import { probe, runQuiet } from './probe.js';
 

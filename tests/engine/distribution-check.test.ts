@@ -4,7 +4,7 @@ import {
   DistributionError,
   DURATION_MAX,
   type Distribution,
-} from '../../engine/chance/distribution.js';
+} from '../../engine/random/distribution.js';
 import { UsageError } from '../../engine/errors.js';
 
 describe('validation', () => {

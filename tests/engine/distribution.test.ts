@@ -5,7 +5,7 @@ import {
   DURATION_MAX,
   type Distribution,
   type Sampler,
-} from '../../engine/chance/distribution.js';
+} from '../../engine/random/distribution.js';
 
 const U_MAX = 1 - 2 ** -53;
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { exp, inverseNormal, ln, normalCdf, normalDensity, pow } from '../../engine/chance/math.js';
+import { exp, inverseNormal, ln, normalCdf, normalDensity, pow } from '../../engine/random/math.js';
 
 const double = new Float64Array(1);
 const bits = new BigInt64Array(double.buffer);

@@ -88,7 +88,7 @@ describe('no false alarm', () => {
     ],
     ['imports that meet again', importCircles(new Map([...circle('engine/a.ts', 'engine/b.ts'), ['engine/b.ts', '']]))],
     ['a circle through another room', importCircles(circle('engine/a.ts', 'fuzz/b.ts'))],
-    ['the declaration written by hand', outputBesideSources(planted('engine/chance/seedrandom.d.ts', ''))],
+    ['the declaration written by hand', outputBesideSources(planted('engine/random/seedrandom.d.ts', ''))],
     [
       'a reason on the line',
       silencedWithoutReason(planted('x.ts', '\n// eslint-disable-next-line eqeqeq -- both mean nothing\n')),

@@ -39,7 +39,7 @@ export function compile(files: ReadonlyMap<string, string>, options: CompileOpti
   host.directoryExists = (path) =>
     ts.sys.directoryExists(path) || [...texts.keys()].some((one) => one.startsWith(path));
 
-  const program = ts.createProgram([...texts.keys(), `${root}engine/chance/seedrandom.d.ts`], compilerOptions, host);
+  const program = ts.createProgram([...texts.keys(), `${root}engine/random/seedrandom.d.ts`], compilerOptions, host);
   return new Map([...files.keys()].map((path) => [path, findings(program, root + path)]));
 }
 

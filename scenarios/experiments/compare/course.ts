@@ -1,4 +1,4 @@
-import { Choices, toInteger } from '../../../engine/chance/choices.js';
+import { Choices, toInteger } from '../../../engine/random/choices.js';
 import { type Micros, ms, seconds, type SimulationConfig } from '../../../engine/index.js';
 import type { ComparedStore } from './stores.js';
 

@@ -1,4 +1,4 @@
-import { Choices, toInteger } from '../../../engine/chance/choices.js';
+import { Choices, toInteger } from '../../../engine/random/choices.js';
 import { ms, type RunResult, seconds } from '../../../engine/index.js';
 import { bully, type Bully } from '../../../protocols/bully/protocol.js';
 import { type Comparison, defineExperiment, type ExperimentContext, type ExperimentReport } from '../experiment.js';

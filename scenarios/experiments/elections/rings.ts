@@ -1,4 +1,4 @@
-import { Choices } from '../../../engine/chance/choices.js';
+import { Choices } from '../../../engine/random/choices.js';
 
 /** The numbers 1 to n in an order drawn from the seed, every order equally likely (Fisher, Yates). */
 export function placement(seed: string, label: string, n: number): number[] {

@@ -1,4 +1,4 @@
-import { Choices } from '../../../engine/chance/choices.js';
+import { Choices } from '../../../engine/random/choices.js';
 import { exp, ms, type NodeView, seconds, type SimulationConfig } from '../../../engine/index.js';
 import {
   primaryBackup,

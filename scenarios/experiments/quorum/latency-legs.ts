@@ -1,5 +1,5 @@
-import { Choices } from '../../../engine/chance/choices.js';
-import { compileDistribution } from '../../../engine/chance/distribution.js';
+import { Choices } from '../../../engine/random/choices.js';
+import { compileDistribution } from '../../../engine/random/distribution.js';
 import type { Distribution, Micros } from '../../../engine/index.js';
 
 /**

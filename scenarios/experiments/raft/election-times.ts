@@ -1,4 +1,4 @@
-import { Choices } from '../../../engine/chance/choices.js';
+import { Choices } from '../../../engine/random/choices.js';
 import { Digest } from '../../../engine/kernel/digest.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { compareFrequency, medianInterval, percent, wilson, Z_95, Z_9999 } from '../binomial.js';

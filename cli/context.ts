@@ -1,4 +1,4 @@
-import type { Pool } from './pool.js';
+import type { Pool } from '../node/pool/pool.js';
 import type { Terminal } from './terminal.js';
 
 /** What commands work with. */

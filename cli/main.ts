@@ -6,8 +6,8 @@ import { commandsFor } from './commands/index.js';
 import type { CommandContext } from './context.js';
 import { EXIT, type ExitCode } from './exit.js';
 import { exitWithThreads } from './exit-with-threads.js';
-import { StrayHandler, Pool } from './pool.js';
-import { withSourcePlaces } from './source-places.js';
+import { StrayHandler, Pool } from '../node/pool/pool.js';
+import { withSourcePlaces } from '../node/loading/source-locations.js';
 import { terminalOf, type Terminal } from './terminal.js';
 
 export { Pool, terminalOf };

@@ -41,7 +41,7 @@ export async function withPlantedBug<Flags extends BugFlags>(target: string, fla
 async function saysItsBug(target: string): Promise<boolean> {
   if (isBugScenario(target)) return false;
   if (target === '-') return true;
-  const { loadScenario } = await import('./load.js');
+  const { loadScenario } = await import('../node/loading/load.js');
   const loaded = await loadScenario(target);
   return loaded.kind === 'scenario' && loaded.bug !== undefined;
 }

@@ -1,4 +1,4 @@
-import { reportOf } from '../cli/run-job.js';
+import { reportOf } from '../node/jobs/run-job.js';
 import { widthOf } from '../cli/screens/layout.js';
 import { runScreen } from '../cli/screens/run-screen.js';
 import { terminalOf, type Terminal } from '../cli/terminal.js';

@@ -1,2 +1,2 @@
-export { readRecordFile } from '../cli/record-file.js';
+export { readRecordFile } from '../node/files/record-file.js';
 export * from '../records/index.js';

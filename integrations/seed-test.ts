@@ -1,8 +1,8 @@
 import { quoted } from '../fuzz/typescript-text.js';
 import { wrapped } from '../cli/screens/layout.js';
 import { shrunkLine } from '../cli/screens/fuzz-screen.js';
-import { shown } from '../cli/files.js';
-import { seedsFrom } from '../cli/seeds.js';
+import { shown } from '../node/files/files.js';
+import { seedsFrom } from '../node/campaign/seeds.js';
 import type { Terminal } from '../cli/terminal.js';
 import { UsageError } from '../engine/index.js';
 import { reproOf } from '../fuzz/repro.js';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { legible } from '../checkers/report/legible.js';
-import { readText, shown, writeWhole } from '../cli/files.js';
+import { readText, shown, writeWhole } from '../node/files/files.js';
 import { UsageError } from '../engine/index.js';
 
 const HEAD = `# Seeds that have failed. The tests of the file beside this one run them first.

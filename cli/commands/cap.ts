@@ -5,11 +5,11 @@ import type { CapReport, CapStore } from '../../scenarios/index.js';
 import { nearest } from '../../scenarios/nearest.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { checkOutputs, writeWhole } from '../files.js';
+import { checkOutputs, writeWhole } from '../../node/files/files.js';
 import { capSeedsOption, seedOption } from '../options.js';
 import type { CapListing, CapRow } from '../cap-report.js';
 import { capScreen } from '../screens/cap-screen.js';
-import { seedsFrom } from '../seeds.js';
+import { seedsFrom } from '../../node/campaign/seeds.js';
 
 interface CapFlags {
   readonly seed: string;

@@ -5,10 +5,10 @@ import type { Micros } from '../../engine/index.js';
 import { parseDuration } from '../../engine/time.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import type { CheckFlags } from '../jobs.js';
+import type { CheckFlags } from '../../node/pool/jobs.js';
 import { HISTORY_ENDINGS, memoryOption, stepsOption, timeOption, valueOption } from '../options.js';
 import { widthOf } from '../screens/layout.js';
-import { standardInput } from '../text-pieces.js';
+import { standardInput } from '../../node/files/text-pieces.js';
 
 const PAIRS = '  values were taken for pairs [key value], as in independent tests; if they are not: --no-independent';
 

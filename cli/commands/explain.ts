@@ -6,12 +6,12 @@ import { sufficientSets } from '../../fuzz/explain/sufficient.js';
 import type { Repro } from '../../fuzz/index.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { explained } from '../explaining.js';
-import { checkOutputs, readText, writeWhole } from '../files.js';
+import { explained } from '../../node/campaign/explaining.js';
+import { checkOutputs, readText, writeWhole } from '../../node/files/files.js';
 import { workersOption } from '../options.js';
 import { explainScreen } from '../screens/explain-screen.js';
 import { label } from '../screens/layout.js';
-import { noFailure, reproHost, SHRINK_RUNS, shrinkOnWorkers } from '../shrinking.js';
+import { noFailure, reproHost, SHRINK_RUNS, shrinkOnWorkers } from '../../node/campaign/shrinking.js';
 
 interface ExplainFlags {
   readonly workers: number;

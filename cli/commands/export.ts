@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import type { ExportFlags } from '../export-run.js';
+import type { ExportFlags } from '../../node/jobs/export-run.js';
 import { instantOption } from '../options.js';
 
 export function addExport(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
@@ -27,7 +27,7 @@ Examples:
   splitbrain export .splitbrain/raft-stormy-17-small.json --to test --out raft-stormy.test.ts`,
     )
     .action(async (file: string, flags: ExportFlags) => {
-      const { exportRun } = await import('../export-run.js');
+      const { exportRun } = await import('../../node/jobs/export-run.js');
       await exportRun(file, flags, context);
       done(EXIT.ok);
     });

@@ -3,13 +3,13 @@ import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import { runCampaign } from '../../fuzz/campaign.js';
 import { addedReport } from '../added-report.js';
-import { CampaignFile } from '../campaign-file.js';
-import { CampaignFolder } from '../campaign-folder.js';
-import { campaignKey, campaignName, type Shard } from '../campaign-key.js';
+import { CampaignFile } from '../../node/campaign/campaign-file.js';
+import { CampaignFolder } from '../../node/campaign/campaign-folder.js';
+import { campaignKey, campaignName, type Shard } from '../../node/campaign/campaign-key.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { whyItFails } from '../explaining.js';
-import { checkFolder } from '../files.js';
+import { whyItFails } from '../../node/campaign/explaining.js';
+import { checkFolder } from '../../node/files/files.js';
 import {
   countOption,
   seedOption,
@@ -20,17 +20,17 @@ import {
   type Settings,
 } from '../options.js';
 import { BUG_HELP, withPlantedBug } from '../planted-bug.js';
-import { fuzzReport } from '../fuzz-report.js';
+import { fuzzReport } from '../../node/campaign/fuzz-report.js';
 import type { FuzzReport } from '../campaign-reports.js';
-import { ReproFiles, type SavedFailure } from '../repro-files.js';
-import { SeedRunner } from '../seed-runner.js';
-import { shrinkFailures } from '../small-failures.js';
+import { ReproFiles, type SavedFailure } from '../../node/campaign/repro-files.js';
+import { SeedRunner } from '../../node/campaign/seed-runner.js';
+import { shrinkFailures } from '../../node/campaign/shrink-failures.js';
 import { addedLines } from '../screens/added-lines.js';
 import { fuzzProgress, fuzzScreen, shrunkLine } from '../screens/fuzz-screen.js';
 import { strayScreen } from '../screens/stray-screen.js';
 import { label, widthOf } from '../screens/layout.js';
 import { runScreen, withoutCauses } from '../screens/run-screen.js';
-import { seedSeries } from '../seeds.js';
+import { seedSeries } from '../../node/campaign/seeds.js';
 
 interface FuzzFlags {
   readonly runs?: number;

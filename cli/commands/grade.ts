@@ -3,10 +3,10 @@ import type { Command } from 'commander';
 import { GOAL_SEEDS } from '../../exercises/goal-seeds.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { checkFolder, checkOutputs, writeWhole } from '../files.js';
+import { checkFolder, checkOutputs, writeWhole } from '../../node/files/files.js';
 import { seedOption, seedsOption, workersOption } from '../options.js';
 import { shellWord } from '../reproduce.js';
-import { seedsFrom } from '../seeds.js';
+import { seedsFrom } from '../../node/campaign/seeds.js';
 
 interface GradeFlags {
   readonly exercise?: string;
@@ -50,20 +50,20 @@ async function grade(folder: string, flags: GradeFlags, context: CommandContext)
   const { terminal } = context;
   const { out, csv, workers } = flags;
   checkFolder(out);
-  const { studentsIn } = await import('../grade/students.js');
+  const { studentsIn } = await import('../../node/grade/students.js');
   const files = studentsIn(folder, out);
   checkOutputs(
     [csv],
     files.students.flatMap(({ file }) => file ?? []),
   );
   terminal.progress('grade   loading');
-  const { findExercise } = await import('../grade/find-exercise.js');
-  const { checkGoals, gradeClass } = await import('../grade/grade-class.js');
+  const { findExercise } = await import('../../node/grade/find-exercise.js');
+  const { checkGoals, gradeClass } = await import('../../node/grade/grade-class.js');
   const exercise = await findExercise(flags.exercise);
   if (exercise.name !== flags.exercise && flags.exercise !== undefined) await checkGoals(exercise, out, context);
   const options = { seeds: seedsFrom(flags.seed, flags.seeds), workers, out, asTyped: typedBy(flags) };
   const report = await gradeClass(files, exercise, options, context);
-  if (csv !== undefined) writeWhole(csv, [(await import('../grade/csv.js')).gradeCsv(report)]);
+  if (csv !== undefined) writeWhole(csv, [(await import('../../node/grade/csv.js')).gradeCsv(report)]);
   const { gradeScreen } = await import('../screens/grade-screen.js');
   terminal.out(
     flags.json === true ? JSON.stringify(report, null, 2) : gradeScreen(report, files.students.length, terminal),

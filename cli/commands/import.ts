@@ -7,11 +7,11 @@ import type { Meaning, PartialMeaning, Relived } from '../../records/relive.js';
 import type { ScenarioInput } from '../../scenarios/index.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { checkOutputs, shown, withLineEnds, writeWhole } from '../files.js';
+import { checkOutputs, shown, withLineEnds, writeWhole } from '../../node/files/files.js';
 import { countOption, instantOption } from '../options.js';
 import type { Terminal } from '../terminal.js';
-import { linesOf } from '../text-pieces.js';
-import { textStream } from '../text-stream.js';
+import { linesOf } from '../../node/files/text-pieces.js';
+import { textStream } from '../../node/files/text-stream.js';
 
 interface ImportFlags {
   readonly as?: string;
@@ -172,7 +172,7 @@ async function failuresOf(
   flags: ImportFlags,
   terminal: Terminal,
 ): Promise<Imported> {
-  const { readRecordStream } = await import('../record-file.js');
+  const { readRecordStream } = await import('../../node/files/record-file.js');
   const { summariseRecord } = await import('../../records/summary.js');
   const { recordScreen } = await import('../screens/record-screen.js');
   const record = await readRecordStream(text, file, more, await readOptions(flags));

@@ -2,17 +2,17 @@ import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import { campaignState } from '../../fuzz/campaign.js';
 import { mergedTally } from '../../fuzz/campaign-tally.js';
-import { CampaignFolder } from '../campaign-folder.js';
-import { campaignName, differenceFrom, shardText, type Shard } from '../campaign-key.js';
+import { CampaignFolder } from '../../node/campaign/campaign-folder.js';
+import { campaignName, differenceFrom, shardText, type Shard } from '../../node/campaign/campaign-key.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { checkFolder } from '../files.js';
-import { fuzzReport } from '../fuzz-report.js';
-import type { KeptCampaign } from '../kept-campaign.js';
+import { checkFolder } from '../../node/files/files.js';
+import { fuzzReport } from '../../node/campaign/fuzz-report.js';
+import type { KeptCampaign } from '../../node/campaign/stored-campaign.js';
 import type { MergeReport } from '../campaign-reports.js';
-import { ReproFiles } from '../repro-files.js';
+import { ReproFiles } from '../../node/campaign/repro-files.js';
 import { mergeScreen } from '../screens/merge-screen.js';
-import { seedSeries } from '../seeds.js';
+import { seedSeries } from '../../node/campaign/seeds.js';
 
 interface MergeFlags {
   readonly out: string;
@@ -40,7 +40,7 @@ export function addMerge(program: Command, context: CommandContext, done: (code:
 
 async function merge(files: readonly string[], flags: MergeFlags, { terminal }: CommandContext): Promise<ExitCode> {
   checkFolder(flags.out);
-  const { readCampaign } = await import('../read-campaign.js');
+  const { readCampaign } = await import('../../node/campaign/read-campaign.js');
   const shards = files.map((file): ShardFile => {
     const campaign = readCampaign(file);
     return { ...campaign, file, place: campaign.key.shard ?? { shard: 0, of: 1 } };

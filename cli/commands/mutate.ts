@@ -3,9 +3,9 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { shown } from '../files.js';
-import { KINDS, type Kind, type Mutant } from '../mutate/mutant.js';
-import type { MutateReport } from '../mutate/report.js';
+import { shown } from '../../node/files/files.js';
+import { KINDS, type Kind, type Mutant } from '../../node/mutate/mutant.js';
+import type { MutateReport } from '../../node/mutate/report.js';
 import { countOption, workersOption } from '../options.js';
 
 interface MutateFlags {
@@ -52,8 +52,8 @@ Examples:
 async function mutate(targets: readonly string[], flags: MutateFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal, pool, interrupted } = context;
   const begun = performance.now();
-  const { Explanations } = await import('../mutate/explanations.js');
-  const { huntMutants, NotClean } = await import('../mutate/hunt.js');
+  const { Explanations } = await import('../../node/mutate/explanations.js');
+  const { huntMutants, NotClean } = await import('../../node/mutate/hunt.js');
   terminal.progress(`${targets.join(' ')}   loading`);
   const list = await pool.run({ kind: 'mutants', targets });
   const explanations = Explanations.of(list.mutants);

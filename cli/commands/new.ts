@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { writeWhole } from '../files.js';
+import { writeWhole } from '../../node/files/files.js';
 import { lessonToStart } from '../new-lesson.js';
 import { newProtocolFiles } from '../new-protocol.js';
 
@@ -49,7 +49,7 @@ Example:
   }
 
   async function newExercise(asked: string | undefined): Promise<void> {
-    const { findExercise } = await import('../grade/find-exercise.js');
+    const { findExercise } = await import('../../node/grade/find-exercise.js');
     const { name, task, start } = await findExercise(asked);
     const file = `${name}.ts`;
     checkFree(file);

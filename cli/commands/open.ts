@@ -7,8 +7,8 @@ import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { endingOf, readText } from '../files.js';
-import { pageHtml } from '../page-html.js';
+import { endingOf, readText } from '../../node/files/files.js';
+import { pageHtml } from '../../node/files/page-html.js';
 import { BUG_HELP, withPlantedBug } from '../planted-bug.js';
 import { portOption, seedOption, settingOption, type Settings } from '../options.js';
 

@@ -2,16 +2,16 @@ import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { checkOutputs } from '../files.js';
-import { strayReport } from '../stray.js';
-import { StrayHandler } from '../pool.js';
+import { checkOutputs } from '../../node/files/files.js';
+import { strayReport } from '../../node/pool/runaway-report.js';
+import { StrayHandler } from '../../node/pool/pool.js';
 import { fileLines } from '../reproduce.js';
 import { grouped, paragraph, widthOf } from '../screens/layout.js';
 import { strayScreen } from '../screens/stray-screen.js';
 import { runScreen } from '../screens/run-screen.js';
 import type { ReplayReport } from '../reports.js';
 import type { Terminal } from '../terminal.js';
-import { standardInput, TextPieces } from '../text-pieces.js';
+import { standardInput, TextPieces } from '../../node/files/text-pieces.js';
 import { publicReport } from './run.js';
 
 interface ReplayFlags {
@@ -131,7 +131,7 @@ async function replayStray(
 /** The property that a repro is there to show. Its file is read again, as the thread that had read it was ended. */
 async function propertyOf(file: string): Promise<string | undefined> {
   if (file === '-') return undefined;
-  const { looksLikeRepro } = await import('../replay-job.js');
+  const { looksLikeRepro } = await import('../../node/jobs/replay-job.js');
   const { readRepro } = await import('../../fuzz/index.js');
   const text = new TextPieces(file);
   const [beginning = ''] = text;

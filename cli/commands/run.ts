@@ -4,8 +4,8 @@ import type { SeedOutcome } from '../../fuzz/index.js';
 import { nearest } from '../../scenarios/nearest.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { strayReport } from '../stray.js';
-import type { Job } from '../jobs.js';
+import { strayReport } from '../../node/pool/runaway-report.js';
+import type { Job } from '../../node/pool/jobs.js';
 import { BUG_HELP, withPlantedBug } from '../planted-bug.js';
 import { HISTORY_ENDINGS, seedOption, seedsOption, settingOption, type Settings } from '../options.js';
 import type { ExperimentRunReport, StrayReport, RunReport, SeedsReport } from '../reports.js';
@@ -16,8 +16,8 @@ import { copyLines, counted, widthOf, wrapped } from '../screens/layout.js';
 import { RunProgress } from '../run-progress.js';
 import { legibleReport } from '../screens/legible-report.js';
 import { runScreen } from '../screens/run-screen.js';
-import { seedsFrom } from '../seeds.js';
-import { standardInput } from '../text-pieces.js';
+import { seedsFrom } from '../../node/campaign/seeds.js';
+import { standardInput } from '../../node/files/text-pieces.js';
 
 interface RunFlags {
   readonly seed: string;

@@ -4,7 +4,7 @@ import { UsageError } from '../../engine/errors.js';
 import { ACTIONS, MESSAGES } from '../../scenarios/script/actions.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { readText, writeWhole } from '../files.js';
+import { readText, writeWhole } from '../../node/files/files.js';
 import type { ScriptReport } from '../script-report.js';
 import { coverageLines } from '../screens/coverage-lines.js';
 import { counted } from '../screens/layout.js';

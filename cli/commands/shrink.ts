@@ -2,16 +2,16 @@ import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { whyItFails } from '../explaining.js';
-import { checkOutputs, readText } from '../files.js';
+import { whyItFails } from '../../node/campaign/explaining.js';
+import { checkOutputs, readText } from '../../node/files/files.js';
 import { countOption, workersOption } from '../options.js';
-import { shrunkName, writeAside, writeRepro } from '../repro-files.js';
+import { shrunkName, writeAside, writeRepro } from '../../node/campaign/repro-files.js';
 import type { ShrinkReport } from '../reports.js';
 import { runScreen, withoutCauses } from '../screens/run-screen.js';
 import { shrunkLine } from '../screens/fuzz-screen.js';
 import { label, widthOf } from '../screens/layout.js';
-import { SHRINK_RUNS, shrinkOnWorkers, whyNotSmaller } from '../shrinking.js';
-import { checkTestName, writeTest } from '../test-file.js';
+import { SHRINK_RUNS, shrinkOnWorkers, whyNotSmaller } from '../../node/campaign/shrinking.js';
+import { checkTestName, writeTest } from '../../node/files/test-file.js';
 
 interface ShrinkFlags {
   readonly out?: string;

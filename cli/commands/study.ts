@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { readText, shown } from '../files.js';
+import { readText, shown } from '../../node/files/files.js';
 
 interface StudyFlags {
   readonly out?: string;
@@ -32,8 +32,8 @@ Example, published.yaml:
   seeds: 5`,
     )
     .action(async (file: string, flags: StudyFlags) => {
-      const { readStudy } = await import('../study/plan.js');
-      const { runStudy } = await import('../study/run-study.js');
+      const { readStudy } = await import('../../node/study/plan.js');
+      const { runStudy } = await import('../../node/study/run-study.js');
       const { studyScreen } = await import('../screens/study-screen.js');
       const text = readText(file);
       const study = readStudy(text, shown(file));

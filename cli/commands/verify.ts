@@ -4,11 +4,11 @@ import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { seedOption, seedsOption, settingOption, type Settings } from '../options.js';
 import { BUG_HELP, withPlantedBug } from '../planted-bug.js';
-import { StrayHandler } from '../pool.js';
+import { StrayHandler } from '../../node/pool/pool.js';
 import type { VerifyReport } from '../reports.js';
 import { legibleReport } from '../screens/legible-report.js';
-import { seedsFrom } from '../seeds.js';
-import { standardInput } from '../text-pieces.js';
+import { seedsFrom } from '../../node/campaign/seeds.js';
+import { standardInput } from '../../node/files/text-pieces.js';
 
 interface VerifyFlags {
   readonly seed: string;

@@ -8,8 +8,8 @@ import { EXIT, type ExitCode } from '../exit.js';
 import { countOption, seedOption, workersOption } from '../options.js';
 import { zooMarkdown, zooScreen } from '../screens/zoo-screen.js';
 import { counted } from '../screens/layout.js';
-import { seedsFrom } from '../seeds.js';
-import { SHRINK_RUNS } from '../shrinking.js';
+import { seedsFrom } from '../../node/campaign/seeds.js';
+import { SHRINK_RUNS } from '../../node/campaign/shrinking.js';
 import type { ZooReport, ZooRow } from '../zoo-report.js';
 import { isWrong } from '../zoo-verdict.js';
 

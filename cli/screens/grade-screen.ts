@@ -1,5 +1,5 @@
-import type { GradedStudent, GradeReport } from '../grade/report.js';
-import { tellingGoal } from '../grade/telling-goal.js';
+import type { GradedStudent, GradeReport } from '../../node/grade/report.js';
+import { tellingGoal } from '../../node/grade/decisive-goal.js';
 import { terminalOf, type Terminal } from '../terminal.js';
 import { eventLines, explanationLines, saysSomething } from './explain-screen.js';
 import { counted, paragraph, table } from './layout.js';

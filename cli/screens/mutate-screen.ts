@@ -1,4 +1,4 @@
-import type { JudgedMutant, MutateReport } from '../mutate/report.js';
+import type { JudgedMutant, MutateReport } from '../../node/mutate/report.js';
 import type { Terminal } from '../terminal.js';
 import { counted, paragraph } from './layout.js';
 

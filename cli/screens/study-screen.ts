@@ -1,9 +1,9 @@
-import type { Study } from '../study/plan.js';
+import type { Study } from '../../node/study/plan.js';
 import { configurationText } from '../../visualizer/paper/configuration-text.js';
 import { estimateText } from '../../visualizer/paper/estimate.js';
 import type { FigureTable } from '../../visualizer/paper/figures.js';
-import { METRICS, type Summed } from '../study/results.js';
-import type { StudyDone } from '../study/run-study.js';
+import { METRICS, type Summed } from '../../node/study/results.js';
+import type { StudyDone } from '../../node/study/run-study.js';
 import { aligned, roundText } from './layout.js';
 
 /** What a study has measured: a line a configuration, and of experiments the figures that are not as they should be. */

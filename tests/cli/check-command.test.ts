@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { executeCheck } from '../../cli/check-job.js';
+import { executeCheck } from '../../node/jobs/check-job.js';
 import { checkShape } from '../../cli/reports.js';
 import { Workplace, type Done } from './workplace.js';
 

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readRecordFile } from '../../cli/record-file.js';
+import { readRecordFile } from '../../node/files/record-file.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();

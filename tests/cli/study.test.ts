@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { sumUpFigures } from '../../cli/study/figures.js';
-import { readStudy } from '../../cli/study/plan.js';
-import { estimateOf } from '../../cli/study/results.js';
+import { sumUpFigures } from '../../node/study/figures.js';
+import { readStudy } from '../../node/study/plan.js';
+import { estimateOf } from '../../node/study/results.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { Workplace } from './workplace.js';
 

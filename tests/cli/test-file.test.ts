@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { testFileOf } from '../../cli/test-file.js';
+import { testFileOf } from '../../node/files/test-file.js';
 import { readRepro, type Repro } from '../../fuzz/index.js';
 import { Workplace } from './workplace.js';
 

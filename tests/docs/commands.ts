@@ -1,5 +1,5 @@
 import { makeProgram } from '../../cli/main.js';
-import { Pool } from '../../cli/pool.js';
+import { Pool } from '../../node/pool/pool.js';
 import { terminalOf } from '../../cli/terminal.js';
 import { catalogue, scenarioNamed, withSettings } from '../../scenarios/index.js';
 import { fencesOf, unfenced } from '../tidy/repository.js';

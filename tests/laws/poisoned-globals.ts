@@ -1,4 +1,4 @@
-import { withPoisonedGlobals } from '../../cli/poison.js';
+import { withPoisonedGlobals } from '../../node/jobs/poison.js';
 import { Simulation, type SimulationConfig } from '../../engine/index.js';
 
 /**

@@ -1,7 +1,7 @@
 import { ESLint } from 'eslint';
 import tseslint from 'typescript-eslint';
 import { describe, expect, it } from 'vitest';
-import { INEXACT_MATH } from '../../cli/poison.js';
+import { INEXACT_MATH } from '../../node/jobs/poison.js';
 
 // The snippets exist in memory only, so that no TypeScript project knows them: rules that need types are switched off here.
 const eslint = new ESLint({

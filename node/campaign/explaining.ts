@@ -1,0 +1,52 @@
+import { DETERMINISM } from '../../fuzz/determinism.js';
+import type { Repro } from '../../fuzz/index.js';
+import type { Explanation } from '../../fuzz/explain/explanation.js';
+import { neededParts } from '../../fuzz/explain/needed.js';
+import { turningPoint } from '../../fuzz/explain/turning-point.js';
+import type { CommandContext } from '../../cli/context.js';
+import { readText } from '../files/files.js';
+import { explanationLines } from '../../cli/screens/explain-screen.js';
+import { nothingIfStray, reproHost } from './shrinking.js';
+
+interface ExplainingOptions {
+  readonly workers: number;
+  /** Look for the turning point of a run of so many events, which takes a thousand runs of that length. */
+  readonly turningEventsMax: number;
+}
+
+/** Whoever has not asked for an explanation gets one that takes a second or two, and that fits a screen. */
+export const QUICK_EVENTS = 300;
+const LINKS_MAX = 16;
+
+/** The last part of what is shown of a failure that was made small: why it happens. */
+export async function whyItFails(file: string, workers: number, context: CommandContext): Promise<string> {
+  const { readRepro } = await import('../../fuzz/index.js');
+  const repro = readRepro(readText(file), file);
+  // Where the speeds of the engine differ, no event of a run says why.
+  if (repro.property === DETERMINISM) return '';
+  const options = { workers, turningEventsMax: QUICK_EVENTS };
+  const explanation = await explained(file, repro, options, context).catch(nothingIfStray);
+  return explanation === null ? '' : `${explanationLines(explanation, context.terminal, LINKS_MAX).join('\n')}\n`;
+}
+
+/** Explains a repro that has a plan. @returns null where it does not fail */
+export async function explained(
+  file: string,
+  repro: Repro,
+  { workers, turningEventsMax }: ExplainingOptions,
+  context: CommandContext,
+): Promise<Explanation | null> {
+  const { terminal, pool } = context;
+  const host = reproHost(workers, context);
+  terminal.progress('explaining   what is needed');
+  const [outcome] = await host.run([repro]);
+  if (outcome === undefined || outcome.cause === null) return null;
+  const needed = await neededParts(repro, outcome.cause, host);
+  terminal.progress('explaining   how it came about');
+  const { events, links, message, mistake } = await pool.run({ kind: 'chain', repro });
+  terminal.progress('explaining   where it turned');
+  const turning = events > turningEventsMax ? null : await turningPoint(repro, outcome, events, host);
+  const turned = turning && (await pool.run({ kind: 'event', repro, event: turning.after.event }));
+  terminal.settle();
+  return { file, property: repro.property ?? null, message, needed, turning, turned, chain: links, mistake };
+}

@@ -1,0 +1,57 @@
+import { byCause } from '../../fuzz/causes.js';
+import { whyCampaignUndecided } from '../../fuzz/check-tally.js';
+import type { CampaignState } from '../../fuzz/index.js';
+import { notCheckedIn } from '../../scenarios/coverage.js';
+import { addedReport } from '../../cli/added-report.js';
+import type { CampaignKey } from './campaign-key.js';
+import type { FuzzReport } from '../../cli/campaign-reports.js';
+import type { SavedFailure } from './repro-files.js';
+import { commandLine, fileLines } from '../../cli/reproduce.js';
+import type { SmallFailure } from './shrink-failures.js';
+
+/** Below it, 3/n is no good approximation, and nothing to rely on. */
+const TELLING_RUNS = 30;
+
+/** What a campaign found, and what its silence is worth. */
+export function fuzzReport(
+  { scenario, bug, settings }: CampaignKey,
+  state: CampaignState,
+  failures: readonly SavedFailure[],
+  small: ReadonlyMap<SavedFailure, SmallFailure> = new Map(),
+): Omit<FuzzReport, 'interrupted' | 'campaign'> {
+  const { runs, undecided, events, failed, marks, faults, seconds, tally } = state;
+  const decided = runs - undecided;
+  const { checks = [] } = tally;
+  const isUnchecked = whyCampaignUndecided(checks) !== null;
+  return {
+    scenario,
+    ...(bug === undefined ? {} : { bug }),
+    verdict: failures.length > 0 ? 'violation' : undecided > 0 || isUnchecked ? 'undecided' : 'ok',
+    ...{ runs, undecided, undecidedFor: tally.undecided, events, failed },
+    failures: failures.map((failure) => {
+      const { seed, property, message, file, unwritten, digest, repro } = failure;
+      const added = addedReport(repro ?? {});
+      const shrunk = small.get(failure);
+      return {
+        ...{ seed, property, message, repro: file },
+        ...(unwritten === undefined ? {} : { unwritten }),
+        reproduce:
+          unwritten === undefined ? fileLines(file).reproduce : commandLine('fuzz', scenario, seed, settings, bug),
+        digest,
+        ...(added === undefined ? {} : { added }),
+        ...(shrunk === undefined ? {} : { small: shrunk }),
+      };
+    }),
+    causes: byCause(failures).map((alike) => {
+      const [{ property, message, file }] = alike;
+      const seeds = alike.map(({ seed }) => seed);
+      const counted = seeds.reduce((sum, seed) => sum + (tally.alike?.[seed] ?? 0), 0);
+      return { property, message, runs: seeds.length + counted, seeds, repro: file };
+    }),
+    // With no failure in n runs, the rate is below 3/n at 95 %, under this distribution of faults.
+    failingAtMost: failures.length > 0 || isUnchecked || decided < TELLING_RUNS ? null : 3 / decided,
+    checked: checks.filter((one) => one.runs > 0).map(({ check, runs }) => ({ check, runs })),
+    notChecked: notCheckedIn(checks.filter((one) => one.runs === 0)),
+    ...{ marks, missed: tally.missed, faults, seconds },
+  };
+}

@@ -1,0 +1,76 @@
+import { z } from 'zod';
+import { UsageError } from '../../engine/errors.js';
+import { parseWith } from '../../scenarios/problems.js';
+import { readText } from '../files/files.js';
+import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type KeptCampaign } from './stored-campaign.js';
+
+const count = z.int().min(0);
+const marks = z.record(z.string(), count);
+const names = z.array(z.string());
+const faults = z.object({
+  own: z.array(z.object({ family: z.string(), struck: count, why: z.string().optional() })),
+  swarm: z.record(z.string(), z.object({ planned: count, struck: count })),
+});
+const missed = z.object({ marks: names, handlers: names });
+const checks = z.array(
+  z.object({ check: z.string(), runs: count, reason: z.string().nullable(), isRequired: z.boolean() }),
+);
+
+const failure = z.object({
+  seed: z.string(),
+  verdict: z.literal('violation'),
+  property: z.string().nullable(),
+  message: z.string().nullable(),
+  digest: z.string().nullable(),
+  events: count,
+  faults,
+  marks,
+  missed: missed.optional(),
+  checks: checks.optional(),
+  // Replaying it says what is wrong with it.
+  repro: z.looseObject({ format: z.string(), scenario: z.string(), seed: z.string() }),
+});
+
+const campaign = z.object({
+  format: z.literal(CAMPAIGN_FORMAT),
+  version: z.literal(CAMPAIGN_VERSION),
+  key: z.object({
+    version: z.string(),
+    scenario: z.string(),
+    code: z.string().optional(),
+    bug: z.string().optional(),
+    settings: z.record(z.string(), z.string()),
+    seed: z.string(),
+    shard: z.object({ shard: count, of: z.int().min(1) }).optional(),
+  }),
+  isOver: z.boolean(),
+  seconds: z.number().min(0),
+  tally: z.object({
+    runs: count,
+    events: count,
+    undecided: z.array(z.object({ reason: z.string(), runs: count, first: z.string() })),
+    failures: z.array(failure),
+    alike: z.record(z.string(), count).optional(),
+    marks,
+    faults,
+    missed: missed.nullable(),
+    checks: checks.optional(),
+  }),
+});
+
+/** @throws UsageError that names the file, where it is no campaign */
+export function readCampaign(file: string): KeptCampaign {
+  const expected = 'a file that ends in .campaign was expected, which fuzz writes into its folder --out';
+  let content: unknown;
+  try {
+    content = JSON.parse(readText(file));
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+  }
+  if ((content as { readonly format?: unknown } | null | undefined)?.format !== CAMPAIGN_FORMAT)
+    throw new UsageError('campaign', `${file} is no campaign`, expected);
+  const parsed = parseWith(campaign, content);
+  if ('data' in parsed) return parsed.data as unknown as KeptCampaign;
+  const [{ path, message }] = parsed.problems as [(typeof parsed.problems)[number]];
+  throw new UsageError('campaign', `${file}: ${path.join('.')}: ${message}`);
+}

@@ -1,0 +1,30 @@
+import { RecordReader, type ReadOptions } from '../../records/read-record.js';
+import type { FailureRecord } from '../../records/record.js';
+import { shown } from './files.js';
+import { textStream } from './text-stream.js';
+
+/**
+ * Reads a record of failures from a file of any size, or from several: text in UTF-8 or UTF-16, also compressed with gzip or xz.
+ *
+ * @throws UsageError with file and line for what cannot be read
+ */
+export function readRecordFile(files: string | readonly string[], options: ReadOptions = {}): Promise<FailureRecord> {
+  const [file = '', ...more] = typeof files === 'string' ? [files] : files;
+  return readRecordStream(textStream(file), file, more, options);
+}
+
+/** Reads a record whose first file is being read already. */
+export async function readRecordStream(
+  text: AsyncIterable<string>,
+  file: string,
+  more: readonly string[],
+  options: ReadOptions,
+): Promise<FailureRecord> {
+  const reader = new RecordReader(shown(file), options);
+  for await (const piece of text) reader.take(piece);
+  for (const next of more) {
+    reader.nextFile(shown(next));
+    for await (const piece of textStream(next)) reader.take(piece);
+  }
+  return reader.finish();
+}

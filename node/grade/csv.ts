@@ -1,0 +1,22 @@
+import { csvLine } from '../../cli/csv.js';
+import type { GradedStudent, GradeReport } from './report.js';
+import { tellingGoal } from './decisive-goal.js';
+
+/** A table for a spreadsheet: UTF-8 with a byte-order mark, without which some take it for another encoding. */
+export function gradeCsv({ goals, students }: GradeReport): string {
+  const titles = ['student', 'goals reached', ...goals, 'what went wrong', 'to look at it'];
+  const rows = students.map((student) => [
+    student.name,
+    String(student.goals.filter(({ reached }) => reached).length),
+    ...goals.map((goal) => resultText(student, goal)),
+    student.problem ?? tellingGoal(student.goals)?.message ?? '',
+    student.look ?? '',
+  ]);
+  return `\ufeff${[titles, ...rows].map(csvLine).join('')}`;
+}
+
+function resultText({ goals }: GradedStudent, goal: string): string {
+  const result = goals.find((one) => one.goal === goal);
+  if (result === undefined) return 'not judged';
+  return result.reached ? 'reached' : `missed with ${result.missed} of ${result.runs} seeds`;
+}

@@ -1,0 +1,55 @@
+import { exercises, type Exercise } from '../../exercises/index.js';
+import { UsageError } from '../../engine/errors.js';
+import { nearest } from '../../scenarios/nearest.js';
+import { shown } from '../files/files.js';
+import { loadExports } from '../loading/load-code.js';
+
+/** A shipped exercise by its name, or one that a teacher's file exports. Without a name, the only one that ships. */
+export async function findExercise(asked: string | undefined): Promise<Exercise> {
+  const names = exercises.map(({ name }) => name);
+  if (asked === undefined) {
+    if (exercises.length === 1) return exercises[0]!;
+    throw new UsageError('option', `--exercise is missing (one of ${names.join(', ')}, or a file, was expected)`);
+  }
+  const shipped = exercises.find(({ name }) => name === asked);
+  if (shipped !== undefined) return shipped;
+  if (!/\.m?[jt]s$/i.test(asked))
+    throw new UsageError(
+      'unknown-exercise',
+      `there is no exercise ${JSON.stringify(asked)}`,
+      nearest(asked, names) ?? `one of ${names.join(', ')}, or a file that exports one, was expected`,
+    );
+  const exported = Object.values(await loadExports(asked));
+  const found = exported.filter((one) => Array.isArray((one as Partial<Exercise> | null)?.goals));
+  if (found.length !== 1)
+    throw new UsageError(
+      'exercise',
+      `${shown(asked)} exports ${found.length === 0 ? 'no exercise' : `${found.length} exercises`}`,
+      'export const mine: Exercise = { name, title, task, start, goals } was expected, one a file',
+    );
+  return checked(found[0] as Exercise, shown(asked));
+}
+
+function checked(exercise: Exercise, file: string): Exercise {
+  const fail = (what: string): never => {
+    throw new UsageError('exercise', `${file}: ${what}`);
+  };
+  for (const field of ['name', 'title', 'task', 'start'] as const)
+    if (typeof exercise[field] !== 'string' || exercise[field] === '')
+      fail(`its ${field} is missing (a text was expected)`);
+  const says = exercise.goals.map((goal) => goal.says);
+  if (says.length === 0) fail('it has no goals');
+  for (const [i, one] of says.entries()) {
+    if (typeof one !== 'string' || one === '') fail(`goals.${i}.says is missing (a text was expected)`);
+    if (says.indexOf(one) !== i) fail(`two goals are called ${JSON.stringify(one)}`);
+    if (typeof exercise.goals[i]!.scenario !== 'object') fail(`goals.${i}.scenario is missing`);
+    const { properties = [], check, progress, expects } = exercise.goals[i]!.scenario;
+    if (
+      properties.length === 0 &&
+      (check ?? progress ?? expects) === undefined &&
+      !exercise.start.includes('invariants')
+    )
+      fail(`goal ${JSON.stringify(one)} checks nothing: give its scenario properties, check or progress`);
+  }
+  return exercise;
+}

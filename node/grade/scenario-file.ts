@@ -1,0 +1,22 @@
+import { dirname, relative, resolve } from 'node:path';
+import { inputOfGoal, type Exercise, type Goal } from '../../exercises/index.js';
+import { oneLine } from '../../fuzz/repro-text.js';
+import { quoted, typescriptOf } from '../../fuzz/typescript-text.js';
+import { writeWhole } from '../files/files.js';
+
+/** Writes a goal with a student's protocol as a scenario that every command takes. */
+export function writeScenario(path: string, exercise: Exercise, goal: Goal, protocol: string): void {
+  const from = relative(dirname(resolve(path)), resolve(protocol)).replaceAll('\\', '/');
+  const { name, summary, ...world } = inputOfGoal(exercise, goal);
+  const fields = Object.entries({ name, summary, ...world }).map(
+    ([key, value]) => `  ${key}: ${typescriptOf(oneLine(value, JSON.stringify))},\n`,
+  );
+  const text = `import { defineScenario } from 'splitbrain/scenarios';
+import { protocol } from ${quoted(from.startsWith('.') ? from : `./${from}`)};
+
+export const scenario = defineScenario({
+  protocol,
+${fields.join('')}});
+`;
+  writeWhole(path, [text]);
+}

@@ -1,0 +1,76 @@
+import { readdirSync } from 'node:fs';
+import { basename, extname, join, resolve } from 'node:path';
+import { UsageError } from '../../engine/errors.js';
+import { endingOf, fileProblem, isFolder } from '../files/files.js';
+
+export interface Student {
+  readonly name: string;
+  /** Null for a folder without one. */
+  readonly file: string | null;
+}
+
+export interface StudentFiles {
+  readonly students: readonly Student[];
+  /** What else lies there. */
+  readonly leftOut: readonly string[];
+}
+
+const CODE: readonly string[] = ['.ts', '.mts', '.js', '.mjs'];
+const IN_FOLDER = ['protocol', 'index'].flatMap((name) => CODE.map((ending) => name + ending));
+/** `anna` before `Ben`, and class 2 before class 10: the same on every machine. */
+const inOrder = new Intl.Collator('en', { numeric: true }).compare;
+
+/**
+ * The files of a class: `anna.ts`, or `anna/protocol.ts`. A single file is a class of one.
+ *
+ * @param ours a folder that is none of a student
+ * @throws UsageError where there is none
+ */
+export function studentsIn(folder: string, ours: string): StudentFiles {
+  if (isCode(folder)) return { students: [{ name: nameOf(folder), file: folder }], leftOut: [] };
+  const names = namesIn(folder).filter(
+    (name) => !name.startsWith('.') && name !== 'node_modules' && resolve(folder, name) !== resolve(ours),
+  );
+  const found = names.filter((name) => isFolder(join(folder, name)) || isCode(name));
+  const students = found.map((name): Student => {
+    const path = join(folder, name);
+    // `anna.ts` and `anna.js` are two.
+    const isAlone = found.filter((other) => nameOf(other) === nameOf(name)).length === 1;
+    const called = isAlone ? nameOf(name) : name.normalize();
+    return { name: called, file: isFolder(path) ? fileIn(path) : path };
+  });
+  if (students.every(({ file }) => file === null))
+    throw new UsageError(
+      'file',
+      `there is no student's file in ${folder}`,
+      'anna.ts or anna/protocol.ts was expected: a file, or a folder, for each student',
+    );
+  return {
+    students: students.sort((a, b) => inOrder(a.name, b.name) || (a.name < b.name ? -1 : 1)),
+    leftOut: names.filter((name) => !found.includes(name)).sort(inOrder),
+  };
+}
+
+function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder);
+  } catch (error) {
+    throw fileProblem('cannot read', folder, error);
+  }
+}
+
+function isCode(file: string): boolean {
+  return CODE.includes(endingOf(file)) && !/\.d\.m?ts$/i.test(file) && !isFolder(file);
+}
+
+function nameOf(file: string): string {
+  return (
+    isFolder(file) || !CODE.includes(endingOf(file)) ? basename(file) : basename(file, extname(file))
+  ).normalize();
+}
+
+function fileIn(folder: string): string | null {
+  const there = namesIn(folder);
+  const name = IN_FOLDER.find((one) => there.includes(one));
+  return name === undefined ? null : join(folder, name);
+}

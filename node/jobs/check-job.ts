@@ -1,0 +1,121 @@
+import { valueToJson, type EvidenceBar, type HistoryFormat, type Judgement } from '../../checkers/index.js';
+import { historyFormats } from '../../checkers/formats/history-formats.js';
+import { formatOrders } from '../../checkers/report/orders.js';
+import { UsageError } from '../../engine/errors.js';
+import { certify, evidenceOf, judgeHistory, knownModel } from '../../scenarios/judge-history.js';
+import { readHistoryText } from '../../scenarios/history-text.js';
+import { nearest } from '../../scenarios/nearest.js';
+import { checkOutputs, writeWhole } from '../files/files.js';
+import { writeHistoryFile } from '../files/history-file.js';
+import type { CheckedHistory, CheckFlags, Job } from '../pool/jobs.js';
+import { verdictProgram } from '../files/page-html.js';
+import type { CheckReport } from '../../cli/reports.js';
+import { readRunHistory, type RunHistory } from '../files/jepsen-store-history.js';
+import { recordedSettings } from '../files/jepsen-store-settings.js';
+import { historyIn } from '../files/jepsen-store.js';
+import { TextPieces } from '../files/text-pieces.js';
+
+const CERTIFIED = '  certified: a second, separate checker confirms it';
+
+/** The orders that prove a verdict `ok`, as text. */
+function explained(judged: Judgement, bars: readonly EvidenceBar[], colour: boolean): string {
+  const orders = judged.orders();
+  if (orders.length === 0) return `  ${judged.report().consistency} is not shown by one order of all operations`;
+  const texts = new Map(bars.map(({ id, text }) => [id, text]));
+  return formatOrders(orders, (id) => texts.get(id) ?? String(id), { colour });
+}
+
+/** The pieces of a text. A check that is stopped while it still reads has no result: it fails. */
+function* untilStopped(pieces: Iterable<string>, stopped: () => boolean): Generator<string, void> {
+  for (const piece of pieces) {
+    if (stopped()) throw new UsageError('interrupted', 'the check was interrupted while it read the history');
+    yield piece;
+  }
+}
+
+function readInput(
+  file: string,
+  source: Iterable<string> | undefined,
+  flags: CheckFlags,
+  stopped: () => boolean,
+): RunHistory {
+  const first = file === '-' ? 'standard input' : file;
+  return readRunHistory(first, (name) =>
+    readHistoryText(untilStopped(source ?? new TextPieces(name, undefined, 'escape'), stopped), {
+      format: name === first ? (flags.format as HistoryFormat | 'auto') : 'jepsen-log',
+      file: name,
+      ...(flags.independent !== undefined && { independent: flags.independent }),
+    }),
+  );
+}
+
+/**
+ * Reads a history, judges it, and writes the files that the options ask for.
+ *
+ * @param stopped is true once Ctrl-C was pressed: the check then ends early, with the results that it has.
+ */
+export async function executeCheck(
+  { file, source, flags, colour, columns }: Extract<Job, { kind: 'check' }>,
+  stopped: () => boolean,
+): Promise<CheckedHistory> {
+  const formats = ['auto', ...Object.keys(historyFormats)];
+  if (!formats.includes(flags.format)) {
+    throw new UsageError(
+      'format',
+      `there is no format ${JSON.stringify(flags.format)}`,
+      nearest(flags.format, formats),
+    );
+  }
+  if (flags.model !== undefined) knownModel(flags.model);
+  const historyFile = historyIn(file);
+  checkOutputs([flags.history, flags.html, flags.svg], [historyFile]);
+  const { read, file: shown, notes } = readInput(historyFile, source, flags, stopped);
+  const end = flags.time === undefined ? Infinity : performance.now() + flags.time;
+  const found = judgeHistory(read, shown, {
+    model: flags.model,
+    consistency: flags.consistency,
+    staleness: flags.staleness,
+    settleUs: flags.settle,
+    initial: flags.initial?.value,
+    nil: flags.nil,
+    recorded: { ...recordedSettings(historyFile, read.history), notes },
+    budget: {
+      ...(flags.steps !== undefined && { steps: flags.steps }),
+      ...(flags.memory !== undefined && { memoryBytes: flags.memory }),
+    },
+    everyKey: flags.everyKey === true,
+    shouldStop: () => stopped() || performance.now() > end,
+  });
+  const certified = flags.certify === true && certify(found, read);
+  if (flags.history !== undefined)
+    writeHistoryFile(flags.history, read.history, { initial: found.model?.initial, nil: flags.nil });
+  const isDrawn = flags.html !== undefined || flags.svg !== undefined || flags.explain === true;
+  const data = isDrawn ? evidenceOf(found, read.history) : undefined;
+  if (data !== undefined && flags.html !== undefined) {
+    const { verdictPage } = await import('../../visualizer/paper/verdict-page.js');
+    writeWhole(flags.html, [verdictPage(data, verdictProgram())]);
+  }
+  if (data !== undefined && flags.svg !== undefined) {
+    const { evidenceSvg } = await import('../../visualizer/paper/evidence-svg.js');
+    writeWhole(flags.svg, [evidenceSvg(data)]);
+  }
+  const { takenForPairs } = read;
+  const { judgement: judged } = found;
+  const { verdict } = judged;
+  if (flags.json !== true) {
+    const text = [judged.text({ colour, columnsMax: columns })];
+    if (flags.explain === true && verdict === 'ok') text.push(explained(judged, data?.bars ?? [], colour));
+    if (certified) text.push(CERTIFIED);
+    return { verdict, takenForPairs, text: text.join('\n') };
+  }
+  const exact = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? valueToJson(value) : value);
+  const report: CheckReport = {
+    ...judged.report(),
+    ...(judged.open !== null && { reason: judged.open }),
+    ...(flags.certify === true &&
+      (judged.kind === 'linearizability' || judged.kind === 'transactions') && { certified }),
+    ...(takenForPairs && { takenForPairs }),
+    ...(stopped() && { interrupted: true }),
+  };
+  return { verdict, takenForPairs, text: JSON.stringify(report, exact, 2) };
+}

@@ -1,0 +1,22 @@
+import type { HostServices } from '../../engine/index.js';
+import { followModel } from '../../scenarios/model-trace/follow-model.js';
+import { readText, shown } from '../files/files.js';
+import type { FollowReport } from '../../cli/follow-report.js';
+import type { Job } from '../pool/jobs.js';
+import type { LoadScenario } from '../loading/load.js';
+import { protocolOfScript } from '../files/script-file.js';
+
+export async function executeFollow(
+  { trace, mapping, bug }: Extract<Job, { kind: 'follow' }>,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<FollowReport> {
+  const text = readText(mapping);
+  const followed = followModel(readText(trace), text, {
+    ...{ traceFile: shown(trace), mappingFile: shown(mapping), host },
+    protocolNamed: await protocolOfScript(text, mapping, load),
+    ...(bug !== undefined && { bug }),
+  });
+  const verdict = followed.departure !== null ? 'violation' : followed.undecided !== null ? 'undecided' : 'ok';
+  return { trace, verdict, ...followed };
+}

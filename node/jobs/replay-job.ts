@@ -1,0 +1,269 @@
+import {
+  readTraceEvents,
+  TraceFileError,
+  UsageError,
+  type HostServices,
+  type TraceEvent,
+  type TraceFrame,
+  ReplayMismatch,
+  formatDuration,
+} from '../../engine/index.js';
+import { readRepro } from '../../fuzz/index.js';
+import { optionsOf, runRepro, scenarioOf } from '../../fuzz/run-repro.js';
+import {
+  runScenario,
+  withSettings,
+  type Added,
+  type RunOptions,
+  type RunPlan,
+  type Scenario,
+  type ScenarioRun,
+} from '../../scenarios/index.js';
+import { addedBy } from '../../scenarios/added.js';
+import type { Job } from '../pool/jobs.js';
+import type { LoadScenario } from '../loading/load.js';
+import { locatedInFile } from '../files/located-in-file.js';
+import type { ReplayReport } from '../../cli/reports.js';
+import { fileLines } from '../../cli/reproduce.js';
+import { drawableOutputs, forPage, reportOf, type Outputs } from './run-job.js';
+import { isScript, scenarioOfScript } from '../files/script-file.js';
+import { linesOf, TextPieces } from '../files/text-pieces.js';
+
+type ReplayJob = Extract<Job, { kind: 'replay' }>;
+
+/** Replays a trace strictly, or a repro by key. */
+export async function executeReplay(job: ReplayJob, load: LoadScenario, host: HostServices): Promise<ReplayReport> {
+  const text = job.source ?? new TextPieces(job.file);
+  const [beginning = ''] = text;
+  if (beginning.trim() === '')
+    throw new UsageError('replay', `${nameOf(job.file)} is empty (a trace or a repro was expected)`);
+  const [firstLine = ''] = linesOf([beginning]);
+  return firstLine.includes('splitbrain-trace') || !looksLikeRepro(beginning)
+    ? replayTrace(job, text, load, host)
+    : replayRepro(job, [...text].join(''), load, host);
+}
+
+/** A file's name in a message. */
+function nameOf(file: string): string {
+  return file === '-' ? 'standard input' : file;
+}
+
+/** Is this the text of a repro, and of no trace? */
+export function looksLikeRepro(text: string): boolean {
+  return text.slice(0, 4_096).includes('splitbrain-repro');
+}
+
+async function replayTrace(
+  job: ReplayJob,
+  text: Iterable<string>,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<ReplayReport> {
+  const trace = inFile(nameOf(job.file), () => readTraceEvents(linesOf(text), () => {}));
+  const { header, footer } = trace;
+  const known = await inFileLater(nameOf(job.file), () =>
+    scenarioNamed(header.file ?? header.scenario, header.settings, load),
+  );
+  const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });
+  const common = {
+    ...commonOptions(header.seed, header.bug, header.added as Added | undefined, host),
+    ...(footer.ending === 'stopped' ? { online: true } : {}),
+  };
+  const page = await forPage(scenario, job.htmlFile);
+  const outputs = judged(nameOf(job.file), null, () => drawableOutputs(outputsOf(job), scenario, common));
+  const options = { ...common, ...outputLevel(outputs, job) };
+  const record = job.traceFile !== undefined;
+  const replay = trace.choices === null ? {} : { choices: { replay: trace.choices, record } };
+  let run: ScenarioRun;
+  let mismatch: string | null = null;
+  try {
+    run = judged(nameOf(job.file), null, () => runScenario(scenario, { ...options, ...replay }));
+  } catch (error) {
+    if (!(error instanceof ReplayMismatch)) throw error;
+    mismatch = error.message;
+    // Without the record, to be able to say at which event the ways part.
+    run = runScenario(scenario, options);
+  }
+  const difference = differenceFrom(trace, text, run, mismatch);
+  return {
+    file: job.file,
+    of: 'trace',
+    same: difference === null,
+    difference,
+    failure: null,
+    digest: run.result.digest,
+    recorded: footer.digest,
+    run: reportOf(run, header.settings, options.trace, { ...outputs, ...page }, fileLines(job.file)),
+  };
+}
+
+async function replayRepro(
+  job: ReplayJob,
+  text: string,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<ReplayReport> {
+  const repro = readRepro(text, nameOf(job.file));
+  const known = await inFileLater(nameOf(job.file), () =>
+    scenarioNamed(repro.file ?? repro.scenario, repro.settings ?? {}, load),
+  );
+  const scenario = judged(nameOf(job.file), text, () => scenarioOf(known, repro));
+  const common = { ...optionsOf(repro), host };
+  const page = await forPage(scenario, job.htmlFile);
+  const outputs = judged(nameOf(job.file), text, () => drawableOutputs(outputsOf(job), scenario, common));
+  // A trace holds every choice, so that it can be replayed strictly.
+  const options = { host, ...outputLevel(outputs, job), choices: { record: job.traceFile !== undefined } };
+  const run = judged(nameOf(job.file), text, () => runRepro(known, repro, options));
+  const failure = failureIn(run, repro.property);
+  const shown = repro.property === undefined || failure === 'there';
+  return {
+    file: job.file,
+    of: 'repro',
+    same: shown,
+    difference: shown
+      ? null
+      : `the repro is there to show a violation of ${repro.property!}, and this run ${insteadOfIt(run)}`,
+    failure,
+    digest: run.result.digest,
+    recorded: repro.digest ?? null,
+    run: reportOf(
+      run,
+      repro.settings ?? {},
+      options.trace,
+      { ...outputs, ...page, choices: repro },
+      fileLines(job.file),
+    ),
+  };
+}
+
+/**
+ * What became of the failure that a repro is there to show. One that names a property is about that, whatever the scenario
+ * expects; beside it, and in a repro that names none, a violation that the scenario expects is no failure.
+ */
+function failureIn(run: ScenarioRun, property: string | undefined): ReplayReport['failure'] {
+  if (run.verdict === 'undecided') return null;
+  if (run.violations.some((violation) => violation.property === property)) return 'there';
+  if (run.verdict === 'ok' || run.expected) return 'gone';
+  return property === undefined ? 'there' : 'another';
+}
+
+function insteadOfIt({ verdict, violations }: ScenarioRun): string {
+  if (verdict === 'undecided') return 'is undecided';
+  const broken = [...new Set(violations.map(({ property }) => property))];
+  return broken.length === 0 ? 'has none' : `has one of ${broken.join(', ')}`;
+}
+
+function commonOptions(
+  seed: string,
+  bug: string | undefined,
+  added: Added | undefined,
+  host: HostServices,
+): RunOptions {
+  return {
+    seed,
+    host,
+    ...(bug === undefined ? {} : { bug }),
+    ...addedBy(added ?? {}),
+  };
+}
+
+function outputLevel(
+  { htmlFile }: Outputs,
+  { traceLevel }: ReplayJob,
+): { trace: 'events' | 'states'; speed: 'direct' | 'recorded' } {
+  const hasStates = htmlFile !== undefined || traceLevel === 'states';
+  return hasStates ? { trace: 'states', speed: 'recorded' } : { trace: 'events', speed: 'direct' };
+}
+
+function outputsOf({ htmlFile, traceFile, historyFile, colour, columns }: ReplayJob): Outputs {
+  return {
+    colour,
+    columns,
+    ...(htmlFile === undefined ? {} : { htmlFile }),
+    ...(traceFile === undefined ? {} : { traceFile }),
+    ...(historyFile === undefined ? {} : { historyFile }),
+  };
+}
+
+async function scenarioNamed(
+  target: string,
+  settings: Readonly<Record<string, string>>,
+  load: LoadScenario,
+): Promise<Scenario> {
+  const loaded = isScript(target) ? await scenarioOfScript(target, load) : await load(target);
+  if (loaded.kind === 'experiment') throw new UsageError('replay', `${target} is an experiment, which has no traces`);
+  return withSettings(loaded, settings);
+}
+
+/** What only shows while running (a node that is none, a bug that is unknown) is the file's fault all the same. */
+function judged<T>(file: string, text: string | null, run: () => T): T {
+  try {
+    return run();
+  } catch (error) {
+    throw error instanceof ReplayMismatch ? error : locatedInFile(error, file, text);
+  }
+}
+
+async function inFileLater<T>(file: string, body: () => Promise<T>): Promise<T> {
+  try {
+    return await body();
+  } catch (error) {
+    throw locatedInFile(error, file, null);
+  }
+}
+
+function inFile<T>(file: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof TraceFileError) {
+      const rest = error.message.replace(/^line \d+: /, '');
+      throw new UsageError(error.code, `${file}:${error.line}:1: ${rest}`, error.hint);
+    }
+    if (error instanceof UsageError) throw new UsageError(error.code, `${file}: ${error.message}`, error.hint);
+    throw error;
+  }
+}
+
+/** Where a replay leaves the record, in a sentence; null when it does not. Only then are the events of the record needed, and read again. */
+function differenceFrom(
+  trace: TraceFrame,
+  text: Iterable<string>,
+  run: ScenarioRun,
+  mismatch: string | null,
+): string | null {
+  if (mismatch === null && run.result.digest === trace.footer.digest) return null;
+  const log = run.result.trace!;
+  let difference: string | null = null;
+  readTraceEvents(linesOf(text), (recorded) => {
+    if (difference !== null) return;
+    const now = recorded.id > log.length ? null : log.event(recorded.id);
+    if (now !== null && sameEvent(recorded, now)) return;
+    difference = `event ${recorded.id} differs: the trace has ${tell(recorded)}, this run has ${now === null ? 'ended' : tell(now)}`;
+  });
+  const written = trace.header.by;
+  return (
+    difference ??
+    mismatch ??
+    `every event is the same, yet the digests differ: contents changed (the trace was written by version ${written})`
+  );
+}
+
+function sameEvent(a: TraceEvent, b: TraceEvent): boolean {
+  return (
+    a.time === b.time &&
+    a.kind === b.kind &&
+    a.node === b.node &&
+    a.peer === b.peer &&
+    a.name === b.name &&
+    // The reason of a mark is for readers, and may have been worded anew.
+    (a.kind === 'mark' || a.why === b.why)
+  );
+}
+
+function tell({ time, kind, node, peer, name }: TraceEvent): string {
+  const what = [node, kind, name, peer === undefined ? undefined : `(${peer})`].filter(
+    (part) => part !== undefined && part !== null,
+  );
+  return `"${what.join(' ')}" at ${formatDuration(time)}`;
+}

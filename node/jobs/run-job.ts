@@ -1,0 +1,384 @@
+import { deflateRawSync } from 'node:zlib';
+import { addedReport } from '../../cli/added-report.js';
+import { writeHistoryFile } from '../files/history-file.js';
+import { nemesisOf, withNemesis } from './nemesis.js';
+import { evidenceData, type EvidenceData } from '../../checkers/index.js';
+import { UsageError, writeTrace, type HostServices, type Micros, type TraceLevel } from '../../engine/index.js';
+import {
+  runScenario,
+  summaryOf,
+  traceFooter,
+  traceHeader,
+  withSettings,
+  type Experiment,
+  type RunOptions,
+  type Scenario,
+  type ScenarioRun,
+  type Settings,
+} from '../../scenarios/index.js';
+import { nearest } from '../../scenarios/nearest.js';
+import { notesOf } from '../../scenarios/notes.js';
+import { planNotes } from '../../scenarios/plan-notes.js';
+import { clientsOf } from '../../scenarios/run.js';
+import { modelOf } from '../../scenarios/scenario.js';
+import { timeSpent } from '../../scenarios/time-spent.js';
+import type { Repro } from '../../fuzz/index.js';
+import type { PageParts } from '../../fuzz/page-parts.js';
+import { lastCauses } from '../../fuzz/explain/last-causes.js';
+import type { LatencyPageProps } from '../../visualizer/paper/latency-page.js';
+import { embedLongRun } from '../../visualizer/embed/embed-run.js';
+import { checksReport } from '../../cli/checks-report.js';
+import { checkOutputs, withLineEnds, writeWhole } from '../files/files.js';
+import { whyNoPage } from './drawable.js';
+import { pageHtml, verdictProgram } from '../files/page-html.js';
+import type { Job } from '../pool/jobs.js';
+import type { LoadScenario } from '../loading/load.js';
+import { publishedReport } from '../../cli/published-report.js';
+import type { ExperimentRunReport, RunReport } from '../../cli/reports.js';
+import { commandLine, runLines } from '../../cli/reproduce.js';
+import { storyOf, storyOfFaults, STORY_KINDS } from '../../cli/story.js';
+
+type RunJob = Extract<Job, { kind: 'run' }>;
+
+/** Runs a scenario or an experiment, writes the files that were asked for, and tells what came out. */
+export async function executeRun(
+  job: RunJob,
+  load: LoadScenario,
+  host: HostServices,
+  progress: (done: number, time?: Micros) => void,
+  drawnEventsMax?: number,
+): Promise<RunReport | ExperimentRunReport> {
+  checkOutputs([job.traceFile, job.historyFile, job.evidenceFile, job.htmlFile], [job.target]);
+  if (job.htmlFile !== undefined) pageHtml();
+  const loaded = await load(job.target, job.source);
+  if (loaded.kind === 'experiment') return executeExperiment(loaded, job, progress);
+  const scenario = withSettings(loaded, job.settings);
+  if (job.evidenceFile !== undefined && scenario.check === undefined)
+    throw new UsageError('no-evidence', `${scenario.name} judges no history, so that there is no evidence`);
+  const given = {
+    seed: job.seed,
+    host,
+    ...(job.bug === undefined ? {} : { bug: job.bug }),
+    ...(job.online === undefined ? {} : { online: job.online }),
+  };
+  const inFile = await errorsLocatedIn(scenario.file, job.source);
+  const page =
+    scenario.history === 'measured' ? await forLatencyPage(job.htmlFile) : await forPage(scenario, job.htmlFile);
+  const { verdictPage } = job.evidenceFile === undefined ? {} : await import('../../visualizer/paper/verdict-page.js');
+  const outputs = {
+    ...('latencyPage' in page ? job : inFile(() => drawableOutputs(job, scenario, given, drawnEventsMax))),
+    ...page,
+    ...(verdictPage && { verdictPage }),
+  };
+  const level = levelFor(outputs, job.traceLevel, scenario);
+  const run = inFile(() =>
+    runScenario(scenario, {
+      ...given,
+      host: { ...host, reached: everySoOften(host, (time) => progress(time / scenario.until, time)) },
+      trace: level,
+      speed: level === 'states' ? 'recorded' : (job.speed ?? 'direct'),
+      // A trace holds every choice, so that it can be replayed strictly.
+      choices: { record: job.traceFile !== undefined },
+    }),
+  );
+  const lines = runLines(job.target, job.seed, job.settings, job.bug, job.online);
+  return reportOf(run, job.settings, level, outputs, lines);
+}
+
+/** A message between threads costs as much as dozens of steps. */
+const TOLD_EVERY_MS = 200;
+
+function everySoOften({ now }: HostServices, tell: (time: Micros) => void): (time: Micros) => void {
+  let told = now?.() ?? 0;
+  return (time) => {
+    const at = now?.() ?? 0;
+    if (at - told < TOLD_EVERY_MS) return;
+    told = at;
+    tell(time);
+  };
+}
+
+/** Loads what only a page needs, and makes a program of a scenario of one's own. */
+export async function forPage({ file }: Scenario, htmlFile: string | undefined): Promise<Pick<Outputs, 'partsOf'>> {
+  if (htmlFile === undefined) return {};
+  const { pageParts } = await import('../../fuzz/page-parts.js');
+  const own = file === undefined ? undefined : (await import('../loading/own-program.js')).ownProgram(file);
+  return {
+    partsOf: (run, settings, choices) => ({
+      ...pageParts(run, settings, choices),
+      ...(own === undefined ? {} : { own }),
+    }),
+  };
+}
+
+/** Of a run whose history is only measured, the page has plots and no events. */
+async function forLatencyPage(htmlFile: string | undefined): Promise<Pick<Outputs, 'latencyPage'>> {
+  return htmlFile === undefined ? {} : import('../../visualizer/paper/latency-page.js');
+}
+
+/** Without the page of a run that is too large for one: that is said before the run, which goes on for its verdict. */
+export function drawableOutputs(
+  outputs: Outputs,
+  scenario: Scenario,
+  options: RunOptions,
+  eventsMax?: number,
+): Outputs {
+  const { htmlFile, ...others } = outputs;
+  const why = htmlFile === undefined ? null : whyNoPage(scenario, options, eventsMax);
+  if (why === null) return outputs;
+  return { ...others, notWritten: [told(`cannot write ${htmlFile!}: ${why}`)] };
+}
+
+/** Says at once why a file will be missing: the report may come much later. */
+function told(message: string): string {
+  process.stderr.write(`splitbrain: ${message}\n`);
+  return message;
+}
+
+function levelFor(
+  { traceFile, historyFile, htmlFile, evidenceFile, latencyPage, slowest }: Outputs,
+  asked: RunJob['traceLevel'],
+  { history }: Scenario,
+): TraceLevel {
+  // A trace grows with the run.
+  if (history === 'measured' && (traceFile ?? historyFile) === undefined && slowest !== true) return 'off';
+  const isDrawn = htmlFile !== undefined && latencyPage === undefined;
+  return isDrawn || evidenceFile !== undefined || asked === 'states' ? 'states' : 'events';
+}
+
+export interface Outputs {
+  readonly traceFile?: string;
+  readonly historyFile?: string;
+  readonly evidenceFile?: string;
+  readonly htmlFile?: string;
+  /** With `htmlFile`: what the page has beside the events. */
+  readonly partsOf?: (run: ScenarioRun, settings: Settings, choices: Outputs['choices']) => PageParts;
+  /** With `htmlFile`, in place of `partsOf`: draws the latencies alone. */
+  readonly latencyPage?: (props: LatencyPageProps) => string;
+  /** With `evidenceFile`: what draws it. */
+  readonly verdictPage?: (data: EvidenceData, program: string) => string;
+  /** Of a repro: the choices that were not drawn. */
+  readonly choices?: Pick<Repro, 'overrides' | 'others'>;
+  /** Is it asked where the slowest requests spent their time? */
+  readonly slowest?: boolean;
+  /** What was left out already, in words. */
+  readonly notWritten?: readonly string[];
+  readonly colour: boolean;
+  readonly columns: number;
+}
+
+/** Writes the files of a run and makes its report. */
+export function reportOf(
+  run: ScenarioRun,
+  settings: Settings,
+  level: TraceLevel,
+  outputs: Outputs,
+  lines: { readonly reproduce: string; readonly look: string },
+): RunReport {
+  const written = writeOutputs(run, settings, level, outputs, lines.reproduce);
+  const { scenario, result } = run;
+  const workload = summaryOf(run);
+  const { operations: total, ok, failed, unknown, served, inFlight } = workload;
+  const added = addedReport(run.added);
+  const { sent, delivered, dropped, bytes, syncs } = result.statistics;
+  const { judgement } = run;
+  const isTold = judgement !== null && judgement.verdict !== 'ok' && judgement.isUnanswered !== true;
+  return {
+    kind: 'scenario',
+    scenario: scenario.name,
+    summary: scenario.summary,
+    protocol: scenario.protocol.name,
+    seed: run.seed,
+    ...(run.bug === undefined ? {} : { bug: run.bug }),
+    nodes: typeof scenario.nodes === 'number' ? scenario.nodes : scenario.nodes.length,
+    clients: clientsOf(scenario, run.added).length,
+    verdict: run.verdict,
+    expected: run.expected,
+    expects: typeof scenario.expects === 'object' ? `a violation of ${scenario.expects.violation}` : 'ok',
+    digest: result.digest,
+    events: result.events,
+    virtualTimeUs: result.virtualTime,
+    violations: run.violations,
+    undecided: run.undecided,
+    marks: Object.fromEntries([...result.marks].sort(([a], [b]) => (a < b ? -1 : 1))),
+    ...checksReport(run),
+    properties: run.properties.map(({ property, verdict, says }) => ({ property, verdict, says: says ?? null })),
+    operations: { total, ok, failed, unknown, served, inFlight },
+    throughput: workload.throughput,
+    latencies: result.latencies,
+    latency: workload.latency,
+    ...(outputs.slowest === true ? { timeSpent: timeSpent(result.trace!.events()) } : {}),
+    availability: workload.phases,
+    messages: { sent, delivered, dropped, bytes, notUnderstood: Object.fromEntries(result.notUnderstood) },
+    syncs,
+    faults: faultsStruck(run),
+    ...(added === undefined ? {} : { added }),
+    story: result.trace === null ? storyOfFaults(result) : storyOf(result.trace.events(STORY_KINDS)),
+    ...(scenario.teaches === undefined ? {} : { teaches: scenario.teaches }),
+    ...publishedReport(scenario),
+    ...causesOf(run),
+    drawing: isTold ? judgement.text({ colour: outputs.colour, columnsMax: outputs.columns }) : null,
+    ...lines,
+    ...written,
+    notes: [...quietBug(run), ...planNotes(run), ...notesOf(result)],
+  };
+}
+
+/** So many lines a reader takes in beside the evidence. */
+const CAUSES_MAX = 6;
+
+/** What led to a violation, if the protocol says what it did there. */
+function causesOf(run: ScenarioRun): Pick<RunReport, 'causes'> {
+  if (run.verdict !== 'violation' || run.result.trace === null) return {};
+  const causes = lastCauses(run, CAUSES_MAX);
+  const telling = causes.filter(({ at, did }) => did !== '' && !/^c\d+$/.test(at[0] ?? '')).length > 1;
+  return telling ? { causes: causes.map(({ event, time, says }) => ({ event, time, says })) } : {};
+}
+
+/** A planted bug that broke nothing here is no proof of anything: where it surely shows. */
+function quietBug({ scenario, verdict, bug }: ScenarioRun): string[] {
+  if (bug === undefined || verdict !== 'ok') return [];
+  const planted = scenario.protocol.bugs[bug];
+  if (planted === undefined || planted.scenario === scenario.name) return [];
+  return [`${bug} broke nothing in this run; ${planted.scenario} is made to show it`];
+}
+
+/** What only shows while running, such as a node that does not exist, stands somewhere in the scenario's file. */
+async function errorsLocatedIn(file: string | undefined, source: string | undefined): Promise<<T>(run: () => T) => T> {
+  if (file === undefined) return (run) => run();
+  const { locatedInFile } = await import('../files/located-in-file.js');
+  return (run) => {
+    try {
+      return run();
+    } catch (error) {
+      throw locatedInFile(error, file, source ?? null);
+    }
+  };
+}
+
+function faultsStruck({ result }: ScenarioRun): number {
+  if (result.trace === null) return result.struckFaults.length;
+  let count = 0;
+  for (const { name } of result.trace.events(['fault'])) if (name === 'begin') count++;
+  return count;
+}
+
+function writeOutputs(
+  run: ScenarioRun,
+  settings: Settings,
+  level: TraceLevel,
+  outputs: Outputs,
+  reproduce: string,
+): Pick<RunReport, 'files' | 'notWritten'> {
+  const header = traceHeader(run, settings, level);
+  const footer = traceFooter(run);
+  const files: string[] = [];
+  const notWritten = [...(outputs.notWritten ?? [])];
+  // The verdict is told in any case: it may have taken long.
+  const attempt = (file: string | undefined, write: (file: string) => void): void => {
+    if (file === undefined) return;
+    try {
+      write(file);
+      files.push(file);
+    } catch (error) {
+      // A text that is longer than strings may be.
+      const tooLong = error instanceof RangeError;
+      if (!tooLong && !(error instanceof UsageError)) throw error;
+      notWritten.push(told(tooLong ? `cannot write ${file}: it is too large` : error.message));
+    }
+  };
+  attempt(outputs.traceFile, (file) => {
+    const lines = writeTrace(header, run.result.trace!.events(), run.result.choices, footer);
+    writeWhole(file, withLineEnds(lines));
+  });
+  attempt(outputs.historyFile, (file) =>
+    writeHistoryFile(
+      file,
+      withNemesis(run.result.history, nemesisOf(run.result.trace!.events(), run.result.struckFaults)),
+    ),
+  );
+  attempt(outputs.evidenceFile, (file) =>
+    writeWhole(file, [outputs.verdictPage!(evidenceOfRun(run), verdictProgram())]),
+  );
+  attempt(outputs.htmlFile, (file) => {
+    if (outputs.latencyPage !== undefined) {
+      writeWhole(file, [outputs.latencyPage(latenciesOfRun(run, reproduce))]);
+      return;
+    }
+    // The page finds the history among the events.
+    const parts = outputs.partsOf!(run, settings, outputs.choices);
+    const record = { header, events: run.result.trace!.events(), footer, reproduce, ...parts };
+    writeWhole(
+      file,
+      embedLongRun(pageHtml(), record, (text) => deflateRawSync(text).toString('base64')),
+    );
+  });
+  return notWritten.length === 0 ? { files } : { files, notWritten };
+}
+
+function latenciesOfRun({ scenario, seed, result }: ScenarioRun, reproduce: string): LatencyPageProps {
+  return {
+    title: `${scenario.name}, seed ${seed}`,
+    summary: scenario.summary,
+    until: result.virtualTime,
+    latencies: result.latencies,
+    faults: result.struckFaults.map(({ at = 0 }) => at),
+    reproduce,
+  };
+}
+
+/** What the page of a verdict shows: what clients saw, and beside it what broke and who led. */
+function evidenceOfRun({ scenario, judgement, result }: ScenarioRun): EvidenceData {
+  return evidenceData({
+    history: result.history,
+    nemesis: nemesisOf(result.trace!.events()),
+    model: modelOf(scenario) ?? undefined,
+    judgement: judgement ?? undefined,
+  });
+}
+
+function executeExperiment(experiment: Experiment, job: RunJob, progress: (done: number) => void): ExperimentRunReport {
+  if (job.bug !== undefined)
+    throw new UsageError('experiment-bug', `${experiment.name} is an experiment and takes no --bug`);
+  if (job.online === true)
+    throw new UsageError('experiment-online', `${experiment.name} is an experiment and takes no --online`);
+  for (const option of ['traceFile', 'historyFile', 'evidenceFile', 'htmlFile'] as const) {
+    if (job[option] !== undefined) {
+      throw new UsageError(
+        'experiment-output',
+        `${experiment.name} is an experiment of many runs: it has no single trace, history or page`,
+      );
+    }
+  }
+  const settings = Object.fromEntries(
+    Object.entries(experiment.settings).map(([name, { default: value }]) => [name, value]),
+  );
+  for (const [name, text] of Object.entries(job.settings)) {
+    const value = Number(text);
+    if (!Object.hasOwn(settings, name)) {
+      throw new UsageError(
+        'unknown-setting',
+        `${experiment.name} has no setting ${JSON.stringify(name)}`,
+        nearest(name, Object.keys(settings)),
+      );
+    }
+    if (text.trim() === '' || !Number.isFinite(value)) {
+      throw new UsageError('bad-setting', `${name} is ${JSON.stringify(text)} (a number was expected)`);
+    }
+    settings[name] = value;
+  }
+  const report = experiment.run({ seed: job.seed, settings, progress });
+  const holds = report.comparisons.every((comparison) => comparison.holds);
+  return {
+    kind: 'experiment',
+    scenario: experiment.name,
+    summary: experiment.summary,
+    source: experiment.source,
+    protocol: experiment.protocol.name,
+    seed: job.seed,
+    verdict: holds ? 'ok' : 'violation',
+    expected: holds,
+    ...report,
+    reproduce: commandLine('run', job.target, job.seed, job.settings),
+  };
+}

@@ -1,0 +1,51 @@
+import type { HostServices } from '../../engine/index.js';
+import { runScenario, type ScriptOutcome } from '../../scenarios/index.js';
+import { runScript } from '../../scenarios/script/run-script.js';
+import { checkOutputs, readText, shown } from '../files/files.js';
+import type { Job } from '../pool/jobs.js';
+import type { LoadScenario } from '../loading/load.js';
+import { shellWord } from '../../cli/reproduce.js';
+import { forPage, reportOf } from './run-job.js';
+import { protocolOfScript } from '../files/script-file.js';
+import type { ScriptReport } from '../../cli/script-report.js';
+
+type ScriptJob = Extract<Job, { kind: 'script' }>;
+
+export async function executeScript(job: ScriptJob, load: LoadScenario, host: HostServices): Promise<ScriptReport> {
+  const { file } = job;
+  checkOutputs([job.traceFile, job.htmlFile], [file]);
+  const text = readText(file);
+  const protocolNamed = await protocolOfScript(text, file, load);
+  const outcome = runScript(text, { file: shown(file), protocolNamed, host });
+  if (job.traceFile !== undefined || job.htmlFile !== undefined) await writeRun(outcome, job, host);
+  const { text: answered, difference, undecided, notChecked, steps } = outcome;
+  const verdict = difference !== null ? 'violation' : undecided !== null ? 'undecided' : 'ok';
+  return { file, verdict, actions: steps, difference, undecided, notChecked, text: answered };
+}
+
+/** Writes what the script did as a run that goes by itself. */
+async function writeRun(
+  { run, seed, bug }: ScriptOutcome,
+  { file, traceFile, htmlFile }: ScriptJob,
+  host: HostServices,
+): Promise<void> {
+  const { scenario, interventions } = run.recorded();
+  const again = runScenario(scenario, {
+    seed,
+    ...(bug === undefined ? {} : { bug }),
+    interventions,
+    host,
+    trace: 'states',
+    speed: 'recorded',
+    choices: { record: traceFile !== undefined },
+  });
+  const outputs = {
+    ...(traceFile === undefined ? {} : { traceFile }),
+    ...(htmlFile === undefined ? {} : { htmlFile }),
+    ...(await forPage(scenario, htmlFile)),
+    colour: false,
+    columns: 80,
+  };
+  const reproduce = `npx splitbrain script ${shellWord(file)}`;
+  reportOf(again, {}, 'states', outputs, { reproduce, look: reproduce });
+}

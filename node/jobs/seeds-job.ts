@@ -1,0 +1,61 @@
+import type { HostServices } from '../../engine/index.js';
+import { fuzzSeed, type SeedOutcome } from '../../fuzz/index.js';
+import { NO_FAULTS } from '../../fuzz/fault-tally.js';
+import { makeRepro } from '../../fuzz/repro.js';
+import { runScenario, type Scenario } from '../../scenarios/index.js';
+import { SHARED, type Job } from '../pool/jobs.js';
+import { awaitLateHandlers } from '../pool/late-handlers.js';
+import type { LoadScenario } from '../loading/load.js';
+import { loadOnce } from '../loading/loaded-scenarios.js';
+
+type SeedsJob = Extract<Job, { kind: 'seeds' }>;
+
+/** A campaign hears of its slow seeds after so long, so that a command that is killed has lost no more. */
+const TELL_AFTER_MS = 250;
+
+/**
+ * Runs seeds one after the other, until the main thread asks for an end. With a swarm it comes back early, with a failure as soon as it is
+ * found, and is asked for the other seeds then.
+ *
+ * @param progress memory that is shared with the main thread
+ */
+export async function executeSeeds(
+  job: SeedsJob,
+  load: LoadScenario,
+  host: HostServices,
+  progress: Int32Array,
+): Promise<SeedOutcome[]> {
+  const one = await loadOnce(job.target, job.settings, load);
+  const bug = job.bug === undefined ? {} : { bug: job.bug };
+  const outcomes: SeedOutcome[] = [];
+  const now = host.now ?? (() => 0);
+  const begun = now();
+  for (const [i, seed] of job.seeds.entries()) {
+    if (Atomics.load(progress, SHARED.stop) === 1) break;
+    Atomics.store(progress, SHARED.seed, i);
+    outcomes.push(
+      job.swarm ? fuzzSeed(one, seed, { settings: job.settings, host, ...bug }) : plainSeed(one, seed, job, host),
+    );
+    await awaitLateHandlers();
+    if (job.swarm && (outcomes.at(-1)!.verdict === 'violation' || now() - begun > TELL_AFTER_MS)) break;
+  }
+  return outcomes;
+}
+
+/** A seed without a swarm, judged by what the scenario expects. */
+function plainSeed(one: Scenario, seed: string, { bug, online, settings }: SeedsJob, host: HostServices): SeedOutcome {
+  const options = { ...(bug === undefined ? {} : { bug }), ...(online === undefined ? {} : { online }) };
+  const run = runScenario(one, { seed, host, evidence: false, ...options });
+  return {
+    seed,
+    verdict: run.expected ? 'ok' : run.verdict === 'ok' ? 'violation' : run.verdict,
+    property: run.violations[0]?.property ?? null,
+    message:
+      run.violations[0]?.message ?? run.undecided ?? (run.expected ? null : 'the expected violation did not happen'),
+    digest: run.result.digest,
+    events: run.result.events,
+    faults: NO_FAULTS,
+    marks: Object.fromEntries(run.result.marks),
+    repro: run.expected || run.verdict !== 'violation' ? null : makeRepro(run, settings),
+  };
+}

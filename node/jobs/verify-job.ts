@@ -1,0 +1,64 @@
+import {
+  formatDuration,
+  formatPath,
+  toJson,
+  UsageError,
+  type HostServices,
+  type Plain,
+  type TraceEvent,
+} from '../../engine/index.js';
+import { verifyScenario, type Difference } from '../../fuzz/index.js';
+import { withSettings } from '../../scenarios/index.js';
+import type { Job } from '../pool/jobs.js';
+import type { LoadScenario } from '../loading/load.js';
+import { withPoisonedGlobals } from './poison.js';
+import type { VerifyReport } from '../../cli/reports.js';
+
+export async function executeVerify(
+  job: Extract<Job, { kind: 'verify' }>,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<VerifyReport> {
+  const loaded = await load(job.target, job.source);
+  if (loaded.kind === 'experiment')
+    throw new UsageError('verify', `${job.target} is an experiment: verify takes scenarios`);
+  const scenario = withSettings(loaded, job.settings);
+  const { digest, events, difference, findings } = verifyScenario(scenario, job.seed, withPoisonedGlobals, {
+    host,
+    ...(job.bug === undefined ? {} : { bug: job.bug }),
+  });
+  const finding = findings[0];
+  return {
+    scenario: scenario.name,
+    seed: job.seed,
+    digest,
+    events,
+    same: difference === null && finding === undefined,
+    ...(finding === undefined ? {} : { rule: finding.property }),
+    difference:
+      finding === undefined ? tell(difference) : `${finding.message} (at ${formatDuration(finding.time ?? 0)})`,
+  };
+}
+
+function tell(difference: Difference | null): string | null {
+  if (difference === null) return null;
+  const { between, event, left, right, state, digests } = difference;
+  if (state !== null) {
+    const ends = `${state.node} ends with ${formatPath(state.path)}`;
+    return `${between}: the same events, but ${ends} = ${excerpt(state.left)} and ${excerpt(state.right)}`;
+  }
+  if (event === null) return `${between}: the same events, but other digests (${digests.join(' and ')})`;
+  return `${between} differ from event ${event} on: ${show(left)} against ${show(right)}`;
+}
+
+function show(event: TraceEvent | null): string {
+  if (event === null) return 'the end of the run';
+  const { time, kind, node, name, body, why } = event;
+  if (kind === 'violation' && why !== undefined) return `"${why}" at ${formatDuration(time)}`;
+  const content = body === undefined ? '' : ` ${excerpt(body)}`;
+  return `"${[node, kind, name].filter((part) => part !== undefined && part !== null).join(' ')}${content}" at ${formatDuration(time)}`;
+}
+
+function excerpt(value: Plain): string {
+  return (JSON.stringify(toJson(value)) ?? 'nothing').slice(0, 120);
+}

@@ -1,0 +1,26 @@
+import type { HostServices } from '../../engine/index.js';
+import { examine, type ZooFinding } from '../../fuzz/zoo.js';
+import { protocolNamed } from '../../scenarios/index.js';
+import { SHARED, type Job } from '../pool/jobs.js';
+
+type ZooJob = Extract<Job, { kind: 'zoo' }>;
+
+/** @param shared memory in which the main thread asks for an end */
+export function executeZoo(
+  { protocol, bug, campaigns, shrinkRuns }: ZooJob,
+  host: HostServices,
+  shared: Int32Array,
+  progress: (seeds: number) => void,
+): Promise<ZooFinding> {
+  return examine(
+    { protocol: protocolNamed(protocol), bug },
+    {
+      campaigns,
+      shrinkRuns,
+      progress,
+      host,
+      now: () => host.now!(),
+      stopped: () => Atomics.load(shared, SHARED.stop) === 1,
+    },
+  );
+}

@@ -1,0 +1,164 @@
+import type { CommandContext } from '../../cli/context.js';
+import { StrayHandler } from '../pool/pool.js';
+import type { Mutant, MutantList } from './mutant.js';
+import { NONE, SEEN } from './switches.js';
+import type { Trial, TrialOutcome } from './trial.js';
+
+/** What became of a mutant. */
+export interface Fate {
+  readonly mutant: Mutant;
+  /**
+   * `killed`: a run broke. `unnoticed`: runs went another way, and no check minded. `without-effect`: its code was executed, and all runs
+   * stayed the same. `never-run`: no handler came by. `open`: interrupted before that was known.
+   */
+  readonly fate: 'killed' | 'unnoticed' | 'without-effect' | 'never-run' | 'open';
+  readonly by: Killer | null;
+}
+
+export interface Killer {
+  readonly scenario: string;
+  readonly seed: string;
+  readonly property: string;
+  readonly message: string;
+}
+
+/** The protocol fails as it is, so that nothing can be said of its mutants. */
+export class NotClean extends Error {
+  override readonly name = 'NotClean';
+  constructor(readonly killer: Killer) {
+    super(`${killer.scenario} fails with seed ${killer.seed} as it is: ${killer.message}`);
+  }
+}
+
+export interface HuntOptions {
+  readonly targets: readonly string[];
+  readonly workers: number;
+  /** The seeds of each scenario that a survivor has seen. */
+  readonly seeds: number;
+  /** Which mutants, by their numbers. */
+  readonly chosen: readonly number[];
+  progress(done: number, killed: number): void;
+}
+
+/** A mutant that needs so many times as much as the code itself, and more, does not end. */
+const PATIENCE = 20;
+const EVENTS_SPARE = 10_000;
+const STEPS_SPARE = 1_000_000;
+
+/** A run of the code as it is. Only a mutant that would have given another value in it can change it. */
+interface Baseline extends Trial {
+  readonly digest: string | null;
+  readonly seen: Uint8Array;
+}
+
+/** Tries mutants on seeds of all scenarios, a few of each in turn, until one kills them. */
+export async function huntMutants(
+  list: MutantList,
+  { targets, workers, seeds, chosen, progress }: HuntOptions,
+  { pool, interrupted }: CommandContext,
+): Promise<{ readonly fates: readonly Fate[]; readonly runs: number }> {
+  const { scenarios, mutants } = list;
+  const killers = new Map<number, Killer>();
+  const changed = new Set<number>();
+  const seen = new Uint8Array(mutants.length);
+  let runs = 0;
+
+  const killerOf = ({ scenario, seed }: Trial, property: string, message: string): Killer => {
+    return { scenario: scenarios[scenario]!.name, seed, property, message };
+  };
+  const baselineOf = async (trial: Trial): Promise<Baseline[]> => {
+    const [outcome] = await pool.run({ kind: 'trials', targets, mutant: NONE, trials: [trial] });
+    if (outcome === undefined) return [];
+    runs++;
+    const { verdict, property, message, digest, events, steps } = outcome;
+    if (verdict === 'violation') throw new NotClean(killerOf(trial, property!, message!));
+    outcome.seen!.forEach((bits, i) => (seen[i]! |= bits));
+    const limits = { eventsMax: PATIENCE * events + EVENTS_SPARE, stepsMax: PATIENCE * steps + STEPS_SPARE };
+    return [{ ...trial, ...limits, digest, seen: outcome.seen! }];
+  };
+  const tryMutant = async (mutant: number, trials: readonly Baseline[]): Promise<void> => {
+    const plain = trials.map(({ seen: _seen, digest: _digest, ...trial }) => trial);
+    let outcomes: readonly TrialOutcome[];
+    try {
+      outcomes = await pool.run({ kind: 'trials', targets, mutant, trials: plain });
+    } catch (error) {
+      if (!(error instanceof StrayHandler)) throw error;
+      killers.set(mutant, killerOf(trials[error.seedIndex]!, error.property, error.message));
+      return;
+    }
+    runs += outcomes.length;
+    outcomes.forEach(({ verdict, property, message, digest }, i) => {
+      if (digest !== trials[i]!.digest) changed.add(mutant);
+      if (verdict === 'violation') killers.set(mutant, killerOf(trials[i]!, property!, message!));
+    });
+  };
+
+  const tried = new Set<number>();
+  // Most mutants that can be killed are killed by the first seed of some scenario.
+  for (let seed = 1; seed <= seeds; seed++) {
+    const left = chosen.filter((mutant) => !killers.has(mutant));
+    const trials = scenarios.flatMap(({ hasSwarm }, scenario) =>
+      hasSwarm || seed === 1 ? [{ ...UNLIMITED, scenario, seed: `${seed}` }] : [],
+    );
+    if (left.length === 0 || trials.length === 0) break;
+    const baselines = (await inTurn(trials, workers, interrupted, baselineOf)).flat();
+    // The cheapest runs first.
+    baselines.sort((a, b) => a.stepsMax - b.stepsMax);
+    await inTurn(left, workers, interrupted, async (mutant) => {
+      const relevant = baselines.filter((one) => (one.seen[mutant]! & SEEN.differs) !== 0);
+      // Survivors of all first seeds run once at both speeds.
+      const both = seed === 2;
+      if (relevant.length > 0) await tryMutant(mutant, [{ ...relevant[0]!, both }, ...relevant.slice(1)]);
+      if (!interrupted()) tried.add(mutant);
+      progress(tried.size, killers.size);
+    });
+  }
+
+  const fates = chosen
+    .filter((mutant) => isOfHandlers(mutants, mutant, seen))
+    .map((mutant): Fate => {
+      const by = killers.get(mutant) ?? null;
+      const survived = changed.has(mutant) ? 'unnoticed' : 'without-effect';
+      const known = (seen[mutant]! & SEEN.byHandler) === 0 ? 'never-run' : survived;
+      return { mutant: mutants[mutant]!, by, fate: by !== null ? 'killed' : tried.has(mutant) ? known : 'open' };
+    });
+  return { fates, runs };
+}
+
+const UNLIMITED = { eventsMax: 10_000_000, stepsMax: Infinity, both: false };
+
+/** Does the same for each item, several at a time, up to an interruption. */
+async function inTurn<T, R>(
+  items: readonly T[],
+  workers: number,
+  interrupted: () => boolean,
+  work: (item: T) => Promise<R>,
+): Promise<R[]> {
+  const results: R[] = [];
+  let next = 0;
+  const worker = async (): Promise<void> => {
+    while (next < items.length && !interrupted()) {
+      const at = next++;
+      results[at] = await work(items[at]!);
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(workers, items.length) }, worker));
+  return results.filter((one) => one !== undefined);
+}
+
+/**
+ * Invariants, roles and scenarios are in the same files, and are no code of the protocol. Code that nothing has executed belongs with
+ * what is next to it: the innermost function of which something is known, or the file.
+ */
+function isOfHandlers(mutants: readonly Mutant[], index: number, seen: Uint8Array): boolean {
+  const own = seen[index]!;
+  if ((own & SEEN.byHandler) !== 0) return true;
+  if ((own & SEEN.elsewhere) !== 0) return false;
+  const { file, functions } = mutants[index]!;
+  const inFile = mutants.flatMap((one, i) => (one.file === file ? [{ functions: one.functions, bits: seen[i]! }] : []));
+  for (const place of functions) {
+    const bits = inFile.reduce((all, one) => (one.functions.includes(place) ? all | one.bits : all), 0);
+    if (bits !== 0) return (bits & SEEN.byHandler) !== 0;
+  }
+  return inFile.some(({ bits }) => (bits & SEEN.byHandler) !== 0);
+}

@@ -1,0 +1,54 @@
+import type { HostServices } from '../../engine/index.js';
+import { SHARED, type Job } from '../pool/jobs.js';
+import { awaitLateHandlers } from '../pool/late-handlers.js';
+import { loadMutants, type Mutable } from './load-mutants.js';
+import type { MutantList } from './mutant.js';
+import { NONE } from './switches.js';
+import { attempt, type TrialOutcome } from './trial.js';
+
+type TrialsJob = Extract<Job, { kind: 'trials' }>;
+
+let loaded: { readonly key: string; readonly mutable: Mutable } | undefined;
+
+/** All jobs of a thread are about one protocol, whose code is loaded once. */
+export async function mutableOf(targets: readonly string[]): Promise<Mutable> {
+  const key = JSON.stringify(targets);
+  if (loaded?.key !== key) loaded = { key, mutable: await loadMutants(targets) };
+  return loaded.mutable;
+}
+
+export function listOf({ scenarios, mutants }: Mutable): MutantList {
+  const named = scenarios.map(({ file, name, swarm }) => ({ name: file ?? name, hasSwarm: swarm !== undefined }));
+  return { scenarios: named, mutants };
+}
+
+/** Runs seeds with one mutant, or none, up to the first that kills it, or until the main thread asks for an end. */
+export async function executeTrials(
+  { mutant, trials }: TrialsJob,
+  { scenarios, mutants, switches }: Mutable,
+  host: HostServices,
+  progress: Int32Array,
+): Promise<TrialOutcome[]> {
+  const outcomes: TrialOutcome[] = [];
+  for (const [i, trial] of trials.entries()) {
+    if (Atomics.load(progress, SHARED.stop) === 1) break;
+    Atomics.store(progress, SHARED.seed, i);
+    switches.choose(mutant, mutants.length, trial.stepsMax);
+    const outcome = attemptWith(mutant, scenarios[trial.scenario]!, trial, host);
+    await awaitLateHandlers();
+    outcomes.push({ ...outcome, steps: switches.steps, seen: mutant === NONE ? switches.seen : null });
+    if (outcome.verdict === 'violation') break;
+  }
+  return outcomes;
+}
+
+/** A mutant may give clients answers that no check can read, or break the engine's own rules. */
+function attemptWith(mutant: number, ...given: Parameters<typeof attempt>): ReturnType<typeof attempt> {
+  try {
+    return attempt(...given);
+  } catch (error) {
+    if (mutant === NONE) throw error;
+    const { name, message } = error as Error;
+    return { verdict: 'violation', property: name, message, digest: null, events: 0 };
+  }
+}

@@ -1,0 +1,19 @@
+import { parentPort, workerData } from 'node:worker_threads';
+import { carried } from './serialize-error.js';
+import { executeCheck } from '../jobs/check-job.js';
+import { SHARED, type Job, type WorkerMessage } from './jobs.js';
+import { threadNumber } from './thread-time.js';
+
+/** The thread that checks histories. It loads neither protocols nor scenarios, which would take longer than most checks. */
+
+const { progress } = workerData as { readonly progress: Int32Array };
+const port = parentPort!;
+const say = (message: WorkerMessage): void => port.postMessage(message);
+
+Atomics.store(progress, SHARED.thread, threadNumber());
+port.on('message', (job: Extract<Job, { kind: 'check' }>) => {
+  executeCheck(job, () => Atomics.load(progress, SHARED.stop) === 1).then(
+    (result) => say({ type: 'result', result }),
+    (error: unknown) => say({ type: 'error', error: carried(error) }),
+  );
+});

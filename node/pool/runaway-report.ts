@@ -1,0 +1,23 @@
+import type { Settings } from '../../scenarios/index.js';
+import { StrayHandler } from './pool.js';
+import type { StrayReport } from '../../cli/reports.js';
+
+/** What there is to tell of a run in which a handler did not end when it ought to have. Other errors pass. */
+export function strayReport(
+  error: unknown,
+  run: { readonly scenario: string; readonly seed: string; readonly bug?: string; readonly settings: Settings },
+  reproduce: string,
+): StrayReport {
+  if (!(error instanceof StrayHandler)) throw error;
+  return {
+    kind: 'stray',
+    scenario: run.scenario,
+    seed: run.seed,
+    ...(run.bug === undefined ? {} : { bug: run.bug }),
+    verdict: 'violation',
+    expected: false,
+    digest: null,
+    violations: [{ property: error.property, message: error.message }],
+    reproduce,
+  };
+}

@@ -1,0 +1,34 @@
+import type { SeedOutcome } from '../../fuzz/index.js';
+import { NO_FAULTS } from '../../fuzz/fault-tally.js';
+import { reproOf } from '../../fuzz/repro.js';
+import { withSettings } from '../../scenarios/index.js';
+import { drawSwarm } from '../../scenarios/swarm.js';
+import { loadScenario } from '../loading/load.js';
+import type { Settings } from '../../cli/options.js';
+import type { StrayHandler } from './pool.js';
+
+/** What became of a seed in which a handler did not end when it ought to have: told from outside, as the worker that ran it is gone. */
+export async function strayOutcome(
+  target: string,
+  settings: Settings,
+  seed: string,
+  bug: string | undefined,
+  error: StrayHandler,
+): Promise<SeedOutcome> {
+  const loaded = await loadScenario(target);
+  if (loaded.kind === 'experiment') throw error;
+  const scenario = withSettings(loaded, settings);
+  const swarm = drawSwarm(scenario, seed);
+  const { property } = error;
+  return {
+    seed,
+    verdict: 'violation',
+    property,
+    message: error.message,
+    digest: null,
+    events: 0,
+    faults: NO_FAULTS,
+    marks: {},
+    repro: reproOf({ scenario, seed, bug, property, digest: null }, settings, swarm.added),
+  };
+}

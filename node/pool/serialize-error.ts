@@ -1,0 +1,15 @@
+import { CheckError } from '../../checkers/index.js';
+import { UsageError } from '../../engine/errors.js';
+import { LateHandler } from './late-handlers.js';
+import type { CarriedError } from './jobs.js';
+
+/** An error as it goes from one thread to another. */
+export function carried(error: unknown): CarriedError {
+  if (error instanceof UsageError || error instanceof CheckError) {
+    const { code, message, hint } = error;
+    return { kind: 'usage', code, message, ...(hint === undefined ? {} : { hint }) };
+  }
+  const { message, stack } = error instanceof Error ? error : new Error(String(error));
+  if (error instanceof LateHandler) return { kind: 'late', code: 'no-waiting', message };
+  return { kind: 'internal', code: 'internal', message, ...(stack === undefined ? {} : { stack }) };
+}

@@ -1,0 +1,112 @@
+import { parentPort, workerData } from 'node:worker_threads';
+import type { HostServices } from '../../engine/index.js';
+import { awaitLateHandlers, listenForLateHandlers } from './late-handlers.js';
+import { carried } from './serialize-error.js';
+import { LOADING, SHARED, type Job, type WorkerMessage } from './jobs.js';
+import { loadScenario } from '../loading/load.js';
+import { keepFromTheProcess } from './protocol-process.js';
+import { executeRun } from '../jobs/run-job.js';
+import { threadNumber } from './thread-time.js';
+
+/** Checks of histories have a thread of their own kind, which has less to load: `check-worker.ts`. */
+type RunningJob = Exclude<Job, { kind: 'check' }>;
+
+/** The thread that runs: one job after the other, watched from the main thread through shared memory. */
+
+const { progress } = workerData as { readonly progress: Int32Array };
+const port = parentPort!;
+// Taken now: `verify` makes the global one throw.
+const now = performance.now.bind(performance);
+const say = (message: WorkerMessage): void => port.postMessage(message);
+
+/** Each is told to the main thread once: a message costs as much as dozens of steps, and every seed has the same handlers. */
+const handlerKeys = new Map<string, number>();
+
+function keyOf(handler: string): number {
+  let key = handlerKeys.get(handler);
+  if (key === undefined) {
+    key = handlerKeys.size + 1;
+    handlerKeys.set(handler, key);
+    say({ type: 'announce', key, handler });
+  }
+  return key;
+}
+
+const host: HostServices = { now, progress, keyOf };
+
+/** What a scenario's file does at its top may never end. */
+async function underWatch<T>(loaded: () => Promise<T>): Promise<T> {
+  Atomics.store(progress, SHARED.handler, LOADING);
+  try {
+    return await loaded();
+  } finally {
+    Atomics.store(progress, SHARED.handler, 0);
+  }
+}
+
+const load: typeof loadScenario = (target, source) => underWatch(() => loadScenario(target, source));
+
+Atomics.store(progress, SHARED.thread, threadNumber());
+keepFromTheProcess(
+  () => Atomics.load(progress, SHARED.handler) !== 0,
+  (text) => say({ type: 'printed', text }),
+);
+listenForLateHandlers();
+port.on('message', (job: RunningJob) => {
+  void finished(job).then(
+    (result) => say({ type: 'result', result }),
+    (error: unknown) => say({ type: 'error', error: carried(error) }),
+  );
+});
+
+async function finished(job: RunningJob): Promise<unknown> {
+  const result = await execute(job);
+  await awaitLateHandlers();
+  return result;
+}
+
+/** Each kind of job has code of its own, which is loaded for the first one. */
+async function execute(job: RunningJob): Promise<unknown> {
+  switch (job.kind) {
+    case 'run':
+      return executeRun(job, load, host, (done, time) => say({ type: 'progress', done, ...(time && { time }) }));
+    case 'replay':
+      return (await import('../jobs/replay-job.js')).executeReplay(job, load, host);
+    case 'verify':
+      return (await import('../jobs/verify-job.js')).executeVerify(job, load, host);
+    case 'seeds':
+      return (await import('../jobs/seeds-job.js')).executeSeeds(job, load, host, progress);
+    case 'repros':
+      return (await import('../jobs/repros-job.js')).runRepros(job.repros, load, host);
+    case 'write-out':
+      return (await import('../jobs/repros-job.js')).writeOutRepro(job.repro, load, host);
+    case 'chain':
+      return (await import('../jobs/repros-job.js')).chainOfRepro(job.repro, load, host);
+    case 'event':
+      return (await import('../jobs/repros-job.js')).eventOfRepro(job.repro, job.event, load, host);
+    case 'confirm':
+      return (await import('../jobs/repros-job.js')).confirmRepro(job.repro, load, host);
+    case 'cap': {
+      const { capStores, measureCap } = await import('../../scenarios/index.js');
+      // The watch looks at handlers that run; here no host is handed on, as every protocol is ours.
+      return measureCap(capStores[job.store]!, job.seeds, (done) => say({ type: 'progress', done }));
+    }
+    case 'zoo':
+      return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, (done) => say({ type: 'progress', done }));
+    case 'script':
+      return (await import('../jobs/script-job.js')).executeScript(job, load, host);
+    case 'follow':
+      return (await import('../jobs/follow-job.js')).executeFollow(job, load, host);
+    case 'submission': {
+      const { examineSubmission } = await import('../grade/submission-job.js');
+      return underWatch(() => examineSubmission(job.file));
+    }
+    case 'mutants':
+    case 'trials': {
+      const { executeTrials, listOf, mutableOf } = await import('../mutate/mutant-job.js');
+      const mutable = await underWatch(() => mutableOf(job.targets));
+      if (job.kind === 'trials') return executeTrials(job, mutable, host, progress);
+      return listOf(mutable);
+    }
+  }
+}

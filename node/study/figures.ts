@@ -1,0 +1,65 @@
+import { configurationText } from '../../visualizer/paper/configuration-text.js';
+import type { Estimate } from '../../visualizer/paper/estimate.js';
+import type { FigureRow, FigureTable } from '../../visualizer/paper/figures.js';
+import { csvLine } from '../../cli/csv.js';
+import type { ExperimentRunReport } from '../../cli/reports.js';
+import { groupsOf, type ExperimentFigures, type Measured } from './measured.js';
+import type { Study } from './plan.js';
+import { estimateOf, rounded } from './results.js';
+
+export function figuresOf({ source, notes, comparisons }: ExperimentRunReport): ExperimentFigures {
+  const figures = comparisons.map(({ holds: _, measured, ...rest }) => ({
+    ...rest,
+    measured: Number.isFinite(measured) ? measured : null,
+  }));
+  return { source, notes, figures };
+}
+
+/** The figures of each experiment, as means over its seeds. */
+export function sumUpFigures(study: Study, measured: readonly Measured[]): readonly FigureTable[] {
+  return groupsOf(study, measured, 'experiment').map(({ configuration, group }) => {
+    const runs = group.flatMap(({ experiment }) => (experiment === undefined ? [] : [experiment]));
+    const [first] = runs;
+    const byName = new Map<string, ExperimentFigures['figures'][number][]>();
+    for (const figure of runs.flatMap(({ figures }) => figures))
+      byName.set(figure.name, [...(byName.get(figure.name) ?? []), figure]);
+    return {
+      name: configurationText(configuration),
+      source: first?.source ?? '',
+      notes: first?.notes ?? [],
+      rows: [...byName.values()].map(rowOf),
+    };
+  });
+}
+
+/**
+ * What is expected, and how far off a figure may be, can vary a little with the seed: a model is drawn, a tolerance taken from the
+ * sample. All are taken as means, in the same way, so that what is exactly as expected with every seed is so here.
+ */
+function rowOf(figures: ExperimentFigures['figures']): FigureRow {
+  const { name, unit } = figures[0]!;
+  const mean = (values: readonly number[]): number => estimateOf(values)!.mean;
+  const values = figures.flatMap(({ measured }) => (measured === null ? [] : [measured]));
+  const estimate = values.length < figures.length ? null : notNegative(estimateOf(values)!);
+  const from = Math.max(0, mean(figures.map((one) => one.from)));
+  const to = mean(figures.map((one) => one.to));
+  const holds = estimate !== null && estimate.mean >= from && estimate.mean <= to;
+  return { name, unit, expected: mean(figures.map(({ expected }) => expected)), estimate, from, to, holds };
+}
+
+/** Figures are counts, times and shares: neither an interval nor a tolerance of theirs reaches below zero. */
+function notNegative({ mean, low, high }: Estimate): Estimate {
+  return { mean, low: mean < 0 ? low : Math.max(0, low), high };
+}
+
+/** One line a figure. */
+export function* figuresCsv(tables: readonly FigureTable[]): Generator<string> {
+  const columns = ['published', 'measured', 'measured low', 'measured high', 'tolerated from', 'tolerated to'];
+  yield `\ufeff${csvLine(['experiment', 'figure', 'unit', ...columns, 'verdict'])}`;
+  for (const { name: experiment, rows } of tables)
+    for (const { name, unit, expected, estimate, from, to, holds } of rows) {
+      const { mean, low, high } = estimate ?? { mean: null, low: null, high: null };
+      const numbers = [expected, mean, low, high, from, to].map(rounded);
+      yield csvLine([experiment, name, unit, ...numbers, holds ? 'within' : 'outside']);
+    }
+}

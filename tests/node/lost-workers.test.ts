@@ -1,0 +1,55 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { FuzzReport } from '../../cli/campaign-reports.js';
+import { toyScenario, Workplace } from '../cli/workplace.js';
+
+let place: Workplace;
+beforeAll(() => {
+  place = new Workplace();
+});
+afterAll(() => place.remove());
+
+const SOME = '--seed 122 --runs 6 --workers 2';
+const LITTLE_MEMORY = { NODE_OPTIONS: '--max-old-space-size=100' };
+
+/** Of these seeds, in 124. */
+const atTimes = (what: string): string => `if (node.random.integer("luck", 1, 6000) === 1) { ${what} }`;
+
+function fuzz(
+  onTimer: string,
+  seeds: string,
+  env: Readonly<Record<string, string>> = {},
+  outside = '',
+): { readonly status: number | null; readonly report: FuzzReport; readonly stderr: string } {
+  place.write('toy.ts', toyScenario({ onTimer, outside }));
+  const argv = `fuzz toy.ts ${seeds} --keep-going --no-shrink --json`.split(' ');
+  const { status, stdout, stderr } = place.spawn(argv, { env });
+  return { status, report: JSON.parse(stdout) as FuzzReport, stderr };
+}
+
+it('a worker that dies is told with its seed, and the campaign goes on', () => {
+  const { status, report, stderr } = fuzz(atTimes('(process as any).reallyExit(5);'), SOME);
+  expect([status, report.runs, report.failures]).toEqual([3, 6, []]);
+  const reason = 'a bug of splitbrain: the worker thread ended with status 5';
+  expect(report.undecidedFor).toEqual([{ reason, runs: 1, first: '124' }]);
+  expect(stderr).toContain('a bug of ours in seed 124');
+});
+
+it.each([
+  ['never returns', 'for (;;) ;', { SPLITBRAIN_HANG_MS: '500' }],
+  ['allocates without end', 'const all = []; for (;;) all.push(new Array(1000).fill(0));', LITTLE_MEMORY],
+])('a handler that %s is a failure with its seed, and the campaign goes on', (_, what, env) => {
+  const { status, report } = fuzz(atTimes(what), SOME, env);
+  expect([status, report.runs, report.causes.length]).toEqual([1, 6, 1]);
+  expect(report.causes[0]).toMatchObject({ property: 'handlers-return', seeds: ['124'] });
+});
+
+it('a protocol that leaks from run to run fails in no seed, and is told of', () => {
+  const { status, report, stderr } = fuzz(
+    'all.push(new Array(20_000).fill(0));',
+    '--runs 16 --workers 1',
+    LITTLE_MEMORY,
+    'const all: any[] = [];',
+  );
+  expect([status, report.runs, report.undecided]).toEqual([0, 16, 0]);
+  expect(stderr).toMatch(/a worker ended in seed \d+, which runs without the seeds before it: does the protocol keep /);
+});

@@ -1,0 +1,40 @@
+import { Worker } from 'node:worker_threads';
+import { expect, it, vi } from 'vitest';
+import { SHARED, type Job, type WorkerMessage } from '../../node/pool/jobs.js';
+import type * as Main from '../../cli/main.js';
+import type { Repro } from '../../fuzz/index.js';
+import { toyScenario, Workplace } from '../cli/workplace.js';
+
+// Before the pool is loaded, which looks at it once.
+vi.hoisted(() => (process.env['SPLITBRAIN_HANG_MS'] = '1000'));
+
+it('a worker tells the name of a handler once, however many seeds it runs', async () => {
+  const progress = new Int32Array(new SharedArrayBuffer(4 * SHARED.length));
+  const worker = new Worker(new URL('../../dist/cli/worker.js', import.meta.url), { workerData: { progress } });
+  const job: Job = { kind: 'seeds', target: 'raft/leader-crash', settings: {}, seeds: ['1', '2', '3'], swarm: true };
+  const announced: string[] = [];
+  const told = await new Promise<WorkerMessage>((resolve) => {
+    worker.on('message', (message: WorkerMessage) => {
+      if (message.type === 'announce') announced.push(message.handler);
+      else resolve(message);
+    });
+    worker.postMessage(job);
+  });
+  await worker.terminate();
+
+  expect(told.type).toBe('result');
+  expect(announced).toContain(`raft's onMessage.AppendEntries at n1`);
+  expect(new Set(announced).size).toBe(announced.length);
+});
+
+it('a job that writes a run down ends if a handler never returns', async () => {
+  const { Pool } = (await import(new URL('../../dist/cli/main.js', import.meta.url).href)) as typeof Main;
+  const place = new Workplace();
+  const pool = new Pool();
+  const file = place.path(place.write('hang.ts', toyScenario({ onMessage: 'for (;;) ;' })));
+  const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: 'toy', file, seed: '1' };
+  for (const kind of ['write-out', 'chain'] as const)
+    await expect(pool.run({ kind, repro })).rejects.toThrow(/onMessage\.Ping at n\d loops for ever/);
+  await pool.close();
+  await place.remove();
+});

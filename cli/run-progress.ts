@@ -1,5 +1,5 @@
 import { formatLongDuration, US_PER_SECOND, type Micros } from '../engine/time.js';
-import { grouped } from './screens/layout.js';
+import { grouped } from '../report/text/layout.js';
 import type { Terminal } from './terminal.js';
 
 /** A bar that comes and goes at once only flickers. */

@@ -1,6 +1,6 @@
 import { reportOf } from '../node/jobs/run-job.js';
-import { widthOf } from '../cli/screens/layout.js';
-import { runScreen } from '../cli/screens/run-screen.js';
+import { widthOf } from '../report/text/layout.js';
+import { runScreen } from '../report/text/run-screen.js';
 import { terminalOf, type Terminal } from '../cli/terminal.js';
 import { runRepro, type Repro } from '../fuzz/index.js';
 import type { Scenario } from '../scenarios/index.js';

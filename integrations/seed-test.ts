@@ -1,6 +1,6 @@
 import { quoted } from '../fuzz/typescript-text.js';
-import { wrapped } from '../cli/screens/layout.js';
-import { shrunkLine } from '../cli/screens/fuzz-screen.js';
+import { wrapped } from '../report/text/layout.js';
+import { shrunkLine } from '../report/text/fuzz-screen.js';
 import { shown } from '../node/files/files.js';
 import { seedsFrom } from '../node/campaign/seeds.js';
 import type { Terminal } from '../cli/terminal.js';

@@ -1,4 +1,4 @@
 /* What programs import as `splitbrain/checkers`: the room, and pictures of its verdicts. */
 
 export * from '../checkers/index.js';
-export { evidenceSvg } from '../visualizer/paper/evidence-svg.js';
+export { evidenceSvg } from '../report/html/evidence-svg.js';

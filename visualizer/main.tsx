@@ -1,5 +1,5 @@
 import { render } from 'preact';
-import { LESSON_ELEMENT_ID, RUN_ELEMENT_ID, type OwnLesson } from './embed/embed-run.js';
+import { LESSON_ELEMENT_ID, RUN_ELEMENT_ID, type OwnLesson } from '../report/embed/embed-run.js';
 import { readEmbeddedRun } from './source/embedded-run.js';
 import { EngineInPage } from './source/engine-in-page.js';
 import { askedFor } from './source/address.js';

@@ -7,8 +7,8 @@ import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { checkOutputs, writeWhole } from '../../node/files/files.js';
 import { capSeedsOption, seedOption } from '../options.js';
-import type { CapListing, CapRow } from '../cap-report.js';
-import { capScreen } from '../screens/cap-screen.js';
+import type { CapListing, CapRow } from '../../report/json/cap-report.js';
+import { capScreen } from '../../report/text/cap-screen.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
 
 interface CapFlags {
@@ -45,7 +45,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
       context.terminal.settle();
       const shown = names.length === 0 || names.includes(CONTROL) ? reports : reports.slice(0, -1);
       if (flags.html !== undefined) {
-        const { capPage } = await import('../../visualizer/paper/cap-page.js');
+        const { capPage } = await import('../../report/html/cap-page.js');
         writeWhole(flags.html, [capPage(shown)]);
       }
       const control = reports.at(-1)!.cuts.some(({ verdict }) => verdict === 'refuted');

@@ -7,7 +7,7 @@ import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import type { CheckFlags } from '../../node/pool/jobs.js';
 import { HISTORY_ENDINGS, memoryOption, stepsOption, timeOption, valueOption } from '../options.js';
-import { widthOf } from '../screens/layout.js';
+import { widthOf } from '../../report/text/layout.js';
 import { standardInput } from '../../node/files/text-pieces.js';
 
 const PAIRS = '  values were taken for pairs [key value], as in independent tests; if they are not: --no-independent';

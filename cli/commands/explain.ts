@@ -9,8 +9,8 @@ import { EXIT, type ExitCode } from '../exit.js';
 import { explained } from '../../node/campaign/explaining.js';
 import { checkOutputs, readText, writeWhole } from '../../node/files/files.js';
 import { workersOption } from '../options.js';
-import { explainScreen } from '../screens/explain-screen.js';
-import { label } from '../screens/layout.js';
+import { explainScreen } from '../../report/text/explain-screen.js';
+import { label } from '../../report/text/layout.js';
 import { noFailure, reproHost, SHRINK_RUNS, shrinkOnWorkers } from '../../node/campaign/shrinking.js';
 
 interface ExplainFlags {
@@ -62,7 +62,7 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   const sufficient = given.plan === undefined ? await setsOf(given, workers, context) : undefined;
   const explanation: Explanation = { ...part, ...(sufficient && { sufficient }) };
   if (html !== undefined) {
-    const { explainPage } = await import('../../visualizer/paper/explain-page.js');
+    const { explainPage } = await import('../../report/html/explain-page.js');
     writeWhole(html, [explainPage(explanation, small.repro)]);
   }
   if (flags.mermaid === true) terminal.out(mermaidOf({ links: explanation.chain, message: explanation.message }));

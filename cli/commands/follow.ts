@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import type { FollowReport } from '../follow-report.js';
-import { coverageLines } from '../screens/coverage-lines.js';
-import { counted } from '../screens/layout.js';
-import { legibleReport } from '../screens/legible-report.js';
+import type { FollowReport } from '../../report/json/follow-report.js';
+import { coverageLines } from '../../report/text/coverage-lines.js';
+import { counted } from '../../report/text/layout.js';
+import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../terminal.js';
 
 interface FollowFlags {

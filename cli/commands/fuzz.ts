@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import { runCampaign } from '../../fuzz/campaign.js';
-import { addedReport } from '../added-report.js';
+import { addedReport } from '../../report/json/added-report.js';
 import { CampaignFile } from '../../node/campaign/campaign-file.js';
 import { CampaignFolder } from '../../node/campaign/campaign-folder.js';
 import { campaignKey, campaignName, type Shard } from '../../node/campaign/campaign-key.js';
@@ -19,17 +19,17 @@ import {
   workersOption,
   type Settings,
 } from '../options.js';
-import { BUG_HELP, withPlantedBug } from '../planted-bug.js';
+import { BUG_HELP, withPlantedBug } from '../../report/planted-bug.js';
 import { fuzzReport } from '../../node/campaign/fuzz-report.js';
-import type { FuzzReport } from '../campaign-reports.js';
+import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { ReproFiles, type SavedFailure } from '../../node/campaign/repro-files.js';
 import { SeedRunner } from '../../node/campaign/seed-runner.js';
 import { shrinkFailures } from '../../node/campaign/shrink-failures.js';
-import { addedLines } from '../screens/added-lines.js';
-import { fuzzProgress, fuzzScreen, shrunkLine } from '../screens/fuzz-screen.js';
-import { strayScreen } from '../screens/stray-screen.js';
-import { label, widthOf } from '../screens/layout.js';
-import { runScreen, withoutCauses } from '../screens/run-screen.js';
+import { addedLines } from '../../report/text/added-lines.js';
+import { fuzzProgress, fuzzScreen, shrunkLine } from '../../report/text/fuzz-screen.js';
+import { strayScreen } from '../../report/text/runaway-screen.js';
+import { label, widthOf } from '../../report/text/layout.js';
+import { runScreen, withoutCauses } from '../../report/text/run-screen.js';
 import { seedSeries } from '../../node/campaign/seeds.js';
 
 interface FuzzFlags {

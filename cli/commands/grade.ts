@@ -5,7 +5,7 @@ import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { checkFolder, checkOutputs, writeWhole } from '../../node/files/files.js';
 import { seedOption, seedsOption, workersOption } from '../options.js';
-import { shellWord } from '../reproduce.js';
+import { shellWord } from '../../report/reproduce.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
 
 interface GradeFlags {
@@ -64,7 +64,7 @@ async function grade(folder: string, flags: GradeFlags, context: CommandContext)
   const options = { seeds: seedsFrom(flags.seed, flags.seeds), workers, out, asTyped: typedBy(flags) };
   const report = await gradeClass(files, exercise, options, context);
   if (csv !== undefined) writeWhole(csv, [(await import('../../node/grade/csv.js')).gradeCsv(report)]);
-  const { gradeScreen } = await import('../screens/grade-screen.js');
+  const { gradeScreen } = await import('../../report/text/grade-screen.js');
   terminal.out(
     flags.json === true ? JSON.stringify(report, null, 2) : gradeScreen(report, files.students.length, terminal),
   );

@@ -94,7 +94,7 @@ async function importFiles(files: readonly string[], flags: ImportFlags, termina
   const begun = await beginningOf(text);
   const beginning = linesAtMost(linesOf(begun), BEGINNING_LINES);
   const isMatrix = flags.as === undefined && isLatencyMatrix(beginning);
-  const { historyImport, isHistory } = await import('../history-import.js');
+  const { historyImport, isHistory } = await import('./history-import.js');
   const ofOneFile = isHistory(beginning, flags) ? historyImport : isMatrix ? latenciesOf : null;
   if (ofOneFile !== null && files.length > 1)
     throw new UsageError('record', 'only records of failures are read from several files');
@@ -174,7 +174,7 @@ async function failuresOf(
 ): Promise<Imported> {
   const { readRecordStream } = await import('../../node/files/record-file.js');
   const { summariseRecord } = await import('../../records/summary.js');
-  const { recordScreen } = await import('../screens/record-screen.js');
+  const { recordScreen } = await import('../../report/text/record-screen.js');
   const record = await readRecordStream(text, file, more, await readOptions(flags));
   const name = more.length === 0 ? shown(file) : `${shown(file)} and ${more.length} more`;
   const summary = summariseRecord(record);
@@ -211,7 +211,7 @@ async function latenciesOf(
   { nodes, roundTrip }: ImportFlags,
 ): Promise<Imported> {
   const { linksAt, readLatencies, summariseLatencies } = await import('../../records/latencies.js');
-  const { latencyScreen } = await import('../screens/record-screen.js');
+  const { latencyScreen } = await import('../../report/text/record-screen.js');
   const pieces: string[] = [];
   for await (const piece of text) pieces.push(piece);
   const lines = [...linesOf(pieces)].filter((line) => line.trim() !== '');

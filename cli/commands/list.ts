@@ -6,10 +6,10 @@ import { describeRule, optionRuleOf } from '../../engine/protocol/valid-options.
 import { nearest } from '../../scenarios/nearest.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import type { Listing } from '../reports.js';
-import { showingLine } from '../planted-bug.js';
-import { Search } from '../search.js';
-import { listScreen } from '../screens/list-screen.js';
+import type { Listing } from '../../report/json/reports.js';
+import { showingLine } from '../../report/planted-bug.js';
+import { Search } from './text-search.js';
+import { listScreen } from '../../report/text/list-screen.js';
 
 export function addList(program: Command, { terminal }: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -39,7 +39,7 @@ Examples:
 /** @param judgeFound is there a model or a level of this name? Otherwise a text that nothing else has is an error. */
 async function listingOf(text: string | undefined, judgeFound: boolean): Promise<Listing> {
   const { catalogue, protocols } = await import('../../scenarios/index.js');
-  const { CONSISTENCY, MODELS } = await import('../judges.js');
+  const { CONSISTENCY, MODELS } = await import('./checker-names.js');
   const search = text === undefined ? undefined : new Search(text);
   const bugNames = protocols.flatMap(({ bugs }) => Object.keys(bugs));
   // A name asks for what has that name. Any other text may also stand in what there is to say of something.
@@ -93,7 +93,7 @@ function optionsOf(protocol: AnyProtocol): Listing['protocols'][number]['options
 
 /** Models and levels, of which a listing always has all. */
 async function judgesFound(text: string | undefined): Promise<Listing['models']> {
-  const { CONSISTENCY, MODELS } = await import('../judges.js');
+  const { CONSISTENCY, MODELS } = await import('./checker-names.js');
   const search = text === undefined ? undefined : new Search(text);
   const all = [...MODELS, ...CONSISTENCY];
   return all.filter(({ name, summary }) => search === undefined || search.inName(name) || search.inTexts(summary));

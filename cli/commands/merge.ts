@@ -9,9 +9,9 @@ import { EXIT, type ExitCode } from '../exit.js';
 import { checkFolder } from '../../node/files/files.js';
 import { fuzzReport } from '../../node/campaign/fuzz-report.js';
 import type { KeptCampaign } from '../../node/campaign/stored-campaign.js';
-import type { MergeReport } from '../campaign-reports.js';
+import type { MergeReport } from '../../report/json/campaign-reports.js';
 import { ReproFiles } from '../../node/campaign/repro-files.js';
-import { mergeScreen } from '../screens/merge-screen.js';
+import { mergeScreen } from '../../report/text/merge-screen.js';
 import { seedSeries } from '../../node/campaign/seeds.js';
 
 interface MergeFlags {

@@ -95,7 +95,7 @@ async function mutate(targets: readonly string[], flags: MutateFlags, context: C
     seconds: (performance.now() - begun) / 1_000,
     interrupted: interrupted(),
   };
-  const { mutateScreen } = await import('../screens/mutate-screen.js');
+  const { mutateScreen } = await import('../../report/text/mutate-screen.js');
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : mutateScreen(report, terminal));
   if (report.interrupted) return EXIT.interrupted;
   return surviving > 0 || report.stale.length > 0 ? EXIT.violation : EXIT.ok;

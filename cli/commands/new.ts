@@ -5,8 +5,8 @@ import { UsageError } from '../../engine/errors.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { writeWhole } from '../../node/files/files.js';
-import { lessonToStart } from '../new-lesson.js';
-import { newProtocolFiles } from '../new-protocol.js';
+import { lessonToStart } from '../templates/new-lesson.js';
+import { newProtocolFiles } from '../templates/new-protocol.js';
 
 const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 

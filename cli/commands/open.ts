@@ -9,7 +9,7 @@ import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { endingOf, readText } from '../../node/files/files.js';
 import { pageHtml } from '../../node/files/page-html.js';
-import { BUG_HELP, withPlantedBug } from '../planted-bug.js';
+import { BUG_HELP, withPlantedBug } from '../../report/planted-bug.js';
 import { portOption, seedOption, settingOption, type Settings } from '../options.js';
 
 interface OpenFlags {
@@ -87,7 +87,7 @@ async function pageFor(target: string | undefined, flags: OpenFlags, context: Co
   }
   const { readLesson } = await import('../../visualizer/lesson/read-lesson.js');
   const { checkRuns } = await import('../../visualizer/lesson/check-runs.js');
-  const { embedLesson } = await import('../../visualizer/embed/embed-run.js');
+  const { embedLesson } = await import('../../report/embed/embed-run.js');
   const text = (): string => readText(target);
   checkRuns(readLesson(text(), target), target);
   return () => embedLesson(pageHtml(), { file: basename(target), text: text() });

@@ -5,10 +5,10 @@ import { ACTIONS, MESSAGES } from '../../scenarios/script/actions.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { readText, writeWhole } from '../../node/files/files.js';
-import type { ScriptReport } from '../script-report.js';
-import { coverageLines } from '../screens/coverage-lines.js';
-import { counted } from '../screens/layout.js';
-import { legibleReport } from '../screens/legible-report.js';
+import type { ScriptReport } from '../../report/json/script-report.js';
+import { coverageLines } from '../../report/text/coverage-lines.js';
+import { counted } from '../../report/text/layout.js';
+import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../terminal.js';
 
 interface ScriptFlags {

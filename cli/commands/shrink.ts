@@ -6,10 +6,10 @@ import { whyItFails } from '../../node/campaign/explaining.js';
 import { checkOutputs, readText } from '../../node/files/files.js';
 import { countOption, workersOption } from '../options.js';
 import { shrunkName, writeAside, writeRepro } from '../../node/campaign/repro-files.js';
-import type { ShrinkReport } from '../reports.js';
-import { runScreen, withoutCauses } from '../screens/run-screen.js';
-import { shrunkLine } from '../screens/fuzz-screen.js';
-import { label, widthOf } from '../screens/layout.js';
+import type { ShrinkReport } from '../../report/json/reports.js';
+import { runScreen, withoutCauses } from '../../report/text/run-screen.js';
+import { shrunkLine } from '../../report/text/fuzz-screen.js';
+import { label, widthOf } from '../../report/text/layout.js';
 import { SHRINK_RUNS, shrinkOnWorkers, whyNotSmaller } from '../../node/campaign/shrinking.js';
 import { checkTestName, writeTest } from '../../node/files/test-file.js';
 

@@ -34,7 +34,7 @@ Example, published.yaml:
     .action(async (file: string, flags: StudyFlags) => {
       const { readStudy } = await import('../../node/study/plan.js');
       const { runStudy } = await import('../../node/study/run-study.js');
-      const { studyScreen } = await import('../screens/study-screen.js');
+      const { studyScreen } = await import('../../report/text/study-screen.js');
       const text = readText(file);
       const study = readStudy(text, shown(file));
       const folder = flags.out ?? file.replace(/\.\w+$/, '');

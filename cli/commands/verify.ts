@@ -3,10 +3,10 @@ import { legible } from '../../checkers/report/legible.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { seedOption, seedsOption, settingOption, type Settings } from '../options.js';
-import { BUG_HELP, withPlantedBug } from '../planted-bug.js';
+import { BUG_HELP, withPlantedBug } from '../../report/planted-bug.js';
 import { StrayHandler } from '../../node/pool/pool.js';
-import type { VerifyReport } from '../reports.js';
-import { legibleReport } from '../screens/legible-report.js';
+import type { VerifyReport } from '../../report/json/reports.js';
+import { legibleReport } from '../../report/text/legible-report.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
 import { standardInput } from '../../node/files/text-pieces.js';
 

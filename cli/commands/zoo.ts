@@ -6,12 +6,12 @@ import { nearest } from '../../scenarios/nearest.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { countOption, seedOption, workersOption } from '../options.js';
-import { zooMarkdown, zooScreen } from '../screens/zoo-screen.js';
-import { counted } from '../screens/layout.js';
+import { zooMarkdown, zooScreen } from '../../report/text/zoo-screen.js';
+import { counted } from '../../report/text/layout.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
 import { SHRINK_RUNS } from '../../node/campaign/shrinking.js';
-import type { ZooReport, ZooRow } from '../zoo-report.js';
-import { isWrong } from '../zoo-verdict.js';
+import type { ZooReport, ZooRow } from '../../report/json/zoo-report.js';
+import { isWrong } from '../../report/json/zoo-verdict.js';
 
 interface ZooFlags {
   readonly budget: number;

@@ -5,7 +5,7 @@ import { neededParts } from '../../fuzz/explain/needed.js';
 import { turningPoint } from '../../fuzz/explain/turning-point.js';
 import type { CommandContext } from '../../cli/context.js';
 import { readText } from '../files/files.js';
-import { explanationLines } from '../../cli/screens/explain-screen.js';
+import { explanationLines } from '../../report/text/explain-screen.js';
 import { nothingIfStray, reproHost } from './shrinking.js';
 
 interface ExplainingOptions {

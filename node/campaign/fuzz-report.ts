@@ -2,11 +2,11 @@ import { byCause } from '../../fuzz/causes.js';
 import { whyCampaignUndecided } from '../../fuzz/check-tally.js';
 import type { CampaignState } from '../../fuzz/index.js';
 import { notCheckedIn } from '../../scenarios/coverage.js';
-import { addedReport } from '../../cli/added-report.js';
+import { addedReport } from '../../report/json/added-report.js';
 import type { CampaignKey } from './campaign-key.js';
-import type { FuzzReport } from '../../cli/campaign-reports.js';
+import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import type { SavedFailure } from './repro-files.js';
-import { commandLine, fileLines } from '../../cli/reproduce.js';
+import { commandLine, fileLines } from '../../report/reproduce.js';
 import type { SmallFailure } from './shrink-failures.js';
 
 /** Below it, 3/n is no good approximation, and nothing to rely on. */

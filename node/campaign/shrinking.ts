@@ -6,7 +6,7 @@ import type { ShrinkHost } from '../../fuzz/shrink/workers.js';
 import { shrink } from '../../fuzz/shrink/shrink.js';
 import type { CommandContext } from '../../cli/context.js';
 import { StrayHandler } from '../pool/pool.js';
-import { counted } from '../../cli/screens/layout.js';
+import { counted } from '../../report/text/layout.js';
 
 export interface ShrinkingOptions {
   readonly runsMax: number;

@@ -1,4 +1,4 @@
-import { csvLine } from '../../cli/csv.js';
+import { csvLine } from '../../report/csv.js';
 import type { GradedStudent, GradeReport } from './report.js';
 import { tellingGoal } from './decisive-goal.js';
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Explanation } from '../../fuzz/explain/explanation.js';
-import { explainShape } from '../../cli/explain-report.js';
-import { count } from '../../cli/reports.js';
+import { explainShape } from '../../report/json/explain-report.js';
+import { count } from '../../report/json/reports.js';
 
 const goal = z.object({
   goal: z.string(),

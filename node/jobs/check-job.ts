@@ -9,7 +9,7 @@ import { checkOutputs, writeWhole } from '../files/files.js';
 import { writeHistoryFile } from '../files/history-file.js';
 import type { CheckedHistory, CheckFlags, Job } from '../pool/jobs.js';
 import { verdictProgram } from '../files/page-html.js';
-import type { CheckReport } from '../../cli/reports.js';
+import type { CheckReport } from '../../report/json/reports.js';
 import { readRunHistory, type RunHistory } from '../files/jepsen-store-history.js';
 import { recordedSettings } from '../files/jepsen-store-settings.js';
 import { historyIn } from '../files/jepsen-store.js';
@@ -92,11 +92,11 @@ export async function executeCheck(
   const isDrawn = flags.html !== undefined || flags.svg !== undefined || flags.explain === true;
   const data = isDrawn ? evidenceOf(found, read.history) : undefined;
   if (data !== undefined && flags.html !== undefined) {
-    const { verdictPage } = await import('../../visualizer/paper/verdict-page.js');
+    const { verdictPage } = await import('../../report/html/verdict-page.js');
     writeWhole(flags.html, [verdictPage(data, verdictProgram())]);
   }
   if (data !== undefined && flags.svg !== undefined) {
-    const { evidenceSvg } = await import('../../visualizer/paper/evidence-svg.js');
+    const { evidenceSvg } = await import('../../report/html/evidence-svg.js');
     writeWhole(flags.svg, [evidenceSvg(data)]);
   }
   const { takenForPairs } = read;

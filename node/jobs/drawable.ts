@@ -1,4 +1,4 @@
-import { grouped } from '../../cli/screens/layout.js';
+import { grouped } from '../../report/text/layout.js';
 import type { RunOptions, Scenario } from '../../scenarios/index.js';
 import { countEvents } from '../../scenarios/run.js';
 

@@ -1,7 +1,7 @@
 import type { HostServices } from '../../engine/index.js';
 import { followModel } from '../../scenarios/model-trace/follow-model.js';
 import { readText, shown } from '../files/files.js';
-import type { FollowReport } from '../../cli/follow-report.js';
+import type { FollowReport } from '../../report/json/follow-report.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';
 import { protocolOfScript } from '../files/script-file.js';

@@ -1,6 +1,6 @@
 import type { NemesisNote } from '../../checkers/index.js';
 import type { Fault, History, HistoryEvent, Micros, Plain, TraceEvent, Value } from '../../engine/index.js';
-import { leads } from '../../visualizer/embed/leading-role.js';
+import { leads } from '../../report/embed/leading-role.js';
 
 /**
  * What broke, and who led (in a trace of states, which knows roles), as Jepsen's nemesis would write it: from `start-partition` to

@@ -1,5 +1,5 @@
 import { deflateRawSync } from 'node:zlib';
-import { addedReport } from '../../cli/added-report.js';
+import { addedReport } from '../../report/json/added-report.js';
 import { writeHistoryFile } from '../files/history-file.js';
 import { nemesisOf, withNemesis } from './nemesis.js';
 import { evidenceData, type EvidenceData } from '../../checkers/index.js';
@@ -25,18 +25,18 @@ import { timeSpent } from '../../scenarios/time-spent.js';
 import type { Repro } from '../../fuzz/index.js';
 import type { PageParts } from '../../fuzz/page-parts.js';
 import { lastCauses } from '../../fuzz/explain/last-causes.js';
-import type { LatencyPageProps } from '../../visualizer/paper/latency-page.js';
-import { embedLongRun } from '../../visualizer/embed/embed-run.js';
-import { checksReport } from '../../cli/checks-report.js';
+import type { LatencyPageProps } from '../../report/html/latency-page.js';
+import { embedLongRun } from '../../report/embed/embed-run.js';
+import { checksReport } from '../../report/json/checks-report.js';
 import { checkOutputs, withLineEnds, writeWhole } from '../files/files.js';
 import { whyNoPage } from './drawable.js';
 import { pageHtml, verdictProgram } from '../files/page-html.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';
-import { publishedReport } from '../../cli/published-report.js';
-import type { ExperimentRunReport, RunReport } from '../../cli/reports.js';
-import { commandLine, runLines } from '../../cli/reproduce.js';
-import { storyOf, storyOfFaults, STORY_KINDS } from '../../cli/story.js';
+import { publishedReport } from '../../report/json/published-report.js';
+import type { ExperimentRunReport, RunReport } from '../../report/json/reports.js';
+import { commandLine, runLines } from '../../report/reproduce.js';
+import { storyOf, storyOfFaults, STORY_KINDS } from '../../report/story.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
 
@@ -64,7 +64,7 @@ export async function executeRun(
   const inFile = await errorsLocatedIn(scenario.file, job.source);
   const page =
     scenario.history === 'measured' ? await forLatencyPage(job.htmlFile) : await forPage(scenario, job.htmlFile);
-  const { verdictPage } = job.evidenceFile === undefined ? {} : await import('../../visualizer/paper/verdict-page.js');
+  const { verdictPage } = job.evidenceFile === undefined ? {} : await import('../../report/html/verdict-page.js');
   const outputs = {
     ...('latencyPage' in page ? job : inFile(() => drawableOutputs(job, scenario, given, drawnEventsMax))),
     ...page,
@@ -113,7 +113,7 @@ export async function forPage({ file }: Scenario, htmlFile: string | undefined):
 
 /** Of a run whose history is only measured, the page has plots and no events. */
 async function forLatencyPage(htmlFile: string | undefined): Promise<Pick<Outputs, 'latencyPage'>> {
-  return htmlFile === undefined ? {} : import('../../visualizer/paper/latency-page.js');
+  return htmlFile === undefined ? {} : import('../../report/html/latency-page.js');
 }
 
 /** Without the page of a run that is too large for one: that is said before the run, which goes on for its verdict. */

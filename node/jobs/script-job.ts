@@ -4,10 +4,10 @@ import { runScript } from '../../scenarios/script/run-script.js';
 import { checkOutputs, readText, shown } from '../files/files.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';
-import { shellWord } from '../../cli/reproduce.js';
+import { shellWord } from '../../report/reproduce.js';
 import { forPage, reportOf } from './run-job.js';
 import { protocolOfScript } from '../files/script-file.js';
-import type { ScriptReport } from '../../cli/script-report.js';
+import type { ScriptReport } from '../../report/json/script-report.js';
 
 type ScriptJob = Extract<Job, { kind: 'script' }>;
 

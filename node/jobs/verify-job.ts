@@ -12,7 +12,7 @@ import { withSettings } from '../../scenarios/index.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';
 import { withPoisonedGlobals } from './poison.js';
-import type { VerifyReport } from '../../cli/reports.js';
+import type { VerifyReport } from '../../report/json/reports.js';
 
 export async function executeVerify(
   job: Extract<Job, { kind: 'verify' }>,

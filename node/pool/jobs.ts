@@ -3,12 +3,12 @@ import type { Micros } from '../../engine/index.js';
 import type { CausalChain, Outcome, PlacedEvent, Repro, SeedOutcome, WrittenOut } from '../../fuzz/index.js';
 import type { ZooFinding } from '../../fuzz/zoo.js';
 import type { CapReport, Settings } from '../../scenarios/index.js';
-import type { FollowReport } from '../../cli/follow-report.js';
+import type { FollowReport } from '../../report/json/follow-report.js';
 import type { MutantList } from '../mutate/mutant.js';
 import type { Trial, TrialOutcome } from '../mutate/trial.js';
 import type { GivenValue } from '../../cli/options.js';
-import type { CheckReport, ExperimentRunReport, ReplayReport, RunReport, VerifyReport } from '../../cli/reports.js';
-import type { ScriptReport } from '../../cli/script-report.js';
+import type { CheckReport, ExperimentRunReport, ReplayReport, RunReport, VerifyReport } from '../../report/json/reports.js';
+import type { ScriptReport } from '../../report/json/script-report.js';
 
 /** A task for a worker thread. The task and its result are plain data. */
 export type Job =

@@ -1,6 +1,6 @@
 import type { Settings } from '../../scenarios/index.js';
 import { StrayHandler } from './pool.js';
-import type { StrayReport } from '../../cli/reports.js';
+import type { StrayReport } from '../../report/json/reports.js';
 
 /** What there is to tell of a run in which a handler did not end when it ought to have. Other errors pass. */
 export function strayReport(

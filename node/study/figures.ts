@@ -1,8 +1,8 @@
-import { configurationText } from '../../visualizer/paper/configuration-text.js';
-import type { Estimate } from '../../visualizer/paper/estimate.js';
-import type { FigureRow, FigureTable } from '../../visualizer/paper/figures.js';
-import { csvLine } from '../../cli/csv.js';
-import type { ExperimentRunReport } from '../../cli/reports.js';
+import { configurationText } from '../../report/html/configuration-text.js';
+import type { Estimate } from '../../report/html/estimate.js';
+import type { FigureRow, FigureTable } from '../../report/html/figures.js';
+import { csvLine } from '../../report/csv.js';
+import type { ExperimentRunReport } from '../../report/json/reports.js';
 import { groupsOf, type ExperimentFigures, type Measured } from './measured.js';
 import type { Study } from './plan.js';
 import { estimateOf, rounded } from './results.js';

@@ -1,5 +1,5 @@
 import type { Comparison } from '../../scenarios/experiments/experiment.js';
-import type { RunReport } from '../../cli/reports.js';
+import type { RunReport } from '../../report/json/reports.js';
 import type { Configuration, Study } from './plan.js';
 
 /** The measurements of one run, or of one experiment with all its runs. */

@@ -1,6 +1,6 @@
-import type { Estimate } from '../../visualizer/paper/estimate.js';
-import { csvLine } from '../../cli/csv.js';
-import type { RunReport } from '../../cli/reports.js';
+import type { Estimate } from '../../report/html/estimate.js';
+import { csvLine } from '../../report/csv.js';
+import type { RunReport } from '../../report/json/reports.js';
 import { groupsOf, type Measured } from './measured.js';
 import type { Configuration, Study } from './plan.js';
 

@@ -4,12 +4,12 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import { VERSION } from '../../scenarios/version.js';
-import { configurationText } from '../../visualizer/paper/configuration-text.js';
-import type { FigureTable } from '../../visualizer/paper/figures.js';
+import { configurationText } from '../../report/html/configuration-text.js';
+import type { FigureTable } from '../../report/html/figures.js';
 import { codeVersion } from '../loading/code-version.js';
 import type { CommandContext } from '../../cli/context.js';
 import { readText, shown, writeWhole } from '../files/files.js';
-import type { ExperimentRunReport, RunReport } from '../../cli/reports.js';
+import type { ExperimentRunReport, RunReport } from '../../report/json/reports.js';
 import { figuresCsv, figuresOf, sumUpFigures } from './figures.js';
 import type { Measured } from './measured.js';
 import type { Configuration, Study } from './plan.js';
@@ -179,7 +179,7 @@ async function writeResults(
   measured: readonly Measured[],
   { summed, figures }: Pick<StudyDone, 'summed' | 'figures'>,
 ): Promise<readonly string[]> {
-  const { studyPage } = await import('../../visualizer/paper/study-page.js');
+  const { studyPage } = await import('../../report/html/study-page.js');
   const digest = createHash('sha256');
   for (const one of measured) digest.update(one.digest);
   const manifest = {

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { FuzzReport, MergeReport } from '../../cli/campaign-reports.js';
+import type { FuzzReport, MergeReport } from '../../report/json/campaign-reports.js';
 import { ended, toyScenario, Workplace } from './workplace.js';
 
 /** Some seeds in a hundred break it. */

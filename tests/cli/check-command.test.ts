@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { executeCheck } from '../../node/jobs/check-job.js';
-import { checkShape } from '../../cli/reports.js';
+import { checkShape } from '../../report/json/reports.js';
 import { Workplace, type Done } from './workplace.js';
 
 let place: Workplace;

@@ -3,7 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { decodeWithStrayBytes, STRAY_BYTE, strayByte } from '../../checkers/formats/stray-bytes.js';
-import { checkShape } from '../../cli/reports.js';
+import { checkShape } from '../../report/json/reports.js';
 import { settingsFrom } from '../../node/files/jepsen-store-settings.js';
 import { DroppedHistory } from '../../visualizer/live/dropped-history.js';
 import { fileText } from '../../visualizer/source/file-text.js';

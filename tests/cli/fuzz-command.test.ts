@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ShrinkReport } from '../../cli/reports.js';
+import type { ShrinkReport } from '../../report/json/reports.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;

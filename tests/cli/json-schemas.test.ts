@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { fuzzShape, mergeShape } from '../../cli/campaign-reports.js';
-import { explainShape } from '../../cli/explain-report.js';
-import { capShape } from '../../cli/cap-report.js';
-import { followShape } from '../../cli/follow-report.js';
+import { fuzzShape, mergeShape } from '../../report/json/campaign-reports.js';
+import { explainShape } from '../../report/json/explain-report.js';
+import { capShape } from '../../report/json/cap-report.js';
+import { followShape } from '../../report/json/follow-report.js';
 import { gradeShape } from '../../node/grade/report.js';
 import { mutateShape } from '../../node/mutate/report.js';
-import { checkShape, listShape, replayShape, runOutputShape, shrinkShape, verifyShape } from '../../cli/reports.js';
-import { scriptShape } from '../../cli/script-report.js';
-import { zooShape } from '../../cli/zoo-report.js';
+import { checkShape, listShape, replayShape, runOutputShape, shrinkShape, verifyShape } from '../../report/json/reports.js';
+import { scriptShape } from '../../report/json/script-report.js';
+import { zooShape } from '../../report/json/zoo-report.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 const shapes = {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ZooReport, ZooRow } from '../../cli/zoo-report.js';
-import { isWrong } from '../../cli/zoo-verdict.js';
-import { zooMarkdown } from '../../cli/screens/zoo-screen.js';
+import type { ZooReport, ZooRow } from '../../report/json/zoo-report.js';
+import { isWrong } from '../../report/json/zoo-verdict.js';
+import { zooMarkdown } from '../../report/text/zoo-screen.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { FuzzReport } from '../../cli/campaign-reports.js';
+import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { toyScenario, Workplace } from '../cli/workplace.js';
 
 let place: Workplace;

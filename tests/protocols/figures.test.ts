@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { figures } from '../../protocols/figures.js';
 import type { PicturedNode } from '../../protocols/parts/figure.js';
 import { catalogue, protocols, runScenario, type Scenario } from '../../scenarios/index.js';
-import { NodeStates } from '../../visualizer/model/node-states.js';
+import { NodeStates } from '../../report/model/node-states.js';
 
 /** Two Generals keep two fields, which say all. */
 const WITHOUT = ['two-generals'];

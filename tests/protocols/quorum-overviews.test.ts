@@ -3,7 +3,7 @@ import type { GraphsOverview, PicturedSystem, RingOverview } from '../../protoco
 import { quorumOverviews } from '../../protocols/quorum/overviews.js';
 import type { Quorum } from '../../protocols/quorum/shape.js';
 import { runScenario, scenarioNamed, type Scenario } from '../../scenarios/index.js';
-import { NodeStates } from '../../visualizer/model/node-states.js';
+import { NodeStates } from '../../report/model/node-states.js';
 
 /** The system when a scenario has run until this time. */
 function systemOf(name: string, until?: number): PicturedSystem<Quorum> {

@@ -12,7 +12,7 @@ import { HEAL_AT } from '../../scenarios/experiments/cap/probe.js';
 import { worst } from '../../scenarios/experiments/cap/cap.js';
 import { elseClassOf, type ElseClass } from '../../scenarios/experiments/cap/pacelc.js';
 import { capStores, measureCap, type CapReport } from '../../scenarios/index.js';
-import { capPage } from '../../visualizer/paper/cap-page.js';
+import { capPage } from '../../report/html/cap-page.js';
 import type { HistoryEvent } from '../../engine/index.js';
 
 const all: Answered = { asked: 10, ok: 1, failed: 0 };

@@ -35,7 +35,7 @@ export function badNames(tree: Tree): string[] {
   });
 }
 
-const writtenByHand = new Set(['node/files/xz-decompress.d.ts', 'engine/random/seedrandom.d.ts', 'visualizer/paper/css.d.ts']);
+const writtenByHand = new Set(['node/files/xz-decompress.d.ts', 'engine/random/seedrandom.d.ts', 'report/html/css.d.ts']);
 
 /** Compiled output beside a source would be what the tests run in its stead. */
 export function outputBesideSources(tree: Tree): string[] {

@@ -2,7 +2,7 @@ import { AxeBuilder } from '@axe-core/playwright';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CapReport } from '../../scenarios/index.js';
-import { capPage } from '../../visualizer/paper/cap-page.js';
+import { capPage } from '../../report/html/cap-page.js';
 import { browserMissing, launchBrowser, openPage } from './page-browser.js';
 
 const EVIL = '</pre></title><script>window.broken = 1</script><img src=x onerror="window.broken = 2">';

@@ -3,8 +3,8 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { consistency, evidenceData, kv, linearizable, readHistory, transactions } from '../../checkers/index.js';
 import type { HistoryEvent } from '../../engine/history.js';
-import { evidenceSvg } from '../../visualizer/paper/evidence-svg.js';
-import { verdictPage } from '../../visualizer/paper/verdict-page.js';
+import { evidenceSvg } from '../../report/html/evidence-svg.js';
+import { verdictPage } from '../../report/html/verdict-page.js';
 import { randomHistory } from '../checkers/random-history.js';
 import { browserMissing, launchBrowser, openPage, settle, shippedVerdictProgram } from './page-browser.js';
 

@@ -3,7 +3,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Explanation } from '../../fuzz/explain/explanation.js';
 import type { Repro } from '../../fuzz/index.js';
-import { explainPage } from '../../visualizer/paper/explain-page.js';
+import { explainPage } from '../../report/html/explain-page.js';
 import { browserMissing, launchBrowser, openPage } from './page-browser.js';
 
 const EVIL = '</pre></title><script>window.broken = 1</script><img src=x onerror="window.broken = 2">';

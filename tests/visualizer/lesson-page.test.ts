@@ -1,8 +1,8 @@
 import { AxeBuilder } from '@axe-core/playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser, Page } from 'playwright-core';
-import { lessonToStart } from '../../cli/new-lesson.js';
-import { embedLesson } from '../../visualizer/embed/embed-run.js';
+import { lessonToStart } from '../../cli/templates/new-lesson.js';
+import { embedLesson } from '../../report/embed/embed-run.js';
 import { browserMissing, launchBrowser, openPage, shippedPage, type OpenedPage } from './page-browser.js';
 
 describe.skipIf(browserMissing)('a lesson in the page', () => {

@@ -5,7 +5,7 @@ import { PANELS, type Step } from '../../visualizer/lesson/lesson.js';
 import { readLesson } from '../../visualizer/lesson/read-lesson.js';
 import { plainText } from '../../visualizer/lesson/words.js';
 import { LiveEngine, type LiveRecord } from '../../visualizer/live/live-engine.js';
-import { buildRunModel, type RunModel } from '../../visualizer/model/run-model.js';
+import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 
 const FOLDER = new URL('../../lessons/', import.meta.url);
 

@@ -1,7 +1,7 @@
 import { AxeBuilder } from '@axe-core/playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser } from 'playwright-core';
-import { embedRun } from '../../visualizer/embed/embed-run.js';
+import { embedRun } from '../../report/embed/embed-run.js';
 import { browserMissing, launchBrowser, openPage, shippedPage } from './page-browser.js';
 import { recordedRun } from './recorded-run.js';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser, Page } from 'playwright-core';
-import { embedRun, type PageRecord } from '../../visualizer/embed/embed-run.js';
+import { embedRun, type PageRecord } from '../../report/embed/embed-run.js';
 import { browserMissing, launchBrowser, openPage, settle, shippedPage, type OpenedPage } from './page-browser.js';
 import { recordedRun } from './recorded-run.js';
 

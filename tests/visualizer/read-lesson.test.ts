@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../engine/index.js';
-import { lessonToStart } from '../../cli/new-lesson.js';
+import { lessonToStart } from '../../cli/templates/new-lesson.js';
 import { checkRuns } from '../../visualizer/lesson/check-runs.js';
 import { readLesson } from '../../visualizer/lesson/read-lesson.js';
 import { plainText } from '../../visualizer/lesson/words.js';

@@ -1,5 +1,5 @@
 import { deflateRawSync } from 'node:zlib';
-import { embedLongRun } from '../../visualizer/embed/embed-run.js';
+import { embedLongRun } from '../../report/embed/embed-run.js';
 import { Simulation, type RunRecord } from '../../engine/index.js';
 import { raft } from '../../protocols/raft/protocol.js';
 import { oneCourse, standingAfter } from '../../scenarios/catalogue/store-course.js';

@@ -7,7 +7,7 @@ import {
   withSettings,
   type Settings,
 } from '../../scenarios/index.js';
-import { buildRunModel, type RunModel } from '../model/run-model.js';
+import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 import type { Lesson } from './lesson.js';
 import { missingIn } from './missing.js';
 

@@ -1,8 +1,8 @@
 import { parseDuration } from '../../engine/time.js';
 import type { Plain, TraceEvent } from '../../engine/index.js';
-import type { PageAction } from '../model/page-action.js';
-import type { RunModel } from '../model/run-model.js';
-import { parseSearch } from '../model/search.js';
+import type { PageAction } from '../../report/model/page-action.js';
+import type { RunModel } from '../../report/model/run-model.js';
+import { parseSearch } from '../../report/model/search.js';
 import type { Check, Solution } from './lesson.js';
 
 /** So much later a message comes that a solution delays. */

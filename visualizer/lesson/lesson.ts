@@ -1,4 +1,4 @@
-import type { MessageAction, PageAction } from '../model/page-action.js';
+import type { MessageAction, PageAction } from '../../report/model/page-action.js';
 import type { Words } from './words.js';
 
 /** What a class goes through, step by step. Written in Markdown (docs/lessons.md). */

@@ -1,4 +1,4 @@
-import type { RunModel } from '../model/run-model.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import { actionOf, placeOf } from './follow.js';
 import { PANELS, type Step } from './lesson.js';
 

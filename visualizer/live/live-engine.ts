@@ -30,10 +30,10 @@ import {
 import { notesOf } from '../../scenarios/notes.js';
 import { planNotes } from '../../scenarios/plan-notes.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../scenarios/repro-schema.js';
-import type { PageRecord } from '../embed/embed-run.js';
-import type { MessageAction, PageAction } from '../model/page-action.js';
-import { describeViolation } from '../model/sentences.js';
-import { verdictPage } from '../paper/verdict-page.js';
+import type { PageRecord } from '../../report/embed/embed-run.js';
+import type { MessageAction, PageAction } from '../../report/model/page-action.js';
+import { describeViolation } from '../../report/model/sentences.js';
+import { verdictPage } from '../../report/html/verdict-page.js';
 import { DroppedHistory, type HistoryChoices } from './dropped-history.js';
 import { exerciseNamed, programOf } from './student-code.js';
 import type { Lesson } from '../lesson/lesson.js';

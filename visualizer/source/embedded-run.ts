@@ -1,4 +1,4 @@
-import { isObject } from '../model/json-object.js';
+import { isObject } from '../../report/model/json-object.js';
 import { readRun } from './read-run.js';
 import type { RunReading } from './run-reading.js';
 import { unpackEvents } from './unpack.js';

@@ -1,5 +1,5 @@
 import type { Change, Micros, Plain, Role, TraceEvent, TraceKind } from '../../engine/index.js';
-import { isMessage, type EventContent } from '../embed/packed-events.js';
+import { isMessage, type EventContent } from '../../report/embed/packed-events.js';
 import { decodePlain } from './decode.js';
 
 /** So many pieces stay parsed. */

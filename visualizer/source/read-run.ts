@@ -10,9 +10,9 @@ import {
 } from '../../engine/index.js';
 import { TRACE_FORMAT, TRACE_VERSION } from '../../engine/trace/record.js';
 import { KINDS } from '../../engine/trace/log.js';
-import type { PageRecord, Published } from '../embed/embed-run.js';
+import type { PageRecord, Published } from '../../report/embed/embed-run.js';
 import { decodePlain } from './decode.js';
-import { isObject, isStrings, type JsonObject } from '../model/json-object.js';
+import { isObject, isStrings, type JsonObject } from '../../report/model/json-object.js';
 import { PackedEvent, type EventContents } from './packed-event.js';
 import type { RunReading } from './run-reading.js';
 import { EventPiece } from './unpack.js';

@@ -1,7 +1,7 @@
 import type { EvidenceArrow, EvidenceBar, EvidenceOrder } from '../../checkers/report/evidence-data.js';
-import { firstAbove } from '../model/interval-index.js';
-import { arrowBetween, type BarPlace } from '../paper/arrow.js';
-import { axisLabel, multiplesOf, roundStep } from '../paper/scale.js';
+import { firstAbove } from '../../report/model/interval-index.js';
+import { arrowBetween, type BarPlace } from '../../report/html/arrow.js';
+import { axisLabel, multiplesOf, roundStep } from '../../report/html/scale.js';
 import { drawOperationBar, OPERATION_BAR } from '../view/operation-bar.js';
 import { shortened, widthOf } from '../view/text-width.js';
 import type { Theme } from '../view/theme.js';

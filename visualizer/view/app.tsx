@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { computed, effect, signal, untracked } from '@preact/signals';
-import type { PageRecord } from '../embed/embed-run.js';
-import { buildRunModel, type RunModel } from '../model/run-model.js';
-import { describeEvent } from '../model/sentences.js';
+import type { PageRecord } from '../../report/embed/embed-run.js';
+import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
+import { describeEvent } from '../../report/model/sentences.js';
 import type { Address } from '../source/address.js';
 import { createAxis } from './axis.js';
 import { Cluster } from './cluster.js';

@@ -2,8 +2,8 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type { Plain } from '../../engine/index.js';
-import { isObject } from '../model/json-object.js';
-import type { RunModel } from '../model/run-model.js';
+import { isObject } from '../../report/model/json-object.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import { doNow } from './hand-actions.js';
 import { useRun } from './view-context.js';
 

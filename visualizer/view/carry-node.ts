@@ -1,6 +1,6 @@
 import type { TargetedEvent } from 'preact';
 import type { Signal } from '@preact/signals';
-import { activeAt } from '../model/faults.js';
+import { activeAt } from '../../report/model/faults.js';
 import { placeAll, type Place, type Point } from './cluster-layout.js';
 import { pointOf } from './cut-line.js';
 import { doNow } from './hand-actions.js';

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
-import { activeAt, type FaultBand } from '../model/faults.js';
-import type { NodeImage } from '../model/node-states.js';
+import { activeAt, type FaultBand } from '../../report/model/faults.js';
+import type { NodeImage } from '../../report/model/node-states.js';
 import {
   CLUSTER_HEIGHT,
   CLUSTER_WIDTH,

@@ -1,5 +1,5 @@
-import { conesOf } from '../model/cones.js';
-import type { RunModel } from '../model/run-model.js';
+import { conesOf } from '../../report/model/cones.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from './axis.js';
 import type { Player } from './player.js';
 import { GUTTER, legSegment, type Geometry } from './space-time-geometry.js';

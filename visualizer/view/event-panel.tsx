@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import { refusalBehind } from '../model/refusals.js';
-import { describeEvent } from '../model/sentences.js';
+import { refusalBehind } from '../../report/model/refusals.js';
+import { describeEvent } from '../../report/model/sentences.js';
 import { clockText, secondsText } from './time-ticks.js';
 import { goTo } from './go-to.js';
 import { PlainTree } from './plain-tree.js';

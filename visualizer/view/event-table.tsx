@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { describeEvent } from '../model/sentences.js';
+import { describeEvent } from '../../report/model/sentences.js';
 import { goTo } from './go-to.js';
 import { secondsText } from './time-ticks.js';
 import { useRun } from './view-context.js';

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import type { Repro } from '../../fuzz/index.js';
 import { testCode } from '../../fuzz/test-code.js';
-import { embedRun } from '../embed/embed-run.js';
-import type { RunModel } from '../model/run-model.js';
-import { EXPORTS, isEmptyFor, type RunExport } from '../paper/exports/exports.js';
-import type { Stretch } from '../paper/exports/stretch.js';
+import { embedRun } from '../../report/embed/embed-run.js';
+import type { RunModel } from '../../report/model/run-model.js';
+import { EXPORTS, isEmptyFor, type RunExport } from '../../report/exports/exports.js';
+import type { Stretch } from '../../report/exports/stretch.js';
 import { nameOfRun, saveFile } from './save-file.js';
 import { useMenu } from './use-menu.js';
 import { useRun, type ViewContext } from './view-context.js';

@@ -1,9 +1,9 @@
 import { ms, seconds, type Place, type TraceEvent } from '../../engine/index.js';
-import { activeAt } from '../model/faults.js';
-import type { MessageLeg } from '../model/messages.js';
-import type { NodeStatus } from '../model/node-states.js';
-import type { PageAction } from '../model/page-action.js';
-import type { RunModel } from '../model/run-model.js';
+import { activeAt } from '../../report/model/faults.js';
+import type { MessageLeg } from '../../report/model/messages.js';
+import type { NodeStatus } from '../../report/model/node-states.js';
+import type { PageAction } from '../../report/model/page-action.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import type { ViewContext } from './view-context.js';
 
 /** Something that a person can do to what is selected: by a button, or by its key. */

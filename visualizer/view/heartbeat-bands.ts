@@ -1,4 +1,4 @@
-import type { MessageLeg } from '../model/messages.js';
+import type { MessageLeg } from '../../report/model/messages.js';
 import type { Axis } from './axis.js';
 import { GUTTER, type Geometry } from './space-time-geometry.js';
 import type { Theme } from './theme.js';

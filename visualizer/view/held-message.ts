@@ -1,5 +1,5 @@
 import type { Signal } from '@preact/signals';
-import type { MessageLeg } from '../model/messages.js';
+import type { MessageLeg } from '../../report/model/messages.js';
 import type { Axis } from './axis.js';
 import { senderOf } from './hand-actions.js';
 import { legSegment, type Geometry } from './space-time-geometry.js';

@@ -1,6 +1,6 @@
 import type { ProcessId } from '../../engine/index.js';
-import { abbreviateOperation, describeOperation, knownAt, type Operation } from '../model/operations.js';
-import type { RunModel } from '../model/run-model.js';
+import { abbreviateOperation, describeOperation, knownAt, type Operation } from '../../report/model/operations.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from './axis.js';
 import { drawOperationBar } from './operation-bar.js';
 import { GUTTER } from './space-time-geometry.js';

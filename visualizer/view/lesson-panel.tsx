@@ -3,7 +3,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { missingIn } from '../lesson/missing.js';
 import { actionOf, isDone, outcomeOf, placeOf, type Done } from '../lesson/follow.js';
 import type { Question, Step, Task } from '../lesson/lesson.js';
-import { buildRunModel } from '../model/run-model.js';
+import { buildRunModel } from '../../report/model/run-model.js';
 import { placeOfEvent } from './hand-actions.js';
 import type { LessonPlayer } from './lesson-player.js';
 import type { Way } from './live-run.js';

@@ -1,7 +1,7 @@
 import { batch, signal, type ReadonlySignal, type Signal } from '@preact/signals';
 import type { PendingLook, Place } from '../../engine/index.js';
 import type { LiveRecord, SeedVerdict } from '../live/live-engine.js';
-import type { PageAction } from '../model/page-action.js';
+import type { PageAction } from '../../report/model/page-action.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
 
 /** Where a way leaves another one: so many events both have in common, and so many there are when the change is made. */

@@ -1,6 +1,6 @@
 import { placeOf } from '../lesson/follow.js';
 import type { Step } from '../lesson/lesson.js';
-import type { RunModel } from '../model/run-model.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from './axis.js';
 import type { ViewContext } from './view-context.js';
 

@@ -1,4 +1,4 @@
-import type { Operation } from '../model/operations.js';
+import type { Operation } from '../../report/model/operations.js';
 import type { ColourName, Theme } from './theme.js';
 import { shortened, widthOf } from './text-width.js';
 

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { overviews } from '../../protocols/figures.js';
 import type { Overview as Drawn, PicturedSystem } from '../../protocols/parts/overview.js';
-import type { RunModel } from '../model/run-model.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import { picturedNode } from './figures.js';
 import { GraphPicture } from './graph-picture.js';
 import { RingPicture } from './ring-picture.js';

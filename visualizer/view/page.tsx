@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { signal, type ReadonlySignal } from '@preact/signals';
-import type { PageRecord } from '../embed/embed-run.js';
+import type { PageRecord } from '../../report/embed/embed-run.js';
 import type { LiveRecord } from '../live/live-engine.js';
 import { readAddress, readLessonAddress, slideParts, type Address } from '../source/address.js';
 import type { EngineInPage } from '../source/engine-in-page.js';

@@ -1,7 +1,7 @@
 import { batch, computed, signal, type ReadonlySignal, type Signal } from '@preact/signals';
-import type { RunModel } from '../model/run-model.js';
-import type { StoryItem } from '../model/story.js';
-import type { ClusterImage } from '../model/node-states.js';
+import type { RunModel } from '../../report/model/run-model.js';
+import type { StoryItem } from '../../report/model/story.js';
+import type { ClusterImage } from '../../report/model/node-states.js';
 import { StoryTeller } from './story-teller.js';
 
 /** Microseconds of the run in a second before the screen, with the words for it. */

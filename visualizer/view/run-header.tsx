@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useSignal } from '@preact/signals';
 import type { TraceFooter, Violation } from '../../engine/index.js';
-import type { Published } from '../embed/embed-run.js';
-import { describeViolation } from '../model/sentences.js';
+import type { Published } from '../../report/embed/embed-run.js';
+import { describeViolation } from '../../report/model/sentences.js';
 import { ExportMenu } from './export-menu.js';
 import { goTo } from './go-to.js';
 import { SeedGrid } from './seed-grid.js';

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
-import type { RunModel } from '../model/run-model.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import { SPEEDS, STORY } from './player.js';
 import { clockText } from './time-ticks.js';
 import { useRun, useRunEffect } from './view-context.js';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useSignal } from '@preact/signals';
-import { parseSearch } from '../model/search.js';
+import { parseSearch } from '../../report/model/search.js';
 import { goTo } from './go-to.js';
 import { useRun } from './view-context.js';
 

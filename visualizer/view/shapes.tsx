@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { RoleStyle } from '../model/role-style.js';
+import type { RoleStyle } from '../../report/model/role-style.js';
 
 /** The outline of a role's shape around the origin, as points of a polygon; a circle has none. */
 export function shapePoints(shape: RoleStyle['shape'], radius: number): readonly (readonly [number, number])[] {

@@ -1,6 +1,6 @@
-import type { RunModel } from '../model/run-model.js';
-import type { MessageLeg } from '../model/messages.js';
-import { firstAbove } from '../model/interval-index.js';
+import type { RunModel } from '../../report/model/run-model.js';
+import type { MessageLeg } from '../../report/model/messages.js';
+import { firstAbove } from '../../report/model/interval-index.js';
 import type { Axis } from './axis.js';
 import { drawFaults, drawLanes, drawLaneWords, drawTicks } from './space-time-lanes.js';
 import { drawHeartbeats } from './heartbeat-bands.js';

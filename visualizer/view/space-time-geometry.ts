@@ -1,5 +1,5 @@
-import type { RunModel } from '../model/run-model.js';
-import type { MessageLeg } from '../model/messages.js';
+import type { RunModel } from '../../report/model/run-model.js';
+import type { MessageLeg } from '../../report/model/messages.js';
 import type { Axis } from './axis.js';
 
 export const GUTTER = 84;

@@ -1,7 +1,7 @@
-import type { RunModel } from '../model/run-model.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from './axis.js';
 import { GUTTER, type Geometry } from './space-time-geometry.js';
-import { axisLabel, roundStep } from '../paper/scale.js';
+import { axisLabel, roundStep } from '../../report/html/scale.js';
 import { OUTCOME_COLOURS } from './operation-bar.js';
 import type { Theme } from './theme.js';
 import { shortened, widthOf } from './text-width.js';

@@ -1,6 +1,6 @@
-import type { RunModel } from '../model/run-model.js';
-import type { ClusterImage } from '../model/node-states.js';
-import type { MessageLeg } from '../model/messages.js';
+import type { RunModel } from '../../report/model/run-model.js';
+import type { ClusterImage } from '../../report/model/node-states.js';
+import type { MessageLeg } from '../../report/model/messages.js';
 import type { Axis } from './axis.js';
 import type { Player } from './player.js';
 import { shapePoints } from './shapes.js';

@@ -2,7 +2,7 @@ import type { JSX, RefObject } from 'preact';
 import { useRef } from 'preact/hooks';
 import { useSignal, type Signal } from '@preact/signals';
 import { formatDuration } from '../../engine/index.js';
-import { describeEvent } from '../model/sentences.js';
+import { describeEvent } from '../../report/model/sentences.js';
 import { geometryOf, GUTTER, LANE_MIN, lanesHeight, type Geometry } from './space-time-geometry.js';
 import { drawCones } from './draw-cones.js';
 import { drawSpaceTime, type Drawn } from './space-time-draw.js';

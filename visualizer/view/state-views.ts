@@ -1,5 +1,5 @@
 import { figures, overviews } from '../../protocols/figures.js';
-import type { RunModel } from '../model/run-model.js';
+import type { RunModel } from '../../report/model/run-model.js';
 
 export const FIGURE = 'figure';
 export const FIELDS = 'fields';

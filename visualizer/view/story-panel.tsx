@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
-import { nodesTogether, type StoryItem, type StoryKind } from '../model/story.js';
+import { nodesTogether, type StoryItem, type StoryKind } from '../../report/model/story.js';
 import { goTo } from './go-to.js';
 import { secondsText } from './time-ticks.js';
 import { useOfRun, useRun } from './view-context.js';

@@ -1,6 +1,6 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
-import type { RunModel } from '../model/run-model.js';
-import type { StoryItem } from '../model/story.js';
+import type { RunModel } from '../../report/model/run-model.js';
+import type { StoryItem } from '../../report/model/story.js';
 
 /** How long a quiet stretch takes at most, and how long a line of the story stays. */
 const APPROACH_SECONDS = 0.5;

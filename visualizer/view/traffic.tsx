@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import type { MessageLeg } from '../model/messages.js';
-import type { RunModel } from '../model/run-model.js';
+import type { MessageLeg } from '../../report/model/messages.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import { CLUSTER_WIDTH, CLUSTER_HEIGHT, routeBetween, type Place, type Point } from './cluster-layout.js';
 import { messageColourName } from './theme.js';
 import { useRun } from './view-context.js';

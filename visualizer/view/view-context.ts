@@ -1,7 +1,7 @@
 import { createContext } from 'preact';
 import { useContext, useEffect, useMemo } from 'preact/hooks';
 import { computed, effect, type ReadonlySignal, type Signal } from '@preact/signals';
-import type { RunModel } from '../model/run-model.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from './axis.js';
 import type { LiveRun } from './live-run.js';
 import type { Player } from './player.js';

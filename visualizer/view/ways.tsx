@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Repro } from '../../fuzz/index.js';
-import { describeEvent } from '../model/sentences.js';
+import { describeEvent } from '../../report/model/sentences.js';
 import { goTo } from './go-to.js';
 import type { Departure, LiveRun, Way } from './live-run.js';
 import { nameOfRun, saveFile } from './save-file.js';

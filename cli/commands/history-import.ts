@@ -1,0 +1,117 @@
+import { readHistory } from '../../checkers/index.js';
+import { formatDuration, UsageError, US_PER_SECOND, type History } from '../../engine/index.js';
+import { reliveHistory, type RelivedHistory } from '../../records/jepsen/relive-history.js';
+import { scenarioNamed, type ScenarioInput } from '../../scenarios/index.js';
+import { shown } from '../../node/files/files.js';
+import { counted } from '../../report/text/layout.js';
+
+interface HistoryFlags {
+  readonly as?: string;
+  readonly scenario: string;
+  readonly nodes: string;
+  readonly from?: number;
+  readonly for?: number;
+  readonly speed?: number;
+}
+
+/** Operations of Jepsen, as EDN, JSON or in a log. */
+const BEGINNING =
+  /^\s*\[?\s*(\{\s*:|#jepsen|\{.*"(process|type)":)|\bjepsen\.util|^(\d+|:nemesis)\s+:(invoke|ok|fail|info)\b/;
+
+export function isHistory(beginning: readonly string[], { as }: HistoryFlags): boolean {
+  return as === 'history' || (as === undefined && beginning.slice(0, 2).some((line) => BEGINNING.test(line)));
+}
+
+/** Without a wish, a history takes no longer than this, in microseconds. */
+const RUN_US = 60 * US_PER_SECOND;
+/** So that the last operations can be answered. */
+const GRACE_US = US_PER_SECOND;
+/** Between the events of a history without times. */
+const APART_US = 10_000;
+/** A first event after an hour: no test waits for so long. */
+const LATE_US = 3_600 * US_PER_SECOND;
+const UNTOLD_MAX = 5;
+
+interface HistoryImport {
+  readonly summary: object;
+  readonly screen: string;
+  again(): Promise<{
+    comment: readonly string[];
+    changes: Partial<ScenarioInput>;
+    says: string;
+    notes: readonly string[];
+  }>;
+}
+
+/** What a history has, and the changes of a scenario in which its faults and operations happen again. */
+export async function historyImport(
+  text: AsyncIterable<string>,
+  file: string,
+  flags: HistoryFlags,
+): Promise<HistoryImport> {
+  const pieces: string[] = [];
+  for await (const piece of text) pieces.push(piece);
+  const read = readHistory(pieces, { file: shown(file) });
+  const history = withTimes(read.history);
+  const scenario = scenarioNamed(flags.scenario);
+  if (scenario.kind === 'experiment')
+    throw new UsageError('option', `${flags.scenario} is an experiment: it has faults of its own`);
+  const whole = history.at(-1)!.time;
+  const from = flags.from ?? 0;
+  if (from > whole) throw new UsageError('option', 'the history ends before --from');
+  const length = Math.min(whole - from, flags.for ?? Infinity);
+  const speed = flags.speed ?? Math.max(1, length / RUN_US);
+  const named = /^\d+$/.test(flags.nodes) ? undefined : flags.nodes.split(',');
+  const { protocol, input } = scenario;
+  const asks = input.clients;
+  const relived = reliveHistory(history, { ...(named && { nodes: named }), from, length, speed, protocol });
+  const { faults, script, nodes } = relived;
+  const untold = relived.untold.map(({ at, why }) => ({ line: read.lineOf(at), why }));
+  const until = Math.round(length / speed) + GRACE_US;
+  const clients = new Set(script.map(({ client }) => client)).size;
+  const says = `${counted(faults.length, 'fault')} and ${counted(script.length, 'operation')} in ${formatDuration(until)}`;
+  return {
+    summary: { format: read.format, events: history.length, faults: faults.length, operations: script.length, untold },
+    screen: [
+      `${shown(file)}   ${read.format}`,
+      `  operations   ${script.length} of ${clients} clients, over ${formatDuration(length)}`,
+      `  faults       ${kindsOf(faults)}`,
+      ...untoldLines(untold),
+    ].join('\n'),
+    again: () =>
+      Promise.resolve({
+        comment: nodes.filter(([ours, its]) => ours !== its).map(([ours, its]) => `${ours} is ${its}`),
+        changes: {
+          summary: `What ${shown(file)} tells happens again.`,
+          nodes: named?.length ?? Math.max(Number(flags.nodes), nodes.length),
+          until: `${until / 1_000} ms`,
+          // How clients ask stays; what they ask for is in the script alone.
+          ...(asks && { clients: { ...asks, operationsMax: 0 } }),
+          script,
+          faults,
+        },
+        says,
+        notes: [],
+      }),
+  };
+}
+
+/** Jepsen counts from the beginning of a test, others from 1970. Where nothing but the order is known, each event has its place as its time. */
+function withTimes(history: History): History {
+  const [first] = history as readonly [History[number]];
+  if (history.at(-1)!.time <= history.length)
+    return history.map((event, place) => ({ ...event, time: place * APART_US }));
+  return first.time < LATE_US ? history : history.map((event) => ({ ...event, time: event.time - first.time }));
+}
+
+function kindsOf(faults: RelivedHistory['faults']): string {
+  const counts = new Map<string, number>();
+  for (const { do: kind } of faults) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  return counts.size === 0 ? 'none' : [...counts].map(([kind, count]) => `${kind} ×${count}`).join(', ');
+}
+
+function untoldLines(untold: readonly { readonly line: number; readonly why: string }[]): string[] {
+  const shownOnes = untold.slice(0, UNTOLD_MAX).map(({ line, why }) => `  left out     line ${line}: ${why}`);
+  const more = untold.length - shownOnes.length;
+  return more === 0 ? shownOnes : [...shownOnes, `               and ${more} more`];
+}

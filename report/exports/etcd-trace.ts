@@ -1,0 +1,72 @@
+import type { TraceEvent } from '../../engine/index.js';
+import type { RunModel } from '../model/run-model.js';
+import { EtcdLines, type RaftState } from './etcd-lines.js';
+import { etcdMessage, type EtcdMessage } from './etcd-message.js';
+import type { Stretch } from './stretch.js';
+
+/**
+ * A run of Raft as the lines that the trace validation of etcd-io/raft reads (its folder `tla`). They begin with the run, whatever the stretch: the
+ * validation follows the servers from their first state on.
+ */
+export function etcdTraceText(model: RunModel, { until }: Stretch): string {
+  const { events, nodes } = model;
+  const lines = new EtcdLines();
+  const known = knownAtArrival(model);
+  const sends = sendsByStep(model);
+  /** The messages as their lines have them. Missing are answers to what `isOldNews`, and those that have arrived once. */
+  const told = new Map<number, EtcdMessage>();
+  const hasDisks = events.some(({ kind }) => kind === 'sync');
+  for (const [at, { id, time, kind, node, msg }] of events.entries()) {
+    if (time > until) break;
+    if (node === null || !nodes.includes(node) || kind === 'send') continue;
+    lines.eventId = id;
+    const state = stateAt(model, at);
+    const message = kind === 'deliver' ? told.get(msg!) : undefined;
+    const isOld = message !== undefined && lines.isOldNews(node, message, state);
+    if (message !== undefined && !isOld) {
+      lines.receive(node, message);
+      if (message.type.endsWith('Resp')) told.delete(msg!);
+    }
+    if (state !== undefined && kind === 'start') lines.start(node, state);
+    else if (state !== undefined) lines.step(node, state);
+    const sent = sends.get(id) ?? [];
+    if (!isOld)
+      for (const send of sent) told.set(send.msg!, lines.send(node, etcdMessage(send, known.get(send.msg!))!));
+    // What a step leaves on the disk holds back its messages until the disk has synced.
+    if (kind === 'sync' || !hasDisks || sent[0]?.time === time) lines.ready(node);
+  }
+  return lines.text;
+}
+
+function stateAt({ events, states }: RunModel, at: number): RaftState | undefined {
+  const { changes, node } = events[at]!;
+  return changes === undefined ? undefined : (states.at(at).get(node!)!.state as unknown as RaftState);
+}
+
+/** What the nodes send each other, by the event at which they decided to. The model may send a request twice, its network may not double it. */
+function sendsByStep({ events, messages }: RunModel): ReadonlyMap<number, readonly TraceEvent[]> {
+  const sends = new Map<number, TraceEvent[]>();
+  for (const { kind, msg } of events) {
+    if (kind !== 'send' && kind !== 'duplicate') continue;
+    const send = events[messages.sends.get(msg!)!]!;
+    const type = etcdMessage(send)?.type;
+    if (type === undefined || (kind === 'duplicate' && type.endsWith('Resp'))) continue;
+    const sent = sends.get(send.cause);
+    if (sent === undefined) sends.set(send.cause, [send]);
+    else sent.push(send);
+  }
+  return sends;
+}
+
+/** By message: the commit index that its receiver knew when it came. */
+function knownAtArrival(model: RunModel): ReadonlyMap<number, number> {
+  const commits = new Map<string, number>();
+  const known = new Map<number, number>();
+  for (const [at, { kind, node, msg }] of model.events.entries()) {
+    if (node === null) continue;
+    const commit = commits.get(node) ?? 0;
+    if (kind === 'deliver' && !known.has(msg!)) known.set(msg!, commit);
+    if (model.nodes.includes(node)) commits.set(node, Math.max(commit, stateAt(model, at)?.volatile.commitIndex ?? 0));
+  }
+  return known;
+}

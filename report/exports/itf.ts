@@ -1,0 +1,98 @@
+import type { Plain, TraceEvent } from '../../engine/index.js';
+import type { MessageLeg } from '../model/messages.js';
+import type { NodeImage } from '../model/node-states.js';
+import type { RunModel } from '../model/run-model.js';
+import { isPartOfStep } from './step.js';
+import type { Stretch } from './stretch.js';
+
+const FORMAT = { format: 'ITF', 'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html' };
+
+/**
+ * The Informal Trace Format, which Apalache and Quint write and read: the whole system after each step of a node. In pieces, as a long run has
+ * more text than fits into one string.
+ */
+export function itfText(model: RunModel, { from, until }: Stretch): readonly string[] {
+  const { events, nodes, states, record } = model;
+  const { scenario, seed } = record.header;
+  const meta = { ...FORMAT, description: `${scenario}, seed ${seed}` };
+  const pieces = [`{"#meta":${JSON.stringify(meta)},"vars":["time","step","nodes","messages"],"states":[\n`];
+  const known = new WeakMap<NodeImage, string>();
+  const textOf = (image: NodeImage): string => {
+    const text = known.get(image) ?? JSON.stringify(itfValue(fieldsOf(image)));
+    known.set(image, text);
+    return text;
+  };
+  const flying = new Map<MessageLeg, string>();
+  let step: TraceEvent | null = null;
+  for (let at = 0; at <= events.length; at++) {
+    const event = events[at];
+    if (event !== undefined && isPartOfStep(event)) {
+      noteMessages(model, at, flying);
+      continue;
+    }
+    if (step !== null && step.time >= from) {
+      const index = pieces.length - 1;
+      const started = [...states.at(at - 1)].filter(([, { status }]) => status !== 'unstarted');
+      pieces.push(
+        `${index === 0 ? '' : ',\n'}{"#meta":{"index":${index}},"time":${JSON.stringify(itfValue(step.time))},` +
+          `"step":${JSON.stringify(stepOf(step))},` +
+          `"nodes":{"#map":[${started.map(([node, image]) => `[${JSON.stringify(node)},${textOf(image)}]`).join()}]},` +
+          `"messages":{"#set":[${[...new Set(flying.values())].join()}]}}`,
+      );
+    }
+    if (event === undefined || event.time > until) break;
+    noteMessages(model, at, flying);
+    step = STEPS.has(event.kind) && nodes.includes(event.node!) ? event : null;
+  }
+  return [...pieces, '\n]}\n'];
+}
+
+/** What a node does, or what befalls it. */
+const STEPS: ReadonlySet<TraceEvent['kind']> = new Set([
+  'start',
+  'deliver',
+  'timer',
+  'crash',
+  'halt',
+  'pause',
+  'resume',
+] as const);
+
+function stepOf({ kind, node, name, peer, why }: TraceEvent): Readonly<Record<string, string>> {
+  return { kind, node: node!, name: name ?? why ?? '', from: peer ?? '' };
+}
+
+function fieldsOf({ status, role, state }: NodeImage): Plain {
+  const fields = role === null ? {} : { role: role.name };
+  return { status, ...fields, ...(state as object) };
+}
+
+/** Keeps the messages between nodes that are on their way. */
+function noteMessages({ events, nodes, messages }: RunModel, at: number, flying: Map<MessageLeg, string>): void {
+  const ended = messages.endedBy.get(at);
+  if (ended !== undefined) flying.delete(ended);
+  const begun = messages.begunBy.get(at);
+  const { kind, msg, body } = events[at]!;
+  if (begun !== undefined && nodes.includes(begun.from) && nodes.includes(begun.to))
+    flying.set(begun, messageText(begun, events[messages.sends.get(begun.msg) ?? at]!.body));
+  if (kind === 'corrupt') for (const leg of flying.keys()) if (leg.msg === msg) flying.set(leg, messageText(leg, body));
+}
+
+function messageText({ msg, from, to }: MessageLeg, content: unknown): string {
+  return JSON.stringify(itfValue({ msg, from, to, content: content as Plain }));
+}
+
+/**
+ * Whole numbers are `#bigint`, maps `#map`, sets `#set`. The format has no null and no fractions: null is the empty tuple (Quint's unit), a
+ * fraction what cannot be serialised.
+ */
+export function itfValue(value: Plain): unknown {
+  if (value === null || value === undefined) return { '#tup': [] };
+  if (typeof value === 'number')
+    return Number.isSafeInteger(value) ? { '#bigint': String(value) } : { '#unserializable': String(value) };
+  if (typeof value !== 'object') return value;
+  if (value instanceof Map) return { '#map': [...value].map((pair) => pair.map(itfValue)) };
+  if (value instanceof Set) return { '#set': [...value].map(itfValue) };
+  if (Array.isArray(value)) return value.map(itfValue);
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, itfValue(part as Plain)]));
+}

@@ -1,0 +1,108 @@
+import type { RunModel } from '../model/run-model.js';
+import { isObject } from '../model/json-object.js';
+import { describeOperation } from '../model/operations.js';
+import { describeEvent } from '../model/sentences.js';
+import type { Stretch } from './stretch.js';
+
+/** The length of a slice that has no duration of its own, unless the next slice starts or ends sooner. */
+const MOMENT_US = 20;
+/** Simultaneous events are drawn inside one another, and Perfetto drops slices that are nested several hundred levels deep. */
+const SIMULTANEOUS_MAX = 100;
+
+interface Slice {
+  readonly name: string;
+  readonly begin: number;
+  readonly end: number;
+}
+
+/**
+ * Chrome's Trace Event Format: a thread for each node and client, slices for roles, operations and downtime, a short slice for each event, and
+ * a flow arrow for each delivered message.
+ */
+export function perfettoText(model: RunModel, stretch: Stretch): string {
+  const { messages, timeOf } = model;
+  const lanes = slicesByLane(model, stretch);
+  const threads = new Map([...lanes.keys()].map((name, index) => [name, index + 1]));
+  const written: object[] = [...threads].map(([name, tid]) => ({
+    ph: 'M',
+    name: 'thread_name',
+    pid: 1,
+    tid,
+    args: { name },
+  }));
+  for (const [lane, slices] of lanes)
+    for (const { name, begin, end } of nested(slices))
+      written.push({ ph: 'X', name, pid: 1, tid: threads.get(lane), ts: begin, dur: end - begin });
+  // A flow binds to the innermost slice at its time: that of an event of the step that sent or received the message.
+  for (const [id, { msg, type, from, to, endedAt, outcome }] of messages.legs.entries()) {
+    const [sent, arrived] = [timeOf(messages.sends.get(msg) ?? endedAt), timeOf(endedAt)];
+    if (outcome !== 'delivered' || sent < stretch.from || arrived > stretch.until) continue;
+    const arrow = { name: type, cat: 'message', id, pid: 1 };
+    written.push({ ...arrow, ph: 's', tid: threads.get(from), ts: sent });
+    written.push({ ...arrow, ph: 'f', bp: 'e', tid: threads.get(to), ts: arrived });
+  }
+  return JSON.stringify({ traceEvents: written, displayTimeUnit: 'ms' });
+}
+
+/** The slices of each thread, clipped to the stretch. Those of events have no duration yet. */
+function slicesByLane(model: RunModel, { from, until }: Stretch): ReadonlyMap<string, readonly Slice[]> {
+  const { nodes, clients, events, lanes, timeOf } = model;
+  const slices = new Map([...nodes, ...clients].map((lane): [string, Slice[]] => [lane, []]));
+  const add = (name: string, lane: string | null, first: number, last: number): void => {
+    const [begin, end] = [Math.max(timeOf(first), from), Math.min(timeOf(last), until)];
+    if (lane === null || begin > end) return;
+    if (!slices.has(lane)) slices.set(lane, []);
+    slices.get(lane)!.push({ name, begin, end });
+  };
+  for (const [node, { roles, statuses }] of lanes) {
+    for (const { role, from: first, to } of roles)
+      add(`${role.name}${role.term === undefined ? '' : ` ${role.term}`}`, node, first, to);
+    for (const { status, from: first, to } of statuses)
+      if (status === 'down' || status === 'paused') add(status, node, first, to);
+  }
+  for (const { name, lane, first, last } of operationSpans(model)) add(name, lane, first, last);
+  for (const [at, event] of events.entries()) add(describeEvent(event), event.node, at, at);
+  return slices;
+}
+
+/**
+ * The operations with their lanes and the positions of their first and last events. An open-loop client has several operations in flight, which
+ * cannot nest: they go to additional lanes, named `c1 (2)` and so on.
+ */
+function operationSpans({
+  events,
+  operations,
+}: RunModel): { name: string; lane: string; first: number; last: number }[] {
+  // An operation with an unknown outcome ends where its client gave up.
+  const abandonedAt = new Map<unknown, number>();
+  for (const [at, { kind, body }] of events.entries())
+    if (kind === 'info' && isObject(body)) abandonedAt.set(body['process'], at);
+  const busyUntil = new Map<string, number>();
+  return operations.flatMap((operation) => {
+    const { client, process, beginsAt: first, endsAt } = operation;
+    if (client === null) return [];
+    const last = Math.min(endsAt, abandonedAt.get(process) ?? endsAt);
+    let lane = client;
+    for (let n = 2; (busyUntil.get(lane) ?? -1) > first; n++) lane = `${client} (${n})`;
+    busyUntil.set(lane, last);
+    return [{ name: describeOperation(operation), lane, first, last }];
+  });
+}
+
+/**
+ * The slices of one thread, each before the slices that it contains. Two slices of a thread must be disjoint or nested, so an event's slice
+ * ends at the next boundary: events at 100 and 107 µs become [100, 107) and [107, 127).
+ */
+function nested(slices: readonly Slice[]): Slice[] {
+  const boundaries = [...new Set(slices.flatMap(({ begin, end }) => [begin, end]))].sort((a, b) => a - b);
+  const simultaneous = new Map(boundaries.map((time): [number, string[]] => [time, []]));
+  for (const { name, begin, end } of slices) if (begin === end) simultaneous.get(begin)!.push(name);
+  const moments = boundaries.flatMap((begin, i) => {
+    const end = Math.min(begin + MOMENT_US, boundaries[i + 1] ?? Infinity);
+    const names = simultaneous.get(begin)!;
+    const more = names.splice(SIMULTANEOUS_MAX).length;
+    return [...names, ...(more === 0 ? [] : [`${more} more at this time`])].map((name) => ({ name, begin, end }));
+  });
+  const spans = slices.filter(({ begin, end }) => begin < end);
+  return [...spans, ...moments].sort((a, b) => a.begin - b.begin || b.end - a.end);
+}

@@ -1,0 +1,27 @@
+import { vectorClocks } from '../../engine/trace/vector-clock.js';
+import type { RunModel } from '../model/run-model.js';
+import { describeEvent } from '../model/sentences.js';
+import type { Stretch } from './stretch.js';
+
+/** ShiViz takes the first line of an uploaded file as the parser expression, and the second as the delimiter between executions (here: none). */
+const HEADER = [String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`, ''];
+
+/**
+ * A ShiViz log with two lines per event: its description, then its host and vector clock.
+ *
+ * ShiViz requires each host's clock to start at 1, and every clock entry to refer to an event in the log. The clocks therefore count only the
+ * events of the stretch. This preserves happened-before, because a causal chain between two events of a stretch never leaves the stretch.
+ */
+export function shivizText({ events }: RunModel, { from, until }: Stretch): string {
+  const lines = [...HEADER];
+  for (const [event, clock] of vectorClocks(events.filter(({ time }) => time >= from && time <= until))) {
+    const named = Object.fromEntries(Object.entries(clock).map(([name, count]) => [hostOf(name), count]));
+    lines.push(describeEvent(event).replaceAll(/\s+/g, ' '), `${hostOf(event.node!)} ${JSON.stringify(named)}`);
+  }
+  return `${lines.join('\n')}\n`;
+}
+
+/** A host has no blanks in its name. */
+function hostOf(name: string): string {
+  return name.replaceAll(/\s/g, '_');
+}

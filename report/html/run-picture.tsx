@@ -1,0 +1,169 @@
+import type { JSX } from 'preact';
+import { formatDuration } from '../../engine/time.js';
+import type { Stretch } from '../exports/stretch.js';
+import type { FaultBand } from '../model/faults.js';
+import type { MessageLeg } from '../model/messages.js';
+import type { RunModel } from '../model/run-model.js';
+import { describeFault } from '../model/sentences.js';
+import { INK, Picture, pictureText, TimeAxis, Words } from './picture.js';
+import { scaleOf, tenths, type Scale } from './scale.js';
+
+const WIDTH = 900;
+const GUTTER = 70;
+const RIGHT = WIDTH - 16;
+const LANE = 46;
+const TOP = 64;
+/** More lines are a tangle. Heartbeats are left out first. */
+const MESSAGES_MAX = 400;
+
+interface Places {
+  readonly model: RunModel;
+  readonly stretch: Stretch;
+  /** Of an event. */
+  readonly x: Scale;
+  readonly y: (name: string) => number;
+  readonly bottom: number;
+}
+
+/** A space-time diagram of a stretch of a run: lanes, messages, leaders, faults and losses. */
+export function runPicture(model: RunModel, stretch: Stretch): string {
+  const { from, until } = stretch;
+  const names = [...model.nodes, ...model.clients];
+  const bottom = TOP + names.length * LANE;
+  const ofTime = scaleOf(from, until, GUTTER, RIGHT);
+  const places: Places = {
+    model,
+    stretch,
+    x: (event) => ofTime(model.timeOf(event)),
+    y: (name) => TOP + (names.indexOf(name) + 0.5) * LANE,
+    bottom,
+  };
+  const { scenario, seed } = model.record.header;
+  const title = `${scenario}, seed ${seed}, ${formatDuration(from)} to ${formatDuration(until)}`;
+  return pictureText(
+    <Picture title={title} width={WIDTH} height={bottom + 46}>
+      <Words x={8} y={18} bold>
+        {title}
+      </Words>
+      <TimeAxis from={from} until={until} x={ofTime} top={TOP} y={bottom + 8} />
+      {model.faults
+        .filter((fault) => isSeen(places, fault.beginsAt, fault.endsAt))
+        .map((fault) => faultOf(places, fault))}
+      {names.map((name) => laneOf(places, name))}
+      {legsIn(places).map((leg) => messageOf(places, leg))}
+      {names.map((name) => leadersOf(places, name))}
+      {legendOf(model.messages.types, bottom + 34)}
+    </Picture>,
+  );
+}
+
+function isSeen({ model, stretch }: Places, begin: number, end: number): boolean {
+  return model.timeOf(end) >= stretch.from && model.timeOf(begin) <= stretch.until;
+}
+
+function faultOf({ x, bottom }: Places, { says, beginsAt, endsAt }: FaultBand): JSX.Element {
+  const [left, right] = [x(beginsAt), x(endsAt)];
+  return (
+    <>
+      <rect
+        x={left}
+        y={TOP - 18}
+        width={tenths(Math.max(2, right - left))}
+        height={bottom - TOP + 12}
+        fill={INK.bad}
+        fill-opacity="0.08"
+      />
+      <Words x={left + 3} y={TOP - 24} fill={INK.badText}>
+        {describeFault(undefined, says)}
+      </Words>
+    </>
+  );
+}
+
+function laneOf(places: Places, name: string): JSX.Element {
+  const { model, x, y } = places;
+  const { roles = [], statuses = [] } = model.lanes.get(name) ?? {};
+  const at = y(name);
+  return (
+    <>
+      <Words x={8} y={at + 5} bold>
+        {name}
+      </Words>
+      <path d={`M${GUTTER} ${at}H${RIGHT}`} stroke={INK.line} />
+      {roles
+        .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isSeen(places, from, to))
+        .map(({ from, to }) => (
+          <path d={`M${x(from)} ${at}H${x(to)}`} stroke={INK.leader} stroke-width="9" />
+        ))}
+      {statuses
+        .filter(({ status, from, to }) => status === 'down' && isSeen(places, from, to))
+        .map(({ from, to }) => (
+          <path d={`M${x(from)} ${at}H${x(to)}`} stroke="#ffffff" stroke-width="4" stroke-dasharray="5 4" />
+        ))}
+    </>
+  );
+}
+
+/** The names of leaders, which lie above the messages. */
+function leadersOf(places: Places, name: string): JSX.Element[] {
+  const { model, x, y } = places;
+  return (model.lanes.get(name)?.roles ?? [])
+    .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isSeen(places, from, to))
+    .map(({ role, from }) => (
+      <Words x={x(from) + 4} y={y(name) - 8}>
+        {`${role.name}${role.term === undefined ? '' : `, ${model.termName} ${role.term}`}`}
+      </Words>
+    ));
+}
+
+function legsIn({ model: { messages, heartbeats, lastAt }, stretch }: Places): readonly MessageLeg[] {
+  const legs: MessageLeg[] = [];
+  messages.overlapping(lastAt(stretch.from), lastAt(stretch.until), (leg) => void legs.push(leg));
+  return (legs.length > MESSAGES_MAX ? legs.filter((leg) => !heartbeats.has(leg)) : legs).slice(0, MESSAGES_MAX);
+}
+
+/** A line from the sender to the receiver; of a lost message, dashed and two thirds of the way. */
+function messageOf({ model, x, y }: Places, leg: MessageLeg): JSX.Element {
+  const { type, from, to, sentAt, endedAt, outcome } = leg;
+  const isLost = outcome === 'lost';
+  const end = { x: x(endedAt), y: isLost ? tenths((y(from) + 2 * y(to)) / 3) : y(to) };
+  const colour = colourOf(model.messages.types, type);
+  return (
+    <>
+      <path
+        d={`M${x(sentAt)} ${y(from)}L${end.x} ${end.y}`}
+        stroke={colour}
+        stroke-dasharray={isLost ? '3 3' : undefined}
+      >
+        <title>{type}</title>
+      </path>
+      {isLost ? (
+        <Words x={end.x - 4} y={end.y + 4} fill={INK.bad}>
+          ✕
+        </Words>
+      ) : (
+        <circle cx={end.x} cy={end.y} r="2.4" fill={colour} />
+      )}
+    </>
+  );
+}
+
+function legendOf(types: readonly string[], y: number): JSX.Element[] {
+  let next = GUTTER;
+  return types.slice(0, INK.messages.length).map((type) => {
+    const left = next;
+    next += 40 + type.length * 7;
+    return (
+      <>
+        <path d={`M${left} ${y - 4}h18`} stroke={colourOf(types, type)} stroke-width="3" />
+        <Words x={left + 23} y={y}>
+          {type}
+        </Words>
+      </>
+    );
+  });
+}
+
+function colourOf(types: readonly string[], type: string): string {
+  return INK.messages[types.indexOf(type)] ?? INK.otherMessage;
+}

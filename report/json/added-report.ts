@@ -1,0 +1,33 @@
+import { familyOf } from '../../engine/faults/fault.js';
+import { isLateMessages } from '../../scenarios/late-messages.js';
+import type { Added } from '../../scenarios/index.js';
+import type { AddedReport } from './reports.js';
+
+/** What a seed, or a repro, added to a scenario; undefined where that is nothing. */
+export function addedReport({
+  nodes,
+  options,
+  faults = [],
+  script = [],
+  network,
+  disk,
+}: Added): AddedReport | undefined {
+  const late = faults.some(isLateMessages);
+  const others = faults.filter((fault) => !isLateMessages(fault));
+  const report = {
+    ...(nodes === undefined ? {} : { nodes }),
+    ...(options === undefined ? {} : { options }),
+    ...(others.length === 0 ? {} : { faults: counted(others.map(familyOf)) }),
+    ...(late ? { lateMessages: true as const } : {}),
+    ...(network === undefined ? {} : { network: { ...network } }),
+    ...(disk === undefined ? {} : { disk: { ...disk } }),
+    ...(script.length === 0 ? {} : { requests: counted(script.map(({ request }) => request)) }),
+  };
+  return Object.keys(report).length === 0 ? undefined : report;
+}
+
+function counted(names: readonly string[]): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const name of names) counts[name] = (counts[name] ?? 0) + 1;
+  return counts;
+}

@@ -1,0 +1,30 @@
+import { notCheckedIn } from '../../scenarios/coverage.js';
+import type { ScenarioRun } from '../../scenarios/index.js';
+import type { RunReport } from './reports.js';
+
+/** The part of a run's report that says what was checked, what was not, and what was checked while the run went. */
+export function checksReport(run: ScenarioRun): Pick<RunReport, 'checked' | 'notChecked' | 'online'> {
+  return { checked: checkedBy(run), notChecked: notCheckedIn(run.coverage), online: onlineReport(run) };
+}
+
+/** The checks that compared something: a consistency level with its model and size, a violated property with its verdict. */
+function checkedBy({ scenario, coverage, judgement, properties }: ScenarioRun): string[] {
+  const violated = new Set(properties.filter(({ verdict }) => verdict === 'violation').map(({ property }) => property));
+  // The consistency level follows the invariants.
+  const level = judgement === null ? undefined : coverage[scenario.protocol.invariants?.length ?? 0];
+  return coverage
+    .filter(({ reason }) => reason === null)
+    .flatMap((one) =>
+      one === level ? judgement!.judged : violated.has(one.check) ? `${one.check} (violation)` : one.check,
+    );
+}
+
+function onlineReport({ online, scenario, coverage }: ScenarioRun): RunReport['online'] {
+  if (online === null) return null;
+  const { refuted, gaveUp } = online;
+  const idle = new Set(notCheckedIn(coverage).map(({ check }) => check));
+  const judged = online.judged.filter((check) => !idle.has(check));
+  const afterwards = online.afterwards.filter((check) => !idle.has(check));
+  const ended = refuted === null ? null : { property: refuted.property, event: refuted.event, timeUs: refuted.time };
+  return { judged, afterwards, refuted: ended, untilUs: scenario.until, gaveUp };
+}

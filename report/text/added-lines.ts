@@ -1,0 +1,49 @@
+import { formatDuration } from '../../engine/time.js';
+import type { AddedReport } from '../json/reports.js';
+import type { Terminal } from '../../cli/terminal.js';
+import { wrapped } from './layout.js';
+
+/** What was added to the scenario, in words: a failure may need it. */
+export function addedLines(added: AddedReport | undefined, terminal: Terminal): string[] {
+  if (added === undefined) return [];
+  const { nodes, options = {}, faults, lateMessages, network, disk, requests } = added;
+  const parts = [
+    ...(nodes === undefined ? [] : [`${nodes} nodes`]),
+    ...Object.entries(options).map(([name, value]) => `${name} ${JSON.stringify(value)}`),
+    ...times(faults),
+    ...(lateMessages === true ? ['late messages'] : []),
+    ...(network === undefined ? [] : [`network (${networkText(network)})`]),
+    ...(disk === undefined ? [] : [`disks (${diskText(disk)})`]),
+    ...times(requests).map((text) => `request ${text}`),
+  ];
+  return wrapped('added', parts, terminal);
+}
+
+function times(counts: Readonly<Record<string, number>> = {}): string[] {
+  return Object.entries(counts).map(([name, count]) => `${name} ×${count}`);
+}
+
+function percent(value: number): string {
+  return `${Number((value * 100).toFixed(2))} %`;
+}
+
+function networkText({ loss, duplicate, ...rest }: NonNullable<AddedReport['network']>): string {
+  const said = [
+    ...(loss === undefined ? [] : [`${percent(loss)} lost`]),
+    ...(duplicate === undefined ? [] : [`${percent(duplicate)} doubled`]),
+    ...Object.keys(rest),
+  ];
+  return said.join(', ');
+}
+
+function diskText({ syncLatency, torn, ...rest }: NonNullable<AddedReport['disk']>): string {
+  const [, longest] = (syncLatency as { readonly uniform?: readonly number[] } | undefined)?.uniform ?? [];
+  const said = [
+    ...(syncLatency === undefined
+      ? []
+      : [longest === undefined ? 'late syncs' : `syncs up to ${formatDuration(longest)}`]),
+    ...(torn === undefined ? [] : [`${percent(torn)} torn`]),
+    ...Object.keys(rest),
+  ];
+  return said.join(', ');
+}

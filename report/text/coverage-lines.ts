@@ -1,0 +1,19 @@
+import type { NotChecked } from '../../engine/index.js';
+import type { Terminal } from '../../cli/terminal.js';
+import { label, wrapped } from './layout.js';
+
+/** The "checked" and "not checked" lines of a run or a campaign. Checks with the same reason share a line. */
+export function coverageLines(
+  checked: readonly string[],
+  notChecked: readonly NotChecked[],
+  terminal: Terminal,
+): string[] {
+  const byReason = new Map<string, string[]>();
+  for (const { check, reason } of notChecked) byReason.set(reason, [...(byReason.get(reason) ?? []), check]);
+  return [
+    ...(checked.length === 0 ? [label('checked', 'nothing', terminal)] : wrapped('checked', checked, terminal)),
+    ...[...byReason].flatMap(([reason, checks], i) =>
+      wrapped(i === 0 ? 'not checked' : '', `${checks.join(', ')}: ${reason}`.split(' '), terminal, ' '),
+    ),
+  ];
+}

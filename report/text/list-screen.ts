@@ -1,0 +1,143 @@
+import { isBugScenario } from '../planted-bug.js';
+import type { Listing } from '../json/reports.js';
+import type { Terminal } from '../../cli/terminal.js';
+import { linesOf, widthOf } from './layout.js';
+
+const NAME_WIDTH_MAX = 44;
+
+/**
+ * What there is to run: names alone at first, and all about those that were asked for.
+ *
+ * @param judges the models and levels that were found
+ */
+export function listScreen(
+  listing: Listing,
+  text: string | undefined,
+  judges: Listing['models'],
+  terminal: Terminal,
+): string {
+  const lines = text === undefined ? overview(listing, terminal) : details(listing, text, judges, terminal);
+  while (lines.at(-1) === '') lines.pop();
+  return lines.join('\n');
+}
+
+type Scenarios = Listing['scenarios'];
+
+function byProtocol(scenarios: Scenarios): [protocol: string, Scenarios][] {
+  const groups = new Map<string, Scenarios[number][]>();
+  for (const scenario of scenarios) groups.set(scenario.protocol, [...(groups.get(scenario.protocol) ?? []), scenario]);
+  return [...groups];
+}
+
+/** One screen or two: what protocols there are, and what their scenarios are called. */
+function overview(listing: Listing, terminal: Terminal): string[] {
+  const { paint } = terminal;
+  const wide = widthOf(terminal);
+  const lines: string[] = [];
+  const scenarios = listing.scenarios.filter(({ name }) => !isBugScenario(name));
+  for (const [protocol, here] of byProtocol(scenarios)) {
+    lines.push(...headline(protocol, listing, terminal), ...names(protocol, here, wide), '');
+  }
+  lines.push(
+    `${paint('bold', 'Models')}${paint('dim', '   splitbrain check FILE --model NAME')}`,
+    ...indented(listing.models.map(({ name }) => name).join(', '), wide),
+    '',
+    `${paint('bold', 'Consistency and isolation')}${paint('dim', '   splitbrain check FILE --consistency NAME')}`,
+    ...indented(listing.consistency.map(({ name }) => name).join(', '), wide),
+    '',
+  );
+  const planted = listing.protocols.reduce((sum, { bugs }) => sum + bugs.length, 0);
+  const rows: [string, string][] = [
+    ['splitbrain list raft', `scenarios (of ${scenarios.length}) and options of raft`],
+    ['splitbrain list bug', `published mistakes to switch on (${planted})`],
+    ['splitbrain run raft/leader-crash', 'runs one'],
+  ];
+  const width = Math.max(...rows.map(([command]) => command.length));
+  lines.push(...rows.map(([command, about]) => `  ${command.padEnd(width)}   ${paint('dim', about)}`));
+  return lines;
+}
+
+/** A protocol's own scenarios without its name before each; those of another folder in full. */
+function names(protocol: string, scenarios: Scenarios, wide: number): string[] {
+  const prefix = `${protocol}/`;
+  const short = scenarios.map(({ name }) => (name.startsWith(prefix) ? name.slice(prefix.length) : name));
+  return indented(`${prefix} ${short.join(', ')}`, wide);
+}
+
+function indented(text: string, wide: number): string[] {
+  return linesOf(text, wide - 2).map((line) => `  ${line}`);
+}
+
+function details(listing: Listing, text: string, judges: Listing['models'], terminal: Terminal): string[] {
+  const { paint } = terminal;
+  const rows = (items: readonly (readonly [string, string])[]): string[] => table(items, terminal);
+  const lines: string[] = [];
+  const scenarios = byProtocol(listing.scenarios.filter(({ name }) => !isBugScenario(name)));
+  for (const [protocol, here] of scenarios) {
+    lines.push(...headline(protocol, listing, terminal), ...rows(here.map(({ name, summary }) => [name, summary])), '');
+  }
+  const others = listing.protocols.filter(
+    ({ name, bugs }) => bugs.length === 0 && !scenarios.some(([protocol]) => protocol === name),
+  );
+  for (const { name } of others) lines.push(...headline(name, listing, terminal), `  splitbrain list ${name}`, '');
+  // Each planted bug tells the scenario that shows it; these say what happens there.
+  const bugScenarios = text === 'bug' ? [] : listing.scenarios.filter(({ name }) => isBugScenario(name));
+  if (bugScenarios.length > 0) {
+    lines.push(
+      `${paint('bold', 'Scenarios that show a planted bug')}${paint('dim', '   splitbrain run NAME, or with --bug none')}`,
+      ...rows(bugScenarios.map(({ name, summary }) => [name, summary])),
+      '',
+    );
+  }
+  lines.push(...optionLines(listing, text, terminal), ...plantedBugs(listing, terminal));
+  if (judges.length > 0) {
+    lines.push(
+      `${paint('bold', 'Models and levels')}${paint('dim', '   splitbrain check FILE --model NAME --consistency NAME')}`,
+      ...rows(judges.map(({ name, summary }) => [name, summary])),
+    );
+  }
+  return lines;
+}
+
+/** The options of a protocol that was asked for by name. */
+function optionLines({ protocols }: Listing, text: string, terminal: Terminal): string[] {
+  const { name, options = [] } = protocols.find((protocol) => protocol.name === text.toLowerCase()) ?? {};
+  if (options.length === 0) return [];
+  const rows = options.map((one) => [one.name, `${one.valid}; default: ${JSON.stringify(one.default)}`] as const);
+  const usage = terminal.paint('dim', '   --set options.NAME=VALUE');
+  return [`${terminal.paint('bold', `Options of ${name}`)}${usage}`, ...table(rows, terminal), ''];
+}
+
+/** Each with what it does, what it breaks, and the command that shows it. */
+function plantedBugs({ protocols }: Listing, terminal: Terminal): string[] {
+  const { paint } = terminal;
+  const lines: string[] = [];
+  for (const { name, bugs } of protocols) {
+    if (bugs.length === 0) continue;
+    lines.push(paint('bold', `Planted bugs of ${name}`));
+    for (const bug of bugs) {
+      const about = linesOf(`${bug.summary} → ${bug.property}`, widthOf(terminal) - 4);
+      lines.push(`  ${bug.name}`, ...about.map((line) => `    ${paint('dim', line)}`));
+      if (bug.reproduce !== undefined) lines.push(`    ${bug.reproduce}`);
+    }
+    lines.push('');
+  }
+  return lines;
+}
+
+/** A protocol's name and what it is. */
+function headline(protocol: string, { protocols }: Listing, { paint, columns }: Terminal): string[] {
+  const summary = protocols.find(({ name }) => name === protocol)?.summary ?? '';
+  const [first = '', ...rest] = linesOf(summary === '' ? protocol : `${protocol}   ${summary}`, widthOf({ columns }));
+  const painted = `${paint('bold', protocol)}${paint('dim', first.slice(protocol.length))}`;
+  return [painted, ...rest.map((line) => paint('dim', line))];
+}
+
+/** Names, and what there is to say about each beside them. */
+function table(items: readonly (readonly [string, string])[], terminal: Terminal): string[] {
+  const width = Math.min(NAME_WIDTH_MAX, Math.max(0, ...items.map(([name]) => name.length)));
+  const room = Math.max(20, widthOf(terminal) - width - 4);
+  return items.flatMap(([name, about]) =>
+    linesOf(about, room).map((line, i) => `  ${(i === 0 ? name : '').padEnd(width)}  ${terminal.paint('dim', line)}`),
+  );
+}

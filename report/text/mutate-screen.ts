@@ -1,0 +1,44 @@
+import type { JudgedMutant, MutateReport } from '../../node/mutate/report.js';
+import type { Terminal } from '../../cli/terminal.js';
+import { counted, paragraph } from './layout.js';
+
+const FATES = {
+  'never-run': 'no scenario gets here',
+  'without-effect': 'makes no difference in any run',
+  unnoticed: 'changes runs, and no check fails',
+} as const;
+
+/** The survivors by file and line, each with its code and the alteration. */
+export function mutateScreen(report: MutateReport, terminal: Terminal): string {
+  const { targets, total, killed, explained, surviving, stale, scenarios, seeds, seconds, interrupted } = report;
+  const good = surviving === 0 && stale.length === 0;
+  const mark = interrupted ? terminal.paint('yellow', '?') : terminal.paint(good ? 'green' : 'red', good ? '✓' : '✗');
+  const name = terminal.paint('bold', targets.join(' '));
+  const open = total - killed - explained - surviving;
+  const counts = [
+    `${killed} killed`,
+    ...(explained > 0 ? [`${explained} explained`] : []),
+    ...(open > 0 ? [`${open} not tried`] : []),
+  ];
+  const lines = [
+    `${mark} ${name}   ${surviving} of ${counted(total, 'mutant')} survive${surviving === 1 ? 's' : ''}   ${counts.join(', ')}`,
+    terminal.paint(
+      'dim',
+      `  ${counted(scenarios.length, 'scenario')}, up to ${counted(seeds, 'seed')} each, ${seconds.toFixed(0)} s`,
+    ),
+  ];
+  for (const mutant of report.mutants) {
+    if (mutant.fate !== 'killed' && mutant.fate !== 'open' && mutant.why === null)
+      lines.push('', ...survivor(mutant, FATES[mutant.fate], terminal));
+  }
+  for (const { file, code, becomes, problem } of stale) {
+    const alteration = becomes === undefined ? code : `${code}   →   ${becomes}`;
+    lines.push('', ...paragraph(`${file}: an explanation is stale, as ${problem}:`, 2, terminal), `    ${alteration}`);
+  }
+  return lines.join('\n');
+}
+
+function survivor({ file, line, column, source, from, to }: JudgedMutant, fate: string, terminal: Terminal): string[] {
+  const altered = to === '' ? `left out: ${from}` : `${from}   →   ${to}`;
+  return [`  ${terminal.paint('bold', `${file}:${line}:${column}`)}   ${fate}`, `    ${source}`, `    ${altered}`];
+}

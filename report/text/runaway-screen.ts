@@ -1,0 +1,16 @@
+import type { StrayReport } from '../json/reports.js';
+import type { Terminal } from '../../cli/terminal.js';
+import { copyLines, paragraph } from './layout.js';
+import { legibleReport } from './legible-report.js';
+
+/** A handler that did not end when it ought to have, in the manner of a failing run. */
+export function strayScreen(stray: StrayReport, terminal: Terminal): string {
+  const { paint } = terminal;
+  const report = legibleReport(stray);
+  const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
+  const lines = [
+    `${paint('red', '✗')} ${paint('bold', report.scenario)}   seed ${report.seed}${bug}   ${paint('red', `violation: ${report.violations[0]!.property}`)}`,
+  ];
+  for (const { message } of report.violations) lines.push(...paragraph(message, 4, terminal));
+  return [...lines, '', ...copyLines(report.reproduce, null, terminal)].join('\n');
+}

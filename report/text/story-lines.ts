@@ -1,0 +1,58 @@
+import { formatLongDuration, US_PER_HOUR } from '../../engine/time.js';
+import type { RunReport, StoryLine } from '../json/reports.js';
+import type { Terminal } from '../../cli/terminal.js';
+import { linesOf, proseWidth } from './layout.js';
+
+const LINES_MAX = 14;
+/** Where texts begin, after the times. */
+const INDENT = 13;
+
+/** `timeUs` is infinite for what came after the run. */
+interface Told {
+  readonly timeUs: number;
+  readonly lines: readonly string[];
+}
+
+/**
+ * What happened in the run, without the middle of a long story. Between these lines stands, behind a bar, what was published about the
+ * failure that the run relives.
+ */
+export function storyLines(
+  story: readonly StoryLine[],
+  published: RunReport['published'],
+  terminal: Terminal,
+): string[] {
+  const events = published?.events ?? [];
+  const told = [...events.map((event) => toldEvent(event, terminal)), ...toldStory(story, terminal)];
+  // Of two at the same time the published one comes first, as sorting keeps their order.
+  const sorted = told.toSorted((a, b) => (a.timeUs === b.timeUs ? 0 : a.timeUs - b.timeUs));
+  return sorted.flatMap(({ lines }) => lines);
+}
+
+function toldStory(story: readonly StoryLine[], { paint }: Terminal): Told[] {
+  // What is usual has no colour: of those that are left, none is legible on white paper and on black glass.
+  const styles = { fault: 'magenta', healed: 'dim', violation: 'red', node: 'red' } as const;
+  const told = story.map(({ timeUs, kind, text }) => {
+    const time = paint('dim', timeText(timeUs).padStart(INDENT - 2));
+    return { timeUs, lines: [`${time}  ${kind === 'mark' ? text : paint(styles[kind], text)}`] };
+  });
+  if (told.length <= LINES_MAX) return told;
+  const [begin, end] = [4, LINES_MAX - 5];
+  const leftOut = paint('dim', `     …       ${told.length - begin - end} more`);
+  return [...told.slice(0, begin), { timeUs: told[begin]!.timeUs, lines: [leftOut] }, ...told.slice(-end)];
+}
+
+type PublishedEvent = NonNullable<RunReport['published']>['events'][number];
+
+function toldEvent({ timeUs, says }: PublishedEvent, terminal: Terminal): Told {
+  const { paint } = terminal;
+  const time = timeUs === undefined ? 'later' : timeText(timeUs);
+  const lines = linesOf(says, proseWidth(terminal) - INDENT - 2).map(
+    (line, i) => `${paint('dim', (i === 0 ? time : '').padStart(INDENT - 2))}  ${paint('dim', '│')} ${line}`,
+  );
+  return { timeUs: timeUs ?? Infinity, lines };
+}
+
+function timeText(us: number): string {
+  return us < 2 * US_PER_HOUR ? `${(us / 1e6).toFixed(3)} s` : formatLongDuration(us);
+}

@@ -1,0 +1,42 @@
+import type { Study } from '../../node/study/plan.js';
+import { configurationText } from '../html/configuration-text.js';
+import { estimateText } from '../html/estimate.js';
+import type { FigureTable } from '../html/figures.js';
+import { METRICS, type Summed } from '../../node/study/results.js';
+import type { StudyDone } from '../../node/study/run-study.js';
+import { aligned, roundText } from './layout.js';
+
+/** What a study has measured: a line a configuration, and of experiments the figures that are not as they should be. */
+export function studyScreen({ name, seeds }: Study, { summed, figures, resumed, files }: StudyDone): string {
+  const again = resumed === 0 ? '' : `, ${resumed} runs were there already`;
+  const end = files === null ? '  interrupted: the same command goes on' : `  wrote  ${files.join(', ')}`;
+  const tables = [summed.length === 0 ? [] : metricLines(summed), figures.length === 0 ? [] : figureLines(figures)];
+  const body = tables.filter((lines) => lines.length > 0).flatMap((lines) => ['', ...lines]);
+  return [`${name}   ${seeds} seeds each${again}`, ...body, '', end].join('\n');
+}
+
+function metricLines(summed: readonly Summed[]): string[] {
+  const heading = ['', ...METRICS.map((metric) => metric.name), 'violations'];
+  const rows = summed.map((row) => [
+    configurationText(row),
+    ...METRICS.map((metric) => estimateText(row.estimates[metric.name])),
+    `${row.violations} of ${row.runs}${row.undecided === 0 ? '' : `, ${row.undecided} undecided`}`,
+  ]);
+  return indented([heading, ...rows]);
+}
+
+function figureLines(tables: readonly FigureTable[]): string[] {
+  const rows = tables.map(({ name, rows }) => [name, `${rows.filter(({ holds }) => holds).length} of ${rows.length}`]);
+  const outside = tables.flatMap(({ name, rows }) => rows.filter(({ holds }) => !holds).map((row) => ({ name, row })));
+  return [
+    ...indented([['', 'figures within their tolerance'], ...rows]),
+    ...outside.map(({ name, row: { name: figure, unit, expected, estimate, from, to } }) => {
+      const measured = estimate === null ? 'nothing' : `${roundText(estimate.mean)} ${unit}`.trimEnd();
+      return `  ✗ ${name}, ${figure}: ${measured} (published or predicted: ${roundText(expected)}; ${roundText(from)} to ${roundText(to)} is tolerated)`;
+    }),
+  ];
+}
+
+function indented(rows: readonly (readonly string[])[]): string[] {
+  return aligned(rows).map((line) => `  ${line}`);
+}

@@ -1,0 +1,97 @@
+import { legible } from '../../checkers/report/legible.js';
+import type { Terminal } from '../../cli/terminal.js';
+import type { ZooReport, ZooRow } from '../json/zoo-report.js';
+import { counted, paragraph, table } from './layout.js';
+
+/** A table a protocol: each bug with the seeds that it takes, and below it what goes wrong. */
+export function zooScreen(report: ZooReport, asked: number, terminal: Terminal): string {
+  const { rows, budget, campaigns, interrupted } = report;
+  const { paint } = terminal;
+  const lines: string[] = [];
+  for (const protocol of new Set(rows.map((row) => row.protocol))) {
+    const here = rows.filter((row) => row.protocol === protocol);
+    const [asItIs] = here.filter(({ bug }) => bug === null);
+    lines.push(`  ${paint('bold', protocol)}${asItIs === undefined ? '' : `   ${cleanText(asItIs, terminal)}`}`);
+    const bugs = here.filter(({ bug }) => bug !== null);
+    lines.push(...bugLines(bugs, budget, terminal), '');
+  }
+  const planted = rows.filter(({ bug }) => bug !== null);
+  const found = planted.filter((row) => row.found).length;
+  const cut = interrupted ? `; interrupted, ${asked - rows.length} of ${asked} are missing` : '';
+  const what = `${found} of ${counted(planted.length, 'planted bug')} found in storms`;
+  lines.push(
+    `  ${paint('bold', what)}, by ${counted(campaigns, 'campaign')} of up to ${counted(budget, 'seed')}${cut}`,
+    ...paragraph(
+      'Each seed runs in all storms of the protocol until one fails. Of several campaigns, the median counts. Shown is the first failure, ' +
+        'with its faults and operations as found → made small. To see it: splitbrain fuzz STORM --bug BUG --seed SEED',
+      2,
+      terminal,
+    ).map((line) => paint('dim', line)),
+  );
+  return lines.join('\n');
+}
+
+function cleanText({ campaigns, property, says, scenario, seed, undecided }: ZooRow, { paint }: Terminal): string {
+  if (property !== null) {
+    const line = `splitbrain fuzz ${scenario!} --seed ${seed!} --runs 1`;
+    return `${paint('red', '✗')} fails without a bug: ${legible(says!)}   ${line}`;
+  }
+  const open = undecided > 0 ? `, ${undecided} undecided` : '';
+  return paint('dim', `without a bug nothing fails in ${counted(campaigns.length, 'campaign')}${open}`);
+}
+
+function bugLines(rows: readonly ZooRow[], budget: number, terminal: Terminal): string[] {
+  if (rows.length === 0) return [];
+  const { paint } = terminal;
+  const [titles, ...cells] = table(
+    ['bug', 'found', 'seeds', 'time', 'size', 'seen in', 'seed'],
+    rows.map((row) => [
+      row.bug!,
+      foundText(row),
+      seedsText(row, budget),
+      row.secondsMedian === null ? '–' : `${row.secondsMedian.toFixed(1)} s`,
+      sizeText(row),
+      row.scenario ?? '–',
+      row.seed ?? '–',
+    ]),
+    terminal,
+  );
+  return [
+    titles!,
+    ...rows.flatMap((row, i) => [
+      cells[i]!,
+      ...paragraph(legible(row.says ?? 'found nowhere'), 6, terminal).map((line) => paint('dim', line)),
+      ...(row.withoutBug ? [`      ${paint('red', '✗')} this run fails without the bug, too`] : []),
+    ]),
+  ];
+}
+
+function foundText({ campaigns }: ZooRow): string {
+  return `${campaigns.filter(({ seeds }) => seeds !== null).length} of ${campaigns.length}`;
+}
+
+/** Text, so that the column stands as the others do. */
+function seedsText({ seedsMedian }: ZooRow, budget: number): string {
+  return seedsMedian === null ? `> ${budget}` : String(seedsMedian);
+}
+
+function sizeText({ sizeBefore, sizeAfter }: ZooRow): string {
+  if (sizeBefore === null) return '–';
+  return sizeAfter === null ? String(sizeBefore) : `${sizeBefore} → ${sizeAfter}`;
+}
+
+/** For docs/planted-bugs.md. */
+export function zooMarkdown({ rows, budget }: ZooReport): string {
+  const titles = ['protocol', 'bug', 'found', 'seeds', 'seen in', 'what goes wrong'];
+  const cells = rows
+    .filter(({ bug }) => bug !== null)
+    .map((row) => [
+      row.protocol,
+      `\`${row.bug!}\``,
+      foundText(row),
+      seedsText(row, budget),
+      `\`${row.scenario ?? '–'}\``,
+      (row.says ?? '–').replaceAll('|', '\\|'),
+    ]);
+  return [titles, titles.map(() => '---'), ...cells].map((line) => `| ${line.join(' | ')} |`).join('\n');
+}

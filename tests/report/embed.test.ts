@@ -1,0 +1,112 @@
+import * as fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { RunRecord } from '../../engine/index.js';
+import { embedRun, runToJson, type PageRecord } from '../../report/embed/embed-run.js';
+import { decodePlain } from '../../visualizer/source/decode.js';
+import { readRun } from '../../visualizer/source/read-run.js';
+import { unpackEvents } from '../../visualizer/source/unpack.js';
+import { named } from '../scenarios/catalogue-runs.js';
+import { packedPage, recordedRun, recordedSimulation } from '../visualizer/recorded-run.js';
+
+const record = recordedRun();
+const PAGE = '<html><script type="application/json" id="run"></script><script type="module">go()</script></html>';
+
+it('replaces the one place for a run, and does so again', () => {
+  const other = recordedRun({ seed: '5' });
+  const second = embedRun(embedRun(PAGE, record), other);
+  expect(second).toBe(embedRun(PAGE, other));
+  expect(second.endsWith('<script type="module">go()</script></html>')).toBe(true);
+});
+
+it('refuses a page without a place for a run', () => {
+  expect(() => embedRun('<html></html>', record)).toThrow(/no <script type="application\/json" id="run">/);
+});
+
+it('lets nothing out of its element, whatever it holds', () => {
+  const nasty = fc.oneof(
+    fc.string(),
+    fc.constantFrom(
+      '</script>',
+      '</SCRIPT >',
+      '<!--',
+      '-->',
+      '<script>',
+      ']]>',
+      '$&',
+      "$'",
+      '$`',
+      '\u2028',
+      '\u2029',
+      '\0',
+      '\\u003c',
+    ),
+  );
+  fc.assert(
+    fc.property(fc.array(nasty, { maxLength: 8 }), (parts) => {
+      const scenario = parts.join('');
+      const page = embedRun(PAGE, { header: { scenario }, events: [] } as unknown as RunRecord);
+      const [before = '', after = ''] = PAGE.split('></script><script type="module">');
+      const inside = page.slice(
+        before.length + 1,
+        page.length - after.length - '</script><script type="module">'.length,
+      );
+      expect(inside).not.toMatch(/[<>&\u2028\u2029]/);
+      expect(JSON.parse(inside)).toEqual({ header: { scenario }, events: [] });
+    }),
+    { seed: 1 },
+  );
+});
+
+it('keeps maps, sets and large integers', () => {
+  const body = {
+    votes: new Set(['n1', 2]),
+    next: new Map<string | number, unknown>([['n1', new Map([[1, { a: [null] }]])]]),
+  };
+  const odd = {
+    ...record,
+    events: [{ body }],
+    history: [{ value: 12345678901234567890n }],
+  } as unknown as RunRecord;
+  const back = JSON.parse(runToJson(odd)) as { events: [{ body: unknown }]; history: [{ value: unknown }] };
+  expect(decodePlain(back.events[0].body)).toEqual(body);
+  expect(decodePlain(back.history[0].value)).toBe('12345678901234567890');
+});
+
+it('gives packed events back as they were, maps and sets included', async () => {
+  const { record } = recordedSimulation(named('message-queue/stormy'), { seed: '4' }, { until: '4s' });
+  expect(record.events.length).toBeGreaterThan(2_048);
+  const page = packedPage(PAGE, record);
+  const json = page.slice(page.indexOf('>{') + 1, page.indexOf('</script>'));
+  expect(json.length).toBeLessThan(runToJson(record).length / 5);
+  const data = JSON.parse(json) as { events: readonly unknown[] };
+  const read = (run: object): PageRecord => {
+    const reading = readRun(run);
+    if (!reading.ok) throw new Error(reading.problem.title);
+    return reading.record;
+  };
+  const packed = read({ ...data, events: await unpackEvents(data.events) });
+  const plain = read(JSON.parse(runToJson(record)) as object);
+  expect(packed.history).toEqual(plain.history);
+  const parts = [
+    'id',
+    'time',
+    'kind',
+    'node',
+    'cause',
+    'peer',
+    'msg',
+    'name',
+    'body',
+    'why',
+    'place',
+    'changes',
+    'role',
+  ];
+  const told = ({ events }: PageRecord): unknown[][] =>
+    events.map((event) => parts.map((part) => event[part as keyof typeof event]));
+  expect(told(packed)).toEqual(told(plain));
+  // Saved by the page again, nothing is lost and nothing added.
+  const saved = runToJson(packed);
+  expect(told(read(JSON.parse(saved) as object))).toEqual(told(plain));
+  expect(saved.length).toBeLessThan(1.1 * runToJson(record).length);
+});

@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest';
+import { markupOf } from '../../report/html/markup.js';
+import { pageText } from '../../report/html/page.js';
+import { Plot, PlotLegend, type PlotSeries } from '../../report/html/plot.js';
+import { multiplesOf, roundStep, scaleOf } from '../../report/html/scale.js';
+
+const EVIL = `</title></script><script>window.broken = 1</script>" onload="window.broken = 2" '&amp;`;
+
+describe('markup', () => {
+  it('has names and values as text, in elements and in attributes', () => {
+    const markup = markupOf(
+      <p title={EVIL} style={{ color: EVIL }}>
+        {EVIL}
+      </p>,
+    );
+    expect(markup).not.toMatch(/<(?!\/?p\b)|"\s*onload/);
+    expect(markup).toContain('&amp;amp;');
+  });
+  it('has nothing that XML cannot hold', () => {
+    expect(markupOf(<p>{'a\u0000\u001b[31m\ud800\uffff🙂\n'}</p>)).toBe('<p>a\ufffd\ufffd[31m\ufffd\ufffd🙂\n</p>');
+  });
+});
+
+describe('a page', () => {
+  it('without a program allows none', () => {
+    const html = pageText({ title: EVIL, style: 'p { color: red }', body: <p>{EVIL}</p> });
+    expect(html).not.toMatch(/<script|script-src/);
+    expect(html).toContain("default-src 'none'");
+    expect(html).toContain('p { color: red }');
+  });
+  it('keeps data that looks like markup inside its element', () => {
+    const data = { name: EVIL, text: '<!-- <script>' };
+    const html = pageText({ title: 'x', style: '', body: null, program: { code: 'run()', data } });
+    const [, json, code] = /id="data">(.*?)<\/script><script>(.*?)<\/script>/s.exec(html)!;
+    expect([JSON.parse(json!), code]).toEqual([data, 'run()']);
+  });
+});
+
+describe('a plot', () => {
+  const series: PlotSeries[] = [
+    { name: 'median', points: [1, 2, 4].map((x) => ({ x, y: x * 10, range: [x * 9, x * 12] as const })) },
+    { name: '99 %', points: [1, 2, 4].map((x) => ({ x, y: x * 20 })) },
+    { name: 'runs', bars: [{ from: 0, to: 1, y: 30, of: 80 }] },
+  ];
+  const markup = markupOf(
+    <Plot
+      says="latency over load"
+      x={{ from: 0, to: 4, says: 'load' }}
+      y={{ from: 0, to: 80, says: 'latency in ms' }}
+      series={series}
+      marks={[{ x: 4, says: 'saturated' }]}
+      width={400}
+      height={200}
+    />,
+  );
+
+  it('draws lines, the band around one, and bars before the whole that they are a part of', () => {
+    expect(markup.match(/class="plot-line"/g)).toHaveLength(2);
+    expect(markup.match(/class="plot-band"/g)).toHaveLength(1);
+    expect(markup.indexOf('plot-whole')).toBeLessThan(markup.indexOf('plot-bar'));
+    const band = /class="plot-band" points="([^"]*)"/.exec(markup)![1]!.split(' ');
+    expect(band).toHaveLength(6);
+    // There and back: it ends above or below where it began.
+    expect(band.at(-1)!.split(',')[0]).toBe(band[0]!.split(',')[0]);
+  });
+  it('keeps everything inside', () => {
+    const numbers = [...markup.matchAll(/\b(?:x|cx)="([^"]*)"/g)].map(([, x]) => Number(x));
+    expect(numbers.length).toBeGreaterThan(10);
+    for (const x of numbers) expect(x >= 0 && x <= 400).toBe(true);
+    expect(markup).not.toMatch(/NaN|undefined|Infinity/);
+  });
+  it('has round numbers on its axes, and says what they measure', () => {
+    const texts = [...markup.matchAll(/<text[^>]*>([^<]*)</g)].map(([, text]) => text);
+    expect(texts).toEqual(expect.arrayContaining(['0', '20', '80', '1', '4', 'load', 'latency in ms', 'saturated']));
+  });
+  it('names its series in the order in which they are drawn', () => {
+    const legend = markupOf(<PlotLegend series={series} />);
+    expect([...legend.matchAll(/class="plot-(\d)"/g)].map(([, i]) => i)).toEqual(['0', '1', '2']);
+  });
+});
+
+describe('a scale', () => {
+  it('takes round steps, small ones too', () => {
+    expect([roundStep(100, 5), roundStep(1, 4), roundStep(0.03, 3), roundStep(7, 7), roundStep(3, 10, 1)]).toEqual([
+      20, 0.5, 0.01, 1, 1,
+    ]);
+    expect(multiplesOf(0.1, 0.1, 0.3)).toHaveLength(3);
+  });
+  it('draws at its edge what lies outside, and something for an empty stretch', () => {
+    const x = scaleOf(10, 20, 0, 100);
+    expect([5, 15, 25].map(x)).toEqual([0, 50, 100]);
+    expect(scaleOf(3, 3, 0, 100)(3)).toBe(0);
+  });
+});

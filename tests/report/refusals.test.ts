@@ -1,0 +1,63 @@
+import { describe, expect, it } from 'vitest';
+import { figures } from '../../protocols/figures.js';
+import type { Figure, PicturedNode } from '../../protocols/parts/figure.js';
+import { openRun, scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import { NodeStates } from '../../report/model/node-states.js';
+import { refusalBehind } from '../../report/model/refusals.js';
+
+function recorded(name: string, seed: string) {
+  const run = openRun(scenarioNamed(name) as Scenario, { seed, trace: 'states', speed: 'recorded' }).finish();
+  const events = [...run.result.trace!.events()];
+  const places = new Map(events.map(({ id }, at) => [id, at]));
+  return { events, positionOf: (id: number) => places.get(id) };
+}
+
+describe('why not?', () => {
+  const { events, positionOf } = recorded('raft/leader-crash', '3');
+
+  it('a vote that arrives refused names the rule, and one that was granted nothing', () => {
+    const replies = events.filter(({ kind, name }) => kind === 'deliver' && name === 'RequestVoteReply');
+    const told = new Map([true, false].map((granted) => [granted, [] as (string | null)[]]));
+    for (const reply of replies) {
+      const { body } = events[positionOf(reply.cause)!]!;
+      const { voteGranted } = body as { voteGranted: boolean };
+      told.get(voteGranted)!.push(refusalBehind(events, reply, positionOf));
+    }
+    expect(told.get(true)!.length).toBeGreaterThan(0);
+    expect(new Set(told.get(true))).toEqual(new Set([null]));
+    expect(told.get(false)!.length).toBeGreaterThan(0);
+    for (const why of told.get(false)!) expect(why).toMatch(/rejected-vote .*: (it voted for|the log|the request)/);
+  });
+
+  it.each([
+    ['two-phase-commit/stormy-small', '2', 'Abort', /: (n\d votes No|it votes No|no vote from .* in time)/],
+    ['transactions/deadlocks', '1', 'reply:fail', /aborted .*(victim of a deadlock|not enough in)/],
+    ['sagas/sold-out', '1', 'reply:ok', /refused .*: (payment|stock) refuses it/],
+    ['leases/paused-holder', '1', 'Refused', /fenced .*: it has seen token \d/],
+    ['split-brain/quorum-and-fencing', '1', 'Fenced', /fenced .*: it has seen epoch \d/],
+  ])('%s: an answer names the rule that refused', (name, seed, type, rule) => {
+    const run = recorded(name, seed);
+    const answers = run.events.filter((event) => event.kind === 'deliver' && event.name === type);
+    const told = answers.map((answer) => refusalBehind(run.events, answer, run.positionOf));
+    expect(told.filter((why) => why !== null && rule.test(why)).length).toBeGreaterThan(0);
+    expect(told.filter((why) => why !== null && !rule.test(why))).toEqual([]);
+  });
+
+  it('an entry that is not committed says on which servers it is', () => {
+    const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
+    const states = new NodeStates(events, nodes);
+    const said = new Set<string>();
+    for (let at = 0; at < events.length; at += 7) {
+      for (const [id, { state, status }] of states.at(at)) {
+        if (status !== 'up') continue;
+        const { waits = [] } = (figures.get('raft') as (node: PicturedNode<never>) => Figure)({
+          id,
+          ...(state as object),
+        } as PicturedNode<never>);
+        for (const wait of waits) said.add(wait.replaceAll(/\d+/g, '#'));
+      }
+    }
+    expect([...said]).toContain('does not lead: only n# voted for it, and a majority must');
+    expect([...said]).toContain('entry # is not committed: it is known to be on n#, and must be on a majority');
+  });
+});

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { fuzzSeed } from '../fuzz/index.js';
+import { fuzzSeed } from '../search/index.js';
 import { scenarioNamed, type Scenario } from '../scenarios/index.js';
 import { cpuClock } from './cpu-clock.js';
 import { runWorkload } from './ours/run-workload.js';

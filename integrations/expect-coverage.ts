@@ -1,4 +1,4 @@
-import { addedTotals, totalsOfRun, whyCampaignUndecided, type CheckTotal } from '../fuzz/check-tally.js';
+import { addedTotals, totalsOfRun, whyCampaignUndecided, type CheckTotal } from '../search/fuzz/check-tally.js';
 import type { Scenario, ScenarioRun } from '../scenarios/index.js';
 import { ScenarioFailure } from './scenario-failure.js';
 

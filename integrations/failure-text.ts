@@ -2,7 +2,7 @@ import { reportOf } from '../node/jobs/run-job.js';
 import { widthOf } from '../report/text/layout.js';
 import { runScreen } from '../report/text/run-screen.js';
 import { terminalOf, type Terminal } from '../cli/terminal.js';
-import { runRepro, type Repro } from '../fuzz/index.js';
+import { runRepro, type Repro } from '../search/index.js';
 import type { Scenario } from '../scenarios/index.js';
 
 /** What stands below a failure. */

@@ -7,9 +7,9 @@ import {
   type SeedOutcome,
   type ShrinkHost,
   type ShrinkState,
-} from '../fuzz/index.js';
-import { addedTotals, type CheckTotal } from '../fuzz/check-tally.js';
-import { confirmedDigest } from '../fuzz/shrink/confirmed-digest.js';
+} from '../search/index.js';
+import { addedTotals, type CheckTotal } from '../search/fuzz/check-tally.js';
+import { confirmedDigest } from '../search/shrink/confirmed-digest.js';
 import type { Scenario } from '../scenarios/index.js';
 
 /** A seed that does not hold, and the smallest run that fails for the same cause. */

@@ -1,6 +1,6 @@
 import { UsageError } from '../engine/index.js';
-import type { Repro } from '../fuzz/index.js';
-import { outcomeOf } from '../fuzz/shrink/outcome.js';
+import type { Repro } from '../search/index.js';
+import { outcomeOf } from '../search/shrink/outcome.js';
 import type { Scenario, ScenarioRun } from '../scenarios/index.js';
 import { parseWith } from '../scenarios/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema, type ReproInput } from '../scenarios/repro-schema.js';

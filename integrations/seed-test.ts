@@ -1,11 +1,11 @@
-import { quoted } from '../fuzz/typescript-text.js';
+import { quoted } from '../search/repro/typescript-text.js';
 import { wrapped } from '../report/text/layout.js';
 import { shrunkLine } from '../report/text/fuzz-screen.js';
 import { shown } from '../node/files/files.js';
 import { seedsFrom } from '../node/campaign/seeds.js';
 import type { Terminal } from '../cli/terminal.js';
 import { UsageError } from '../engine/index.js';
-import { reproOf } from '../fuzz/repro.js';
+import { reproOf } from '../search/repro/repro.js';
 import type { Scenario } from '../scenarios/index.js';
 import { drawSwarm } from '../scenarios/swarm.js';
 import { expectChecked } from './expect-coverage.js';

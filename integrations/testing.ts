@@ -1,4 +1,4 @@
-import { runRepro } from '../fuzz/index.js';
+import { runRepro } from '../search/index.js';
 import type { Scenario } from '../scenarios/index.js';
 import { expectCoverage } from './expect-coverage.js';
 import { failureText } from './failure-text.js';

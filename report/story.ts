@@ -1,5 +1,5 @@
 import type { RunResult, TraceEvent, TraceKind } from '../engine/index.js';
-import { actionInWords } from '../fuzz/explain/plan-in-words.js';
+import { actionInWords } from '../search/explain/plan-in-words.js';
 import type { StoryLine } from './json/reports.js';
 
 /** Marks that change who leads or what is decided are part of the story; the others are only counted. */

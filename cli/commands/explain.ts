@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
-import type { Explanation } from '../../fuzz/explain/explanation.js';
-import { mermaidOf } from '../../fuzz/explain/mermaid.js';
-import { sufficientSets } from '../../fuzz/explain/sufficient.js';
-import type { Repro } from '../../fuzz/index.js';
+import type { Explanation } from '../../search/explain/explanation.js';
+import { mermaidOf } from '../../search/explain/mermaid.js';
+import { sufficientSets } from '../../search/explain/sufficient.js';
+import type { Repro } from '../../search/index.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { explained } from '../../node/campaign/explaining.js';
@@ -51,7 +51,7 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   const { terminal, interrupted } = context;
   const { workers, html } = flags;
   if (html !== undefined) checkOutputs([html], [file]);
-  const { readRepro } = await import('../../fuzz/index.js');
+  const { readRepro } = await import('../../search/index.js');
   const given = readRepro(readText(file), file);
   const small =
     given.plan === undefined

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import { runCampaign } from '../../fuzz/campaign.js';
+import { runCampaign } from '../../search/fuzz/campaign.js';
 import { addedReport } from '../../report/json/added-report.js';
 import { CampaignFile } from '../../node/campaign/campaign-file.js';
 import { CampaignFolder } from '../../node/campaign/campaign-folder.js';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import { campaignState } from '../../fuzz/campaign.js';
-import { mergedTally } from '../../fuzz/campaign-tally.js';
+import { campaignState } from '../../search/fuzz/campaign.js';
+import { mergedTally } from '../../search/fuzz/campaign-tally.js';
 import { CampaignFolder } from '../../node/campaign/campaign-folder.js';
 import { campaignName, differenceFrom, shardText, type Shard } from '../../node/campaign/campaign-key.js';
 import type { CommandContext } from '../context.js';

@@ -4,7 +4,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { shown } from '../../node/files/files.js';
-import { KINDS, type Kind, type Mutant } from '../../node/mutate/mutant.js';
+import { KINDS, type Kind, type Mutant } from '../../search/mutate/mutant.js';
 import type { MutateReport } from '../../node/mutate/report.js';
 import { countOption, workersOption } from '../options.js';
 

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { SeedOutcome } from '../../fuzz/index.js';
+import type { SeedOutcome } from '../../search/index.js';
 import { nearest } from '../../scenarios/nearest.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';

@@ -56,7 +56,7 @@ async function shrinkFile(file: string, flags: ShrinkFlags, context: CommandCont
   const isSmall = flags.test !== undefined && wanted === file;
   checkOutputs([isSmall ? undefined : wanted, flags.test], [file]);
   if (flags.test !== undefined) checkTestName(flags.test);
-  const { readRepro } = await import('../../fuzz/index.js');
+  const { readRepro } = await import('../../search/index.js');
   const before = readRepro(readText(file), file);
   const small = await shrinkOnWorkers(before, { runsMax: isSmall ? 1 : flags.runs, workers: flags.workers }, context);
   if (small === null) throw await whyNotSmaller(file, before, context);

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import type { CampaignState } from '../../fuzz/index.js';
+import type { CampaignState } from '../../search/index.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import { campaignName, differenceFrom, type CampaignKey } from './campaign-key.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type KeptCampaign } from './stored-campaign.js';

@@ -1,8 +1,8 @@
-import { DETERMINISM } from '../../fuzz/determinism.js';
-import type { Repro } from '../../fuzz/index.js';
-import type { Explanation } from '../../fuzz/explain/explanation.js';
-import { neededParts } from '../../fuzz/explain/needed.js';
-import { turningPoint } from '../../fuzz/explain/turning-point.js';
+import { DETERMINISM } from '../../search/fuzz/determinism.js';
+import type { Repro } from '../../search/index.js';
+import type { Explanation } from '../../search/explain/explanation.js';
+import { neededParts } from '../../search/explain/needed.js';
+import { turningPoint } from '../../search/explain/turning-point.js';
 import type { CommandContext } from '../../cli/context.js';
 import { readText } from '../files/files.js';
 import { explanationLines } from '../../report/text/explain-screen.js';
@@ -20,7 +20,7 @@ const LINKS_MAX = 16;
 
 /** The last part of what is shown of a failure that was made small: why it happens. */
 export async function whyItFails(file: string, workers: number, context: CommandContext): Promise<string> {
-  const { readRepro } = await import('../../fuzz/index.js');
+  const { readRepro } = await import('../../search/index.js');
   const repro = readRepro(readText(file), file);
   // Where the speeds of the engine differ, no event of a run says why.
   if (repro.property === DETERMINISM) return '';

@@ -1,6 +1,6 @@
-import { byCause } from '../../fuzz/causes.js';
-import { whyCampaignUndecided } from '../../fuzz/check-tally.js';
-import type { CampaignState } from '../../fuzz/index.js';
+import { byCause } from '../../search/fuzz/causes.js';
+import { whyCampaignUndecided } from '../../search/fuzz/check-tally.js';
+import type { CampaignState } from '../../search/index.js';
 import { notCheckedIn } from '../../scenarios/coverage.js';
 import { addedReport } from '../../report/json/added-report.js';
 import type { CampaignKey } from './campaign-key.js';

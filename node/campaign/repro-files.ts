@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Repro, SeedOutcome } from '../../fuzz/index.js';
-import { reproText } from '../../fuzz/repro-text.js';
-import { reproYaml } from '../../fuzz/repro-yaml.js';
+import type { Repro, SeedOutcome } from '../../search/index.js';
+import { reproText } from '../../search/repro/repro-text.js';
+import { reproYaml } from '../../search/repro/repro-yaml.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import { isYaml, writeNew, writeWhole } from '../files/files.js';
 

@@ -1,5 +1,5 @@
-import type { SeedOutcome } from '../../fuzz/index.js';
-import { NO_FAULTS } from '../../fuzz/fault-tally.js';
+import type { SeedOutcome } from '../../search/index.js';
+import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import type { CampaignKey } from './campaign-key.js';
 import type { CommandContext } from '../../cli/context.js';
 import { GreedyHandler, OutOfMemory, StrayHandler, WorkerFailure } from '../pool/pool.js';

@@ -1,9 +1,9 @@
 import { UsageError } from '../../engine/errors.js';
-import { DETERMINISM } from '../../fuzz/determinism.js';
-import type { Outcome, Repro, ShrinkState } from '../../fuzz/index.js';
-import { NO_FAILURE } from '../../fuzz/shrink/no-failure.js';
-import type { ShrinkHost } from '../../fuzz/shrink/workers.js';
-import { shrink } from '../../fuzz/shrink/shrink.js';
+import { DETERMINISM } from '../../search/fuzz/determinism.js';
+import type { Outcome, Repro, ShrinkState } from '../../search/index.js';
+import { NO_FAILURE } from '../../search/shrink/no-failure.js';
+import type { ShrinkHost } from '../../search/shrink/workers.js';
+import { shrink } from '../../search/shrink/shrink.js';
 import type { CommandContext } from '../../cli/context.js';
 import { StrayHandler } from '../pool/pool.js';
 import { counted } from '../../report/text/layout.js';

@@ -1,4 +1,4 @@
-import type { CampaignState } from '../../fuzz/index.js';
+import type { CampaignState } from '../../search/index.js';
 import type { CampaignKey } from './campaign-key.js';
 
 export const CAMPAIGN_FORMAT = 'splitbrain-campaign';

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import type { Repro } from '../../fuzz/index.js';
-import { testCode, type ScenarioCode } from '../../fuzz/test-code.js';
-import { quoted } from '../../fuzz/typescript-text.js';
+import type { Repro } from '../../search/index.js';
+import { testCode, type ScenarioCode } from '../../search/repro/test-code.js';
+import { quoted } from '../../search/repro/typescript-text.js';
 import { endingOf, isYaml, readText, writeWhole } from './files.js';
 
 /** @throws UsageError for a name by which vitest knows no test */

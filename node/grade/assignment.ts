@@ -1,5 +1,5 @@
-import type { Explanation } from '../../fuzz/explain/explanation.js';
-import type { Repro } from '../../fuzz/index.js';
+import type { Explanation } from '../../search/explain/explanation.js';
+import type { Repro } from '../../search/index.js';
 
 /** What a student's process is asked to judge. */
 export interface Assignment {

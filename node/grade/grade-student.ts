@@ -1,6 +1,6 @@
 import { UsageError } from '../../engine/errors.js';
-import { DETERMINISM } from '../../fuzz/determinism.js';
-import type { SeedOutcome } from '../../fuzz/index.js';
+import { DETERMINISM } from '../../search/fuzz/determinism.js';
+import type { SeedOutcome } from '../../search/index.js';
 import type { CommandContext } from '../../cli/context.js';
 import { explained, QUICK_EVENTS } from '../campaign/explaining.js';
 import { OutOfMemory, StrayHandler, WorkerFailure, type Pool } from '../pool/pool.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Explanation } from '../../fuzz/explain/explanation.js';
+import type { Explanation } from '../../search/explain/explanation.js';
 import { explainShape } from '../../report/json/explain-report.js';
 import { count } from '../../report/json/reports.js';
 

@@ -1,7 +1,7 @@
 import { dirname, relative, resolve } from 'node:path';
 import { inputOfGoal, type Exercise, type Goal } from '../../exercises/index.js';
-import { oneLine } from '../../fuzz/repro-text.js';
-import { quoted, typescriptOf } from '../../fuzz/typescript-text.js';
+import { oneLine } from '../../search/repro/repro-text.js';
+import { quoted, typescriptOf } from '../../search/repro/typescript-text.js';
 import { writeWhole } from '../files/files.js';
 
 /** Writes a goal with a student's protocol as a scenario that every command takes. */

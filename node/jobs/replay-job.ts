@@ -8,8 +8,8 @@ import {
   ReplayMismatch,
   formatDuration,
 } from '../../engine/index.js';
-import { readRepro } from '../../fuzz/index.js';
-import { optionsOf, runRepro, scenarioOf } from '../../fuzz/run-repro.js';
+import { readRepro } from '../../search/index.js';
+import { optionsOf, runRepro, scenarioOf } from '../../search/repro/run-repro.js';
 import {
   runScenario,
   withSettings,

@@ -9,8 +9,8 @@ import {
   type PlacedEvent,
   type Repro,
   type WrittenOut,
-} from '../../fuzz/index.js';
-import { confirmedDigest } from '../../fuzz/shrink/confirmed-digest.js';
+} from '../../search/index.js';
+import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
 import type { Scenario } from '../../scenarios/index.js';
 import type { LoadScenario } from '../loading/load.js';
 import { loadOnce } from '../loading/loaded-scenarios.js';

@@ -22,9 +22,9 @@ import { planNotes } from '../../scenarios/plan-notes.js';
 import { clientsOf } from '../../scenarios/run.js';
 import { modelOf } from '../../scenarios/scenario.js';
 import { timeSpent } from '../../scenarios/time-spent.js';
-import type { Repro } from '../../fuzz/index.js';
-import type { PageParts } from '../../fuzz/page-parts.js';
-import { lastCauses } from '../../fuzz/explain/last-causes.js';
+import type { Repro } from '../../search/index.js';
+import type { PageParts } from '../../search/fuzz/page-parts.js';
+import { lastCauses } from '../../search/explain/last-causes.js';
 import type { LatencyPageProps } from '../../report/html/latency-page.js';
 import { embedLongRun } from '../../report/embed/embed-run.js';
 import { checksReport } from '../../report/json/checks-report.js';
@@ -101,7 +101,7 @@ function everySoOften({ now }: HostServices, tell: (time: Micros) => void): (tim
 /** Loads what only a page needs, and makes a program of a scenario of one's own. */
 export async function forPage({ file }: Scenario, htmlFile: string | undefined): Promise<Pick<Outputs, 'partsOf'>> {
   if (htmlFile === undefined) return {};
-  const { pageParts } = await import('../../fuzz/page-parts.js');
+  const { pageParts } = await import('../../search/fuzz/page-parts.js');
   const own = file === undefined ? undefined : (await import('../loading/own-program.js')).ownProgram(file);
   return {
     partsOf: (run, settings, choices) => ({

@@ -1,7 +1,7 @@
 import type { HostServices } from '../../engine/index.js';
-import { fuzzSeed, type SeedOutcome } from '../../fuzz/index.js';
-import { NO_FAULTS } from '../../fuzz/fault-tally.js';
-import { makeRepro } from '../../fuzz/repro.js';
+import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
+import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
+import { makeRepro } from '../../search/repro/repro.js';
 import { runScenario, type Scenario } from '../../scenarios/index.js';
 import { SHARED, type Job } from '../pool/jobs.js';
 import { awaitLateHandlers } from '../pool/late-handlers.js';

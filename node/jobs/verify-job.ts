@@ -7,7 +7,7 @@ import {
   type Plain,
   type TraceEvent,
 } from '../../engine/index.js';
-import { verifyScenario, type Difference } from '../../fuzz/index.js';
+import { verifyScenario, type Difference } from '../../search/index.js';
 import { withSettings } from '../../scenarios/index.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';

@@ -1,5 +1,5 @@
 import type { HostServices } from '../../engine/index.js';
-import { examine, type ZooFinding } from '../../fuzz/zoo.js';
+import { examine, type ZooFinding } from '../../search/fuzz/zoo.js';
 import { protocolNamed } from '../../scenarios/index.js';
 import { SHARED, type Job } from '../pool/jobs.js';
 

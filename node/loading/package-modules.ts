@@ -7,7 +7,7 @@ export const packageModules: Readonly<Record<string, URL>> = {
   'splitbrain/engine': new URL('engine/index.js', dist),
   'splitbrain/checkers': new URL('package/checkers.js', dist),
   'splitbrain/scenarios': new URL('package/scenarios.js', dist),
-  'splitbrain/fuzz': new URL('fuzz/index.js', dist),
+  'splitbrain/fuzz': new URL('search/index.js', dist),
   'splitbrain/exercises': new URL('exercises/index.js', dist),
   'splitbrain/records': new URL('integrations/records.js', dist),
   ...Object.fromEntries(

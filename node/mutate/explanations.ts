@@ -6,7 +6,7 @@ import { UsageError } from '../../engine/errors.js';
 import { parseWith } from '../../scenarios/problems.js';
 import { readText } from '../files/files.js';
 import type { Fate } from './hunt.js';
-import type { Mutant } from './mutant.js';
+import type { Mutant } from '../../search/mutate/mutant.js';
 
 /** Why a mutant survives rightly: it does the same, or only takes longer. Code is quoted, as its line moves. */
 const explanationsSchema = z.array(

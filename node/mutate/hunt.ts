@@ -1,8 +1,8 @@
 import type { CommandContext } from '../../cli/context.js';
 import { StrayHandler } from '../pool/pool.js';
-import type { Mutant, MutantList } from './mutant.js';
-import { NONE, SEEN } from './switches.js';
-import type { Trial, TrialOutcome } from './trial.js';
+import type { Mutant, MutantList } from '../../search/mutate/mutant.js';
+import { NONE, SEEN } from '../../search/mutate/switches.js';
+import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 
 /** What became of a mutant. */
 export interface Fate {

@@ -9,10 +9,10 @@ import { codeProblem } from '../loading/code-problem.js';
 import { endingOf, shown } from '../files/files.js';
 import { loadCode } from '../loading/load-code.js';
 import { packageModules } from '../loading/package-modules.js';
-import { alter } from './alter.js';
-import type { Mutant } from './mutant.js';
-import { switched, Switches, SWITCHES } from './switches.js';
-import type { SyntaxNode } from './syntax.js';
+import { alter } from '../../search/mutate/alter.js';
+import type { Mutant } from '../../search/mutate/mutant.js';
+import { switched, Switches, SWITCHES } from '../../search/mutate/switches.js';
+import type { SyntaxNode } from '../../search/mutate/syntax.js';
 
 /** A protocol with all its mutants, and the scenarios that look for them. */
 export interface Mutable {

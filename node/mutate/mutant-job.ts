@@ -2,9 +2,9 @@ import type { HostServices } from '../../engine/index.js';
 import { SHARED, type Job } from '../pool/jobs.js';
 import { awaitLateHandlers } from '../pool/late-handlers.js';
 import { loadMutants, type Mutable } from './load-mutants.js';
-import type { MutantList } from './mutant.js';
-import { NONE } from './switches.js';
-import { attempt, type TrialOutcome } from './trial.js';
+import type { MutantList } from '../../search/mutate/mutant.js';
+import { NONE } from '../../search/mutate/switches.js';
+import { attempt, type TrialOutcome } from '../../search/mutate/trial.js';
 
 type TrialsJob = Extract<Job, { kind: 'trials' }>;
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { KINDS, type Kind } from './mutant.js';
+import { KINDS, type Kind } from '../../search/mutate/mutant.js';
 
 /** What `mutate --json` prints. Scripts may rely on it: more fields may come, none goes. */
 

@@ -1,11 +1,11 @@
 import type { StalenessBound } from '../../checkers/index.js';
 import type { Micros } from '../../engine/index.js';
-import type { CausalChain, Outcome, PlacedEvent, Repro, SeedOutcome, WrittenOut } from '../../fuzz/index.js';
-import type { ZooFinding } from '../../fuzz/zoo.js';
+import type { CausalChain, Outcome, PlacedEvent, Repro, SeedOutcome, WrittenOut } from '../../search/index.js';
+import type { ZooFinding } from '../../search/fuzz/zoo.js';
 import type { CapReport, Settings } from '../../scenarios/index.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
-import type { MutantList } from '../mutate/mutant.js';
-import type { Trial, TrialOutcome } from '../mutate/trial.js';
+import type { MutantList } from '../../search/mutate/mutant.js';
+import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 import type { GivenValue } from '../../cli/options.js';
 import type { CheckReport, ExperimentRunReport, ReplayReport, RunReport, VerifyReport } from '../../report/json/reports.js';
 import type { ScriptReport } from '../../report/json/script-report.js';

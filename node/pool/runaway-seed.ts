@@ -1,6 +1,6 @@
-import type { SeedOutcome } from '../../fuzz/index.js';
-import { NO_FAULTS } from '../../fuzz/fault-tally.js';
-import { reproOf } from '../../fuzz/repro.js';
+import type { SeedOutcome } from '../../search/index.js';
+import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
+import { reproOf } from '../../search/repro/repro.js';
 import { withSettings } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm.js';
 import { loadScenario } from '../loading/load.js';

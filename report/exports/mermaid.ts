@@ -1,5 +1,5 @@
-import { mermaidOf, type DiagramLink } from '../../fuzz/explain/mermaid.js';
-import { inWords } from '../../fuzz/explain/words.js';
+import { mermaidOf, type DiagramLink } from '../../search/explain/mermaid.js';
+import { inWords } from '../../search/explain/words.js';
 import type { RunModel } from '../model/run-model.js';
 import type { Stretch } from './stretch.js';
 

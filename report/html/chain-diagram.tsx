@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { formatDuration } from '../../engine/time.js';
-import { participantsOf } from '../../fuzz/explain/mermaid.js';
-import type { ChainLink } from '../../fuzz/index.js';
+import { participantsOf } from '../../search/explain/mermaid.js';
+import type { ChainLink } from '../../search/index.js';
 
 interface ChainProps {
   readonly chain: readonly ChainLink[];

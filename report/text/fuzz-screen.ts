@@ -1,4 +1,4 @@
-import { partsText } from '../../fuzz/explain/explanation.js';
+import { partsText } from '../../search/explain/explanation.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
 import type { Terminal } from '../../cli/terminal.js';
 import { coverageLines } from './coverage-lines.js';

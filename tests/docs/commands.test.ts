@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readRepro } from '../../fuzz/index.js';
+import { readRepro } from '../../search/index.js';
 import { readYamlScenario, runScenario, runScript } from '../../scenarios/index.js';
 import { readMapping } from '../../scenarios/model-trace/mapping.js';
 import { documentsOf, fencesOf, readTree } from '../tidy/repository.js';

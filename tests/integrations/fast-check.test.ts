@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { fuzzSeed, shrink, tryRepro, writtenOut } from '../../fuzz/index.js';
+import { fuzzSeed, shrink, tryRepro, writtenOut } from '../../search/index.js';
 import { runs } from '../../integrations/fast-check.js';
 import { expectHolds, type OneRun } from '../../integrations/testing.js';
 import { catalogue, scenarioNamed, type Scenario } from '../../scenarios/index.js';

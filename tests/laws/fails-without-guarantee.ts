@@ -1,5 +1,5 @@
 import type { AnyProtocol, Node } from '../../engine/index.js';
-import { runSwarm } from '../../fuzz/fuzz-seed.js';
+import { runSwarm } from '../../search/fuzz/fuzz-seed.js';
 import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm.js';
 

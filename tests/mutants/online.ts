@@ -1,7 +1,7 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
 const mutant = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability-online.test.ts');
-const running = mutantsIn('scenarios', 'tests/fuzz/online.test.ts', 'tests/scenarios/properties.test.ts');
+const running = mutantsIn('scenarios', 'tests/search/online.test.ts', 'tests/scenarios/properties.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('no-order-left', 'online', "return done.size === 0 ? 'violation' : 'ok';", "return 'ok';"),

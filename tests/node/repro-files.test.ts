@@ -4,7 +4,7 @@ import { CampaignFolder } from '../../node/campaign/campaign-folder.js';
 import { campaignKey, campaignName } from '../../node/campaign/campaign-key.js';
 import { FileProblem } from '../../node/files/files.js';
 import { ReproFiles } from '../../node/campaign/repro-files.js';
-import type { SeedOutcome } from '../../fuzz/index.js';
+import type { SeedOutcome } from '../../search/index.js';
 import { Workplace } from '../cli/workplace.js';
 
 const place = new Workplace();

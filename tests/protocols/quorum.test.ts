@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ms, nodeId, seconds, Simulation, type NodeView, type RunResult } from '../../engine/index.js';
-import { fuzzSeed } from '../../fuzz/index.js';
+import { fuzzSeed } from '../../search/index.js';
 import { quorum, type Quorum } from '../../protocols/quorum/protocol.js';
 import { runScenario, scenarioNamed, simulationConfig, withSettings, type Scenario } from '../../scenarios/index.js';
 import { mixedWorkload } from '../../scenarios/catalogue/key-value-workload.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../engine/index.js';
-import { fuzzSeed } from '../../fuzz/index.js';
+import { fuzzSeed } from '../../search/index.js';
 import type { RaftVolatile } from '../../protocols/raft/protocol.js';
 import { runScenario, scenarioNamed, simulationConfig, type Scenario } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm.js';

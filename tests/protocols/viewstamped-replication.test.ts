@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type NodeView } from '../../engine/index.js';
-import { fuzzSeed } from '../../fuzz/index.js';
+import { fuzzSeed } from '../../search/index.js';
 import {
   viewstampedReplication,
   type ViewstampedReplication,

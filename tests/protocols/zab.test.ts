@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type NodeView } from '../../engine/index.js';
-import { fuzzSeed } from '../../fuzz/index.js';
+import { fuzzSeed } from '../../search/index.js';
 import type { Zab } from '../../protocols/zab/protocol.js';
 import { runScenario, scenarioNamed, simulationConfig, withSettings, type Scenario } from '../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../laws/index.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ms, seconds } from '../../engine/index.js';
-import { makeRepro, readRepro } from '../../fuzz/index.js';
+import { makeRepro, readRepro } from '../../search/index.js';
 import {
   catalogue,
   openRun,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { writtenOut } from '../../fuzz/shrink/written-out.js';
+import { writtenOut } from '../../search/shrink/explicit-plan.js';
 import { runScenario, scenarioNamed, summaryOf, withSettings, type Scenario } from '../../scenarios/index.js';
 import { notCheckedIn } from '../../scenarios/coverage.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fuzzSeed } from '../../fuzz/index.js';
+import { fuzzSeed } from '../../search/index.js';
 import {
   defineScenario,
   protocolNamed,

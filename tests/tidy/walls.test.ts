@@ -205,7 +205,7 @@ const imports: Case[] = [
     'walls/room-imports',
     'visualizer/paper/x.tsx',
     `import { x } from '../view/theme.js';`,
-    `import { x } from '../../fuzz/index.js';`,
+    `import { x } from '../../search/index.js';`,
   ],
   [
     'walls/room-imports',

@@ -1,8 +1,8 @@
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Explanation } from '../../fuzz/explain/explanation.js';
-import type { Repro } from '../../fuzz/index.js';
+import type { Explanation } from '../../search/explain/explanation.js';
+import type { Repro } from '../../search/index.js';
 import { explainPage } from '../../report/html/explain-page.js';
 import { browserMissing, launchBrowser, openPage } from './page-browser.js';
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readFile } from 'node:fs/promises';
 import type { Browser, Page } from 'playwright-core';
-import { readRepro, runRepro } from '../../fuzz/index.js';
-import { pageParts } from '../../fuzz/page-parts.js';
+import { readRepro, runRepro } from '../../search/index.js';
+import { pageParts } from '../../search/fuzz/page-parts.js';
 import { openRun, runScenario, scenarioNamed, traceFooter, traceHeader, type Scenario } from '../../scenarios/index.js';
 import { embedRun, type PageRecord } from '../../report/embed/embed-run.js';
 import { buildRunModel } from '../../report/model/run-model.js';

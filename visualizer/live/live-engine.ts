@@ -7,12 +7,12 @@ import {
   type TraceFile,
 } from '../../engine/index.js';
 import { TRACE_FORMAT } from '../../engine/trace/record.js';
-import { readRepro, type Repro } from '../../fuzz/index.js';
+import { readRepro, type Repro } from '../../search/index.js';
 import { GOAL_SEEDS } from '../../exercises/goal-seeds.js';
 import { exercises, goalName } from '../../exercises/index.js';
-import { pageParts } from '../../fuzz/page-parts.js';
-import { reproOfTrace } from '../../fuzz/repro-of-trace.js';
-import { optionsOf, scenarioOf } from '../../fuzz/run-repro.js';
+import { pageParts } from '../../search/fuzz/page-parts.js';
+import { reproOfTrace } from '../../search/repro/repro-of-trace.js';
+import { optionsOf, scenarioOf } from '../../search/repro/run-repro.js';
 import {
   catalogue,
   openRun,

@@ -1,7 +1,7 @@
 import * as checkers from '../../checkers/index.js';
 import * as engine from '../../engine/index.js';
 import { UsageError } from '../../engine/index.js';
-import * as fuzz from '../../fuzz/index.js';
+import * as fuzz from '../../search/index.js';
 import * as abd from '../../protocols/abd/protocol.js';
 import * as bully from '../../protocols/bully/protocol.js';
 import * as caching from '../../protocols/caching/protocol.js';

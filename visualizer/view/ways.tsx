@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Repro } from '../../fuzz/index.js';
+import type { Repro } from '../../search/index.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { goTo } from './go-to.js';
 import type { Departure, LiveRun, Way } from './live-run.js';

@@ -1,7 +1,0 @@
-export { causeIn } from './cause.js';
-export { outcomeOf, type Outcome } from './outcome.js';
-export { shrink } from './shrink.js';
-export type { ShrinkOptions, ShrinkState } from './search.js';
-export { tryRepro } from './try-repro.js';
-export type { ShrinkHost } from './workers.js';
-export { writtenOut, type WrittenOut } from './written-out.js';

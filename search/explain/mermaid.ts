@@ -1,0 +1,66 @@
+import { formatDuration } from '../../engine/time.js';
+import type { ChainLink } from './narrator.js';
+
+const MESSAGE_MAX = 70;
+const LINE_MAX = 50;
+
+/** An event as a diagram shows it: a message that arrived or was lost, something that was done, or both. */
+export type DiagramLink = Pick<ChainLink, 'time' | 'at' | 'did' | 'message'>;
+
+interface Diagram {
+  readonly links: readonly DiagramLink[];
+  /** What was broken in the end. */
+  readonly message?: string;
+}
+
+/** A sequence diagram in the language of Mermaid (mermaid.js.org), which many trackers of issues draw. */
+export function mermaidOf({ links, message }: Diagram): string {
+  const names = participantsOf(links);
+  const id = (name: string): string => `p${names.indexOf(name)}`;
+  const over = (at: readonly string[]): string => {
+    const places = (at.length === 0 ? names : at).map((name) => names.indexOf(name)).sort((a, b) => a - b);
+    return places.length < 2 ? `p${places[0] ?? 0}` : `p${places[0]},p${places.at(-1)}`;
+  };
+  const lines = names.map((name) => `participant ${id(name)} as ${plainText(name)}`);
+  for (const { time, at, message: sent, did } of links) {
+    const when = formatDuration(time);
+    for (const from of sent?.from ?? [])
+      for (const to of at)
+        lines.push(`${id(from)}${sent!.isLost === true ? '--x' : '->>'}${id(to)}: ${plainText(cut(sent!.says))}`);
+    if (did === '') continue;
+    // One note for several nodes would lie over those between them, too.
+    const places = sent === undefined ? [at] : at.map((one) => [one]);
+    for (const place of places) lines.push(`Note over ${over(place)}: ${note(`${when}: ${did}`)}`);
+  }
+  if (names.length > 0 && message !== undefined) lines.push(`Note over ${over([])}: ${note(`✗ ${message}`)}`);
+  return ['sequenceDiagram', ...lines.map((line) => `  ${line}`)].join('\n');
+}
+
+/** The clients and nodes of a diagram, from left to right. */
+export function participantsOf(links: readonly DiagramLink[]): string[] {
+  const names = new Set(links.flatMap(({ at, message }) => [...at, ...(message?.from ?? [])]));
+  const isNode = (name: string): number => (/^c\d+$/.test(name) ? 0 : 1);
+  return [...names].sort((a, b) => isNode(a) - isNode(b) || a.length - b.length || (a < b ? -1 : 1));
+}
+
+function cut(text: string): string {
+  return text.length > MESSAGE_MAX ? `${text.slice(0, MESSAGE_MAX)}…` : text;
+}
+
+/** A text on several lines, as Mermaid breaks none. */
+function note(text: string): string {
+  const lines = [''];
+  for (const word of text.split(' ')) {
+    const longer = `${lines.at(-1)!} ${word}`.trimStart();
+    if (longer.length > LINE_MAX && lines.at(-1) !== '') lines.push(word);
+    else lines[lines.length - 1] = longer;
+  }
+  return lines.map(plainText).join('<br/>');
+}
+
+/** Text that Mermaid takes for nothing but text: what could mean something to it is written as the number of its character. */
+function plainText(text: string): string {
+  return text.replaceAll(/[^\p{L}\p{N} .,()=→✗…:'/-]|\bend\b/gu, (part) =>
+    [...part].map((char) => `#${char.codePointAt(0)};`).join(''),
+  );
+}

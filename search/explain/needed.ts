@@ -1,0 +1,52 @@
+import type { Fault, ScriptedOperation } from '../../engine/index.js';
+import type { RunPlan } from '../../scenarios/index.js';
+import type { Repro } from '../repro/repro.js';
+import type { ShrinkHost } from '../shrink/workers.js';
+import { clocksInWords, diskInWords, faultInWords, networkInWords, operationInWords } from './plan-in-words.js';
+
+/** Which parts of a repro's plan its failure needs, each tried by leaving it out. */
+export interface Needed {
+  readonly faults: readonly { readonly fault: Fault; readonly needed: boolean; readonly says: string }[];
+  readonly operations: readonly {
+    readonly operation: ScriptedOperation;
+    readonly needed: boolean;
+    readonly says: string;
+  }[];
+  /** What is wrong all the time, as far as the failure needs it: clocks, the network, the disks. */
+  readonly settings: readonly string[];
+}
+
+export async function neededParts(repro: Repro, cause: string, host: ShrinkHost): Promise<Needed> {
+  const { plan } = repro;
+  // The scenario alone fails: there is nothing to leave out.
+  if (plan === undefined) return { faults: [], operations: [], settings: [] };
+  const { faults = [], script = [] } = plan;
+  const settings = settingsOf(plan);
+  const candidates = [
+    ...faults.map((_, i) => ({ ...plan, faults: faults.toSpliced(i, 1) })),
+    ...script.map((_, i) => ({ ...plan, script: script.toSpliced(i, 1) })),
+    ...settings.map(({ without }) => without),
+  ].map((without) => ({ ...repro, plan: without }));
+  const outcomes = candidates.length === 0 ? [] : await host.run(candidates);
+  const needed = outcomes.map((outcome) => outcome.cause !== cause);
+  return {
+    faults: faults.map((fault, i) => ({ fault, needed: needed[i]!, says: faultInWords(fault) })),
+    operations: script.map((operation, i) => ({
+      operation,
+      needed: needed[faults.length + i]!,
+      says: operationInWords(operation),
+    })),
+    settings: settings.filter((_, i) => needed[faults.length + script.length + i]).map(({ says }) => says),
+  };
+}
+
+function settingsOf(plan: RunPlan): { readonly says: string; readonly without: RunPlan }[] {
+  const { clocks, network, disk } = plan;
+  const { network: _, ...quiet } = plan;
+  const { disk: __, ...sound } = plan;
+  return [
+    { says: clocksInWords(clocks), without: { ...plan, clocks: { offsetMax: 0, driftPpmMax: 0 } } },
+    { says: network === undefined ? '' : networkInWords(network), without: quiet },
+    { says: disk === undefined ? '' : diskInWords(disk), without: sound },
+  ].filter(({ says }) => says !== '');
+}

@@ -1,0 +1,162 @@
+import type {
+  Distribution,
+  Fault,
+  LinkRule,
+  Micros,
+  PartitionShape,
+  Plain,
+  ScriptedOperation,
+  Trigger,
+  Whom,
+} from '../../engine/index.js';
+import { meanOf } from '../../engine/random/distribution-mean.js';
+import type { DiskConfig } from '../../engine/nodes/disk.js';
+import type { NetworkConfig } from '../../engine/config.js';
+import type { RunPlan } from '../../scenarios/index.js';
+import { formatDuration, formatLongDuration } from '../../engine/time.js';
+import { ordinal } from '../repro/choice-meaning.js';
+import { inWords, valueInWords } from './words.js';
+
+/** A fault of a plan in words: `RequestVote from n5: latency 100 ms, at 1.2 s`. */
+export function faultInWords(fault: Fault): string {
+  const { at = 0, when, after = 0, times = 1, every } = fault;
+  const later = after === 0 ? '' : `${formatDuration(after)} `;
+  const begins =
+    when === undefined ? timeInWords(at) : `${later}${after === 0 ? 'upon' : 'after'} ${triggerInWords(when)}`;
+  const again =
+    times === 1 ? '' : `, up to ${times} times${every === undefined ? '' : `, every ${formatDuration(every)}`}`;
+  return `${happeningInWords(fault)}, ${begins}${lengthInWords(fault)}${again}`;
+}
+
+/** The same without its time: `RequestVote from n5: latency 100 ms`. */
+export function actionInWords(fault: Fault): string {
+  return happeningInWords(fault) + lengthInWords(fault);
+}
+
+function lengthInWords({ for: lasts }: Fault): string {
+  // A fault of one microsecond strikes the messages that are sent at that moment.
+  return lasts === undefined || lasts === 1 ? '' : ` for ${formatLongDuration(lasts)}`;
+}
+
+export function operationInWords({ client, request, args, target, at }: ScriptedOperation): string {
+  const what = [request, valueInWords(args)].filter((part) => !/^(undefined|{})$/.test(part)).join(' ');
+  const asked = target === undefined ? '' : `${[target].flat().join(', then ')} `;
+  return `${client} asks ${asked}for ${what}, ${timeInWords(at)}`;
+}
+
+/** `the 2nd truncated-log of n1`, `the first arrival of Prepare at n2` */
+function triggerInWords({ mark, sent, delivered, node, nth = 1, from = 0 }: Trigger): string {
+  const event = mark ?? (sent === undefined ? `arrival of ${delivered}` : `sending of ${sent}`);
+  const where = node === undefined ? '' : ` ${mark === undefined ? 'at' : 'of'} ${whomInWords(node)}`;
+  const since = from === 0 ? '' : ` from ${formatDuration(from)} on`;
+  return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${where}${since}`;
+}
+
+/** `clocks: lock runs 10 % fast, a 10 % slow`; empty where all are exact. */
+export function clocksInWords(clocks: RunPlan['clocks']): string {
+  const { offsetMax = 50_000, driftPpmMax = 50, perNode = {} } = clocks ?? {};
+  const most = [
+    offsetMax === 0 ? [] : `they differ by up to ${formatDuration(offsetMax)}`,
+    driftPpmMax === 0 ? [] : `they run up to ${speedInWords(driftPpmMax)} fast or slow`,
+  ].flat();
+  const own = Object.entries(perNode).map(([name, { driftPpm = 0, offset = 0 }]) => {
+    const speed = driftPpm === 0 ? [] : `runs ${speedInWords(Math.abs(driftPpm))} ${driftPpm > 0 ? 'fast' : 'slow'}`;
+    const ahead = offset === 0 ? [] : `is ${formatDuration(Math.abs(offset))} ${offset > 0 ? 'ahead' : 'behind'}`;
+    return [speed, ahead].flat().length === 0 ? [] : `${name} ${[speed, ahead].flat().join(' and ')}`;
+  });
+  const all = own.flat().length > 0 ? own.flat() : most;
+  return all.length === 0 ? '' : `clocks: ${all.join(', ')}`;
+}
+
+function speedInWords(ppm: number): string {
+  return ppm < 1_000 ? `${ppm} ppm` : `${ppm / 10_000} %`;
+}
+
+export function networkInWords({ links, transport, retransmit, notice, ...rule }: NetworkConfig): string {
+  const times = { retransmit: retransmit && formatDuration(retransmit), notice: notice && formatDuration(notice) };
+  return inWords(`network: ${ruleInWords(rule)}`.trimEnd(), { links, transport, ...times } as unknown as Plain);
+}
+
+export function diskInWords({ syncLatency, torn, lyingSync, ...rest }: DiskConfig): string {
+  const parts = [
+    syncLatency === undefined ? 'a crash loses what is not synced' : `a sync takes ${durationsInWords(syncLatency)}`,
+    ...(torn === undefined || torn === 0 ? [] : [`${shareInWords(torn)} of the crashes that lose a write tear it`]),
+    ...(lyingSync === undefined || lyingSync === 0 ? [] : [`${shareInWords(lyingSync)} of the syncs lie`]),
+  ];
+  return inWords(`disks: ${parts.join(', ')}`, rest);
+}
+
+/** `1 ms to 10 ms`; of a distribution without ends, its mean. */
+function durationsInWords(durations: Distribution): string {
+  const range = rangeOf(durations);
+  if (range !== null) return [...new Set(range)].map((end) => formatDuration(end)).join(' to ');
+  const mean = meanOf(durations);
+  return mean === null ? 'a time that is drawn' : `${formatDuration(Math.round(mean))} on average`;
+}
+
+function rangeOf(durations: Distribution): readonly [Micros, Micros] | null {
+  if ('constant' in durations) return [durations.constant, durations.constant];
+  if ('uniform' in durations) return durations.uniform;
+  if (!('mixture' in durations)) return null;
+  const ends = durations.mixture.flatMap(({ of }) => rangeOf(of) ?? [Number.NaN]);
+  return ends.some(Number.isNaN) ? null : [Math.min(...ends), Math.max(...ends)];
+}
+
+function shareInWords(share: number): string {
+  return `${Math.round(share * 1_000) / 10} %`;
+}
+
+function timeInWords(at: Micros): string {
+  return at === 0 ? 'from the beginning' : `at ${formatDuration(at)}`;
+}
+
+function happeningInWords(fault: Fault): string {
+  switch (fault.do) {
+    case 'partition':
+      return `partition ${shapeInWords(fault.shape)}`;
+    case 'heal':
+      return 'partitions heal';
+    case 'link': {
+      const between = [fault.from && `from ${whomInWords(fault.from)}`, fault.to && `to ${whomInWords(fault.to)}`];
+      const what = [fault.types?.join(', ') ?? 'messages', ...between].filter((part) => part !== undefined);
+      return `${what.join(' ')}: ${ruleInWords(fault.rule)}`;
+    }
+    default: {
+      const details = Object.entries(fault).filter(([name]) => !TOLD_APART.has(name));
+      const told = details.map(([name, value]) => [name, detailInWords(name, value)] as const);
+      return inWords(`${fault.do} ${whomInWords(fault.whom)}`, Object.fromEntries(told));
+    }
+  }
+}
+
+const TOLD_APART: ReadonlySet<string> = new Set(['do', 'whom', 'at', 'when', 'after', 'for', 'times', 'every']);
+
+function detailInWords(name: string, value: unknown): Plain {
+  if (name === 'processing' || name === 'syncLatency') return durationsInWords(value as Distribution);
+  if (name !== 'jump') return value as Plain;
+  return `${formatDuration(Math.abs(value as number))} ${(value as number) < 0 ? 'back' : 'ahead'}`;
+}
+
+function shapeInWords(shape: PartitionShape): string {
+  if ('groups' in shape) return shape.groups.map((group) => `{${whomInWords(group)}}`).join(' | ');
+  if ('from' in shape) return `from ${whomInWords(shape.from)} to ${whomInWords(shape.to)}`;
+  return byFields(shape);
+}
+
+function whomInWords(whom: Whom): string {
+  if (typeof whom === 'string') return whom === 'subject' ? 'the node concerned' : whom;
+  if ('random' in whom && whom.of === undefined) return whom.random === 1 ? 'any node' : `any ${whom.random} nodes`;
+  return Array.isArray(whom) ? whom.map(whomInWords).join(' ') : byFields(whom);
+}
+
+function byFields(value: object): string {
+  return inWords('', value as unknown as Plain).trim();
+}
+
+function ruleInWords({ latency, ...rest }: LinkRule): string {
+  const parts = Object.entries(rest).map(([name, value]) => {
+    const share = typeof value === 'number' && value <= 1 ? shareInWords(value) : valueInWords(value);
+    return value === true ? name : `${name} ${share}`;
+  });
+  return [...(latency === undefined ? [] : [`latency ${durationsInWords(latency)}`]), ...parts].join(', ');
+}

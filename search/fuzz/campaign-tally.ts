@@ -1,0 +1,156 @@
+import { addedTotals, type CheckTotal } from './check-tally.js';
+import { FaultTally, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
+import type { SeedOutcome } from './fuzz-seed.js';
+import { missedByBoth, type Missed } from './missed.js';
+import { causeIn } from '../shrink/cause.js';
+
+/**
+ * What the runs of a campaign add up to. Plain data: a file can hold it, a campaign can go on from it, and the tallies of several
+ * machines can be added.
+ */
+export interface CampaignTally {
+  readonly runs: number;
+  readonly events: number;
+  readonly undecided: readonly UndecidedRuns[];
+  /** The first hundred, and then the first of each further cause. */
+  readonly failures: readonly SeedOutcome[];
+  /** The others are only counted: how many there were with the cause of the failure of this seed, the first of its cause. */
+  readonly alike?: Readonly<Record<string, number>>;
+  /** How often each mark was reached, over all runs. */
+  readonly marks: Readonly<Record<string, number>>;
+  readonly faults: FaultOutcome;
+  /** Null if no run came to its end. */
+  readonly missed: Missed | null;
+  /** Absent in the files of releases that did not count checks. */
+  readonly checks?: readonly CheckTotal[];
+}
+
+/** Runs that are undecided for the same reason, but for names and numbers. */
+export interface UndecidedRuns {
+  /** In the words of the first of them. */
+  readonly reason: string;
+  readonly runs: number;
+  /** The seed of the first. */
+  readonly first: string;
+}
+
+export const NO_RUNS: CampaignTally = {
+  ...{ runs: 0, events: 0, undecided: [], failures: [], marks: {} },
+  ...{ faults: NO_FAULTS, missed: null },
+};
+
+const FAILURES_KEPT = 100;
+/** Where each failure is told in other words, each looks like a cause of its own. */
+const CAUSES_KEPT = 1_000;
+/** In place of a seed, for the failures of later causes. */
+const OTHER_CAUSES = '';
+
+/** Adds up runs, in the order of their seeds. A campaign may find failures without end, so that not all are kept. */
+export class TallySum {
+  /** How many runs there are. */
+  runs = 0;
+  /** How many of them failed. */
+  failed = 0;
+  private events = 0;
+  private readonly undecided = new Map<string, UndecidedRuns>();
+  private readonly failures: SeedOutcome[] = [];
+  /** By cause: the seed of its first failure. */
+  private readonly firsts = new Map<string, string>();
+  private readonly alike = new Map<string, number>();
+  private readonly marks = new Map<string, number>();
+  private readonly faults = new FaultTally();
+  private missed: Missed | null = null;
+  private checks: readonly CheckTotal[] = [];
+
+  constructor(from: CampaignTally = NO_RUNS) {
+    this.add(from);
+  }
+
+  take(outcome: SeedOutcome): void {
+    const { verdict, message, seed, missed = null } = outcome;
+    const failed = verdict === 'violation';
+    const isKept = failed && this.keeps(outcome);
+    this.add({
+      ...outcome,
+      runs: 1,
+      undecided: verdict === 'undecided' ? [{ reason: message ?? '', runs: 1, first: seed }] : [],
+      failures: isKept ? [outcome] : [],
+      alike: failed && !isKept ? { [this.firsts.get(causeOf(outcome)) ?? OTHER_CAUSES]: 1 } : {},
+      missed,
+    });
+  }
+
+  /** Would this failure be kept, or only counted? */
+  keeps(failure: SeedOutcome): boolean {
+    const kept = this.failures.length;
+    return kept < FAILURES_KEPT || (kept < CAUSES_KEPT && !this.firsts.has(causeOf(failure)));
+  }
+
+  add({ runs, events, undecided, failures, alike = {}, marks, faults, missed, checks = [] }: CampaignTally): void {
+    this.runs += runs;
+    this.events += events;
+    for (const some of undecided) {
+      const reason = causeIn('undecided', some.reason);
+      const known = this.undecided.get(reason);
+      this.undecided.set(reason, known === undefined ? some : { ...known, runs: known.runs + some.runs });
+    }
+    this.failed += failedIn({ failures, alike });
+    for (const failure of failures) {
+      this.failures.push(failure);
+      const cause = causeOf(failure);
+      if (!this.firsts.has(cause)) this.firsts.set(cause, failure.seed);
+    }
+    for (const [first, count] of Object.entries(alike)) this.alike.set(first, (this.alike.get(first) ?? 0) + count);
+    for (const [mark, count] of Object.entries(marks)) this.marks.set(mark, (this.marks.get(mark) ?? 0) + count);
+    this.faults.take(faults);
+    this.missed = missedByBoth(this.missed, missed);
+    this.checks = addedTotals(this.checks, checks);
+  }
+
+  tally(): CampaignTally {
+    return {
+      runs: this.runs,
+      events: this.events,
+      undecided: [...this.undecided.values()],
+      failures: [...this.failures],
+      alike: Object.fromEntries(this.alike),
+      marks: Object.fromEntries([...this.marks].sort(([a], [b]) => (a < b ? -1 : 1))),
+      faults: this.faults.sum(),
+      missed: this.missed,
+      checks: this.checks,
+    };
+  }
+}
+
+/** How many runs failed, kept or counted. */
+export function failedIn({ failures, alike = {} }: Pick<CampaignTally, 'failures' | 'alike'>): number {
+  return Object.values(alike).reduce((sum, count) => sum + count, failures.length);
+}
+
+function causeOf({ property, message }: SeedOutcome): string {
+  return causeIn(property ?? '', message ?? '');
+}
+
+/**
+ * Adds the tallies of shards, as if one machine had run all their seeds.
+ *
+ * @param place a seed's place among the seeds of all
+ */
+export function mergedTally(shards: readonly CampaignTally[], place: (seed: string) => number): CampaignTally {
+  const inOrder = <Part>(parts: readonly Part[], seedOf: (part: Part) => string): Part[] =>
+    [...parts].sort((a, b) => place(seedOf(a)) - place(seedOf(b)));
+  const sum = new TallySum();
+  for (const shard of shards) sum.add({ ...shard, undecided: [], failures: [] });
+  sum.add({
+    ...NO_RUNS,
+    undecided: inOrder(
+      shards.flatMap(({ undecided }) => undecided),
+      ({ first }) => first,
+    ),
+    failures: inOrder(
+      shards.flatMap(({ failures }) => failures),
+      ({ seed }) => seed,
+    ),
+  });
+  return sum.tally();
+}

@@ -1,0 +1,42 @@
+import type { CheckCoverage } from '../../scenarios/coverage.js';
+
+/** The coverage of one check over many runs. */
+export interface CheckTotal {
+  readonly check: string;
+  /** The number of runs in which it compared something. */
+  readonly runs: number;
+  /** Why it was not checked in one of the other runs; null if there are none. */
+  readonly reason: string | null;
+  readonly isRequired: boolean;
+}
+
+export function totalsOfRun(coverage: readonly CheckCoverage[]): CheckTotal[] {
+  return coverage.map((one) => ({ ...one, runs: one.reason === null ? 1 : 0 }));
+}
+
+/** Adds two sets of totals. The sum does not depend on the order of the runs, so merged shards give the same as one machine. */
+export function addedTotals(one: readonly CheckTotal[], other: readonly CheckTotal[]): CheckTotal[] {
+  const sum = new Map(one.map((total) => [total.check, total]));
+  for (const total of other) {
+    const { runs = 0, reason = null, isRequired = false } = sum.get(total.check) ?? {};
+    const isFirst = total.reason === null || (reason !== null && reason < total.reason);
+    sum.set(total.check, {
+      check: total.check,
+      isRequired: isRequired || total.isRequired,
+      runs: runs + total.runs,
+      reason: isFirst ? reason : total.reason,
+    });
+  }
+  return [...sum.values()];
+}
+
+/**
+ * A single seed may leave a check without input, for example when its last fault ends too late to test progress. A campaign is undecided
+ * only if a check that the scenario asks for had no input in any run.
+ *
+ * @returns the reason, or null if every such check compared something.
+ */
+export function whyCampaignUndecided(totals: readonly CheckTotal[] = []): string | null {
+  const idle = totals.find(({ isRequired, runs }) => isRequired && runs === 0);
+  return idle === undefined ? null : `${idle.check} was not checked in any run: ${idle.reason}`;
+}

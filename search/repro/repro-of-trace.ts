@@ -1,0 +1,20 @@
+import type { ChoiceLog, TraceFrame } from '../../engine/index.js';
+import { keyIn } from '../../engine/random/choices.js';
+import { addedBy } from '../../scenarios/added.js';
+import type { Added, RunPlan } from '../../scenarios/index.js';
+import { reproOf, type Repro } from './repro.js';
+
+/** The repro of the run that a trace has recorded, as far as its choices were drawn from its seed. */
+export function reproOfTrace({ header, footer }: Pick<TraceFrame, 'header' | 'footer'>): Repro {
+  const { scenario, file, seed, bug, settings, plan, added = {} } = header;
+  const [violation] = footer.violations;
+  const named = { name: scenario, file, plan: plan as RunPlan | undefined };
+  const shown = { property: violation?.property, digest: footer.digest, online: footer.ending === 'stopped' };
+  return reproOf({ scenario: named, seed, bug, ...shown }, settings, addedBy(added as Added));
+}
+
+/** Every choice of a run by its key, as `overrides` takes them. */
+export function choicesByKey({ streams, which, values }: ChoiceLog): Record<string, number> {
+  const counts = streams.map(() => 0);
+  return Object.fromEntries(which.map((stream, i) => [keyIn(streams[stream]!, ++counts[stream]!), values[i]!]));
+}

@@ -1,0 +1,112 @@
+import type { ClockConfig, Micros } from '../../engine/index.js';
+import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
+import type { Repro } from './repro.js';
+
+/** Fields that are times wherever they stand, but in the arguments of requests and the options of protocols. */
+const TIMES: ReadonlySet<string> = new Set([
+  ...[
+    'at',
+    'for',
+    'after',
+    'afterTime',
+    'every',
+    'from',
+    'until',
+    'start',
+    'stop',
+    'timeout',
+    'attemptTimeout',
+    'think',
+    'jump',
+    'retransmit',
+    'notice',
+  ],
+  ...[
+    'constant',
+    'mean',
+    'min',
+    'max',
+    'median',
+    'deviation',
+    'uniform',
+    'offset',
+    'offsetMax',
+    'syncLatency',
+    'latency',
+  ],
+]);
+const NO_TIMES: ReadonlySet<string> = new Set(['args', 'options', 'nodeOptions', 'overrides', 'settings']);
+/** Fields whose parts stand one on a line. */
+const LINES: ReadonlySet<string> = new Set(['plan', 'faults', 'script', 'interventions', 'overrides', 'clients']);
+
+/** What a repro is about comes first, and faults and operations begin with their time. */
+const FIRST: readonly string[] = [
+  ...['format', 'version', 'scenario', 'file', 'seed', 'bug', 'settings', 'property', 'online', 'digest'],
+  'at',
+];
+const LAST: readonly string[] = ['others', 'overrides', 'for'];
+
+/** A repro as a person reads and edits it, in JSON: times with their units, and each operation and fault on a line of its own. */
+export function reproText(repro: Repro): string {
+  return `${layout(readable(repro), '', true)}\n`;
+}
+
+/** The content of a repro's file: fields in their order, times with their units. */
+export function readable(repro: Repro): object {
+  return withUnits(repro, '') as object;
+}
+
+/** Do the parts of this field stand one on a line? */
+export function isOpen(field: string): boolean {
+  return LINES.has(field);
+}
+
+function withUnits(value: unknown, field: string): unknown {
+  if (typeof value === 'number') return TIMES.has(field) ? timeText(value) : value;
+  if (typeof value !== 'object' || value === null || NO_TIMES.has(field)) return value;
+  if (Array.isArray(value)) return value.map((item) => withUnits(item, field));
+  if (field === 'clocks' && areExact(value)) return true;
+  const said = Object.entries(value).filter(([name, part]) => part !== undefined && !isEmptyList(name, part));
+  return Object.fromEntries(inOrder(said).map(([name, part]) => [name, withUnits(part, name)]));
+}
+
+function isEmptyList(field: string, part: unknown): boolean {
+  return (field === 'script' || field === 'faults') && (part as readonly unknown[]).length === 0;
+}
+
+function inOrder<T>(fields: readonly (readonly [string, T])[]): (readonly [string, T])[] {
+  const place = (name: string): number =>
+    FIRST.includes(name) ? FIRST.indexOf(name) - FIRST.length : LAST.indexOf(name) + 1;
+  return fields.toSorted(([a], [b]) => place(a) - place(b));
+}
+
+function areExact({ offsetMax, driftPpmMax, perNode }: ClockConfig & { readonly perNode?: unknown }): boolean {
+  return offsetMax === 0 && driftPpmMax === 0 && perNode === undefined;
+}
+
+/** Exact, unlike the times that reports tell. */
+function timeText(us: Micros): string | number {
+  if (us === 0) return 0;
+  if (Math.abs(us) >= US_PER_SECOND) return `${us / US_PER_SECOND} s`;
+  return Math.abs(us) >= US_PER_MS ? `${us / US_PER_MS} ms` : `${us} us`;
+}
+
+function layout(value: unknown, indent: string, isOpened: boolean): string {
+  if (!isOpened || typeof value !== 'object' || value === null) return oneLine(value, JSON.stringify);
+  const inner = `${indent}  `;
+  const items = Array.isArray(value)
+    ? value.map((item) => oneLine(item, JSON.stringify))
+    : Object.entries(value).map(([name, part]) => `${JSON.stringify(name)}: ${layout(part, inner, isOpen(name))}`);
+  const [open, close] = Array.isArray(value) ? ['[', ']'] : ['{', '}'];
+  return items.length === 0 ? `${open}${close}` : `${open}\n${inner}${items.join(`,\n${inner}`)}\n${indent}${close}`;
+}
+
+/** A value on one line. @param told how a text or number is written */
+export function oneLine(value: unknown, told: (scalar: unknown) => string): string {
+  if (typeof value !== 'object' || value === null) return told(value);
+  if (Array.isArray(value)) return `[${value.map((item) => oneLine(item, told)).join(', ')}]`;
+  const fields = Object.entries(value).filter(([, part]) => part !== undefined);
+  return fields.length === 0
+    ? '{}'
+    : `{ ${fields.map(([name, part]) => `${told(name)}: ${oneLine(part, told)}`).join(', ')} }`;
+}

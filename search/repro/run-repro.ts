@@ -1,0 +1,37 @@
+import type { ChoicesOptions } from '../../engine/index.js';
+import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
+import { addedBy } from '../../scenarios/added.js';
+import { withPlan } from '../../scenarios/plan.js';
+import { comparedSpeeds, DETERMINISM } from '../fuzz/determinism.js';
+import type { Repro } from './repro.js';
+
+/** The scenario that a repro runs: with its own plan, where it has one. */
+export function scenarioOf(scenario: Scenario, { plan }: Pick<Repro, 'plan'>): Scenario {
+  return plan === undefined ? scenario : withPlan(scenario, plan);
+}
+
+/** What a repro says of its run, beside the scenario. */
+export function optionsOf(repro: Repro): RunOptions & { readonly choices: ChoicesOptions } {
+  const { seed, bug, online, overrides = {}, others } = repro;
+  return {
+    seed,
+    ...(bug === undefined ? {} : { bug }),
+    // A repro asks whether one failure is still there. After a fix, its few operations may leave a check without input.
+    requireChecks: false,
+    ...addedBy(repro),
+    ...(online === undefined ? {} : { online }),
+    choices: { overrides: new Map(Object.entries(overrides)), ...(others === undefined ? {} : { missing: others }) },
+  };
+}
+
+/** Runs a repro; one that is there to show that the two speeds differ, at both. */
+export function runRepro(scenario: Scenario, repro: Repro, options: Partial<RunOptions> = {}): ScenarioRun {
+  const own = optionsOf(repro);
+  const all = { ...own, ...options, choices: { ...own.choices, ...options.choices } };
+  const planned = scenarioOf(scenario, repro);
+  if (repro.property !== DETERMINISM) return runScenario(planned, all);
+  const { speed = 'direct', trace = 'events' } = options;
+  const run = runScenario(planned, { ...all, speed, trace });
+  const other = speed === 'direct' ? 'recorded' : 'direct';
+  return comparedSpeeds(run, runScenario(planned, { ...all, speed: other, trace: 'events' }));
+}

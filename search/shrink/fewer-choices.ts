@@ -1,0 +1,67 @@
+import { withoutNeedless } from './ddmin.js';
+import { NAMED_MAX, namedChoices, type Search } from './search.js';
+import { dullBut, livelyChoices, type Candidate, type LivelyChoice, type TimedChoices } from './timed-choices.js';
+
+type Order = (a: LivelyChoice, b: LivelyChoice) => number;
+
+const labelOf = ({ stream }: LivelyChoice): string => stream.split(' ', 1)[0]!;
+/** The few choices that lost a message stand together, and so do the hundreds that did not. */
+const byValue: Order = (a, b) => (labelOf(a) === labelOf(b) ? a.value - b.value : labelOf(a) < labelOf(b) ? -1 : 1);
+const byTime: Order = (a, b) => a.time - b.time;
+
+/** Hundreds of choices are left out in so many parts, in orders that put those together which are likely to be needless. */
+const ROUGHLY: readonly (readonly [order: Order, parts: number])[] = [
+  [byValue, 32],
+  [byTime, 16],
+  [byValue, 32],
+];
+
+/** Chance takes the dullest way everywhere, but for the choices that the failure needs. */
+export async function fewerChoices(search: Search): Promise<void> {
+  const before = search.now();
+  for (const [order, parts] of ROUGHLY) {
+    const choices = await search.choices();
+    const lively = livelyChoices(choices).sort(order);
+    if (lively.length > NAMED_MAX) await leaveOut(search, choices, lively, Math.ceil(lively.length / parts));
+  }
+  const choices = await search.choices();
+  await leaveOut(search, choices, livelyChoices(choices), 1);
+  if (before.best.others !== 'dull' && namedChoices(search.best) > NAMED_MAX) search.backTo(before);
+}
+
+async function leaveOut(
+  search: Search,
+  all: TimedChoices,
+  lively: readonly LivelyChoice[],
+  finest: number,
+): Promise<void> {
+  function* candidates(lists: readonly (readonly LivelyChoice[])[]): Generator<Candidate> {
+    for (const list of lists) yield search.withChoices(dullBut(all, list));
+  }
+  await search.checkingLast(() => withoutNeedless(lively, (lists) => search.take(candidates(lists)), finest));
+}
+
+/** In rising order. */
+const PLAIN: readonly number[] = [0, 0.001, 0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 0.999];
+
+/** Gives each named choice a value that is less exact, in one pass. */
+export async function plainerChoices(search: Search): Promise<void> {
+  let left = Object.keys(search.best.overrides ?? {});
+  while (left.length > 0 && left.length <= NAMED_MAX) {
+    const { best } = search;
+    const { overrides = {} } = best;
+    const tries = left.flatMap((key, place) => plainerValues(overrides[key]).map((value) => ({ key, place, value })));
+    const found = await search.take(
+      tries.map(({ key, value }) => ({ ...best, overrides: { ...overrides, [key]: value } })),
+    );
+    if (found < 0) return;
+    left = left.slice(tries[found]!.place + 1);
+  }
+}
+
+/** The lowest value, the middle, and the plain ones next to this. */
+function plainerValues(value: number | 'dull' | undefined): number[] {
+  if (typeof value !== 'number' || PLAIN.includes(value)) return [];
+  const near = [PLAIN.findLast((plain) => plain < value)!, PLAIN.find((plain) => plain > value) ?? 0];
+  return [...new Set([0, 0.5, ...near])];
+}

@@ -1,0 +1,151 @@
+import type { Fault, Micros } from '../../engine/index.js';
+import { nodeNames } from '../../engine/nodes/node-names.js';
+import { US_PER_MS } from '../../engine/time.js';
+import { Dice } from '../../scenarios/dice.js';
+import type { RunPlan } from '../../scenarios/index.js';
+import { happenings, withHappenings, type Happening } from './plan-entries.js';
+import { idleTimes, planWithout } from './idle-times.js';
+import { fewerNodes, withNames } from './node-names.js';
+import type { WrittenOut } from './explicit-plan.js';
+
+/** A change must keep the special nodes; it may use these options and these faults upon events. */
+export type Leeway = Pick<WrittenOut, 'special' | 'counts' | 'uponFirstEvents'>;
+
+/** @param dice of this change alone */
+type Change = (plan: RunPlan, dice: Dice, leeway: Leeway) => RunPlan;
+
+const inMs = (...times: number[]): Micros[] => times.map((ms) => ms * US_PER_MS);
+/** A fault or an operation may come up to ten of one of these sooner or later. */
+const STEPS = inMs(1, 10, 10, 50);
+const DURATIONS = inMs(5, 100, 300, 600, 1_000);
+/** From an event to the fault that strikes upon it: about as long as a sync takes. */
+const DELAYS = inMs(0, 1, 2, 5);
+
+const CHANGES: readonly Change[] = [
+  oneMoved,
+  oneMoved,
+  restMoved,
+  otherDuration,
+  oneElsewhere,
+  uponEvent,
+  smallerCount,
+  oneNodeFewer,
+  lessIdle,
+];
+
+/** A plan that differs a little from this one, drawn at random. Half of them lack a fault or an operation, and none has more. */
+export function nearbyPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan {
+  const dice = new Dice(seed);
+  const isSmaller = dice.chance('smaller', 0.5);
+  let near = plan;
+  for (let i = 0; (i === 0 && !isSmaller) || dice.chance(`change ${i}`, 0.5); i++)
+    near = dice.pick(`which ${i}`, CHANGES)(near, new Dice(`${seed} ${i}`), leeway);
+  for (let i = 0; isSmaller && (i === 0 || dice.chance(`fewer ${i}`, 0.25)); i++)
+    near = changed(near, [dice.pick(`without ${i}`, happenings(near))], () => null);
+  return near;
+}
+
+/**
+ * A plan with fewer faults and operations than this one, drawn at random: some of them, many moved to other times and nodes.
+ *
+ * With five nodes, say, it takes two partitions to make the third node the highest that is left; with three nodes and other luck, one does.
+ */
+export function partOfPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan {
+  const dice = new Dice(seed);
+  const all = happenings(plan)
+    .map((one, i) => ({ one, place: dice.unit(`place ${i}`) }))
+    .sort((a, b) => a.place - b.place)
+    .map(({ one }) => one);
+  // The larger of two: most parts that fail lack little.
+  const count = Math.max(dice.integer('count', 1, all.length - 1), dice.integer('count again', 1, all.length - 1));
+  let part = changed(plan, all, (one, i) => {
+    if (i >= count) return null;
+    const own = new Dice(`${seed} ${i}`);
+    const timed = own.chance('moved', 0.5) ? moved(one, own) : one;
+    return own.chance('elsewhere', 0.4) ? elsewhere(timed, plan, own, leeway) : timed;
+  });
+  for (let i = 0; dice.chance(`fewer nodes ${i}`, 0.5); i++)
+    part = oneNodeFewer(part, new Dice(`${seed} ${i}`), leeway);
+  return dice.chance('idle time stays', 0.3) ? part : lessIdle(part);
+}
+
+function oneMoved(plan: RunPlan, dice: Dice): RunPlan {
+  return changed(plan, [dice.pick('one', happenings(plan))], (one) => moved(one, dice));
+}
+
+/** All from some moment on; sooner more often than later, as a run costs what it lasts. */
+function restMoved(plan: RunPlan, dice: Dice): RunPlan {
+  const timed = happenings(plan).filter(({ at }) => at !== undefined);
+  if (timed.length === 0) return plan;
+  const from = dice.pick('from', timed).at!;
+  const by = dice.integer('steps', -10, 5) * dice.pick('step', inMs(10, 50));
+  const rest = timed.filter(({ at }) => at! >= from);
+  return changed(plan, rest, (one) => ({ ...one, at: Math.max(0, one.at! + by) }));
+}
+
+function otherDuration(plan: RunPlan, dice: Dice): RunPlan {
+  const ending = (plan.faults ?? []).filter((fault) => fault.for !== undefined);
+  if (ending.length === 0) return plan;
+  const fault = dice.pick('fault', ending);
+  const scaled = Math.ceil((fault.for! * dice.pick('factor', [0.5, 0.7, 1.5, 2, 4])) / US_PER_MS) * US_PER_MS;
+  const lasts = dice.chance('scaled', 0.5) ? scaled : dice.pick('duration', DURATIONS);
+  return changed(plan, [fault], () => ({ ...fault, for: lasts }));
+}
+
+function oneElsewhere(plan: RunPlan, dice: Dice, leeway: Leeway): RunPlan {
+  return changed(plan, [dice.pick('one', happenings(plan))], (one) => elsewhere(one, plan, dice, leeway));
+}
+
+/** A crash upon an event still hits the middle of a write when all before it has changed. */
+function uponEvent(plan: RunPlan, dice: Dice, { uponFirstEvents }: Leeway): RunPlan {
+  const whomOf = (fault: Fault): unknown => ('whom' in fault ? fault.whom : null);
+  const pairs = (plan.faults ?? []).flatMap((fault) =>
+    uponFirstEvents
+      .filter((one) => one.do === fault.do && whomOf(one) === whomOf(fault))
+      .map((one) => [fault, one] as const),
+  );
+  if (pairs.length === 0) return plan;
+  const [fault, upon] = dice.pick('fault', pairs);
+  return changed(plan, [fault], () => upon);
+}
+
+function smallerCount(plan: RunPlan, dice: Dice, { counts }: Leeway): RunPlan {
+  const names = Object.keys(counts);
+  if (names.length === 0) return plan;
+  return { ...plan, options: { ...plan.options, [dice.pick('option', names)]: dice.pick('count', [1, 1, 2]) } };
+}
+
+function oneNodeFewer(plan: RunPlan, dice: Dice, { special }: Leeway): RunPlan {
+  const smaller = fewerNodes(plan, special);
+  return smaller.length < 2 ? plan : dice.pick('node', smaller);
+}
+
+function lessIdle(plan: RunPlan): RunPlan {
+  const [idle] = idleTimes(plan);
+  return idle === undefined ? plan : planWithout(plan, idle);
+}
+
+function moved(one: Happening, dice: Dice): Happening {
+  if ('when' in one && one.when !== undefined) return { ...one, after: dice.pick('delay', DELAYS) };
+  return { ...one, at: Math.max(0, (one.at ?? 0) + dice.integer('steps', -10, 10) * dice.pick('step', STEPS)) };
+}
+
+/** For this one, two nodes change places. */
+function elsewhere(one: Happening, plan: RunPlan, dice: Dice, { special }: Leeway): Happening {
+  const names = nodeNames(plan.nodes).filter((name) => !special.includes(name));
+  if (names.length < 2) return one;
+  const [a, b] = [dice.pick('from', names), dice.pick('to', names)];
+  const swapped = withNames(withHappenings(plan, [one]), (name) => (name === a ? b : name === b ? a : name));
+  return happenings(swapped)[0] ?? one;
+}
+
+/** @param change of each of `some`, with its place there; null leaves it out */
+function changed(
+  plan: RunPlan,
+  some: readonly Happening[],
+  change: (one: Happening, place: number) => Happening | null,
+): RunPlan {
+  const all = happenings(plan).flatMap((one) => (some.includes(one) ? (change(one, some.indexOf(one)) ?? []) : one));
+  const next = withHappenings(plan, all);
+  return { ...next, script: next.script!.toSorted((a, b) => a.at - b.at) };
+}

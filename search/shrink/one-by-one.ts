@@ -1,0 +1,52 @@
+import type { Fault, Micros } from '../../engine/index.js';
+import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
+import type { RunPlan } from '../../scenarios/index.js';
+import { happenings, type Happening } from './plan-entries.js';
+
+/**
+ * The time between one and the next: enough for an answer, or for a new leader, too. A fault is over before the next one comes, or lasts for as
+ * many of the others as before.
+ */
+const WAYS = [
+  { gap: 100 * US_PER_MS, isShort: true },
+  { gap: US_PER_SECOND, isShort: true },
+  { gap: US_PER_SECOND, isShort: false },
+];
+/** So many are tried in every order: 24 of them. */
+const REORDERED_MAX = 4;
+
+/**
+ * Plans in which operations and faults follow one another, each when the one before has had its time. Say a read overtook a write that was asked
+ * at the same moment: `write, read` needs no luck, and is read at a glance.
+ *
+ * @param plan with the times at which everything happened
+ */
+export function oneByOne(plan: RunPlan): RunPlan[] {
+  const { script = [], faults = [] } = plan;
+  const all = happenings(plan);
+  const inOrder = all.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
+  const orders = all.length <= REORDERED_MAX ? ordersOf(inOrder) : [inOrder];
+  return WAYS.flatMap(({ gap, isShort }) =>
+    orders.map((order) => {
+      const at = (one: Happening): Micros => (order.indexOf(one) + 1) * gap;
+      const lasting = (fault: Fault): Fault => {
+        const { at: begin = 0, for: lasts } = fault;
+        if (lasts === undefined) return { ...fault, at: at(fault) };
+        const isDuring = (one: Happening): boolean => (one.at ?? 0) > begin && (one.at ?? 0) <= begin + lasts;
+        const during = isShort ? 0 : all.filter(isDuring).length;
+        return { ...fault, at: at(fault), for: (during + 0.5) * gap };
+      };
+      return {
+        ...plan,
+        script: script.map((one) => ({ ...one, at: at(one) })).sort((a, b) => a.at - b.at),
+        faults: faults.map(lasting),
+        until: Math.max(plan.until, (all.length + 2) * gap),
+      };
+    }),
+  );
+}
+
+function ordersOf<T>(items: readonly T[]): T[][] {
+  if (items.length === 0) return [[]];
+  return items.flatMap((first, i) => ordersOf(items.toSpliced(i, 1)).map((rest) => [first, ...rest]));
+}

@@ -1,0 +1,220 @@
+import type { Fault, LinkRule, Micros, ScriptedOperation } from '../../engine/index.js';
+import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
+import type { RunPlan } from '../../scenarios/index.js';
+import { allTypes } from './merged-links.js';
+import { fewerNodes } from './node-names.js';
+import { fewerSteps, joinedTransactions, oneKey, plainKeys, smallValues } from './simplify-arguments.js';
+
+/** Plans that are plainer than this one in one respect, the plainest first. @param special nodes that must stay */
+export type Plainer = (plan: RunPlan, special: readonly string[]) => readonly RunPlan[];
+
+const UNITS: readonly Micros[] = [US_PER_SECOND, 100 * US_PER_MS, 10 * US_PER_MS, US_PER_MS];
+
+export const BOLDLY: readonly Plainer[] = [
+  withDurations,
+  oneKey,
+  sooner,
+  fewerNodes,
+  withoutSettings,
+  exactClocks,
+  fewerSettings,
+];
+
+/** In this order: a smaller cluster makes all that follows quicker. */
+export const PLAINER: readonly Plainer[] = [
+  fewerNodes,
+  withoutSettings,
+  exactClocks,
+  fewerSettings,
+  fewerClients,
+  asksOneNode,
+  strikesOnce,
+  joinedTransactions,
+  fewerSteps,
+  plainKeys,
+  allTypes,
+  roundTimes,
+  roundOperations,
+  roundFaults,
+  smallValues,
+];
+
+const BEGINNINGS: Readonly<Partial<Record<Fault['do'], Fault['do']>>> = {
+  restart: 'crash',
+  resume: 'pause',
+  heal: 'partition',
+};
+
+/** A crash that lasts for a while, in place of a crash and a restart. So nothing that had an end loses it. */
+function withDurations(plan: RunPlan): RunPlan[] {
+  const { faults: before = [] } = plan;
+  const faults: Fault[] = [...before];
+  for (const end of before) {
+    const open = faults.filter(
+      (one) => one.do === BEGINNINGS[end.do] && one.for === undefined && one.at! < end.at! && isEndedBy(one, end),
+    );
+    if (open.length !== 1) continue;
+    faults[faults.indexOf(open[0]!)] = { ...open[0]!, for: end.at! - open[0]!.at! };
+    faults.splice(faults.indexOf(end), 1);
+  }
+  return faults.length === before.length ? [] : [{ ...plan, faults }];
+}
+
+function isEndedBy(fault: Fault, end: Fault): boolean {
+  if (end.do === 'heal') return fault.do === 'partition' && (end.name === undefined || end.name === fault.name);
+  return 'whom' in fault && 'whom' in end && JSON.stringify(fault.whom) === JSON.stringify(end.whom);
+}
+
+/**
+ * As they are where a scenario says nothing of them. The options of the protocol stay: without one that makes it safe, it would fail for
+ * another cause.
+ */
+function withoutSettings(plan: RunPlan): RunPlan[] {
+  const fields = ['disk', 'network', 'clients', 'standby', 'zones'] as const;
+  return fields.flatMap((field) => {
+    const { [field]: dropped, ...rest } = plan;
+    return dropped === undefined ? [] : [rest as RunPlan];
+  });
+}
+
+function exactClocks(plan: RunPlan): RunPlan[] {
+  const { clocks } = plan;
+  const areExact = clocks?.offsetMax === 0 && clocks.driftPpmMax === 0 && clocks.perNode === undefined;
+  return areExact ? [] : [{ ...plan, clocks: { offsetMax: 0, driftPpmMax: 0 } }];
+}
+
+/** One rule of the network or the disks fewer. */
+function fewerSettings(plan: RunPlan): RunPlan[] {
+  return (['network', 'disk'] as const).flatMap((part) => {
+    const settings = Object.entries(plan[part] ?? {});
+    return settings.map((one) => ({ ...plan, [part]: Object.fromEntries(settings.filter((other) => other !== one)) }));
+  });
+}
+
+function fewerClients(plan: RunPlan): RunPlan[] {
+  const { script = [], clients } = plan;
+  // Those that draw their operations do so because something is missing: fewer would ask less often.
+  if (clients !== undefined && clients.operations.length > 0) return [];
+  const names = [...new Set(script.map(({ client }) => client))].sort(
+    (a, b) => Number(a.slice(1)) - Number(b.slice(1)),
+  );
+  if (names.every((name, i) => name === `c${i + 1}`) && names.length <= 1) return [];
+  const renamed = (nameOf: (name: string) => string): RunPlan => {
+    const count = new Set(names.map(nameOf)).size;
+    const clients = plan.clients && { clients: { ...plan.clients, count } };
+    return { ...plan, ...clients, script: script.map((one) => ({ ...one, client: nameOf(one.client) })) };
+  };
+  const inOrder = (name: string): string => `c${names.indexOf(name) + 1}`;
+  const merged = names.slice(1).map((gone, i) => renamed((name) => inOrder(name === gone ? names[i]! : name)));
+  const isInOrder =
+    names.every((name, i) => name === `c${i + 1}`) && (plan.clients?.count ?? names.length) === names.length;
+  return [renamed(() => 'c1'), ...merged, ...(isInOrder ? [] : [renamed(inOrder)])];
+}
+
+/** An operation that asked one node after the other perhaps needs only one of them. */
+function asksOneNode(plan: RunPlan): RunPlan[] {
+  const { script = [] } = plan;
+  return script.flatMap((one, i) => {
+    if (one.target === undefined || typeof one.target === 'string') return [];
+    return [...new Set(one.target)].map((target) => ({ ...plan, script: script.with(i, { ...one, target }) }));
+  });
+}
+
+/** What strikes upon each event of a kind, perhaps needs to do so only upon the first, or the first two. */
+function strikesOnce(plan: RunPlan): RunPlan[] {
+  const { faults = [] } = plan;
+  return faults.flatMap((fault, i) => {
+    const { times = 1, ...once } = fault;
+    if (fault.when === undefined) return [];
+    const fewer = [...(times > 1 ? [once] : []), ...(times > 2 ? [{ ...once, times: 2 }] : [])];
+    return fewer.map((one) => ({ ...plan, faults: faults.with(i, one) }));
+  });
+}
+
+/** Everything happens in a part of the time, and faults last only so long, or as long as before. A run costs what it lasts. */
+function sooner(plan: RunPlan): RunPlan[] {
+  const { script = [], faults = [] } = plan;
+  const part = (us: Micros | undefined, of: number): Micros => rounded((us ?? 0) * of, US_PER_MS);
+  return [0.1, 0.3, 0.6].flatMap((of) => {
+    const earlier = <T extends Timed>(one: T): T => (isUponEvent(one) ? one : { ...one, at: part(one.at, of) });
+    const shorter = (fault: Fault): Fault =>
+      fault.for === undefined || fault.for <= US_PER_MS
+        ? fault
+        : { ...fault, for: Math.max(part(fault.for, of), US_PER_MS) };
+    const next = { ...plan, script: script.map(earlier), faults: faults.map(earlier) };
+    const both = { ...next, faults: next.faults.map(shorter) };
+    return [both, next].filter((other) => !sameTimes(plan, other));
+  });
+}
+
+/** All times at once. */
+function roundTimes(plan: RunPlan): RunPlan[] {
+  return UNITS.flatMap((unit) => {
+    const round = <T extends Timed>(one: T): T => (isUponEvent(one) ? one : { ...one, at: rounded(one.at ?? 0, unit) });
+    const { script = [], faults = [] } = plan;
+    const next = { ...plan, script: script.map(round), faults: faults.map(round) };
+    return sameTimes(plan, next) ? [] : [next];
+  });
+}
+
+interface Timed {
+  readonly at?: Micros;
+}
+
+function isUponEvent(one: Timed): boolean {
+  return 'when' in one && one.when !== undefined;
+}
+
+function sameTimes(a: RunPlan, b: RunPlan): boolean {
+  const times = ({ script = [], faults = [] }: RunPlan): string =>
+    JSON.stringify([script.map(({ at }) => at), faults.map((fault) => [fault.at ?? 0, fault.for])]);
+  return times(a) === times(b);
+}
+
+function rounded(us: Micros, unit: Micros): Micros {
+  return Math.round(us / unit) * unit;
+}
+
+/** The plainer times near this one: those with fewer digits. */
+function plainerTimes(us: Micros): Micros[] {
+  const near = UNITS.flatMap((unit) => [rounded(us, unit), Math.ceil(us / unit) * unit, Math.floor(us / unit) * unit]);
+  const digits = (time: Micros): number => String(time).replace(/0+$/, '').length;
+  return [...new Set(near)].filter((time) => digits(time) < digits(us));
+}
+
+function eachReplaced<T>(items: readonly T[], plainer: (item: T) => readonly T[]): T[][] {
+  return items.flatMap((item, i) => plainer(item).map((other) => items.with(i, other)));
+}
+
+function roundOperations(plan: RunPlan): RunPlan[] {
+  const near = (one: ScriptedOperation): ScriptedOperation[] => plainerTimes(one.at).map((at) => ({ ...one, at }));
+  return eachReplaced(plan.script ?? [], near).map((script) => ({ ...plan, script }));
+}
+
+function roundFaults(plan: RunPlan): RunPlan[] {
+  const near = (fault: Fault): Fault[] => [
+    ...(fault.for === undefined
+      ? []
+      : [
+          ...plainerTimes(fault.for)
+            .filter((time) => time > 0)
+            .map((time) => ({ ...fault, for: time })),
+        ]),
+    ...plainerTimes(fault.at ?? 0).map((at) => ({ ...fault, at })),
+    ...plainerTimes(fault.after ?? 0).map((after) => ({ ...fault, after: after === 0 ? undefined : after }) as Fault),
+    ...(fault.do === 'link' ? plainerLatency(fault.rule).map((rule) => ({ ...fault, rule })) : []),
+  ];
+  return eachReplaced(plan.faults ?? [], near).map((faults) => ({ ...plan, faults }));
+}
+
+function plainerLatency(rule: LinkRule): LinkRule[] {
+  const { latency } = rule;
+  if (latency === undefined || !('constant' in latency)) return [];
+  return plainerTimes(latency.constant).map((constant) => ({ ...rule, latency: { constant } }));
+}
+
+export function roundEnd(plan: RunPlan): RunPlan[] {
+  return plainerTimes(plan.until)
+    .filter((until) => until > plan.until)
+    .map((until) => ({ ...plan, until }));
+}

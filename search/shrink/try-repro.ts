@@ -1,0 +1,22 @@
+import { UsageError } from '../../engine/index.js';
+import type { RunOptions, Scenario } from '../../scenarios/index.js';
+import { runRepro } from '../repro/run-repro.js';
+import { NO_FAILURE } from './no-failure.js';
+import { outcomeOf, settleOf, type Outcome } from './outcome.js';
+import { following, livelyStreams, noting, type Candidate } from './timed-choices.js';
+
+/** What a repro does that a shrinker made. One that makes no sense does not fail. */
+export function tryRepro(scenario: Scenario, repro: Candidate, options: Pick<RunOptions, 'host'> = {}): Outcome {
+  const { like } = repro;
+  const made = {};
+  const choices = like === undefined ? {} : { revise: noting(made, following(like)) };
+  // Where replicas have time to agree, only the evidence tells which reads came too late to differ.
+  const evidence = settleOf(scenario) !== undefined;
+  try {
+    const outcome = outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence }));
+    return like === undefined || outcome.cause === null ? outcome : { ...outcome, choices: livelyStreams(made) };
+  } catch (error) {
+    if (error instanceof UsageError) return NO_FAILURE;
+    throw error;
+  }
+}

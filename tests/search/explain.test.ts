@@ -1,0 +1,200 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { defineProtocol } from '../../engine/index.js';
+import {
+  chainOf,
+  eventInWords,
+  mermaidOf,
+  neededParts,
+  readRepro,
+  runRepro,
+  sufficientSets,
+  turningPoint,
+  type Repro,
+  type ShrinkHost,
+} from '../../search/index.js';
+import { outcomeOf, type Outcome } from '../../search/shrink/outcome.js';
+import { defineScenario, scenarioNamed, type Scenario } from '../../scenarios/index.js';
+
+/** Five nodes in two parts. In the smaller one, a vote that arrives twice makes a second leader. */
+const repro = readRepro(
+  JSON.stringify({
+    format: 'splitbrain-repro',
+    version: 1,
+    scenario: 'raft/leader-crash',
+    seed: '7/3',
+    bug: 'counts-votes-not-voters',
+    property: 'Leader Completeness',
+    plan: {
+      nodes: 5,
+      network: { duplicate: 0.09 },
+      script: [{ at: 0, client: 'c1', request: 'write', args: { key: 'x', value: 1 } }],
+      faults: [
+        {
+          do: 'partition',
+          shape: {
+            groups: [
+              ['n2', 'n3'],
+              ['n1', 'n4', 'n5'],
+            ],
+          },
+          at: 0,
+        },
+        { do: 'clock', whom: 'n4', jump: '1 ms', at: 0 },
+      ],
+      until: '10 s',
+      clocks: true,
+    },
+    others: 'dull',
+    overrides: {
+      'net.duplicate n2>n3 RequestVoteReply#3': 0,
+      'net.duplicate n2>n3 RequestVoteReply#4': 0,
+      'node.election-timeout n1#2': 0,
+      'node.election-timeout n3#1': 0,
+      'node.election-timeout n3#3': 0,
+    },
+  }),
+  'repro',
+);
+const scenario = scenarioNamed(repro.scenario) as Scenario;
+const host: ShrinkHost = {
+  run: (repros) => Promise.resolve(repros.map((one) => outcomeOf(runRepro(scenario, one, { evidence: false })))),
+  writeOut: () => Promise.reject(new Error('not needed')),
+  stopped: () => false,
+};
+const failure = outcomeOf(runRepro(scenario, repro, { evidence: false }));
+
+const chain = await chainOf(scenario, repro);
+const vote = 'RequestVoteReply (term 3, voteGranted true)';
+
+it('tells what a failure needs, and what could be left out', async () => {
+  const { faults, operations } = await neededParts(repro, failure.cause!, host);
+  expect(faults.map(({ says, needed }) => [says, needed])).toEqual([
+    ['partition {n2 n3} | {n1 n4 n5}, from the beginning', true],
+    ['clock n4 (jump 1 ms ahead), from the beginning', false],
+  ]);
+  expect(operations).toMatchObject([{ needed: true, says: 'c1 asks for write x 1, from the beginning' }]);
+});
+
+it('finds every set of faults that suffices', async () => {
+  const { faults = [] } = repro.plan!;
+  // The same cut, made in another way.
+  const cut = { do: 'partition', shape: { isolate: ['n2', 'n3'] }, at: 0 } as const;
+  const sets = await sufficientSets(
+    { ...repro, plan: { ...repro.plan!, faults: [...faults, cut] } },
+    failure.cause!,
+    host,
+  );
+  expect(sets.map((set) => set.map(({ fault }) => fault))).toEqual([[cut], [faults[0]]]);
+});
+
+it('finds the message that arrived twice as the turning point', async () => {
+  const { before, after } = (await turningPoint(repro, failure, chain.events, host))!;
+  expect(after.event - before.event).toBe(1);
+  expect(before.failed / before.runs).toBeLessThan(0.3);
+  expect(after.failed / after.runs).toBeGreaterThan(0.7);
+  expect(eventInWords(scenario, repro, after.event)?.says).toContain('its RequestVoteReply will reach n3 twice');
+});
+
+it('tells who voted, of the messages that matter alone', () => {
+  const { links, message } = chain;
+  const told = links.map(({ says }) => says);
+  expect(told.slice(-3)).toEqual([
+    expect.stringMatching(/^n3 → n2 {2}RequestVote \(term 3, .*\); n2: .*vote granted \(term 3, to n3\); its .* twice/),
+    `n2 → n3  ${vote}; n3: votes gets n2`,
+    expect.stringMatching(/^n2 → n3 {2}RequestVoteReply \(term 3, voteGranted true\); n3: became leader \(term 3\)/),
+  ]);
+  expect(links.map(({ time }) => time)).toEqual(links.map(({ time }) => time).toSorted((a, b) => a - b));
+  expect(told.length).toBeLessThan(25);
+  expect(message).toMatch(/^n3 leads term 3 without entry 2/);
+});
+
+it('tells why a request was refused', async () => {
+  const refusing = defineProtocol<{ requests: { acquire: { args: object; result: null } } }>({
+    name: 'refusing',
+    onRequest: { acquire: (node, { ref }) => node.fail(ref, 'held') },
+  });
+  const lock = defineScenario({
+    protocol: refusing,
+    name: 'refusing',
+    summary: 'A lock that refuses though it is free.',
+    nodes: 1,
+    until: '1s',
+    check: { consistency: 'linearizable', model: 'mutex' },
+  });
+  const refused = readRepro(
+    JSON.stringify({
+      format: 'splitbrain-repro',
+      version: 1,
+      scenario: 'refusing',
+      seed: '1',
+      property: 'linearizable',
+      plan: { nodes: 1, script: [{ at: 0, client: 'c1', request: 'acquire' }], until: '1 s' },
+    }),
+    'repro',
+  );
+  expect((await chainOf(lock, refused)).links.at(-1)?.says).toBe('c1: acquire fails: held');
+});
+
+/** Of a smallest run, what the explanation says, besides what each message asked for. */
+async function explained(name: string): Promise<{ readonly says: string; readonly settings: readonly string[] }> {
+  const least = readRepro(readFileSync(new URL(`minima/${name}.yaml`, import.meta.url), 'utf8'), name);
+  const protocol = scenarioNamed(least.scenario) as Scenario;
+  const run = (one: Repro): Outcome => outcomeOf(runRepro(protocol, one, { evidence: false }));
+  const { links } = await chainOf(protocol, least);
+  const all = { ...host, run: (repros: readonly Repro[]) => Promise.resolve(repros.map(run)) };
+  const { settings } = await neededParts(least, run(least).cause!, all);
+  return { says: links.map(({ says }) => says).join('\n'), settings };
+}
+
+it('tells what happens inside of a transaction, up to the last answer that the check names', async () => {
+  const { says } = await explained('transactions-snapshot-per-statement');
+  expect(says).toContain('n1: timer step (2); running[2].done gets [append, x, 2]; running[2].start 1');
+  expect(says).toMatch(/answer to T1: txn = \[\[r, x, null\], \[append, x, 2\]\]$/);
+});
+
+it('tells where nothing changes, though something should', async () => {
+  expect((await explained('chang-roberts-sleeper-swallows')).says).toBe(
+    'n1 → n2  Election (number 1); n2: nothing changes',
+  );
+});
+
+it('tells the clocks that a failure needs, and once what was asked again and again', async () => {
+  const { says, settings } = await explained('leases-ignores-drift');
+  expect(settings).toEqual(['clocks: lock runs 10 % fast, a runs 10 % slow, b runs 10 % slow']);
+  expect(says.match(/Acquire/g)).toHaveLength(3);
+  expect(says).toMatch(/b → lock {2}Acquire \(×\d+\)/);
+});
+
+it('tells a timer that a node forgot to set again', async () => {
+  const { says } = await explained('bully-forgets-next-check');
+  expect(says).toContain('n2: timer check; nothing changes, and it is not set again');
+});
+
+it('tells without which message something would have happened', async () => {
+  const { says } = await explained('raft-credits-refused-snapshot');
+  expect(says).toMatch(/n3 → n1 {2}InstallSnapshotReply \(term 3, .*\), decisive; n1: progress.n3.matchIndex 2/);
+});
+
+it('tells a message that the network lost, from its sender to its receiver', async () => {
+  const lossy: Repro = {
+    ...repro,
+    plan: { ...repro.plan!, network: { duplicate: 0.09, loss: 0.1 } },
+    overrides: { ...repro.overrides, 'net.loss n1>n4 AppendEntries#2': 0 },
+  };
+  const told = await chainOf(scenario, lossy);
+  const lost = told.links.filter(({ message }) => message?.isLost === true);
+  expect(lost.map(({ says }) => says)).toEqual([expect.stringMatching(/^n1 → n4 {2}AppendEntries \(.*\), lost$/)]);
+  expect(mermaidOf(told)).toMatch(/--xp\d: AppendEntries/);
+});
+
+it('tells what a client got where its history keeps only what it asked', async () => {
+  expect((await explained('paxos-adopts-last-promise')).says).toMatch(/answer: propose = \w+, with the result \w+/);
+});
+
+it('draws a diagram in which text is text', () => {
+  const lines = mermaidOf({ ...chain, message: 'a; %% end' }).split('\n');
+  expect(lines[0]).toBe('sequenceDiagram');
+  expect(lines.filter((line) => line.includes(vote))).toContain(`  p2->>p3: ${vote}`);
+  expect(lines.at(-1)).toMatch(/✗ a#59; #37;#37; #101;#110;#100;$/);
+});

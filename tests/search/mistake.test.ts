@@ -1,0 +1,41 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { mistakeOf, type Mistake } from '../../search/explain/mistake.js';
+import { readRepro, runRepro, type Repro } from '../../search/index.js';
+import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
+
+const folder = new URL('minima/', import.meta.url);
+
+function minimum(file: string): [Scenario, Repro] {
+  const repro = readRepro(readFileSync(new URL(file, folder), 'utf8'), file);
+  return [scenarioNamed(repro.scenario) as Scenario, repro];
+}
+
+const mistakeIn = (name: string): Mistake => mistakeOf(...minimum(`${name}.yaml`))!;
+
+it.each(readdirSync(folder))('finds a step of %s that goes another way without the bug', (file) => {
+  const [scenario, repro] = minimum(file);
+  const { step, withBug, withoutBug } = mistakeOf(scenario, repro)!;
+  expect(withBug).not.toEqual(withoutBug);
+  expect(runRepro(scenario, repro, { bugUntil: step.event }).violations[0]?.property).toBe(repro.property);
+});
+
+it('tells the restart at which a promise was lost, long before the failure', () => {
+  const { step, withBug, withoutBug } = mistakeIn('multi-paxos-forgets-promise');
+  expect(step.says).toMatch(/^n\d: starts again/);
+  expect(withBug).toEqual(['has no maxBal']);
+  expect(withoutBug).toEqual([expect.stringMatching(/^maxBal is \d n\d$/)]);
+});
+
+it('tells a message that was not sent', () => {
+  expect(mistakeIn('chang-roberts-sleeper-swallows').withoutBug[0]).toBe('sends Election (number 5) to n1');
+});
+
+it('finds none in a failure that has no planted bug', () => {
+  const scenario = scenarioNamed('raft/lost-update') as Scenario;
+  const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
+  expect(runRepro(scenario, repro).verdict).toBe('violation');
+  expect(mistakeOf(scenario, repro)).toBeNull();
+  // Nor where a bug is switched on that has no part in it.
+  expect(mistakeOf(scenario, { ...repro, bug: 'forgets-vote' })).toBeNull();
+});

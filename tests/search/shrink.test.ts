@@ -1,0 +1,173 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import {
+  fuzzSeed,
+  readRepro,
+  runRepro,
+  shrink,
+  tryRepro,
+  writtenOut,
+  type Repro,
+  type ShrinkHost,
+  type ShrinkState,
+} from '../../search/index.js';
+import { reproText } from '../../search/repro/repro-text.js';
+import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
+
+function hostFor(scenario: Scenario): ShrinkHost {
+  return {
+    run: (repros) => Promise.resolve(repros.map((repro) => tryRepro(scenario, repro))),
+    writeOut: (repro) => Promise.resolve(writtenOut(scenario, repro)),
+    stopped: () => false,
+  };
+}
+
+async function shrunk(
+  name: string,
+  bug: string | undefined,
+  seed: string,
+  runsMax = 5_000,
+): Promise<[Scenario, Repro, ShrinkState]> {
+  const scenario = scenarioNamed(name) as Scenario;
+  const { repro } = fuzzSeed(scenario, seed, { settings: {}, ...(bug && { bug }) });
+  const small = await shrink(repro!, hostFor(scenario), { runsMax });
+  return [scenario, repro!, small!];
+}
+
+const folder = new URL('minima/', import.meta.url);
+/** Model-written reference minima, one for each of these planted bugs. */
+const minima = readdirSync(folder).map((file) => readRepro(readFileSync(new URL(file, folder), 'utf8'), file));
+
+it.each(minima.map((repro) => [repro.scenario, repro.bug!, repro] as const))(
+  'the reference minimum of %s shows %s',
+  (name, _, repro) => {
+    const scenario = scenarioNamed(name) as Scenario;
+    expect(runRepro(scenario, repro).violations[0]?.property).toBe(repro.property);
+    const { bug: __, ...without } = repro;
+    expect(runRepro(scenario, without).verdict).not.toBe('violation');
+  },
+);
+
+/** Those that take a second each. */
+const QUICK = [
+  ...['counts-promises-not-promisers', 'reads-local', 'upgrades-beside-readers', 'ignores-drift'],
+  ...['acknowledges-before-processing', 'forgets-next-check'],
+];
+
+describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with $bug', (least) => {
+  it('comes down to little more than a person needs', async () => {
+    const [scenario, found, { repro, faults, operations }] = await shrunk(least.scenario, least.bug!, '1');
+    const { faults: needed = [], script = [] } = least.plan!;
+    expect(faults + operations).toBeLessThanOrEqual(1.5 * (needed.length + script.length));
+    // As the file has it, which a person may have opened: the same run.
+    const read = readRepro(reproText(repro), 'small.json');
+    const run = runRepro(scenario, read);
+    expect(run.violations[0]?.property).toBe(found.property);
+    expect(run.result.digest).toBe(runRepro(scenario, repro, { speed: 'recorded' }).result.digest);
+    // It shows this bug, and no other.
+    const { bug: _, ...without } = read;
+    expect(runRepro(scenario, without).verdict).not.toBe('violation');
+  });
+});
+
+it(
+  'takes a failure of a storm, which needs luck, from hundreds of faults and operations to a few',
+  { timeout: 300_000 },
+  async () => {
+    const [scenario, , { repro, faults, operations }] = await shrunk('raft/stormy', 'counts-votes-not-voters', '3');
+    expect(faults + operations).toBeLessThanOrEqual(6);
+    expect(runRepro(scenario, readRepro(reproText(repro), 'small.json')).violations[0]?.property).toBe(
+      'Leader Completeness',
+    );
+  },
+);
+
+it.each([
+  ['raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4'],
+  ['multi-paxos/stormy-reconfiguration', 'leaves-window', '1'],
+])(
+  'comes as far as a person in %s, where each fault of the first small run is needed',
+  { timeout: 300_000 },
+  async (name, bug, seed) => {
+    const { faults: needed = [], script = [] } = minima.find((least) => least.bug === bug)!.plan!;
+    const [, , { faults, operations }] = await shrunk(name, bug, seed);
+    expect(faults + operations).toBeLessThanOrEqual(needed.length + script.length);
+  },
+);
+
+it('begins with a seed that fails sooner', async () => {
+  const [scenario, found, { repro }] = await shrunk('raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4', 100);
+  expect(tryRepro(scenario, repro).at).toBeLessThan(tryRepro(scenario, found).at / 4);
+});
+
+it('tells a lost update in two reads and two writes', async () => {
+  const [, , { repro, faults, operations }] = await shrunk('raft/lost-update', undefined, '1');
+  expect([faults, operations]).toEqual([0, 4]);
+  const asked = repro.plan!.script!.map(({ client, request }) => `${request} by ${client}`);
+  expect(asked.slice(0, 2).sort()).toEqual(['read by c1', 'read by c2']);
+  expect(asked.slice(2).sort()).toEqual(['write by c1', 'write by c2']);
+});
+
+it('writes out what clients kept by its name', () => {
+  const scenario = scenarioNamed('raft/compare-and-set') as Scenario;
+  const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
+  const written = readRepro(reproText({ ...repro, plan: writtenOut(scenario, repro).plan }), 'written.json');
+  const found = written.plan!.script!.find(({ request }) => request === 'cas')!;
+  expect(found.args).toMatchObject({ from: '$found' });
+  expect(runRepro(scenario, written).result.history).toEqual(runRepro(scenario, repro).result.history);
+});
+
+it.each(['sagas/stormy', 'caching/stormy'])('writes out whom clients asked when no answer came, in %s', (name) => {
+  const scenario = { ...(scenarioNamed(name) as Scenario), until: 1_000_000 };
+  const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: name, seed: '1' };
+  const { plan } = writtenOut(scenario, repro);
+  expect(plan.script!.some(({ target }) => Array.isArray(target))).toBe(true);
+  expect(runRepro(scenario, { ...repro, plan }).result.history).toEqual(runRepro(scenario, repro).result.history);
+});
+
+it('writes out faults that struck upon events as they were asked for, and once', () => {
+  const scenario = scenarioNamed('raft/bug-torn-snapshot') as Scenario;
+  const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
+  const { plan, uponEvents } = writtenOut({ ...scenario, until: 3_000_000 }, repro);
+  const crashes = plan.faults!.filter((fault) => fault.do === 'crash');
+  expect(crashes.length).toBeGreaterThan(1);
+  expect(uponEvents).toHaveLength(plan.faults!.length - crashes.length + 1);
+  expect(uponEvents!.at(-1)).toMatchObject({ do: 'crash', when: { mark: 'truncated-log' } });
+  expect(uponEvents![0]).toMatchObject({ do: 'partition', at: 500_000 });
+});
+
+it('has a valid result at any time', async () => {
+  const [scenario, , { repro, runs }] = await shrunk('abd/bug-new-old-inversion', 'reads-without-write-back', '1', 60);
+  expect(runs).toBeLessThan(60 + 8);
+  expect(runRepro(scenario, repro).verdict).toBe('violation');
+});
+
+it('does not shrink what does not fail', async () => {
+  const scenario = scenarioNamed('abd/happy-path') as Scenario;
+  const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
+  expect(await shrink(repro, hostFor(scenario), { runsMax: 100 })).toBeNull();
+});
+
+it('comes to the same result in the same number of runs, however many run at once', async () => {
+  const scenario = scenarioNamed('leases/stormy') as Scenario;
+  const { repro } = fuzzSeed(scenario, '1', { settings: {}, bug: 'forgets-leases' });
+  const withWorkers = (workers: number): Promise<ShrinkState | null> =>
+    shrink(repro!, { ...hostFor(scenario), workers }, { runsMax: 300 });
+  expect(await withWorkers(3)).toEqual(await withWorkers(1));
+});
+
+it('leaves chance as it is in the time that replicas have to agree, and makes it dull before', async () => {
+  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750);
+  expect(repro.others).toBe('dull');
+  const lastAsked = Math.max(...repro.plan!.script!.map(({ at }) => at));
+  const [peace] = readRepro(reproText(repro), 'small.json').interventions!;
+  expect(peace).toMatchObject({ do: 'reseed' });
+  expect(peace!.afterTime).toBeLessThanOrEqual(lastAsked + 500_000);
+  expect(repro.plan!.until - peace!.afterTime!).toBeGreaterThan(10_000_000);
+  expect(runRepro(scenario, repro).violations[0]?.property).toBe('Convergence');
+});
+
+it('ends with a seed where it is stopped among hundreds of named choices', async () => {
+  const [, , { repro }] = await shrunk('bully/stormy-quorum', 'forgets-next-check', '12', 150);
+  expect(repro.overrides).toBeUndefined();
+});

@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest';
+import { idleTimes, planWithout } from '../../search/shrink/idle-times.js';
+import { asWeather } from '../../search/shrink/merged-links.js';
+import { nearbyPlan, partOfPlan, type Leeway } from '../../search/shrink/nearby-plans.js';
+import { fewerNodes } from '../../search/shrink/node-names.js';
+import type { RunPlan } from '../../scenarios/index.js';
+
+const plan: RunPlan = {
+  nodes: 4,
+  script: [{ at: 3_100_000, client: 'c1', request: 'read', target: 'n2' }],
+  faults: [
+    { do: 'partition', shape: { groups: [['n1', 'n2', 'n3'], ['n4']] }, at: 100_000, for: 4_000_000 },
+    { do: 'crash', whom: 'n1', at: 3_000_000, for: 50_000 },
+  ],
+  until: 5_000_000,
+};
+
+it('keeps the sides of a partition together when a node is left out', () => {
+  const [withoutFourth, withoutThird] = fewerNodes(plan, []);
+  expect(withoutThird!.faults![0]).toMatchObject({ shape: { groups: [['n1', 'n2'], 'n3'] } });
+  // One side alone is no partition.
+  expect(withoutFourth!.faults).toEqual([plan.faults![1]]);
+});
+
+it('cuts out the longest time in which nothing happens, also from the faults that last through it', () => {
+  expect(planWithout(plan, idleTimes(plan)[0]!)).toMatchObject({
+    script: [{ at: 700_000 }],
+    faults: [
+      { at: 100_000, for: 1_600_000 },
+      { at: 600_000, for: 50_000 },
+    ],
+    until: 2_600_000,
+  });
+});
+
+const leeway: Leeway = {
+  special: ['n1'],
+  counts: { snapshotAfter: 100 },
+  uponFirstEvents: [{ do: 'crash', whom: 'n1', when: { mark: 'compacted-log', node: 'n1' }, for: 50_000 }],
+};
+
+it('draws plans nearby that are never larger, some with a smaller count and some with a fault upon an event', () => {
+  const plans = Array.from({ length: 300 }, (_, seed) => nearbyPlan(plan, leeway, String(seed)));
+  expect(Math.max(...plans.map(({ faults, script }) => faults!.length + script!.length))).toBe(3);
+  expect(new Set(plans.map(({ options }) => options?.['snapshotAfter']))).toEqual(new Set([undefined, 1, 2]));
+  const faults = plans.flatMap((one) => one.faults!);
+  expect(faults).toContainEqual(leeway.uponFirstEvents[0]);
+  expect(faults.filter(({ at = 0, for: lasts = 1 }) => at < 0 || lasts <= 0)).toEqual([]);
+});
+
+it('makes a fault of all links a rule of the network, but not one of a single link', () => {
+  const lossy = { do: 'link', rule: { loss: 0.1 }, at: 0, for: 1_000 } as const;
+  const faults = [lossy, { ...lossy, from: 'n1' }];
+  expect(asWeather({ ...plan, network: { duplicate: 0.2 }, faults })).toEqual([
+    { ...plan, network: { duplicate: 0.2, loss: 0.1 }, faults: [faults[1]] },
+  ]);
+});
+
+it('draws parts of a plan that are smaller than it, and leave special nodes where they are', () => {
+  const parts = Array.from({ length: 200 }, (_, seed) => partOfPlan(plan, leeway, String(seed)));
+  expect(new Set(parts.map(({ faults, script }) => faults!.length + script!.length))).toEqual(new Set([0, 1, 2]));
+  expect(new Set(parts.map(({ nodes }) => nodes))).toEqual(new Set([2, 3, 4]));
+  const crashed = parts.flatMap(({ faults }) => faults!.flatMap((fault) => (fault.do === 'crash' ? [fault.whom] : [])));
+  expect(new Set(crashed)).toEqual(new Set(['n1']));
+});

@@ -1,0 +1,215 @@
+import { describe, expect, it } from 'vitest';
+import type { FaultFamily } from '../../engine/index.js';
+import { familyOf } from '../../engine/faults/fault.js';
+import { makeRepro, readRepro, runRepro } from '../../search/index.js';
+import {
+  catalogue,
+  defineScenario,
+  protocolNamed,
+  runScenario,
+  type Scenario,
+  type ScenarioInput,
+} from '../../scenarios/index.js';
+import { addedBy } from '../../scenarios/added.js';
+import { drawSwarm, type Swarm } from '../../scenarios/swarm.js';
+
+const base: ScenarioInput = {
+  name: 'my/swarm',
+  summary: 'Servers come and go.',
+  nodes: 5,
+  options: { voters: ['n1', 'n2', 'n3'] },
+  until: '6s',
+  clients: { count: 2, operations: [{ request: 'read' }, { request: 'write' }], think: '20ms' },
+  check: { consistency: 'linearizable', model: 'kv', leaveOut: ['addServer', 'transferLeadership'] },
+};
+const everything = {
+  late: true,
+  requests: [
+    { request: 'addServer', args: { server: '$node' } },
+    { request: 'transferLeadership', args: { to: '$node' } },
+  ],
+  powerCutsAfter: ['appended-configuration'],
+} satisfies ScenarioInput['swarm'];
+
+function storm(swarm: ScenarioInput['swarm'], more: Partial<ScenarioInput> = {}): Scenario {
+  return defineScenario({ ...base, ...more, swarm, protocol: protocolNamed('raft')! });
+}
+
+const SEEDS = Array.from({ length: 60 }, (_, i) => `${i + 1}`);
+const drawnBy = (scenario: Scenario): Swarm[] => SEEDS.map((seed) => drawSwarm(scenario, seed));
+
+describe('a swarm', () => {
+  it('gives an old seed the same faults, whatever else it may add', () => {
+    const old = drawnBy(storm({}));
+    const more = drawnBy(storm(everything));
+    old.forEach(({ added, drawn }, i) => {
+      expect(more[i]!.added.faults?.slice(0, drawn.length) ?? []).toEqual(added.faults ?? []);
+      expect(more[i]!.added.network).toEqual(added.network);
+      expect(added.script).toBeUndefined();
+    });
+  });
+
+  it('makes a few messages very late, whatever the usual latency of a link is, while something recurs', () => {
+    const far = { from: 'n1', latency: '40ms' };
+    const added = drawnBy(storm({ late: true, families: ['link', 'crash'] }, { network: { links: [far] } }))
+      .map(({ added: { faults = [] } }) => faults)
+      .filter((faults) => JSON.stringify(faults).includes('mixture'));
+    expect(added.length).toBeGreaterThan(SEEDS.length / 4);
+    for (const faults of added) {
+      const tails = faults.flatMap((fault) =>
+        fault.do === 'link' && 'mixture' in (fault.rule.latency ?? {}) ? [fault] : [],
+      );
+      expect(tails.map(({ from }) => from)).toEqual([undefined, 'n1']);
+      expect(JSON.stringify(tails[1]!.rule)).toContain('{"constant":40000}');
+      expect(
+        faults.some((fault) => fault.do === 'crash' && fault.times !== undefined && fault.at === tails[0]!.at),
+      ).toBe(true);
+    }
+  });
+
+  it('asks what administrators ask, as clients of their own, before the system is left in peace', () => {
+    const scenario = storm({ requests: everything.requests });
+    const asked = drawnBy(scenario).flatMap(({ added: { script = [] } }) => script);
+    expect(new Set(asked.map(({ request }) => request))).toEqual(new Set(['addServer', 'transferLeadership']));
+    expect(new Set(asked.map(({ client }) => client))).toEqual(new Set(['c3', 'c4']));
+    expect(Math.max(...asked.map(({ at }) => at))).toBeLessThanOrEqual(0.6 * scenario.until);
+  });
+
+  it('cuts the power after a mark, and gives disks that tear what they write', () => {
+    const cut = drawnBy(storm({ powerCutsAfter: ['appended-configuration'], families: ['crash'] })).filter(
+      ({ added: { faults = [] } }) => faults.some(({ when }) => when?.mark === 'appended-configuration'),
+    );
+    expect(cut.length).toBeGreaterThan(SEEDS.length / 4);
+    for (const { added } of cut) expect(added.disk?.torn).toBeGreaterThan(0);
+  });
+
+  it('leaves the disks of a scenario as they are', () => {
+    const scenario = storm({ powerCutsAfter: ['appended-configuration'] }, { disk: { syncLatency: '1ms' } });
+    for (const { added } of drawnBy(scenario)) expect(added.disk).toBeUndefined();
+  });
+
+  it('stays within the families that it was asked for', () => {
+    const scenario = storm({ ...everything, families: ['link', 'crash'] });
+    for (const { added, drawn } of drawnBy(scenario)) {
+      expect((added.faults ?? []).map(familyOf)).toEqual(drawn);
+      for (const family of drawn) expect(['link', 'crash']).toContain(family);
+    }
+  });
+
+  describe('gives each seed a world of its own', () => {
+    const free = { options: {} };
+
+    it('with fewer nodes and other options, and leaves all other draws as they are', () => {
+      const usual = drawnBy(storm({}, free));
+      const own = drawnBy(storm({ nodesMin: 3, options: true }, free));
+      expect(own.map(({ added: { nodes: _, options: __, ...rest } }) => rest)).toEqual(usual.map(({ added }) => added));
+      expect(usual.every(({ added }) => added.nodes === undefined && added.options === undefined)).toBe(true);
+      // The scenario has five nodes.
+      expect(new Set(own.map(({ added }) => added.nodes))).toEqual(new Set([3, 4, undefined]));
+      expect(new Set(own.map(({ added }) => added.options?.['snapshotAfter']))).toEqual(new Set([1, 2, 5, undefined]));
+    });
+
+    it('and keeps the options that the scenario sets, with those that depend on them', () => {
+      const options = { heartbeatMs: 20, snapshotAfter: 10 };
+      const drawn = drawnBy(storm({ options: true }, { options })).flatMap(({ added }) =>
+        Object.keys(added.options ?? {}),
+      );
+      expect(drawn).toContain('pipelineMax');
+      for (const kept of ['heartbeatMs', 'electionTimeoutMsMin', 'snapshotAfter']) expect(drawn).not.toContain(kept);
+    });
+
+    it('from the values that the scenario names, where it does', () => {
+      const drawn = drawnBy(storm({ options: { snapshotAfter: [3, 4] } }, { options: { snapshotAfter: 10 } }));
+      const values = drawn.map(({ added }) => added.options);
+      expect(values).toContainEqual({ snapshotAfter: 3 });
+      expect(values).toContainEqual({ snapshotAfter: 4 });
+      expect(new Set(values.map((options) => JSON.stringify(options))).size).toBe(2);
+    });
+
+    it('which is in the repro of the seed, and in what runs', () => {
+      const scenario = storm({ nodesMin: 3, options: true }, free);
+      const seed = SEEDS.find((one) => {
+        const { nodes, options } = drawSwarm(scenario, one).added;
+        return nodes === 3 && options?.['snapshotAfter'] === 1;
+      })!;
+      const run = runScenario(scenario, { seed, ...drawSwarm(scenario, seed).added, trace: 'events' });
+      expect(run.result.marks.get('compacted-log')).toBeGreaterThan(20);
+      expect(new Set([...run.result.trace!.events(['start'])].map(({ node }) => node))).toEqual(
+        new Set(['n1', 'n2', 'n3']),
+      );
+      const repro = readRepro(JSON.stringify(makeRepro(run, {})), 'r.json');
+      expect(repro).toMatchObject({ nodes: 3, options: { snapshotAfter: 1 } });
+      expect(runRepro(scenario, repro).result.digest).toBe(run.result.digest);
+      const typo = { ...repro, options: { snapshotAftr: 1 } };
+      expect(() => runRepro(scenario, typo)).toThrow('did you mean snapshotAfter?');
+    });
+
+    it.each<[Partial<ScenarioInput>, string]>([
+      [{ faults: [{ do: 'crash', whom: ['n1', 'n5'], at: '1s' }] }, 'faults.0.whom.1: a seed may have no n5'],
+      [{ nodeOptions: { n4: { preVote: true } } }, 'nodeOptions.n4: a seed may have no n4'],
+      [{ options: { voters: ['n1', 'n4'] } }, 'options.voters.1: a seed may have no n4'],
+      [{ nodes: 2 }, 'swarm.nodesMin: at most 2 was expected'],
+      [{ nodes: ['a', 'b', 'c'] }, 'swarm.nodesMin: only a scenario that says how many nodes there are'],
+    ])('but no node goes missing that the scenario names: %j', (more, message) => {
+      expect(() => storm({ nodesMin: 3 }, { options: {}, ...more })).toThrow(message);
+    });
+  });
+
+  it.each([
+    [{ options: { snapshotAftr: [1] } }, 'swarm.options.snapshotAftr: unknown option'],
+    [
+      { options: { snapshotAfter: [1, 'two'] } },
+      'swarm.options.snapshotAfter: a whole number from 1 was expected, found "two"',
+    ],
+    [{ late: true, families: ['crash'] }, 'swarm.late: link among the families was expected, found true'],
+    [{ powerCutsAfter: ['x'], families: ['link'] }, 'swarm.powerCutsAfter: crash among the families was expected'],
+    [{ powerCutsAfter: ['x'], disk: false }, 'swarm.powerCutsAfter: a power cut needs a disk that syncs late'],
+    [{ requests: [{ request: 'addSever' }] }, 'did you mean addServer?'],
+  ] satisfies [ScenarioInput['swarm'], string][])('refuses %j', (swarm, message) => {
+    expect(() => storm(swarm)).toThrow(message);
+  });
+
+  it('is in the repro of its seed, which replays it', () => {
+    const scenario = storm(everything);
+    const seed = SEEDS.find((one) => {
+      const { faults = [], script = [] } = drawSwarm(scenario, one).added;
+      return script.length > 1 && JSON.stringify(faults).includes('mixture') && faults.some(({ when }) => when);
+    })!;
+    const run = runScenario(scenario, { seed, ...drawSwarm(scenario, seed).added });
+    expect(run.result.history.some(({ f }) => f === 'addServer' || f === 'transferLeadership')).toBe(true);
+    const repro = readRepro(JSON.stringify(makeRepro(run, {})), 'r.json');
+    expect(runScenario(scenario, { seed: repro.seed, ...addedBy(repro) }).result.digest).toBe(run.result.digest);
+  });
+});
+
+const fuzzed = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario' && entry.swarm !== undefined);
+
+describe('what a swarm adds is what the scenario allows', () => {
+  it.each(fuzzed.map((scenario) => [scenario.name, scenario] as const))('%s', (_, scenario) => {
+    const { families, disk, duplicates, late, requests, powerCutsAfter } = scenario.swarm!;
+    const allows = (family: FaultFamily): boolean =>
+      families === undefined ? family !== 'disk' && family !== 'membership' : families.includes(family);
+    for (const { added, drawn } of drawnBy(scenario)) {
+      for (const family of drawn) expect(allows(family), family).toBe(true);
+      // A restart is drawn as a change of members.
+      for (const fault of added.faults ?? [])
+        expect(allows(familyOf(fault)) || fault.do === 'restart', fault.do).toBe(true);
+      if (added.network !== undefined) expect(allows('link')).toBe(true);
+      if (duplicates === false) expect(added.network?.duplicate).toBeUndefined();
+      if (added.disk !== undefined) {
+        expect(scenario.disk).toBeUndefined();
+        expect(disk ?? (families === undefined || powerCutsAfter !== undefined)).toBe(true);
+      }
+      if (late !== true) expect(JSON.stringify(added.faults ?? [])).not.toContain('mixture');
+      for (const { request } of added.script ?? []) expect(requests?.map((one) => one.request)).toContain(request);
+    }
+  });
+
+  it('slow disks are no part of families that do not ask for them', () => {
+    const disks = (swarm: ScenarioInput['swarm']): number =>
+      drawnBy(storm(swarm)).filter(({ added }) => added.disk !== undefined).length;
+    expect(disks({ families: ['crash', 'link'] })).toBe(0);
+    expect(disks({ families: ['crash', 'link'], disk: true })).toBe(disks({}));
+    expect(disks({})).toBeGreaterThan(0);
+  });
+});

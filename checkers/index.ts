@@ -149,7 +149,7 @@ export { formatTransactions } from './transactions/format-transactions.js';
 export { evidenceData, type EvidenceSource } from './report/gather-evidence.js';
 export type { EvidenceBar, EvidenceData, EvidenceFinding } from './report/evidence-data.js';
 export type { EvidenceBand, NemesisNote } from './report/bands.js';
-export type { Breach, Judged, Judgement, JudgementReport } from './judgement/judgement.js';
+export type { Breach, Judged, Judgement, JudgementReport } from './verdict/judgement.js';
 
 // What all checks have in common.
 export { DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from './budget.js';

@@ -4,8 +4,8 @@ import { keyName, usualArguments } from '../engine/clients/workload.js';
 import type { FaultFamily, Micros } from '../engine/index.js';
 import { kindsOf } from '../engine/protocol/request-kinds.js';
 import type { Scenario, ScenarioInput } from '../scenarios/index.js';
-import { nodesOf } from '../scenarios/scenario.js';
-import { planSchema, swarmFamilies } from '../scenarios/schema.js';
+import { nodesOf } from '../scenarios/schema/scenario.js';
+import { planSchema, swarmFamilies } from '../scenarios/schema/schema.js';
 import type { OneRun } from './one-run.js';
 
 type Operation = NonNullable<ScenarioInput['script']>[number];

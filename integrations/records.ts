@@ -1,2 +1,2 @@
 export { readRecordFile } from '../node/files/record-file.js';
-export * from '../records/index.js';
+export * from '../scenarios/import/index.js';

@@ -7,7 +7,7 @@ import type { Terminal } from '../cli/terminal.js';
 import { UsageError } from '../engine/index.js';
 import { reproOf } from '../search/repro/repro.js';
 import type { Scenario } from '../scenarios/index.js';
-import { drawSwarm } from '../scenarios/swarm.js';
+import { drawSwarm } from '../scenarios/swarm/swarm.js';
 import { expectChecked } from './expect-coverage.js';
 import { failureText } from './failure-text.js';
 import { findFailure, type FoundFailure } from './find-failure.js';

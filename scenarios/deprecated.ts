@@ -6,7 +6,7 @@
 export {
   /** @deprecated A `ScenarioRun` has them in `added`. */
   addedBy,
-} from './added.js';
+} from './run/added.js';
 export {
   /** @deprecated `splitbrain cap` prints it. */
   percentAnswered,
@@ -20,29 +20,29 @@ export {
 export {
   /** @deprecated Use `defineScenario`, which checks the whole scenario. */
   fault,
-} from './fault-schema.js';
+} from './schema/fault-schema.js';
 export {
   /** @deprecated Use `readYamlScenario`, whose errors say where they are. */
   LocatedDocument,
   /** @deprecated Use `readYamlScenario`, whose errors say where they are. */
   type Place,
-} from './located-document.js';
+} from './schema/located-document.js';
 export {
   /** @deprecated The errors of splitbrain name what is nearest. */
   nearest,
-} from './nearest.js';
+} from './schema/nearest.js';
 export {
   /** @deprecated `splitbrain run --json` has them in `notes`. */
   notesOf,
   /** @deprecated `splitbrain run --json` has it in `notes`. */
   whyNeverStruck,
-} from './notes.js';
+} from './run/notes.js';
 export {
   /** @deprecated Use `defineScenario`, which checks the whole scenario. */
   parseWith,
   /** @deprecated Use `JSON.stringify`. */
   excerpt,
-} from './problems.js';
+} from './schema/problems.js';
 export {
   /** @deprecated Use `readRepro` and `makeRepro` of `splitbrain/fuzz`. */
   REPRO_FORMAT,
@@ -50,38 +50,38 @@ export {
   REPRO_VERSION,
   /** @deprecated Use `readRepro` of `splitbrain/fuzz`, or the JSON Schema `docs/schema/repro.schema.json`. */
   reproSchema,
-} from './repro-schema.js';
+} from './schema/repro-schema.js';
 export {
   /** @deprecated A `TraceHeader` has them in `clients`. */
   clientsOf,
-} from './run.js';
+} from './run/run.js';
 export {
   /** @deprecated Use `defineScenario`. */
   makeScenario,
   /** @deprecated Use `modelNamed` of `splitbrain/checkers` with the scenario's `check.model`. */
   modelOf,
-} from './scenario.js';
+} from './schema/scenario.js';
 export {
   /** @deprecated Use `defineScenario`, or the JSON Schema `docs/schema/scenario.schema.json`. */
   scenarioSchema,
-} from './schema.js';
+} from './schema/schema.js';
 export {
   /** @deprecated `withSettings` takes values as texts. */
   scalar,
-} from './settings.js';
+} from './schema/settings.js';
 export {
   /** @deprecated Use `summaryOf`. */
   quantile,
   /** @deprecated Use `summaryOf`. */
   summarize,
-} from './summary.js';
+} from './run/summary.js';
 export {
   /** @deprecated Use `fuzzSeed` of `splitbrain/fuzz`. */
   drawSwarm,
   /** @deprecated Use `fuzzSeed` of `splitbrain/fuzz`. */
   type Swarm,
-} from './swarm.js';
+} from './swarm/swarm.js';
 export {
   /** @deprecated A `ScenarioFileError` says where it is. */
   placeOfName,
-} from './yaml.js';
+} from './schema/yaml.js';

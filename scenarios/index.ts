@@ -1,13 +1,13 @@
 // Scenarios: how they are written and run.
-export { defineScenario, ScenarioError, type Scenario, type ScenarioParts } from './scenario.js';
-export type { RunPlan, ScenarioData, ScenarioInput } from './schema.js';
-export { readYamlScenario, ScenarioFileError } from './yaml.js';
-export type { Problem } from './problems.js';
-export { withSettings, type Settings } from './settings.js';
-export { runScenario, type RunOptions, type RunVerdict, type ScenarioRun } from './run.js';
-export type { Added } from './added.js';
-export type { JudgedProperty } from './properties.js';
-export type { Progress } from './progress.js';
+export { defineScenario, ScenarioError, type Scenario, type ScenarioParts } from './schema/scenario.js';
+export type { RunPlan, ScenarioData, ScenarioInput } from './schema/schema.js';
+export { readYamlScenario, ScenarioFileError } from './schema/yaml.js';
+export type { Problem } from './schema/problems.js';
+export { withSettings, type Settings } from './schema/settings.js';
+export { runScenario, type RunOptions, type RunVerdict, type ScenarioRun } from './run/run.js';
+export type { Added } from './run/added.js';
+export type { JudgedProperty } from './check/properties.js';
+export type { Progress } from './check/progress.js';
 
 // What ships: scenarios and protocols by name.
 export { catalogue, scenarioNamed } from './catalogue/index.js';
@@ -15,12 +15,12 @@ export { protocolNamed, protocols } from './registry.js';
 export { VERSION } from './version.js';
 
 // More about a run: its latencies, its trace, and runs that are driven by hand.
-export { summaryOf, traceFooter, traceHeader } from './run.js';
-export type { Latency, Phase, WorkloadSummary } from './summary.js';
-export { openRun, type LiveRun } from './live-run.js';
-export { StillRun, type MessageInFlight, type Selection } from './script/still-run.js';
+export { summaryOf, traceFooter, traceHeader } from './run/run.js';
+export type { Latency, Phase, WorkloadSummary } from './run/summary.js';
+export { openRun, type LiveRun } from './run/live-run.js';
+export { StillRun, type MessageInFlight, type Selection } from './script/scripted-run.js';
 export { runScript, type ScriptDifference, type ScriptOptions, type ScriptOutcome } from './script/run-script.js';
-export { judge, simulationConfig } from './run.js';
+export { judge, simulationConfig } from './run/run.js';
 
 // Experiments: many runs that give a figure.
 export {

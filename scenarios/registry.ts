@@ -21,7 +21,7 @@ import { twoGenerals } from '../protocols/two-generals/protocol.js';
 import { twoPhaseCommit } from '../protocols/two-phase-commit/protocol.js';
 import { viewstampedReplication } from '../protocols/viewstamped-replication/protocol.js';
 import { zab } from '../protocols/zab/protocol.js';
-import { nearest } from './nearest.js';
+import { nearest } from './schema/nearest.js';
 
 /** The protocols that ship, by name. */
 export const protocols: readonly AnyProtocol[] = [

@@ -1,7 +1,7 @@
 import type { History } from '../../engine/history.js';
 import type { ConsistencyResult } from '../consistency/consistency.js';
 import { operationsOf, type Operation } from '../history/operation.js';
-import type { Judgement } from '../judgement/judgement.js';
+import type { Judgement } from '../verdict/judgement.js';
 import type { LinearizabilityResult } from '../linearizability/verdict.js';
 import { describe, type AnyModel } from '../models/model.js';
 import { textOf, transactionsOf } from '../transactions/transaction.js';

@@ -1,4 +1,4 @@
-import type { FoundOrder } from '../judgement/judgement.js';
+import type { FoundOrder } from '../verdict/judgement.js';
 import type { FormatOptions } from './format-verdict.js';
 import { painter } from './paint.js';
 

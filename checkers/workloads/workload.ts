@@ -2,7 +2,7 @@ import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import { Allowance, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
 import type { Operation } from '../history/operation.js';
 import { HistoryError } from '../history/well-formed.js';
-import { noWriteApplied } from '../judgement/vacuity.js';
+import { noWriteApplied } from '../verdict/vacuity.js';
 import { isRecord } from '../values.js';
 
 /** A test as Jepsen and Maelstrom run it: clients do certain operations, and certain things must never be seen. */

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { CapReport, CapStore } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { checkOutputs, writeWhole } from '../../node/files/files.js';

@@ -1,6 +1,6 @@
 import { readHistory } from '../../checkers/index.js';
 import { formatDuration, UsageError, US_PER_SECOND, type History } from '../../engine/index.js';
-import { reliveHistory, type RelivedHistory } from '../../records/jepsen/relive-history.js';
+import { reliveHistory, type RelivedHistory } from '../../scenarios/import/jepsen/history-scenario.js';
 import { scenarioNamed, type ScenarioInput } from '../../scenarios/index.js';
 import { shown } from '../../node/files/files.js';
 import { counted } from '../../report/text/layout.js';

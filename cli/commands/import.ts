@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import { formatLongDuration, US_PER_SECOND } from '../../engine/time.js';
-import type { ReadOptions } from '../../records/read-record.js';
-import type { FailureRecord } from '../../records/record.js';
-import type { Meaning, PartialMeaning, Relived } from '../../records/relive.js';
+import type { ReadOptions } from '../../scenarios/import/read-record.js';
+import type { FailureRecord } from '../../scenarios/import/record.js';
+import type { Meaning, PartialMeaning, Relived } from '../../scenarios/import/trace-scenario.js';
 import type { ScenarioInput } from '../../scenarios/index.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -88,7 +88,7 @@ Examples:
 }
 
 async function importFiles(files: readonly string[], flags: ImportFlags, terminal: Terminal): Promise<void> {
-  const { isLatencyMatrix } = await import('../../records/latencies.js');
+  const { isLatencyMatrix } = await import('../../scenarios/import/latencies.js');
   checkOutputs([flags.out], files);
   const text = textStream(files[0]!);
   const begun = await beginningOf(text);
@@ -173,7 +173,7 @@ async function failuresOf(
   terminal: Terminal,
 ): Promise<Imported> {
   const { readRecordStream } = await import('../../node/files/record-file.js');
-  const { summariseRecord } = await import('../../records/summary.js');
+  const { summariseRecord } = await import('../../scenarios/import/summary.js');
   const { recordScreen } = await import('../../report/text/record-screen.js');
   const record = await readRecordStream(text, file, more, await readOptions(flags));
   const name = more.length === 0 ? shown(file) : `${shown(file)} and ${more.length} more`;
@@ -182,7 +182,7 @@ async function failuresOf(
     summary,
     screen: recordScreen(name, record, summary, terminal),
     async generate(nodes) {
-      const { generateRecord } = await import('../../records/generate.js');
+      const { generateRecord } = await import('../../scenarios/import/generate.js');
       const [up, down] = [summary.upSeconds?.law, summary.downSeconds?.law];
       if (!up || !down)
         throw new UsageError('record', 'there are too few outages to fit laws (at least ten were expected)');
@@ -210,7 +210,7 @@ async function latenciesOf(
   file: string,
   { nodes, roundTrip }: ImportFlags,
 ): Promise<Imported> {
-  const { linksAt, readLatencies, summariseLatencies } = await import('../../records/latencies.js');
+  const { linksAt, readLatencies, summariseLatencies } = await import('../../scenarios/import/latencies.js');
   const { latencyScreen } = await import('../../report/text/record-screen.js');
   const pieces: string[] = [];
   for await (const piece of text) pieces.push(piece);
@@ -248,7 +248,7 @@ async function readOptions({
   from = 0,
   for: length,
 }: ImportFlags): Promise<ReadOptions> {
-  const { unitNamed } = await import('../../records/units.js');
+  const { unitNamed } = await import('../../scenarios/import/units.js');
   return {
     ...(as !== undefined && { format: as }),
     ...(every !== undefined && { everySeconds: every / US_PER_SECOND }),
@@ -262,7 +262,7 @@ async function readOptions({
 }
 
 async function reliveRecord(record: FailureRecord, flags: ImportFlags): Promise<Relived> {
-  const { MEANINGS, PARTIAL_MEANINGS, relive } = await import('../../records/relive.js');
+  const { MEANINGS, PARTIAL_MEANINGS, relive } = await import('../../scenarios/import/trace-scenario.js');
   const { nodes, from = 0, for: length, speed, slowness } = flags;
   return relive(record, {
     ...(/^\d+$/.test(nodes) ? { count: Number(nodes) } : { nodes: nodes.split(',').filter((name) => name !== '') }),

@@ -3,7 +3,7 @@ import { historyFormats } from '../../checkers/formats/history-formats.js';
 import { UsageError } from '../../engine/errors.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { describeRule, optionRuleOf } from '../../engine/protocol/valid-options.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import type { Listing } from '../../report/json/reports.js';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { SeedOutcome } from '../../search/index.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { strayReport } from '../../node/pool/runaway-report.js';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
-import { parseWith } from '../../scenarios/problems.js';
+import { parseWith } from '../../scenarios/schema/problems.js';
 import { readText } from '../files/files.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type KeptCampaign } from './stored-campaign.js';
 

@@ -1,5 +1,5 @@
 import { UsageError } from '../../engine/errors.js';
-import { placeOfName } from '../../scenarios/yaml.js';
+import { placeOfName } from '../../scenarios/schema/yaml.js';
 import { isYaml, readText } from './files.js';
 
 /**

@@ -1,5 +1,5 @@
-import { RecordReader, type ReadOptions } from '../../records/read-record.js';
-import type { FailureRecord } from '../../records/record.js';
+import { RecordReader, type ReadOptions } from '../../scenarios/import/read-record.js';
+import type { FailureRecord } from '../../scenarios/import/record.js';
 import { shown } from './files.js';
 import { textStream } from './text-stream.js';
 

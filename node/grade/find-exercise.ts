@@ -1,6 +1,6 @@
 import { exercises, type Exercise } from '../../exercises/index.js';
 import { UsageError } from '../../engine/errors.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
 import { shown } from '../files/files.js';
 import { loadExports } from '../loading/load-code.js';
 

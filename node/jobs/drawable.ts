@@ -1,6 +1,6 @@
 import { grouped } from '../../report/text/layout.js';
 import type { RunOptions, Scenario } from '../../scenarios/index.js';
-import { countEvents } from '../../scenarios/run.js';
+import { countEvents } from '../../scenarios/run/run.js';
 
 /** A page holds every event, in some 35 bytes each. A browser needs 20 seconds and 2 GB to open so many. */
 const DRAWN_EVENTS_MAX = 2_500_000;

@@ -19,7 +19,7 @@ import {
   type Scenario,
   type ScenarioRun,
 } from '../../scenarios/index.js';
-import { addedBy } from '../../scenarios/added.js';
+import { addedBy } from '../../scenarios/run/added.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';
 import { locatedInFile } from '../files/located-in-file.js';

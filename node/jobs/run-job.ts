@@ -16,12 +16,12 @@ import {
   type ScenarioRun,
   type Settings,
 } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/nearest.js';
-import { notesOf } from '../../scenarios/notes.js';
-import { planNotes } from '../../scenarios/plan-notes.js';
-import { clientsOf } from '../../scenarios/run.js';
-import { modelOf } from '../../scenarios/scenario.js';
-import { timeSpent } from '../../scenarios/time-spent.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
+import { notesOf } from '../../scenarios/run/notes.js';
+import { planNotes } from '../../scenarios/run/plan-notes.js';
+import { clientsOf } from '../../scenarios/run/run.js';
+import { modelOf } from '../../scenarios/schema/scenario.js';
+import { timeSpent } from '../../scenarios/run/time-spent.js';
 import type { Repro } from '../../search/index.js';
 import type { PageParts } from '../../search/fuzz/page-parts.js';
 import { lastCauses } from '../../search/explain/last-causes.js';

@@ -18,7 +18,7 @@ export type LoadScenario = (target: string, source?: string) => Promise<Scenario
  */
 export async function loadScenario(target: string, source?: string): Promise<Scenario | Experiment> {
   if (target === STDIN || isYaml(target)) {
-    const { readYamlScenario } = await import('../../scenarios/yaml.js');
+    const { readYamlScenario } = await import('../../scenarios/schema/yaml.js');
     return target === STDIN
       ? readYamlScenario(source ?? '', 'standard input')
       : readYamlScenario(readText(target), shown(target));

@@ -1,5 +1,5 @@
 import type { Experiment, Scenario } from '../../scenarios/index.js';
-import { defineScenario, type ScenarioDefinition } from '../../scenarios/scenario.js';
+import { defineScenario, type ScenarioDefinition } from '../../scenarios/schema/scenario.js';
 
 type Part = readonly (ScenarioDefinition | Experiment)[];
 

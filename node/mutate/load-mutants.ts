@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { createJiti, type JitiOptions, type TransformOptions } from 'jiti';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { catalogue, protocols, type Scenario } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
 import { codeProblem } from '../loading/code-problem.js';
 import { endingOf, shown } from '../files/files.js';
 import { loadCode } from '../loading/load-code.js';

@@ -2,7 +2,7 @@ import type { SeedOutcome } from '../../search/index.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import { reproOf } from '../../search/repro/repro.js';
 import { withSettings } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { loadScenario } from '../loading/load.js';
 import type { Settings } from '../../cli/options.js';
 import type { StrayHandler } from './pool.js';

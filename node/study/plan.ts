@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
-import { LocatedDocument } from '../../scenarios/located-document.js';
-import { parseWith } from '../../scenarios/problems.js';
+import { LocatedDocument } from '../../scenarios/schema/located-document.js';
+import { parseWith } from '../../scenarios/schema/problems.js';
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 

@@ -1,5 +1,5 @@
 import { familyOf } from '../../engine/faults/fault.js';
-import { isLateMessages } from '../../scenarios/late-messages.js';
+import { isLateMessages } from '../../scenarios/run/late-messages.js';
 import type { Added } from '../../scenarios/index.js';
 import type { AddedReport } from './reports.js';
 

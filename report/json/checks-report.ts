@@ -1,4 +1,4 @@
-import { notCheckedIn } from '../../scenarios/coverage.js';
+import { notCheckedIn } from '../../scenarios/check/coverage.js';
 import type { ScenarioRun } from '../../scenarios/index.js';
 import type { RunReport } from './reports.js';
 

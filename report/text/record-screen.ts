@@ -1,6 +1,6 @@
-import type { FailureRecord } from '../../records/record.js';
-import type { LatencySummary } from '../../records/latencies.js';
-import { pictureOf, type RecordSummary, type Spread } from '../../records/summary.js';
+import type { FailureRecord } from '../../scenarios/import/record.js';
+import type { LatencySummary } from '../../scenarios/import/latencies.js';
+import { pictureOf, type RecordSummary, type Spread } from '../../scenarios/import/summary.js';
 import type { Terminal } from '../../cli/terminal.js';
 
 const NODES_MAX = 12;

@@ -1,4 +1,4 @@
-import type { ScenarioInput } from '../schema.js';
+import type { ScenarioInput } from '../schema/schema.js';
 import { linearizableStore, mixedWorkload, mostlyQuick } from './key-value-workload.js';
 
 /** What happens in the storms of damaged disks, whatever the store. */

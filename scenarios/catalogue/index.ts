@@ -1,7 +1,7 @@
 import { UsageError } from '../../engine/index.js';
 import type { Experiment } from '../experiments/experiment.js';
-import { nearest } from '../nearest.js';
-import { defineScenario, type Scenario, type ScenarioDefinition } from '../scenario.js';
+import { nearest } from '../schema/nearest.js';
+import { defineScenario, type Scenario, type ScenarioDefinition } from '../schema/scenario.js';
 import { abdScenarios } from './abd/index.js';
 import { compareExperiments } from '../experiments/compare/index.js';
 import { cachingScenarios } from './caching/index.js';

@@ -1,4 +1,4 @@
-import type { ScenarioInput } from '../schema.js';
+import type { ScenarioInput } from '../schema/schema.js';
 
 type Clients = NonNullable<ScenarioInput['clients']>;
 

@@ -1,5 +1,5 @@
-import type { Condition, EventPattern } from '../property-schema.js';
-import type { ScenarioInput } from '../schema.js';
+import type { Condition, EventPattern } from '../schema/property-schema.js';
+import type { ScenarioInput } from '../schema/schema.js';
 
 /*
  * `progress` is satisfied by any answer, so it holds in a store that serves reads and acknowledges no write. These properties name

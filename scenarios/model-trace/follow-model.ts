@@ -1,10 +1,10 @@
 import { UsageError, type AnyProtocol, type HostServices, type NotChecked, type Plain } from '../../engine/index.js';
 import { ActionLine, type Cast } from '../script/action-line.js';
-import { readDeed } from '../script/deeds.js';
+import { readDeed } from '../script/commands.js';
 import { partOf } from '../script/show.js';
-import { StillRun } from '../script/still-run.js';
+import { StillRun } from '../script/scripted-run.js';
 import { valueText } from '../script/value-text.js';
-import { ScenarioFileError } from '../yaml.js';
+import { ScenarioFileError } from '../schema/yaml.js';
 import { readMapping, type Mapping } from './mapping.js';
 import { ModelNames } from './model-names.js';
 import { isAboutAction, readModelSteps, type ModelStep } from './model-steps.js';

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { AnyProtocol, Plain } from '../../engine/index.js';
-import { LocatedDocument } from '../located-document.js';
-import { parseWith } from '../problems.js';
-import type { Scenario } from '../scenario.js';
+import { LocatedDocument } from '../schema/located-document.js';
+import { parseWith } from '../schema/problems.js';
+import type { Scenario } from '../schema/scenario.js';
 import { readScript } from '../script/read-script.js';
-import { ScenarioFileError } from '../yaml.js';
+import { ScenarioFileError } from '../schema/yaml.js';
 
 const mappingSchema = z.strictObject({
   action: z.string().optional().describe('The variable that names the action'),

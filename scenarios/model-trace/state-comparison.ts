@@ -1,7 +1,7 @@
 import { UsageError, type NotChecked, type Plain } from '../../engine/index.js';
-import { nearest } from '../nearest.js';
+import { nearest } from '../schema/nearest.js';
 import { fieldsOf, partOf, stateOf } from '../script/show.js';
-import type { StillRun } from '../script/still-run.js';
+import type { StillRun } from '../script/scripted-run.js';
 import { valueText } from '../script/value-text.js';
 import type { Mapping } from './mapping.js';
 import type { ModelNames } from './model-names.js';

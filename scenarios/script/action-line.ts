@@ -1,8 +1,8 @@
 import { parseDuration, type AnyProtocol, type Micros, type Plain } from '../../engine/index.js';
 import { DURATION_UNITS } from '../../engine/time.js';
-import { LocatedDocument } from '../located-document.js';
-import { nearest } from '../nearest.js';
-import { ScenarioFileError } from '../yaml.js';
+import { LocatedDocument } from '../schema/located-document.js';
+import { nearest } from '../schema/nearest.js';
+import { ScenarioFileError } from '../schema/yaml.js';
 
 /** What the names on a line may mean. */
 export interface Cast {

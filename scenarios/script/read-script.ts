@@ -1,9 +1,9 @@
 import type { AnyProtocol } from '../../engine/index.js';
-import { nearest } from '../nearest.js';
-import { nodesOf, type Scenario } from '../scenario.js';
-import { readYamlScenario, ScenarioFileError } from '../yaml.js';
+import { nearest } from '../schema/nearest.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { readYamlScenario, ScenarioFileError } from '../schema/yaml.js';
 import { ActionLine, type Cast } from './action-line.js';
-import { readDeed, type Deed } from './deeds.js';
+import { readDeed, type Deed } from './commands.js';
 
 /** A script: what there is, and what is done step by step. */
 export interface Script {

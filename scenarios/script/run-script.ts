@@ -1,10 +1,10 @@
 import { UsageError, type AnyProtocol, type HostServices, type NotChecked } from '../../engine/index.js';
-import { notCheckedIn } from '../coverage.js';
-import { ScenarioFileError } from '../yaml.js';
+import { notCheckedIn } from '../check/coverage.js';
+import { ScenarioFileError } from '../schema/yaml.js';
 import type { Result } from './actions.js';
 import { Answers } from './answer.js';
 import { readScript, type Step } from './read-script.js';
-import { StillRun } from './still-run.js';
+import { StillRun } from './scripted-run.js';
 
 export interface ScriptOptions {
   /** How messages name the text. Default `script`. */

@@ -1,5 +1,5 @@
 import type { ActionLine } from './action-line.js';
-import type { Selection } from './still-run.js';
+import type { Selection } from './scripted-run.js';
 
 export interface NamedSelection {
   readonly text: string;

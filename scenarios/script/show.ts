@@ -1,7 +1,7 @@
 import { formatDuration, type AnyProtocol, type Plain } from '../../engine/index.js';
 import type { ActionLine } from './action-line.js';
 import type { Result } from './actions.js';
-import type { StillRun } from './still-run.js';
+import type { StillRun } from './scripted-run.js';
 import { fieldsText, valueText } from './value-text.js';
 
 /** A part of the state of one node, or of each. */

@@ -1,6 +1,6 @@
 import { toJson, type AnyProtocol, type Node, type NodeId, type Plain, type Shape } from '../../engine/index.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
-import { clientsOf } from '../../scenarios/run.js';
+import { clientsOf } from '../../scenarios/run/run.js';
 import type { Repro } from '../repro/repro.js';
 import { optionsOf } from '../repro/run-repro.js';
 import { withoutNeedless } from '../shrink/ddmin.js';

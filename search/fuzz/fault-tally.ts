@@ -1,8 +1,8 @@
 import type { FaultFamily, RunResult } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import type { Scenario } from '../../scenarios/index.js';
-import type { Swarm } from '../../scenarios/swarm.js';
-import { whyNeverStruck } from '../../scenarios/notes.js';
+import type { Swarm } from '../../scenarios/swarm/swarm.js';
+import { whyNeverStruck } from '../../scenarios/run/notes.js';
 
 /** What became of the faults of one seed's plan. */
 export interface FaultOutcome {

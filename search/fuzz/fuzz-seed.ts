@@ -1,7 +1,7 @@
 import type { HostServices } from '../../engine/index.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../scenarios/index.js';
-import { areJudgedOnline } from '../../scenarios/online-properties.js';
-import { drawSwarm, type Swarm } from '../../scenarios/swarm.js';
+import { areJudgedOnline } from '../../scenarios/check/online-properties.js';
+import { drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedSpeeds } from './determinism.js';
 import { faultOutcome, type FaultOutcome } from './fault-tally.js';

@@ -1,7 +1,7 @@
 import type { HostServices } from '../../engine/index.js';
 import { runSwarm } from '../fuzz/fuzz-seed.js';
 import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 
 /** One seed of one scenario. A mutant that needs many times as much as the protocol itself is ended, and counts as one that never ends. */
 export interface Trial {

@@ -1,6 +1,6 @@
 import type { ChoiceLog, TraceFrame } from '../../engine/index.js';
 import { keyIn } from '../../engine/random/choices.js';
-import { addedBy } from '../../scenarios/added.js';
+import { addedBy } from '../../scenarios/run/added.js';
 import type { Added, RunPlan } from '../../scenarios/index.js';
 import { reproOf, type Repro } from './repro.js';
 

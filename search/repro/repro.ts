@@ -1,8 +1,8 @@
 import { UsageError } from '../../engine/index.js';
 import type { Added, ScenarioRun, Settings, RunPlan } from '../../scenarios/index.js';
-import { LocatedDocument } from '../../scenarios/located-document.js';
-import { parseWith } from '../../scenarios/problems.js';
-import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../scenarios/repro-schema.js';
+import { LocatedDocument } from '../../scenarios/schema/located-document.js';
+import { parseWith } from '../../scenarios/schema/problems.js';
+import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../scenarios/schema/repro-schema.js';
 
 /**
  * A failure in one small file that a person can read and edit: the scenario and seed, what was added to the scenario, and the

@@ -1,7 +1,7 @@
 import type { ChoicesOptions } from '../../engine/index.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
-import { addedBy } from '../../scenarios/added.js';
-import { withPlan } from '../../scenarios/plan.js';
+import { addedBy } from '../../scenarios/run/added.js';
+import { withPlan } from '../../scenarios/run/plan.js';
 import { comparedSpeeds, DETERMINISM } from '../fuzz/determinism.js';
 import type { Repro } from './repro.js';
 

@@ -1,7 +1,7 @@
 import type { Fault, ScriptedOperation } from '../../engine/index.js';
 import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
-import { nodesOf } from '../../scenarios/scenario.js';
+import { nodesOf } from '../../scenarios/schema/scenario.js';
 import type { Repro } from '../repro/repro.js';
 import { runRepro } from '../repro/run-repro.js';
 import { livelyStreams, noting, type TimedChoices } from './timed-choices.js';

@@ -1,7 +1,7 @@
 import type { Fault, Micros } from '../../engine/index.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { US_PER_MS } from '../../engine/time.js';
-import { Dice } from '../../scenarios/dice.js';
+import { Dice } from '../../scenarios/swarm/seeded-draws.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { happenings, withHappenings, type Happening } from './plan-entries.js';
 import { idleTimes, planWithout } from './idle-times.js';

@@ -1,7 +1,7 @@
 import type { Micros, Violation } from '../../engine/index.js';
 import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
-import { OnlineProperties } from '../../scenarios/online-properties.js';
-import { nodesOf } from '../../scenarios/scenario.js';
+import { OnlineProperties } from '../../scenarios/check/online-properties.js';
+import { nodesOf } from '../../scenarios/schema/scenario.js';
 import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
 

@@ -1,6 +1,6 @@
 import type { Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
-import { Dice } from '../../scenarios/dice.js';
+import { Dice } from '../../scenarios/swarm/seeded-draws.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { happeningsOf } from './plan-entries.js';
 import { timesOf } from './idle-times.js';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { evidenceData, kv, type EvidenceData } from '../../checkers/index.js';
-import { judgeOperations, judgeTransactions } from '../../checkers/judgement/judge.js';
+import { judgeOperations, judgeTransactions } from '../../checkers/verdict/check.js';
 import type { HistoryEvent } from '../../engine/history.js';
 import { formatOrders, momentsOf } from '../../checkers/report/orders.js';
 import { randomHistory } from './random-history.js';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { CONSISTENCY_LEVELS, modelNamed, models, modelWith, workloadNamed, workloads } from '../../checkers/index.js';
-import { judgeOperations, judgeTransactions, judgeWorkload } from '../../checkers/judgement/judge.js';
-import type { Judgement } from '../../checkers/judgement/judgement.js';
+import { judgeOperations, judgeTransactions, judgeWorkload } from '../../checkers/verdict/check.js';
+import type { Judgement } from '../../checkers/verdict/judgement.js';
 import { LEVELS } from '../../checkers/transactions/levels.js';
 import type { HistoryEvent, Value } from '../../engine/index.js';
 import { history, inTurn, linesOf, type Done, type Line } from './workload-histories.js';

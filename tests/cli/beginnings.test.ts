@@ -10,9 +10,9 @@ import {
   type ModelOptions,
   type TransactionOptions,
 } from '../../checkers/index.js';
-import { judgeOperations, judgeTransactions } from '../../checkers/judgement/judge.js';
+import { judgeOperations, judgeTransactions } from '../../checkers/verdict/check.js';
 import { Beginnings, mayBeginElsewhere } from '../../checkers/models/beginnings.js';
-import { judgeTransactionsWithout, judgeWithout, type JudgedWith } from '../../scenarios/history-beginnings.js';
+import { judgeTransactionsWithout, judgeWithout, type JudgedWith } from '../../scenarios/check/history-prefixes.js';
 import type { HistoryEvent, Value } from '../../engine/history.js';
 import { linearizableByDefinition } from '../checkers/oracle.js';
 import { randomHistory, type HistoryShape } from '../checkers/random-history.js';

@@ -1,7 +1,7 @@
 import type { AnyProtocol, Node } from '../../engine/index.js';
 import { runSwarm } from '../../search/fuzz/fuzz-seed.js';
 import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 
 /** Returns a variant of a protocol that lacks one of its guarantees. */
 export type Sabotage = (protocol: AnyProtocol) => AnyProtocol;

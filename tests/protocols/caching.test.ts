@@ -4,7 +4,7 @@ import { queueing } from '../../scenarios/experiments/caching/queueing.js';
 import { sideBySide } from '../../scenarios/experiments/caching/side-by-side.js';
 import { staleReads } from '../../scenarios/experiments/caching/stale-reads.js';
 import { runScenario, simulationConfig } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../laws/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 

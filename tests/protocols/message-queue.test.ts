@@ -3,7 +3,7 @@ import { deliveryCounts, type DeliveryEvent } from '../../checkers/index.js';
 import { ms, seconds, Simulation } from '../../engine/index.js';
 import { messageQueue, type MessageQueue } from '../../protocols/message-queue/protocol.js';
 import { runScenario, simulationConfig, withSettings } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import {
   assertFailsWithoutGuarantee,
   assertReplaysIdentically,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ms } from '../../engine/index.js';
 import { acknowledgements } from '../../scenarios/experiments/partitioned-log/acknowledgements.js';
 import { runScenario, simulationConfig } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../laws/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 

@@ -3,7 +3,7 @@ import { Simulation } from '../../engine/index.js';
 import { fuzzSeed } from '../../search/index.js';
 import type { RaftVolatile } from '../../protocols/raft/protocol.js';
 import { runScenario, scenarioNamed, simulationConfig, type Scenario } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 
 const named = (name: string): Scenario => scenarioNamed(name) as Scenario;
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type RunResult } from '../../engine/index.js';
 import { threePhaseCommit, type ThreePhaseCommit } from '../../protocols/three-phase-commit/protocol.js';
 import { runScenario, scenarioNamed, simulationConfig } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../laws/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 

@@ -3,7 +3,7 @@ import { addedReport } from '../../report/json/added-report.js';
 import { addedLines } from '../../report/text/added-lines.js';
 import { terminalOf } from '../../cli/terminal.js';
 import type { Added } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { named } from '../scenarios/catalogue-runs.js';
 
 const silent = { write: () => undefined, columns: 120 };

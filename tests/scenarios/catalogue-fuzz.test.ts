@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { catalogue, runScenario, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { named } from './catalogue-runs.js';
 
 function fuzz(scenario: Scenario, seed: number, bug?: string): ScenarioRun {

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { AnyProtocol, OptionRule } from '../../engine/index.js';
 import { isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
 import { protocols } from '../../scenarios/index.js';
-import { scenarioSchema } from '../../scenarios/schema.js';
+import { scenarioSchema } from '../../scenarios/schema/schema.js';
 
 /** What a scenario file may say, for editors: the fields of `defineScenario`, and the protocol by its name. */
 function scenarioFileSchema(): string {

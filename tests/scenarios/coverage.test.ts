@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { defineProtocol, invariant, type Invariant, type Node, type Request } from '../../engine/index.js';
 import { addedTotals, whyCampaignUndecided } from '../../search/fuzz/check-tally.js';
 import { fuzzSeed } from '../../search/index.js';
-import { notCheckedIn } from '../../scenarios/coverage.js';
+import { notCheckedIn } from '../../scenarios/check/coverage.js';
 import { defineScenario, runScenario, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
 
 interface Cell {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { defineProtocol, seconds } from '../../engine/index.js';
 import { raft } from '../../protocols/raft/protocol.js';
 import { defineScenario, readYamlScenario, runScenario } from '../../scenarios/index.js';
-import { notesOf } from '../../scenarios/notes.js';
+import { notesOf } from '../../scenarios/run/notes.js';
 
 const base = { protocol: raft, name: 'mine', summary: 'Short.', nodes: 3, until: seconds(1), zones: { left: ['n1'] } };
 const mine = (more: object) => defineScenario({ ...base, ...more } as never);

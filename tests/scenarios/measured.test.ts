@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { writtenOut } from '../../search/shrink/explicit-plan.js';
 import { runScenario, scenarioNamed, summaryOf, withSettings, type Scenario } from '../../scenarios/index.js';
-import { notCheckedIn } from '../../scenarios/coverage.js';
+import { notCheckedIn } from '../../scenarios/check/coverage.js';
 
 describe('a scenario whose history is only measured', () => {
   const usual = scenarioNamed('raft/leader-crash') as Scenario;

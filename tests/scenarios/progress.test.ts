@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, type Fault } from '../../engine/index.js';
 import { defineScenario, runScenario, type ScenarioRun } from '../../scenarios/index.js';
-import { planNotes } from '../../scenarios/plan-notes.js';
+import { planNotes } from '../../scenarios/run/plan-notes.js';
 
 interface Moody {
   options: { answersUntilMs: number };

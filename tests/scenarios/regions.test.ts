@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readYamlScenario, runScenario } from '../../scenarios/index.js';
-import { latencyBetween } from '../../scenarios/regions.js';
+import { latencyBetween } from '../../scenarios/schema/regions.js';
 
 const scenario = (network: string) =>
   readYamlScenario(`name: x\nprotocol: raft\nsummary: x\nnodes: 3\nuntil: 2s\nnetwork: ${network}\n`, 'x.yaml');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { reproSchema } from '../../scenarios/repro-schema.js';
+import { reproSchema } from '../../scenarios/schema/repro-schema.js';
 
 const schema = { title: 'A repro of splitbrain', ...z.toJSONSchema(reproSchema, { io: 'input' }) };
 

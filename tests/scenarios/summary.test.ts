@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent, TraceEvent } from '../../engine/index.js';
 import { defineScenario, protocolNamed } from '../../scenarios/index.js';
-import { clientsOf } from '../../scenarios/run.js';
-import { summarize } from '../../scenarios/summary.js';
+import { clientsOf } from '../../scenarios/run/run.js';
+import { summarize } from '../../scenarios/run/summary.js';
 
 type Step = readonly [time: number, process: number, type: HistoryEvent['type']];
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { runScenario, withSettings, type Scenario } from '../../scenarios/index.js';
-import { timeSpent } from '../../scenarios/time-spent.js';
+import { timeSpent } from '../../scenarios/run/time-spent.js';
 import { named } from './catalogue-runs.js';
 
 function spentIn(name: string, settings: Readonly<Record<string, string>> = {}) {

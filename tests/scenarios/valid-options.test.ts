@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, Simulation } from '../../engine/index.js';
 import { defineScenario, protocols } from '../../scenarios/index.js';
-import { optionProblems } from '../../scenarios/option-problems.js';
+import { optionProblems } from '../../scenarios/schema/option-problems.js';
 
 const tuned = defineProtocol<{ options: { acks: 'leader' | 'all'; minMs: number; maxMs: number; peers: string[] } }>({
   name: 'tuned',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { fuzzSeed } from '../../search/index.js';
 import { Simulation, type ObservedEvent } from '../../engine/index.js';
-import { OnlineProperties } from '../../scenarios/online-properties.js';
-import type { Property } from '../../scenarios/property-schema.js';
+import { OnlineProperties } from '../../scenarios/check/online-properties.js';
+import type { Property } from '../../scenarios/schema/property-schema.js';
 import { crashesAfterEffect } from '../../scenarios/catalogue/message-queue/workload.js';
 import {
   defineScenario,
@@ -14,7 +14,7 @@ import {
   type ScenarioInput,
   type ScenarioRun,
 } from '../../scenarios/index.js';
-import { Watch } from '../../scenarios/watch.js';
+import { Watch } from '../../scenarios/check/watch.js';
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);

@@ -10,8 +10,8 @@ import {
   type Scenario,
   type ScenarioInput,
 } from '../../scenarios/index.js';
-import { addedBy } from '../../scenarios/added.js';
-import { drawSwarm, type Swarm } from '../../scenarios/swarm.js';
+import { addedBy } from '../../scenarios/run/added.js';
+import { drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
 
 const base: ScenarioInput = {
   name: 'my/swarm',

@@ -1,8 +1,8 @@
 import { lexer, type Token, type Tokens } from 'marked';
 import { UsageError } from '../../engine/index.js';
-import { LocatedDocument } from '../../scenarios/located-document.js';
-import { parseWith } from '../../scenarios/problems.js';
-import { REPRO_FORMAT, REPRO_VERSION } from '../../scenarios/repro-schema.js';
+import { LocatedDocument } from '../../scenarios/schema/located-document.js';
+import { parseWith } from '../../scenarios/schema/problems.js';
+import { REPRO_FORMAT, REPRO_VERSION } from '../../scenarios/schema/repro-schema.js';
 import type { Lesson, Question, Solution, Step, Task } from './lesson.js';
 import { stepSchema, type StepInput } from './schema.js';
 import { wordsIn, wordsOf, type Words } from './words.js';

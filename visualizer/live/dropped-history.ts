@@ -10,8 +10,8 @@ import {
 } from '../../checkers/index.js';
 import { countsTime } from '../../checkers/transactions/levels.js';
 import { UsageError } from '../../engine/index.js';
-import { readHistoryText } from '../../scenarios/history-text.js';
-import { evidenceOf, judgeHistory, usualIsolationLevel, type Judged } from '../../scenarios/judge-history.js';
+import { readHistoryText } from '../../scenarios/check/history-text.js';
+import { evidenceOf, judgeHistory, usualIsolationLevel, type Judged } from '../../scenarios/check/check-history.js';
 
 /** What a history can be judged by; of the levels, the usual one first. A list is empty where the history leaves no choice. */
 export interface HistoryChoices {

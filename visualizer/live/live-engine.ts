@@ -27,9 +27,9 @@ import {
   type ScenarioRun,
   type Settings,
 } from '../../scenarios/index.js';
-import { notesOf } from '../../scenarios/notes.js';
-import { planNotes } from '../../scenarios/plan-notes.js';
-import { REPRO_FORMAT, REPRO_VERSION } from '../../scenarios/repro-schema.js';
+import { notesOf } from '../../scenarios/run/notes.js';
+import { planNotes } from '../../scenarios/run/plan-notes.js';
+import { REPRO_FORMAT, REPRO_VERSION } from '../../scenarios/schema/repro-schema.js';
 import type { PageRecord } from '../../report/embed/embed-run.js';
 import type { MessageAction, PageAction } from '../../report/model/page-action.js';
 import { describeViolation } from '../../report/model/sentences.js';

@@ -1,6 +1,6 @@
 import { roundTrips } from '../../experiments/abd/round-trips.js';
 import type { Experiment } from '../../experiments/experiment.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import {
   bugForgottenRegister,
   happyPath,

@@ -1,6 +1,6 @@
 import { abd } from '../../../protocols/abd/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore, mostlyQuick } from '../key-value-workload.js';
 import { succeedAfterFaults } from '../liveness-properties.js';
 import { readersAndWriters } from './workload.js';

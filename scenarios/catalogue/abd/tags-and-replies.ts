@@ -1,5 +1,5 @@
 import { abd } from '../../../protocols/abd/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { linearizableStore } from '../key-value-workload.js';
 import { oneCourse, read, write } from '../store-course.js';
 import { evenNetwork } from './workload.js';

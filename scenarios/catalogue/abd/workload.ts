@@ -1,4 +1,4 @@
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 
 /**
  * Clients that ask any node, and never the same thing twice: to repeat a write through another node is a second write.

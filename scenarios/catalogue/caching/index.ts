@@ -2,7 +2,7 @@ import { queueing } from '../../experiments/caching/queueing.js';
 import { sideBySide } from '../../experiments/caching/side-by-side.js';
 import { stampede } from '../../experiments/caching/stampede.js';
 import type { Experiment } from '../../experiments/experiment.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import {
   expiry,
   filledWithoutLeases,

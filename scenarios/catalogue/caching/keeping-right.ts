@@ -1,5 +1,5 @@
 import { caching } from '../../../protocols/caching/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { clients, CLUSTER, course, noTimeout, oneKey, slowFills } from './workload.js';
 
 /*

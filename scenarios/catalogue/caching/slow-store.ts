@@ -1,6 +1,6 @@
 import { caching } from '../../../protocols/caching/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { clients, course, noTimeout, read, write } from './workload.js';
 
 /*

@@ -1,4 +1,4 @@
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 
 /** A cache, a store, and three application servers. */
 export const CLUSTER = ['cache', 'store', 'a', 'b', 'c'];

@@ -1,6 +1,6 @@
 import { bully } from '../../../protocols/bully/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { marksOnce } from '../liveness-properties.js';
 
 const coordinatorCrash: ScenarioDefinition = {

@@ -1,5 +1,5 @@
 import { changRoberts } from '../../../protocols/chang-roberts/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 
 const randomPlacement: ScenarioDefinition = {
   protocol: changRoberts,

@@ -1,5 +1,5 @@
 import { floodMax } from '../../../protocols/flood-max/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 
 const grid: ScenarioDefinition = {
   protocol: floodMax,

@@ -1,5 +1,5 @@
 import { lcr } from '../../../protocols/lcr/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 
 const randomPlacement: ScenarioDefinition = {
   protocol: lcr,

@@ -1,5 +1,5 @@
 import { leases } from '../../../protocols/leases/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { adding, aThenB, CLUSTER, whenChecked } from './course.js';
 
 export const happyPath: ScenarioDefinition = {

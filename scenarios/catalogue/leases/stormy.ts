@@ -1,5 +1,5 @@
 import { leases } from '../../../protocols/leases/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { marksOnce } from '../liveness-properties.js';
 import { adding } from './course.js';
 

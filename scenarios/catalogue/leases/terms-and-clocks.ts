@@ -1,6 +1,6 @@
 import { leases } from '../../../protocols/leases/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { aThenB, busy, CLUSTER, whenChecked } from './course.js';
 
 export const clockJump: ScenarioDefinition = {

@@ -1,5 +1,5 @@
 import { messageQueue } from '../../../protocols/message-queue/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { course, crashesAfterEffect, crashesAtWork, producers } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {

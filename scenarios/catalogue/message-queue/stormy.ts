@@ -1,6 +1,6 @@
 import { messageQueue } from '../../../protocols/message-queue/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { CLUSTER, producers } from './workload.js';
 
 /** Sent when all faults are over, those of a swarm too. Without it, a queue that loses every message would pass as "at most once". */

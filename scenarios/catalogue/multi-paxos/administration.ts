@@ -1,4 +1,4 @@
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore } from '../key-value-workload.js';
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];

@@ -1,5 +1,5 @@
 import { multiPaxos } from '../../../protocols/multi-paxos/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore } from '../key-value-workload.js';
 
 export const unsyncedDisk: ScenarioDefinition = {

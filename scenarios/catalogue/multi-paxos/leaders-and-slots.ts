@@ -1,5 +1,5 @@
 import { multiPaxos } from '../../../protocols/multi-paxos/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, deliveryOrder, linearizableStore, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
 import { oneCourse, read, standingAfter, write } from '../store-course.js';
 

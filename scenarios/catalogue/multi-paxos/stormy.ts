@@ -1,5 +1,5 @@
 import { multiPaxos } from '../../../protocols/multi-paxos/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { damagedDisks } from '../damaged-disks.js';
 import { linearizableStore, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
 import { marksOnce, succeedAfterFaults, succeedAtAll } from '../liveness-properties.js';

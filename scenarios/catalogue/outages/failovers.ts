@@ -1,7 +1,7 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
 import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore } from '../key-value-workload.js';
 import { repaired } from './repaired.js';
 

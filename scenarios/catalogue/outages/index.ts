@@ -1,4 +1,4 @@
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { failovers } from './failovers.js';
 import { partialCuts } from './partial-cuts.js';
 import { staleBeliefs } from './stale-beliefs.js';

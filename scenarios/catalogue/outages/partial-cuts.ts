@@ -1,6 +1,6 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import { splitBrain } from '../../../protocols/split-brain/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { linearizableStore } from '../key-value-workload.js';
 import { repaired } from './repaired.js';
 

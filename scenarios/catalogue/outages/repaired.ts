@@ -1,4 +1,4 @@
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 
 type Repair = Pick<ScenarioDefinition, 'summary' | 'teaches' | 'options' | 'script'>;
 

@@ -1,6 +1,6 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { CLUSTER, never, oneCourse, producers } from './workload.js';
 
 /** Four seconds of records, and time to consume the rest. */

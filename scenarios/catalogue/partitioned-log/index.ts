@@ -1,6 +1,6 @@
 import type { Experiment } from '../../experiments/experiment.js';
 import { acknowledgements } from '../../experiments/partitioned-log/acknowledgements.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import {
   cleanElection,
   happyPath,

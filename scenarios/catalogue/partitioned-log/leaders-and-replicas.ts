@@ -1,5 +1,5 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { acknowledges, afterSend, never, oneCourse, producers, send } from './workload.js';
 
 export const laggingFollower: ScenarioDefinition = {

@@ -1,6 +1,6 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { mostlyQuick } from '../key-value-workload.js';
 import { CLUSTER, producers } from './workload.js';
 

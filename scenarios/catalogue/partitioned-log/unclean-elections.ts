@@ -1,5 +1,5 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { acknowledges, afterSend, consumes, never, oneCourse, send } from './workload.js';
 
 // An unclean election loses committed records. These scenarios accept that loss, and check the guarantees that remain.

@@ -1,4 +1,4 @@
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 
 /** A controller and three brokers. */
 export const CLUSTER = ['ctrl', 'n1', 'n2', 'n3'];

@@ -1,5 +1,5 @@
 import { paxos } from '../../../protocols/paxos/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { holdUntil, lose, oneCourse, propose, proposers } from './course.js';
 
 export const lossyDisks: ScenarioDefinition = {

@@ -1,5 +1,5 @@
 import type { Experiment } from '../../experiments/experiment.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { bugForgottenPromise, bugLateAccept, lossyDisks, wipedDisk } from './acceptors.js';
 import {
   bugDuplicatedPromise,

@@ -1,6 +1,6 @@
 import { paxos } from '../../../protocols/paxos/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { holdUntil, lose, oneCourse, propose, proposers } from './course.js';
 
 export const happyPath: ScenarioDefinition = {

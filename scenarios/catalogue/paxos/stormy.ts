@@ -1,5 +1,5 @@
 import { paxos } from '../../../protocols/paxos/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { marksOnce } from '../liveness-properties.js';
 import { proposers } from './course.js';
 

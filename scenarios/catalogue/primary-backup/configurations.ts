@@ -1,5 +1,5 @@
 import type { PrimaryBackupOptions } from '../../../protocols/primary-backup/protocol.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 
 /** Three nodes with data, two that only vote: any two may fail, and writes go on with one copy if they must. */
 export const threeAndTwoWitnesses = {

@@ -1,5 +1,5 @@
 import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
 import { oneCourse, read, write } from '../store-course.js';
 import { takingOverAfter, threeAndTwoWitnesses, twoAndAWitness } from './configurations.js';

@@ -1,6 +1,6 @@
 import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
 import { oneCourse, read, write } from '../store-course.js';
 import { takingOverAfter, threeAndTwoWitnesses, throughBoth, twoAndAWitness } from './configurations.js';

@@ -1,5 +1,5 @@
 import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre } from '../key-value-workload.js';
 
 const MINUTE_MS = 60_000;

@@ -2,7 +2,7 @@ import type { Experiment } from '../../experiments/experiment.js';
 import { lostWrites } from '../../experiments/primary-backup/lost-writes.js';
 import { stalenessOfReplicas } from '../../experiments/primary-backup/staleness.js';
 import { switchOverGap } from '../../experiments/primary-backup/switch-over-gap.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import {
   bugEarlyAnswer,
   bugLateConfirmation,

@@ -1,6 +1,6 @@
 import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
 import { marksOnce, succeedAfterFaults, succeedAtAll } from '../liveness-properties.js';
 import { shortElections } from '../short-elections.js';

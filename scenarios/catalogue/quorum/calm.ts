@@ -1,5 +1,5 @@
 import { quorum } from '../../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre } from '../key-value-workload.js';
 import { follows, happens, never, servedWithin } from '../liveness-properties.js';
 import { nothingBehind, oneCourse, read, registerWorkload, regularStore, write } from './workload.js';

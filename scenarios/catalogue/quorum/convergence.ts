@@ -1,5 +1,5 @@
 import { quorum } from '../../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre } from '../key-value-workload.js';
 import { ceases, happens, never, servedWithin } from '../liveness-properties.js';
 import { blindWorkload, contextualWorkload, nothingBehind, oneCourse, read, write } from './workload.js';

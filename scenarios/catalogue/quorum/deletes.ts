@@ -1,6 +1,6 @@
 import { quorum } from '../../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { ceases, happens } from '../liveness-properties.js';
 import { oneCourse, read, write } from './workload.js';
 

@@ -1,5 +1,5 @@
 import type { Experiment } from '../../experiments/experiment.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { happyPath, levels, minority, refusals } from './calm.js';
 import { convergenceScenarios } from './convergence.js';
 import { deleteScenarios } from './deletes.js';

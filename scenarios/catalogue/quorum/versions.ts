@@ -1,6 +1,6 @@
 import { quorum } from '../../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { never } from '../liveness-properties.js';
 import { get, oneCourse, put, read, write } from './workload.js';
 

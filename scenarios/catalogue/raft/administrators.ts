@@ -1,5 +1,5 @@
 import { raft } from '../../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, mixedWorkload } from '../key-value-workload.js';
 import { administer, firstAtTheEnd, linearizableWithAdministration, never, theLeaderStays } from './workload.js';
 

@@ -1,5 +1,5 @@
 import { raft } from '../../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore } from '../key-value-workload.js';
 import { oneCourse, standingAfter, write } from '../store-course.js';
 import { blackouts, busyWriters, manyBlackouts, slowDisk } from './workload.js';

@@ -1,6 +1,6 @@
 import type { Experiment } from '../../experiments/experiment.js';
 import { electionTimes } from '../../experiments/raft/election-times.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { administrators, quietAdministration } from './administrators.js';
 import { compareAndSet, lockedUpdate, lostUpdate, overload } from './clients.js';
 import { bugCorruptTail, lyingDisk, unsyncedDisk, unsyncedDiskCareless } from './disks.js';

@@ -1,5 +1,5 @@
 import { raft } from '../../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { invariantsOnly, oneCourse, standingAfter, write } from '../store-course.js';
 
 /** Figure 8 of the Raft paper, (a) to (d): S1 is n1, S5 is n5. */

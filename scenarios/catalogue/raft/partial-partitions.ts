@@ -1,5 +1,5 @@
 import { raft } from '../../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
 import { write } from '../store-course.js';
 import { firstAtTheEnd, flapping, parted } from './workload.js';

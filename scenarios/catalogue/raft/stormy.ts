@@ -1,5 +1,5 @@
 import { raft } from '../../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { damagedDisks } from '../damaged-disks.js';
 import { mixedWorkload, mostlyQuick, sometimesVeryLate } from '../key-value-workload.js';
 import { marksOnce, succeedAfterFaults, succeedAtAll } from '../liveness-properties.js';

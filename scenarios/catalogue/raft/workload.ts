@@ -1,4 +1,4 @@
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore } from '../key-value-workload.js';
 
 type Clients = NonNullable<ScenarioInput['clients']>;

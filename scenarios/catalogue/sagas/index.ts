@@ -1,6 +1,6 @@
 import type { Experiment } from '../../experiments/experiment.js';
 import { sideBySide } from '../../experiments/sagas/side-by-side.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import {
   choreographed,
   earlyCompensation,

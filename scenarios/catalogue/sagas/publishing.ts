@@ -1,6 +1,6 @@
 import { sagas } from '../../../protocols/sagas/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { allAreAnswered, course, customers } from './workload.js';
 
 /*

@@ -1,6 +1,6 @@
 import { sagas } from '../../../protocols/sagas/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { CLUSTER, customers, shopIsOpen } from './workload.js';
 
 /** All services crash, freeze and are cut off, and disks lose what was not synced. */

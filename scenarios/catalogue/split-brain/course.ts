@@ -1,6 +1,6 @@
 import { splitBrain } from '../../../protocols/split-brain/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 
 export const CLUSTER = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

@@ -1,5 +1,5 @@
 import { splitBrain } from '../../../protocols/split-brain/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { marksOnce } from '../liveness-properties.js';
 import { CLUSTER, clients, partitioned } from './course.js';
 

@@ -1,5 +1,5 @@
 import { threePhaseCommit } from '../../../protocols/three-phase-commit/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { marksOnce } from '../liveness-properties.js';
 import { oneTransaction } from '../two-phase-commit/parts.js';
 

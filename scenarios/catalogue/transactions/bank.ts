@@ -1,6 +1,6 @@
 import { transactions } from '../../../protocols/transactions/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 
 type Asked = readonly [f: 'r' | 'add', account: string, value: number | null];
 

@@ -1,5 +1,5 @@
 import { transactions } from '../../../protocols/transactions/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { append, clientsOf, mixed, phantoms, read, skewed, write } from './workload.js';
 
 /** Reads take no locks, and one transaction in five is rolled back in the end. */

@@ -1,5 +1,5 @@
 import { transactions } from '../../../protocols/transactions/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { append, clientsOf, mixed, skewed } from './workload.js';
 
 export const twoPhaseLocking: ScenarioDefinition = {

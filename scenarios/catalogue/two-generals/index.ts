@@ -1,6 +1,6 @@
 import type { Experiment } from '../../experiments/experiment.js';
 import { lossAgainstConfidence } from '../../experiments/two-generals/loss-against-confidence.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { lastMessenger, lossyMessengers } from './messengers.js';
 
 export const twoGeneralsScenarios: readonly (ScenarioDefinition | Experiment)[] = [

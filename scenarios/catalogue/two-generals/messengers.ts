@@ -1,5 +1,5 @@
 import { twoGenerals } from '../../../protocols/two-generals/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 
 /**
  * What is expected here is what the generals hope for. Three answers by messengers of whom one in five is caught: one run in

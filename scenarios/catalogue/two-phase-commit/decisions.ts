@@ -1,5 +1,5 @@
 import { twoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { coordinatorCrash, cutOffWhenDecided, oneTransaction } from './parts.js';
 
 export const happyPath: ScenarioDefinition = {

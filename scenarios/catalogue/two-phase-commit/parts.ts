@@ -1,4 +1,4 @@
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 
 /** One transaction, coordinated by n1, for which everybody votes Yes. */
 export const oneTransaction = [

@@ -1,5 +1,5 @@
 import type { Experiment } from '../../experiments/experiment.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { inheritedOperation, lateDoViewChange, latePrepareOk, startViewWithGap } from './earlier-views.js';
 import { catchUp, lostMessages, lostReply, refusals } from './normal-operation.js';
 import {

@@ -1,5 +1,5 @@
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { happens, never, servedWithin } from '../liveness-properties.js';
 import { read, write } from '../store-course.js';
 import { administer, cutOff, linearizableWithAdministration, oneCourse } from './workload.js';

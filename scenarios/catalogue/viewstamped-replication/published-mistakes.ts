@@ -1,6 +1,6 @@
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { servedWithin } from '../liveness-properties.js';
 import { standingAfter, write } from '../store-course.js';
 import { cutOff, oneCourse } from './workload.js';

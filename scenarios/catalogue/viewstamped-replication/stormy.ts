@@ -1,6 +1,6 @@
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { leaseReaders, linearizableStore, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
 import { happens, succeedAfterFaults, succeedAtAll } from '../liveness-properties.js';
 import { shortElections } from '../short-elections.js';

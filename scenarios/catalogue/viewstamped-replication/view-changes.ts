@@ -1,5 +1,5 @@
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
 import { read, standingAfter, write } from '../store-course.js';
 import { cutOff, oneCourse } from './workload.js';

@@ -1,4 +1,4 @@
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { dataCentre, linearizableIfRead } from '../key-value-workload.js';
 
 export { read, write } from '../store-course.js';

@@ -1,5 +1,5 @@
 import { zab } from '../../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { oneCourse, write } from './course.js';
 
 export const bugMissedProposal: ScenarioDefinition = {

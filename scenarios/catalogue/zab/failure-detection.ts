@@ -1,5 +1,5 @@
 import { zab } from '../../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { follows, happens, never, servedWithin } from '../liveness-properties.js';
 import { oneCourse, read, write } from './course.js';
 

@@ -1,5 +1,5 @@
 import { zab } from '../../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, deliveryOrder, linearizableStore, mixedWorkload } from '../key-value-workload.js';
 import { happens, servedWithin } from '../liveness-properties.js';
 import { dataCentreConnections, oneCourse, read, write } from './course.js';

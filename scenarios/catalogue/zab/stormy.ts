@@ -1,6 +1,6 @@
 import { zab } from '../../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore, mixedWorkload, mostlyQuick, sometimesVeryLate } from '../key-value-workload.js';
 import { succeedAfterFaults, succeedAtAll } from '../liveness-properties.js';
 import { shortElections } from '../short-elections.js';

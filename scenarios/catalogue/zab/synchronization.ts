@@ -1,6 +1,6 @@
 import { zab } from '../../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../scenario.js';
-import type { ScenarioInput } from '../../schema.js';
+import type { ScenarioDefinition } from '../../schema/scenario.js';
+import type { ScenarioInput } from '../../schema/schema.js';
 import { happens, never, servedWithin } from '../liveness-properties.js';
 import { oneCourse, read, write } from './course.js';
 

@@ -2,8 +2,8 @@ import { type HistoryEvent, Simulation } from '../../../engine/index.js';
 import { Digest } from '../../../engine/kernel/digest.js';
 import { splitBrain, type SplitBrain } from '../../../protocols/split-brain/protocol.js';
 import { HEALED_AT, PARTITION_AT, partitioned } from '../../catalogue/split-brain/course.js';
-import { simulationConfig } from '../../run.js';
-import { defineScenario } from '../../scenario.js';
+import { simulationConfig } from '../../run/run.js';
+import { defineScenario } from '../../schema/scenario.js';
 import { compare, defineExperiment, type ExperimentContext, type ExperimentReport } from '../experiment.js';
 
 /** What became of the writes that were asked for while the network was cut. */

@@ -1,0 +1,278 @@
+import {
+  certificateFault,
+  commitOrderFault,
+  CONSISTENCY_LEVELS,
+  DEFAULT_BUDGET,
+  evidenceData,
+  HistoryError,
+  isolationLevels,
+  modelNamed,
+  models,
+  register,
+  workloadNamed,
+  workloadOf,
+  workloads,
+  type Budget,
+  type EvidenceData,
+  type IsolationLevel,
+  type Judgement,
+  type ModelOptions,
+  type ReadHistory,
+  type StalenessBound,
+  type TransactionKind,
+  type TransactionOptions,
+  type Workload,
+} from '../../checkers/index.js';
+import { locateProblems } from '../../checkers/formats/read-history.js';
+import { judgeOperations, judgeTransactions, judgeWorkload } from '../../checkers/verdict/check.js';
+import { countsTime, LEVELS } from '../../checkers/transactions/levels.js';
+import { showValue } from '../../checkers/values.js';
+import type { Micros, Value } from '../../engine/index.js';
+import { InternalError, UsageError } from '../../engine/errors.js';
+import { nearest } from '../schema/nearest.js';
+import { judgeTransactionsWithout, judgeWithout, withAssumptions, type JudgedWith } from './history-prefixes.js';
+
+/** A setting that the folder of a Jepsen or Maelstrom run records, and the file or name that it comes from. */
+interface Recorded<T> {
+  readonly value: T;
+  readonly source: string;
+}
+
+/** The settings of the run that produced a history. Each applies unless the user gave the corresponding option. */
+export interface RecordedSettings {
+  readonly model?: Recorded<string>;
+  /** The initial value of registers; null if they start empty. */
+  readonly initial?: Recorded<Exclude<ModelOptions['initial'], undefined>>;
+  readonly isolation?: Recorded<IsolationLevel>;
+  /** Sentences about the files of the run, to be shown with the verdict. */
+  readonly notes?: readonly string[];
+}
+
+/** What a history is to be judged by, as it was asked for. */
+export interface Asked {
+  readonly model: string | undefined;
+  readonly consistency: string | undefined;
+  readonly staleness?: StalenessBound | undefined;
+  readonly settleUs?: Micros | undefined;
+  /** The initial value of every object. If undefined, `recorded` or the history determines it. */
+  readonly initial?: Value | undefined;
+  readonly nil?: 'absent' | 'unknown' | undefined;
+  readonly recorded?: RecordedSettings;
+  readonly budget?: Partial<Budget>;
+  readonly everyKey?: boolean;
+  readonly shouldStop: () => boolean;
+}
+
+/** `model` is the one that operations were judged with; transactions have the `initial` values of their registers instead. */
+export type Judged =
+  | JudgedWith
+  | { readonly judgement: Judgement; readonly model: undefined; readonly initial?: TransactionOptions['initial'] };
+
+const KINDS: readonly TransactionKind[] = ['list-append', 'rw-register'];
+const ALL = 'all';
+const STRONGEST_WITHOUT_TIMES = 'strong-session-serializable';
+
+/**
+ * Judges a history as what it is: of a workload where the model is one or none but that has such
+ * operations, of transactions where its operations are called `txn` or the
+ * model is a kind of transactions, else of the model's operations.
+ *
+ * @throws UsageError for unknown levels, a missing model, and problems of the history, at the lines where they stand.
+ */
+export function judgeHistory(read: ReadHistory, shown: string, asked: Asked): Judged {
+  const { model, notes = [] } = asked.recorded ?? {};
+  const recorded = asked.model === undefined && takesLevel(model?.value, asked.consistency) ? model : undefined;
+  const judged = located(read, shown, () => judgeByModel(read, { ...asked, model: asked.model ?? recorded?.value }));
+  const ofModel = recorded && `model ${recorded.value}, according to ${recorded.source}; --model overrides it`;
+  return noting(judged, [...notes, ofModel]);
+}
+
+function judgeByModel(read: ReadHistory, asked: Asked): Judged {
+  const { model, consistency = '' } = asked;
+  const workload = model === undefined ? workloadOf(read.history) : workloadNamed(model);
+  if (workload !== undefined) return judgeAsWorkload(read, workload, asked);
+  const ofTransactions =
+    model === undefined
+      ? read.history.some(({ f }) => f === 'txn') || (isEmpty(read) && Object.hasOwn(isolationLevels, consistency))
+      : KINDS.includes(model as TransactionKind);
+  return ofTransactions ? judgeAsTransactions(read, asked) : judgeObjects(read, asked);
+}
+
+/** Can the level be checked with this model? If not, the user wants something other than the check that the run recorded. */
+function takesLevel(model: string | undefined, level: string | undefined): boolean {
+  if (model === undefined || level === undefined) return true;
+  if (workloadNamed(model) !== undefined) return false;
+  const known: readonly string[] = KINDS.includes(model as TransactionKind) ? LEVELS : CONSISTENCY_LEVELS;
+  return level === ALL || known.includes(level);
+}
+
+function isEmpty({ history }: ReadHistory): boolean {
+  return history.every(({ process }) => process === 'nemesis');
+}
+
+function noting<J extends Judged>(judged: J, notes: readonly (string | undefined)[]): J {
+  const assumed = notes.filter((note) => note !== undefined).map((note) => ({ says: [`  ${note}`] }));
+  return { ...judged, judgement: withAssumptions(judged.judgement, assumed) };
+}
+
+function initialNote({ value, source }: NonNullable<RecordedSettings['initial']>): string {
+  const start =
+    value === null ? 'empty' : typeof value === 'function' ? 'at their given values' : `at ${showValue(value)}`;
+  return `registers start ${start}, according to ${source}; --initial overrides it`;
+}
+
+/** The strongest level that a history with or without times can be judged by. */
+export function usualIsolationLevel(hasTimes: boolean): IsolationLevel {
+  return hasTimes ? 'strict-serializable' : STRONGEST_WITHOUT_TIMES;
+}
+
+/** What a picture of the verdict shows. */
+export function evidenceOf({ judgement, model }: Judged, history: ReadHistory['history']): EvidenceData {
+  return evidenceData({ history, judgement, model });
+}
+
+/** @throws UnknownModelError, WorkloadParameterError */
+export function knownModel(name: string): void {
+  if (KINDS.includes(name as TransactionKind) || workloadNamed(name) !== undefined) return;
+  modelNamed(name, [...KINDS, ...workloads.map((workload) => workload.name)]);
+}
+
+function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: Asked): Judged {
+  refuseUnused(asked, `${workload.name} is a workload`);
+  if (asked.consistency !== undefined) {
+    const hint = `leave --consistency out: ${workload.name} defines the properties itself`;
+    throw new UsageError('consistency', `${workload.name} is a workload, and has no levels`, hint);
+  }
+  const judgement = judgeWorkload(history, workload, { budget: asked.budget ?? {}, shouldStop: asked.shouldStop });
+  return { judgement, model: undefined };
+}
+
+function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): Judged {
+  refuseUnused({ ...asked, initial: undefined }, 'the operations are transactions, which take null for nothing');
+  const isolation = asked.consistency === undefined ? asked.recorded?.isolation : undefined;
+  const level = asked.consistency ?? isolation?.value ?? usualIsolationLevel(hasTimes);
+  const known = [...Object.keys(isolationLevels), ALL];
+  checkLevel(level, known, 'isolation level', CONSISTENCY_LEVELS, 'of single operations');
+  if (!hasTimes && level !== ALL && countsTime(level as IsolationLevel))
+    throw new UsageError(
+      'consistency',
+      `${level} needs the order in real time, and this history has the order of each session only`,
+      `the strongest level for it is ${STRONGEST_WITHOUT_TIMES}`,
+    );
+  const judge = (initial: TransactionOptions['initial']): Judgement =>
+    judgeTransactions(history, {
+      kind: (asked.model as TransactionKind | undefined) ?? 'auto',
+      consistency: level as IsolationLevel | typeof ALL,
+      hasTimes,
+      initial,
+      requireComparison: true,
+      budget: asked.budget ?? {},
+      shouldStop: asked.shouldStop,
+    });
+  const start = asked.initial === undefined ? asked.recorded?.initial : undefined;
+  const guessed = start?.value === null ? judgeTransactionsWithout(history, undefined, judge) : undefined;
+  // Maelstrom also accepts a store that returns 0 for a key that was never written, as a map in Go does.
+  const isConventional = guessed !== undefined && guessed.judgement.report().exhausted !== 'initial-value';
+  const recorded = isConventional ? undefined : start;
+  const value = recorded === undefined ? asked.initial : recorded.value;
+  const initial = typeof value === 'function' ? (key: Value): Value => value(undefined, key) : value;
+  const judged = isConventional ? guessed : judgeTransactionsWithout(history, initial, judge);
+  return noting({ ...judged, model: undefined }, [
+    recorded && initialNote(recorded),
+    isolation && `level ${isolation.value}, according to ${isolation.source}; --consistency overrides it`,
+  ]);
+}
+
+function judgeObjects(read: ReadHistory, asked: Asked): Judged {
+  const { history } = read;
+  if (asked.model === undefined && !isEmpty(read)) {
+    const names = [...models, ...workloads].map(({ name }) => name).join(', ');
+    throw new UsageError('model', 'the model of the operations is missing', `--model one of: ${names}`);
+  }
+  const level = asked.consistency ?? 'linearizable';
+  checkLevel(level, [...CONSISTENCY_LEVELS, ALL], 'consistency level', Object.keys(isolationLevels), 'of transactions');
+  const { staleness, settleUs, budget = {}, everyKey = false, shouldStop } = asked;
+  const options = {
+    everyKey,
+    shouldStop,
+    requireComparison: true,
+    ...(staleness && { staleness }),
+    ...(settleUs !== undefined && { settleUs }),
+  };
+  // Judged again from another initial value, it has the steps that are left.
+  let steps = budget.steps ?? DEFAULT_BUDGET.steps;
+  const plain = asked.model === undefined ? { ...register, name: 'none' } : modelNamed(asked.model);
+  const recorded = asked.initial === undefined && plain.initial !== undefined ? asked.recorded?.initial : undefined;
+  // The model knows how an empty register reads: as null, or as the empty string.
+  const initial = recorded === undefined ? asked.initial : (recorded.value ?? plain.initial);
+  const judged = judgeWithout(history, plain, { initial, nil: asked.nil }, (model) => {
+    const judgement = judgeOperations(history, model, level, { ...options, budget: { ...budget, steps } });
+    if (judgement.kind === 'linearizability') steps = Math.max(0, steps - judgement.result.steps);
+    return judgement;
+  });
+  return noting(judged, [recorded && initialNote(recorded)]);
+}
+
+/**
+ * Has a verdict confirmed from its certificate: any on linearizability, and of transactions that a level holds.
+ *
+ * @returns whether it was; nothing undecided can be.
+ */
+export function certify(judged: Judged, { history }: ReadHistory): boolean {
+  const fault = certified(judged, history);
+  if (typeof fault === 'boolean') return fault;
+  throw new InternalError(`the verdict ${judged.judgement.verdict} was not confirmed: ${fault}`);
+}
+
+/** @returns whether there is a certificate, or what is wrong with it. */
+function certified(judged: Judged, history: ReadHistory['history']): boolean | string {
+  const { judgement, model } = judged;
+  if (judgement.verdict === 'undecided') return false;
+  if (judgement.kind === 'linearizability' && model !== undefined)
+    return certificateFault(history, model, judgement.result) ?? true;
+  if (judgement.kind !== 'transactions' || judgement.verdict === 'violation') return false;
+  const { levels, consistency, kind } = judgement.result;
+  const initial = 'initial' in judged ? judged.initial : undefined;
+  const asked = levels.filter(({ level }) => consistency === ALL || level === consistency);
+  for (const { level, certificate } of asked) {
+    const fault =
+      certificate === undefined
+        ? 'no order of commits'
+        : commitOrderFault(history, level, certificate, { kind, initial });
+    if (fault !== undefined) return `${level}: ${fault}`;
+  }
+  return true;
+}
+
+/** What would be given for nothing. */
+function refuseUnused({ initial, nil }: Asked, why: string): void {
+  const option = initial !== undefined ? 'initial' : nil !== undefined ? 'nil' : undefined;
+  if (option === undefined) return;
+  throw new UsageError(
+    option,
+    `--${option} has no meaning here: ${why}`,
+    'Models of registers, keys and counters take it.',
+  );
+}
+
+function checkLevel(
+  given: string,
+  known: readonly string[],
+  what: string,
+  others: readonly string[],
+  ofWhat: string,
+): void {
+  if (known.includes(given)) return;
+  const hint = others.includes(given) ? `${given} is a level ${ofWhat}` : nearest(given, known);
+  throw new UsageError('consistency', `there is no ${what} ${JSON.stringify(given)}`, hint);
+}
+
+/** Problems of the history as a whole, such as an answer to nothing, at the lines where they stand. */
+function located<T>(read: ReadHistory, file: string, judge: () => T): T {
+  try {
+    return judge();
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    throw new UsageError('history', locateProblems(error.problems, read, file).join('\n'), error.hint);
+  }
+}

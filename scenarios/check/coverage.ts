@@ -1,0 +1,104 @@
+import type { Judgement } from '../../checkers/index.js';
+import type { History, NotChecked, RunResult } from '../../engine/index.js';
+import type { Progress } from './progress.js';
+import type { JudgedProperty } from './properties.js';
+import type { Scenario } from '../schema/scenario.js';
+
+/** One check of a run: an invariant, a consistency level, a property, or progress. */
+export interface CheckCoverage {
+  /** Unique within the scenario, and the same in all of its runs. */
+  readonly check: string;
+  /** The reason why it was not checked, or null if it was. */
+  readonly reason: string | null;
+  /** True if the scenario asks for it and neither disables it nor waives its input. A run is `undecided` if such a check compared nothing. */
+  readonly isRequired: boolean;
+}
+
+/** The results from which coverage is derived. */
+export interface CheckResults {
+  readonly result: RunResult;
+  readonly judgement: Judgement | null;
+  readonly properties: readonly JudgedProperty[];
+  readonly progress: Progress | null;
+}
+
+const MEASURED = 'history is "measured", so operations and events are not kept';
+const FAULTS_TO_THE_END = 'the faults last until the run ends';
+
+/** Lists every check that the protocol or the scenario has, with the reason for each one that checked nothing. */
+export function coverageOf(scenario: Scenario, results: CheckResults): CheckCoverage[] {
+  const idle = new Map(results.result.invariantsNotChecked.map(({ check, reason }) => [check, reason]));
+  const invariants = (scenario.protocol.invariants ?? []).map(({ name }) => optional(name, idle.get(name) ?? null));
+  return withUniqueNames([...invariants, ...scenarioChecks(scenario, results)]);
+}
+
+/** The checks that checked nothing, as reports list them. */
+export function notCheckedIn(coverage: readonly CheckCoverage[]): NotChecked[] {
+  return coverage.flatMap(({ check, reason }) => (reason === null ? [] : [{ check, reason }]));
+}
+
+function scenarioChecks(
+  scenario: Scenario,
+  { result, judgement, properties, progress }: CheckResults,
+): CheckCoverage[] {
+  if (scenario.history === 'measured') return namesOfChecks(scenario.input).map((name) => optional(name, MEASURED));
+  const { check } = scenario;
+  const entry = check?.requireInput === false ? optional : required;
+  const level = check === undefined ? [] : [entry(levelOf(check), whyHistoryUnchecked(judgement, result.history))];
+  const own = (scenario.properties ?? []).map(({ name, property }, i) => {
+    const checked = properties[i];
+    if (checked === undefined) return optional(name ?? property, 'the events of the run were not collected');
+    return required(checked.property, checked.verdict === 'undecided' ? (checked.says ?? 'undecided') : null);
+  });
+  if (progress === null) return [...level, ...own];
+  // Progress is a demand on the time after the faults. A plan without such a time, as in a replayed failure trace, disables it.
+  const isDisabled = progress.unjudged !== null && result.quietSince >= scenario.until;
+  return [
+    ...level,
+    ...own,
+    isDisabled ? optional('progress', FAULTS_TO_THE_END) : required('progress', progress.unjudged),
+  ];
+}
+
+type Checks = Pick<Scenario['input'], 'check' | 'properties' | 'progress'>;
+
+function namesOfChecks({ check, properties = [], progress }: Checks): string[] {
+  return [
+    ...(check === undefined ? [] : [levelOf(check)]),
+    ...properties.map(({ name, property }) => name ?? property),
+    ...(progress === undefined ? [] : ['progress']),
+  ];
+}
+
+function levelOf(check: { readonly isolation: string } | { readonly consistency?: string | undefined }): string {
+  return 'isolation' in check ? check.isolation : (check.consistency ?? 'linearizable');
+}
+
+function whyHistoryUnchecked(judgement: Judgement | null, history: History): string | null {
+  if (judgement === null) return 'the history has no operation to check';
+  if (judgement.verdict !== 'ok') return judgement.open;
+  // A script sends no arguments unless it has `args` or the protocol declares `requests`. Lost writes of nothing cannot be seen.
+  const writes = history.filter(({ type, f }) => type === 'invoke' && f === 'write');
+  const areEmpty = writes.length > 0 && writes.every(({ key, value }) => key === undefined && value === null);
+  return areEmpty
+    ? 'no write has a key or a value; give "args" in the script, or declare "requests" in the protocol'
+    : null;
+}
+
+function optional(check: string, reason: string | null): CheckCoverage {
+  return { check, reason, isRequired: false };
+}
+
+function required(check: string, reason: string | null): CheckCoverage {
+  return { check, reason, isRequired: true };
+}
+
+/** Two properties without a `name` may both be called `eventually`; the second becomes `eventually #2`. */
+function withUniqueNames(checks: readonly CheckCoverage[]): CheckCoverage[] {
+  const counts = new Map<string, number>();
+  return checks.map((one) => {
+    const count = (counts.get(one.check) ?? 0) + 1;
+    counts.set(one.check, count);
+    return count === 1 ? one : { ...one, check: `${one.check} #${count}` };
+  });
+}

@@ -1,0 +1,203 @@
+import {
+  always,
+  broadcastProperties,
+  conservation,
+  deliveryCounts,
+  eventually,
+  eventuallyAlways,
+  leaderUniqueness,
+  leadsTo,
+  mutualExclusion,
+  shortElections,
+  noLostUpdate,
+  type Exhausted,
+  type ObservedTrace,
+  type PropertyVerdict,
+} from '../../checkers/index.js';
+import type { Micros, ObservedEvent } from '../../engine/index.js';
+import { missingInput } from './property-input.js';
+import type { Condition, Property } from '../schema/property-schema.js';
+import {
+  balancesIn,
+  broadcastIn,
+  deliveryOf,
+  electionIn,
+  Insiders,
+  leadershipOf,
+  Truth,
+  updateOf,
+  type Broadcast,
+  type Called,
+} from './property-events.js';
+
+/** What a run showed of itself. */
+export interface Observation {
+  readonly events: readonly ObservedEvent[];
+  readonly nodes: readonly string[];
+  /** When the last fault was over, and until when the run was observed. */
+  readonly quietSince: Micros;
+  readonly end: Micros;
+  /** Did it go on to its end? One that was cut short leaves open what would still have come. */
+  readonly finished: boolean;
+  /** The marks that the protocol declares, if it does. */
+  readonly marks?: readonly string[] | undefined;
+  /** If set, the reason why liveness cannot be demanded of this run. */
+  readonly livenessWaived?: string | undefined;
+}
+
+/** What a run says about a property of its scenario. */
+export interface JudgedProperty {
+  readonly property: string;
+  readonly verdict: PropertyVerdict['verdict'];
+  /** Why it is broken, or why nobody can tell. */
+  readonly says?: string;
+  /** When the last of the events happened that show it. */
+  readonly time?: Micros;
+  /** What the budget had too little of, where that is why nobody can tell. */
+  readonly exhausted?: Exhausted;
+}
+
+/** Judges what a scenario asks for beside invariants and the history. */
+export function judgeProperties(properties: readonly Property[], observation: Observation): JudgedProperty[] {
+  return properties.map((property) => {
+    const { found, at } = judgeOne(property, observation);
+    const name = property.name ?? property.property;
+    const reason = whyNotChecked(property, found.verdict, observation);
+    if (reason !== null) return { property: name, verdict: 'undecided', says: reason };
+    const shown = found.events.map(at).reduce<Micros | undefined>((last, time) => Math.max(last ?? 0, time), undefined);
+    return {
+      property: name,
+      verdict: found.verdict,
+      ...(found.says === undefined ? {} : { says: found.says }),
+      ...(shown === undefined ? {} : { time: shown }),
+      ...(found.exhausted === undefined ? {} : { exhausted: found.exhausted }),
+    };
+  });
+}
+
+const LIVENESS: ReadonlySet<Property['property']> = new Set([
+  'eventually',
+  'eventuallyAlways',
+  'leadsTo',
+  'short elections',
+  'at least once',
+  'validity',
+  'agreement',
+  'uniform agreement',
+]);
+
+function whyNotChecked(
+  property: Property,
+  verdict: PropertyVerdict['verdict'],
+  { events, marks, livenessWaived }: Observation,
+): string | null {
+  if (verdict === 'ok') return missingInput(property, events, marks);
+  return verdict === 'violation' && LIVENESS.has(property.property) ? (livenessWaived ?? null) : null;
+}
+
+interface Found {
+  readonly found: PropertyVerdict;
+  /** The time of a position that the verdict names. */
+  readonly at: (position: number) => Micros;
+}
+
+function judgeOne(property: Property, observation: Observation): Found {
+  switch (property.property) {
+    case 'always':
+    case 'eventually':
+    case 'eventuallyAlways':
+    case 'leadsTo':
+      return temporal(property, observation);
+    case 'one leader a term':
+      return traced(observation, (event) => leadershipOf(property, event))(leaderUniqueness);
+    case 'short elections': {
+      const { quietSince: from, end } = observation;
+      return traced(observation, (event) => electionIn(property, event))((events) =>
+        shortElections({ events, end }, { from, within: property.within, termsMax: property.termsMax }),
+      );
+    }
+    case 'mutual exclusion':
+      return exclusion(property, observation);
+    case 'at most once':
+    case 'at least once':
+    case 'exactly once': {
+      const complete = isComplete(property, observation);
+      return traced(observation, (event) => deliveryOf(property, event))((trace) =>
+        named(deliveryCounts(trace, { complete }), property.property),
+      );
+    }
+    case 'no lost update':
+      return traced(observation, (event) => updateOf(property, event))((trace) => noLostUpdate(trace));
+    case 'conservation': {
+      const { total, mayOverdraw } = property;
+      return traced(observation, (event) => balancesIn(property, event))((reads) =>
+        conservation(reads, total, { mayOverdraw: mayOverdraw === true }),
+      );
+    }
+    default:
+      return broadcast(property, observation);
+  }
+}
+
+/** Will what has not arrived never do so? */
+function isComplete({ complete }: { readonly complete?: boolean | undefined }, { finished }: Observation): boolean {
+  return complete === true && finished;
+}
+
+function broadcast(property: Broadcast, observation: Observation): Found {
+  const options = { properties: [property.property], complete: isComplete(property, observation) };
+  return traced(observation, (event) => broadcastIn(property, event))(
+    (trace) => broadcastProperties(trace, observation.nodes, options)[0]!,
+  );
+}
+
+function exclusion(property: Called<'mutual exclusion'>, { events }: Observation): Found {
+  const insiders = new Insiders(property);
+  const trace = events.flatMap((event) => insiders.see(event).map((entry) => ({ entry, time: event.time })));
+  return { found: mutualExclusion(trace.map(({ entry }) => entry)), at: (position) => trace[position]!.time };
+}
+
+type Temporal = Extract<Property, { readonly property: 'always' | 'eventually' | 'eventuallyAlways' | 'leadsTo' }>;
+
+/** States are moments: before anything, at each event, and after it. */
+function temporal(property: Temporal, { events, quietSince: from, end }: Observation): Found {
+  const states = [{ time: 0, state: 0 }];
+  for (const { time } of events) {
+    states.push({ time, state: states.length });
+    states.push({ time, state: states.length });
+  }
+  const trace: ObservedTrace<number> = { states, end };
+  const holds = (condition: Condition): ((state: number) => boolean) => {
+    const truth = new Truth(condition);
+    const at = [truth.now, ...events.flatMap((event) => [truth.at(event), truth.now])];
+    return (state) => at[state]!;
+  };
+  const judged = (): PropertyVerdict => {
+    if (property.property === 'always') return always(trace, holds(property.holds));
+    const window = { from, within: property.within };
+    if (property.property === 'leadsTo') return leadsTo(trace, holds(property.when), holds(property.then), window);
+    const eventual = property.property === 'eventually' ? eventually : eventuallyAlways;
+    return eventual(trace, holds(property.holds), window);
+  };
+  return { found: judged(), at: (position) => states[position]!.time };
+}
+
+/** Those events that a property is about, as its checker wants them. */
+function traced<Entry>(
+  { events }: Observation,
+  entryOf: (event: ObservedEvent) => Entry | undefined,
+): (check: (trace: readonly Entry[]) => PropertyVerdict) => Found {
+  const trace: Entry[] = [];
+  const times: Micros[] = [];
+  for (const event of events) {
+    const entry = entryOf(event);
+    if (entry === undefined) continue;
+    trace.push(entry);
+    times.push(event.time);
+  }
+  return (check) => ({ found: check(trace), at: (position) => times[position]! });
+}
+
+function named(verdicts: readonly PropertyVerdict[], property: string): PropertyVerdict {
+  return verdicts.find((verdict) => verdict.property === property)!;
+}

@@ -1,0 +1,202 @@
+import type { HistoryEvent, Latencies, Micros, TraceEvent } from '../../engine/index.js';
+import { isServed } from '../../engine/clients/is-served.js';
+import { US_PER_SECOND } from '../../engine/time.js';
+
+/** Durations of operations that succeeded, in microseconds; null when there were none. */
+export interface Latency {
+  readonly p50: Micros;
+  readonly p90: Micros;
+  readonly p99: Micros;
+  readonly max: Micros;
+}
+
+/** A stretch of the run between two changes of what is broken. */
+export interface Phase {
+  readonly from: Micros;
+  readonly to: Micros;
+  /** The faults in force, as sentences; empty for peace. */
+  readonly faults: readonly string[];
+  /** Operations that began in it, and what became of them. */
+  readonly operations: number;
+  readonly ok: number;
+  readonly failed: number;
+  readonly unknown: number;
+  /** The `ok` operations plus those `failed` ones that are a correctly refused compare-and-set. */
+  readonly served: number;
+  /** The longest stretch of the phase in which somebody waited and nobody was served: what clients felt of a fault. */
+  readonly longestSilence: Micros;
+}
+
+export interface WorkloadSummary {
+  readonly operations: number;
+  readonly ok: number;
+  readonly failed: number;
+  readonly unknown: number;
+  /** The `ok` operations plus those `failed` ones that are a correctly refused compare-and-set. */
+  readonly served: number;
+  /** The `unknown` operations that the end of the run cut off before they had waited longer than the slowest served one. */
+  readonly inFlight: number;
+  /** Successful operations per virtual second. */
+  readonly throughput: number;
+  readonly latency: Latency | null;
+  readonly phases: readonly Phase[];
+}
+
+/** What clients saw: how many operations, how fast, and how available the system was in each phase of the run. */
+export function summarize(
+  history: readonly HistoryEvent[],
+  faults: readonly TraceEvent[],
+  until: Micros,
+): WorkloadSummary {
+  const operations = operationsIn(history);
+  const times = operations
+    .filter((operation) => operation.outcome === 'ok')
+    .map((operation) => operation.end - operation.start)
+    .sort((a, b) => a - b);
+  const counts = countOutcomes(operations);
+  const slowest = operations.reduce(
+    (most, { isServed, start, end }) => (isServed ? Math.max(most, end - start) : most),
+    0,
+  );
+  return {
+    ...counts,
+    inFlight: operations.filter(({ answered, start }) => !answered && until - start < slowest).length,
+    throughput: until === 0 ? 0 : (counts.ok * US_PER_SECOND) / until,
+    latency:
+      times.length === 0
+        ? null
+        : { p50: quantile(times, 0.5), p90: quantile(times, 0.9), p99: quantile(times, 0.99), max: times.at(-1)! },
+    phases: judgePhases(phasesOf(faults, until), operations),
+  };
+}
+
+/** The same of a history that was measured only. It has no phases. */
+export function measuredSummary({ all }: Latencies, until: Micros): WorkloadSummary {
+  const { ok, failed, unknown, served, p50, p90, p99, max } = all;
+  return {
+    operations: ok + failed + unknown,
+    ok,
+    failed,
+    unknown,
+    served,
+    inFlight: 0,
+    throughput: until === 0 ? 0 : (ok * US_PER_SECOND) / until,
+    latency: p50 === null ? null : { p50, p90: p90!, p99: p99!, max: max! },
+    phases: [],
+  };
+}
+
+/** Goes through the operations once, as a long run has many phases: both follow one another in time. */
+function judgePhases(
+  phases: readonly Pick<Phase, 'from' | 'to' | 'faults'>[],
+  operations: readonly Finished[],
+): Phase[] {
+  let next = 0;
+  let stillOpen: readonly Finished[] = [];
+  return phases.map((phase) => {
+    const first = next;
+    while (next < operations.length && operations[next]!.start < phase.to) next++;
+    const begun = operations.slice(first, next);
+    const concerned = [...stillOpen, ...begun];
+    stillOpen = concerned.filter(({ answered, end }) => !answered || end >= phase.to);
+    return { ...phase, ...countOutcomes(begun), longestSilence: longestSilence(concerned, phase.from, phase.to) };
+  });
+}
+
+/** The longest time between `from` and `to` in which at least one operation was open and none succeeded. */
+function longestSilence(operations: readonly Finished[], from: Micros, to: Micros): Micros {
+  const changes: { readonly time: Micros; readonly open: number; readonly served: boolean }[] = [];
+  for (const { start, end, isServed, answered } of operations) {
+    const until = answered ? end : to;
+    if (until < from || start > to) continue;
+    changes.push({ time: Math.max(start, from), open: 1, served: false });
+    changes.push({ time: Math.min(until, to), open: -1, served: isServed && until <= to });
+  }
+  // Of one instant, openings come first: whoever asks at once again has not stopped waiting.
+  changes.sort((a, b) => a.time - b.time || b.open - a.open);
+  let open = 0;
+  let since = from;
+  let longest = 0;
+  for (const change of changes) {
+    if (open > 0) longest = Math.max(longest, change.time - since);
+    if (open === 0 || change.served) since = change.time;
+    open += change.open;
+  }
+  return longest;
+}
+
+interface Finished {
+  readonly start: Micros;
+  /** As far as known: `start` for what was never answered. */
+  readonly end: Micros;
+  readonly answered: boolean;
+  readonly outcome: 'ok' | 'fail' | 'info';
+  readonly isServed: boolean;
+}
+
+function operationsIn(history: readonly HistoryEvent[]): Finished[] {
+  const open = new Map<HistoryEvent['process'], number>();
+  const finished: Finished[] = [];
+  for (const event of history) {
+    const { type, process, time } = event;
+    if (type === 'invoke') {
+      open.set(process, finished.length);
+      // Until it is answered nobody knows.
+      finished.push({ start: time, end: time, answered: false, outcome: 'info', isServed: false });
+    } else {
+      const at = open.get(process);
+      if (at === undefined) continue;
+      open.delete(process);
+      finished[at] = {
+        start: finished[at]!.start,
+        end: time,
+        answered: true,
+        outcome: type,
+        isServed: isServed(event),
+      };
+    }
+  }
+  return finished;
+}
+
+function countOutcomes(
+  operations: readonly Finished[],
+): Pick<Phase, 'operations' | 'ok' | 'failed' | 'unknown' | 'served'> {
+  const count = (outcome: Finished['outcome']): number => operations.filter((one) => one.outcome === outcome).length;
+  const served = operations.filter((one) => one.isServed).length;
+  return { operations: operations.length, ok: count('ok'), failed: count('fail'), unknown: count('info'), served };
+}
+
+/** The value below which a share `q` of the sorted values lies (nearest rank). */
+export function quantile(sorted: readonly number[], q: number): number {
+  return sorted[Math.max(0, Math.ceil(q * sorted.length) - 1)]!;
+}
+
+function phasesOf(faults: readonly TraceEvent[], until: Micros): Pick<Phase, 'from' | 'to' | 'faults'>[] {
+  const inForce = new Map<number, string>();
+  const phases: Pick<Phase, 'from' | 'to' | 'faults'>[] = [];
+  let from = 0;
+  const close = (to: Micros): void => {
+    if (to > from) phases.push({ from, to, faults: [...inForce.values()] });
+    from = Math.max(from, to);
+  };
+  const lasting = lastingFaults(faults);
+  for (const { time, name, why, body } of faults) {
+    const { fault } = body as unknown as { fault: number };
+    if (name === 'begin' && lasting.has(fault)) {
+      close(time);
+      inForce.set(fault, why ?? '');
+    } else if (name === 'end' && inForce.has(fault)) {
+      close(time);
+      inForce.delete(fault);
+    }
+  }
+  close(until);
+  return phases;
+}
+
+/** Faults that end: only these make a phase; a jump of a clock is over at once. */
+function lastingFaults(faults: readonly TraceEvent[]): ReadonlySet<number> {
+  const ended = faults.filter(({ name }) => name === 'end');
+  return new Set(ended.map(({ body }) => (body as unknown as { fault: number }).fault));
+}

@@ -1,0 +1,68 @@
+import { nearestName } from '../../checkers/values.js';
+import type { AnyProtocol } from '../../engine/index.js';
+import { describeRule, isValueList, optionRuleOf, satisfiesRule } from '../../engine/protocol/valid-options.js';
+import { unknownName } from './known-names.js';
+import { excerpt, type Problem } from './problems.js';
+import type { ScenarioData } from './schema.js';
+
+type Options = Readonly<Record<string, unknown>>;
+type Path = Problem['path'];
+
+/** Problems with options anywhere in a scenario: for all nodes, for single nodes, in the swarm and in upgrades. */
+export function scenarioOptionProblems(
+  { options = {}, nodeOptions = {}, swarm, faults = [] }: ScenarioData,
+  protocol: AnyProtocol,
+  versions: Readonly<Record<string, AnyProtocol>>,
+): Problem[] {
+  const shared = optionProblems(options, ['options'], protocol);
+  // A conflict among the shared options is reported once, not again for each node.
+  const base = shared.length === 0 ? options : null;
+  const drawn = typeof swarm?.options === 'object' ? Object.entries(swarm.options) : [];
+  return [
+    ...shared,
+    ...Object.entries(nodeOptions).flatMap(([node, own]) => optionProblems(own, ['nodeOptions', node], protocol, base)),
+    ...drawn.flatMap(([name, values]) =>
+      values.flatMap((value) => optionProblems({ [name]: value }, ['swarm', 'options'], protocol, null)),
+    ),
+    ...faults.flatMap((fault, i) => {
+      if (fault.do !== 'upgrade') return [];
+      // Without a version, the node keeps the one that it runs, which an earlier upgrade may have changed.
+      const named = fault.version === undefined ? undefined : versions[fault.version];
+      const candidates = named === undefined ? [protocol, ...Object.values(versions)] : [named];
+      const found = candidates.map((one) => optionProblems(fault.options ?? {}, ['faults', i, 'options'], one, null));
+      return found.some((problems) => problems.length === 0) ? [] : found[0]!;
+    }),
+  ];
+}
+
+/**
+ * Unknown options, invalid values, and conflicts between options.
+ *
+ * @param base the options that `given` overrides, or null to skip the check for conflicts.
+ */
+export function optionProblems(
+  given: Options,
+  path: Path,
+  protocol: AnyProtocol,
+  base: Options | null = {},
+): Problem[] {
+  const defaults = protocol.options as Options;
+  const names = { what: 'option', owner: protocol.name, known: Object.keys(defaults) };
+  const problems = Object.entries(given).flatMap(([name, value]) =>
+    Object.hasOwn(defaults, name)
+      ? valueProblems(name, value, path, protocol)
+      : unknownName(name, [...path, name], names),
+  );
+  if (problems.length > 0 || base === null) return problems;
+  const conflict = protocol.optionConflict?.({ ...defaults, ...base, ...given });
+  return typeof conflict === 'string' ? [{ path, message: conflict }] : [];
+}
+
+function valueProblems(name: string, value: unknown, path: Path, protocol: AnyProtocol): Problem[] {
+  const rule = optionRuleOf(protocol, name);
+  if (rule === undefined || satisfiesRule(value, rule)) return [];
+  const words = isValueList(rule) ? rule.filter((one) => typeof one === 'string') : [];
+  const like = typeof value === 'string' ? nearestName(value, words) : undefined;
+  const meant = like === undefined ? '' : `; did you mean ${like}?`;
+  return [{ path: [...path, name], message: `${describeRule(rule)} was expected, found ${excerpt(value)}${meant}` }];
+}

@@ -1,0 +1,112 @@
+import type { Action, Fault, PartitionShape } from '../../engine/index.js';
+import { fault } from '../schema/fault-schema.js';
+import { parseWith } from '../schema/problems.js';
+import { argumentProblems } from '../schema/request-arguments.js';
+import type { ActionLine } from './action-line.js';
+import { ACTIONS, type ActionName, type Result } from './actions.js';
+import { selections } from './selection-words.js';
+import { shower } from './show.js';
+import type { Selection, StillRun } from './scripted-run.js';
+
+/** Executes one line of a script. */
+export type Deed = (run: StillRun) => Result;
+
+/** Each reads what follows the first word, up to the end of the line. */
+const READERS: Readonly<Record<ActionName, (line: ActionLine) => Deed>> = {
+  tick: readTick,
+  deliver: (line) => withMessages(line, (run, selection) => run.deliver(selection)),
+  lose: (line) => withMessages(line, (run, selection) => run.lose(selection)),
+  double: (line) => withMessages(line, (run, selection) => run.double(selection)),
+  settle(line) {
+    const nodes = line.isAtEnd ? line.cast.nodes : line.someNodes();
+    return (run) => ({ lines: run.settle(nodes) ? [] : ['they never fall silent'] });
+  },
+  ask(line) {
+    const node = line.node();
+    const request = line.name('request', Object.keys(line.cast.protocol.onRequest));
+    const args = line.rest();
+    const [problem] = argumentProblems({ request, args }, [], line.cast.protocol);
+    if (problem !== undefined) throw line.problem(problem.message, 1);
+    return silent((run) => run.ask(node, request, args));
+  },
+  crash: (line) => striking({ do: 'crash', whom: line.someNodes() }),
+  wipe: (line) => striking({ do: 'crash', whom: line.someNodes(), disk: 'wiped' }),
+  restart: (line) => striking({ do: 'restart', whom: line.someNodes() }),
+  pause: (line) => striking({ do: 'pause', whom: line.someNodes() }),
+  resume: (line) => striking({ do: 'resume', whom: line.someNodes() }),
+  start: (line) => striking({ do: 'start', whom: line.someNodes() }),
+  stop: (line) => striking({ do: 'stop', whom: line.someNodes() }),
+  cut: (line) => striking({ do: 'partition', ...readCut(line) }),
+  heal: (line) => striking(line.isAtEnd ? { do: 'heal' } : { do: 'heal', name: readCut(line).name }),
+  fault(line) {
+    const parsed = parseWith(fault, line.rest() ?? {});
+    if ('data' in parsed) return striking(parsed.data as Fault);
+    throw line.before(parsed.problems.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '));
+  },
+  wait(line) {
+    const time = line.duration();
+    return silent((run) => run.wait(time));
+  },
+  show: shower,
+  judge: () => (run) => ({ lines: run.judge() }),
+};
+
+/** @throws ScenarioFileError for a line that says nothing that can be done */
+export function readDeed(line: ActionLine): Deed {
+  const name = line.name('action', Object.keys(ACTIONS)) as ActionName;
+  const deed = READERS[name](line);
+  line.end();
+  return deed;
+}
+
+function readTick(line: ActionLine): Deed {
+  const isTimeNext = (): boolean => line.isAtEnd || line.next === 'until' || /^\d/.test(line.next);
+  const named: string[] = [];
+  while (!isTimeNext()) named.push(line.node());
+  const nodes = named.length === 0 ? line.cast.nodes : named;
+  if (!line.takes('until')) {
+    const time = line.duration();
+    return silent((run) => nodes.forEach((node) => run.tick(node, time)));
+  }
+  const { roles = [], onTimer } = line.cast.protocol;
+  const goal = line.name('role or timer', [...roles, ...Object.keys(onTimer)]);
+  return (run) => {
+    const inVain = nodes.filter((node) => !run.tickUntil(node, goal)).map((node) => `${node} never comes to ${goal}`);
+    return { lines: inVain, inVain: inVain.length > 0 };
+  };
+}
+
+function withMessages(line: ActionLine, act: (run: StillRun, selection: Selection) => number): Deed {
+  const wanted = selections(line);
+  return (run) => {
+    const missing = wanted.filter(({ selection }) => act(run, selection) === 0);
+    const lines = missing.map(({ text }) => `no such message is in flight: ${text}`);
+    return missing.length < wanted.length ? { lines } : { lines, unmatched: 'it matched no message' };
+  };
+}
+
+/** What is cut from what. Its name is what the line says, so that `heal` can repeat it. */
+function readCut(line: ActionLine): { readonly name: string; readonly shape: PartitionShape } {
+  const { nodes } = line.cast;
+  if (line.next.includes('>')) {
+    const link = line.word('a link');
+    const [from = '', to = ''] = link.split('>');
+    for (const name of [from, to]) if (!nodes.includes(name)) throw line.unknown('node', name, nodes);
+    return { name: `cut ${link}`, shape: { from, to } };
+  }
+  const groups = [line.someNodes()];
+  while (line.takes('|')) groups.push(line.someNodes());
+  const name = `cut ${groups.map((group) => group.join(' ')).join(' | ')}`;
+  return { name, shape: groups.length === 1 ? { isolate: groups[0]! } : { groups } };
+}
+
+function striking(action: Action): Deed {
+  return silent((run) => run.do(action));
+}
+
+function silent(act: (run: StillRun) => void): Deed {
+  return (run) => {
+    act(run);
+    return { lines: [] };
+  };
+}

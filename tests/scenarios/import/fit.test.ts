@@ -1,0 +1,49 @@
+import { describe, expect, it } from 'vitest';
+import { drawTimes, fitLaw } from '../../../scenarios/import/fit.js';
+import { generateRecord } from '../../../scenarios/import/generate.js';
+import { FITS, quantile, type Law } from '../../../scenarios/import/distributions.js';
+import { readRecord } from '../../../scenarios/import/read-record.js';
+
+const SOME = [3, 10, 40, 41, 90, 200, 800, 900, 2_000, 7_000, 20_000];
+const laws = FITS.map((lawOf): [string, Law] => [lawOf(SOME).name, lawOf(SOME)]);
+
+describe('the laws of failures', () => {
+  it.each(laws)('%s: shares and densities belong together, and so do quantiles', (_, law) => {
+    for (const time of [1, 30, 500, 9_000]) {
+      const step = time / 1_000;
+      const slope = (law.below(time + step) - law.below(time - step)) / (2 * step);
+      expect(Math.log(slope)).toBeCloseTo(law.logDensity(time), 3);
+      expect(quantile(law, law.below(time))).toBeCloseTo(time, 3);
+    }
+  });
+
+  // Standard normal: 97.5 % lie below 1.959964 deviations. Gamma of shape 1 is exponential.
+  it('agree with tables', () => {
+    const [, , normal] = laws.map(([, law]) => law);
+    const { median, sigma } = normal!.parameters;
+    expect(normal!.below(median! * Math.exp(1.959964 * sigma!))).toBeCloseTo(0.975, 6);
+    expect(normal!.below(median! * Math.exp(-1.959964 * sigma!))).toBeCloseTo(0.025, 6);
+  });
+
+  it.each(laws)('%s: what was drawn from it is recognised, and its parameters found again', (name, law) => {
+    const fitted = fitLaw(Float64Array.from(drawTimes(law, 800, 'a')))!;
+    expect(fitted.law.name).toBe(name);
+    expect(fitted.p).toBeGreaterThan(0.05);
+    for (const [parameter, value] of Object.entries(law.parameters))
+      expect([parameter, Math.abs(fitted.law.parameters[parameter]! / value - 1) < 0.15]).toEqual([parameter, true]);
+  });
+
+  it('do not describe everything, and say so', () => {
+    const two = [...drawTimes(laws[0]![1], 300, 'b'), ...Array.from({ length: 300 }, (_, i) => 1_000_000 + i)];
+    expect(fitLaw(Float64Array.from(two))!.p).toBeLessThan(0.05);
+    expect(fitLaw(Float64Array.of(1, 2, 3))).toBeNull();
+  });
+
+  it('make records that have them again', () => {
+    const [up, down] = [laws[1]![1], laws[2]![1]];
+    const { outages, nodes } = readRecord([...generateRecord({ up, down }, 20, 100_000, 'c')].join('\n'), 'made');
+    expect(nodes).toHaveLength(20);
+    const ended = [...outages].filter(({ to }) => to < 100_000);
+    expect(fitLaw(Float64Array.from(ended, ({ from, to }) => to - from))!.law.name).toBe('log-normal');
+  });
+});

@@ -1,0 +1,176 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { ascending } from '../../../scenarios/import/ascending.js';
+import { readRecord, RecordReader, type ReadOptions } from '../../../scenarios/import/read-record.js';
+
+/** Node, beginning and end of each outage. */
+function outagesIn(text: string, options: ReadOptions = {}) {
+  const record = readRecord(text, 'faulty.txt', options);
+  const outages = [...record.outages].map(({ node, from, to }) => [node, from, to]);
+  return { format: record.format, outages, to: record.to, remarks: record.remarks, zones: [...record.zones] };
+}
+
+describe('sessions of nodes (.avt)', () => {
+  const avt = '# id, sessions, begin, end, …\na 2 0 50 70 100\nb 1  10  100\nc 0\nb 1 0 5\n';
+
+  it('say the same as the changes (.evt) that they stand for', () => {
+    const evt = '0 a up\n10 b up by hand\n50 a down\n70 a up\n100 a down\n100 b down';
+    const found = outagesIn(avt);
+    expect(found).toMatchObject({
+      format: 'avt',
+      outages: [
+        ['a', 50, 70],
+        ['a', 100, 100],
+        ['b', 100, 100],
+      ],
+    });
+    expect(outagesIn(evt)).toMatchObject({ format: 'changes', outages: found.outages });
+    expect(found.remarks).toEqual([
+      'one node, first in line 4: was never up, and is left out',
+      'one node, first in line 5: has a line already, which counts',
+    ]);
+  });
+
+  it.each([
+    ['a 2 0 50 70 100\nb 2 0 5', 'faulty.txt:2: 2 sessions with a beginning and an end were expected, found 2 times'],
+    ['a 2 0 50 40 100', 'faulty.txt:1: the times of a go back from 50 to 40'],
+  ])('name the place of a mistake: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
+});
+
+// The two examples of SimGrid's own manual and platforms.
+describe('a profile of SimGrid', () => {
+  it('begins again, as far as one asks for', () => {
+    const loop = '1 0\n2 1\nLOOPAFTER 8\n';
+    expect(outagesIn(loop)).toMatchObject({ format: 'profile', outages: [['faulty', 1, 2]], to: 10 });
+    expect(outagesIn(loop, { untilSeconds: 25 }).outages.map(([, from]) => from)).toEqual([1, 11, 21]);
+    const period = '# a host\nPERIODICITY 10\n1 -1.0\n2 1.0';
+    expect(outagesIn(period, { untilSeconds: 25 }).outages.map(([, from]) => from)).toEqual([1, 11, 21]);
+    expect(outagesIn('0 1\n10 0\n11 1\n60 0\n61 1').outages).toEqual([
+      ['faulty', 10, 11],
+      ['faulty', 60, 61],
+    ]);
+  });
+
+  it('is of one host: several make a record', () => {
+    const reader = new RecordReader('hosts/a.profile');
+    reader.take('1 0\n2 1\n9 1');
+    reader.nextFile('b.profile');
+    reader.take('4 0\n8 1\n');
+    const { nodes, outages } = reader.finish();
+    expect([nodes, [...outages].map(({ from }) => from)]).toEqual([
+      ['a', 'b'],
+      [1, 4],
+    ]);
+    reader.nextFile('c.profile');
+    expect(() => reader.take('1 0\n2 1\nSTOCHASTIC\n'.padEnd(60, '\n'))).toThrow('c.profile:3: this profile draws');
+  });
+
+  it.each([
+    ['5 0\n9 1\nPERIODICITY 6', 'faulty.txt:3: a profile of 9 s cannot begin again after 6 s'],
+    ['5 0\n9 1\n7 0', 'faulty.txt:3: the times of a profile go up, and here they go back from 9 to 7'],
+    ['5 0\n9 1\nSTOCHASTIC', 'faulty.txt:3: this profile draws its times by chance, and only fixed ones are read'],
+  ])('names the place of a mistake: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
+});
+
+describe('a log of disks', () => {
+  const log = [
+    ',Timestamp,Server,Rack id,Enclosure,Slot,Action,Unique enclosure',
+    '0,2021-05-04T00:00:00,4,2,1,2,cycle,3',
+    '1,2021-05-04T00:10:00,17,6,1,59,replacement,3',
+  ].join('\n');
+
+  it('has a node for each place, and a zone for each rack', () => {
+    const begin = Date.UTC(2021, 4, 4) / 1_000;
+    expect(outagesIn(log, { lastsSeconds: 60, zone: ['rack'] })).toEqual({
+      format: 'disks',
+      outages: [
+        ['2-3-2', begin, begin + 60],
+        ['6-3-59', begin + 600, begin + 660],
+      ],
+      to: begin + 660,
+      remarks: ['2 outages, first in line 2: has no end in the record, and lasts 60 s (--lasts)'],
+      zones: [
+        ['2-3-2', '2'],
+        ['6-3-59', '6'],
+      ],
+    });
+    expect(() => outagesIn(log, { zone: ['row'] })).toThrow('faulty.txt:1: there is no column "row"');
+  });
+});
+
+describe('the text of a record', () => {
+  const table = 'start_time;end_time;service\r\n0,5;10;"web\r\nserver"\r\n20;30;"a ""b"""\r\n#REF!;1;x';
+
+  it('may come in pieces of any size, and with any ends of lines', () => {
+    const whole = table.replace('#REF!', '0');
+    const expected = outagesIn(whole.replaceAll('\r\n', '\n'));
+    expect(expected.outages.map(([node]) => node)).toEqual(['x', 'web\nserver', 'a "b"']);
+    const text = fc.constantFrom(whole, whole.replaceAll('\r\n', '\r'), whole.replaceAll('\r\n', '\n'));
+    fc.assert(
+      fc.property(text, fc.integer({ min: 1, max: 40 }), (given, size) => {
+        const pieces = Array.from({ length: Math.ceil(given.length / size) }, (_, at) =>
+          given.slice(at * size, (at + 1) * size),
+        );
+        expect([...readRecord(pieces, 'x').outages].map(({ from, to }) => [from, to])).toEqual(
+          expected.outages.map(([, from, to]) => [from, to]),
+        );
+      }),
+      { seed: 1 },
+    );
+  });
+
+  it.each([
+    [table, 'faulty.txt:5: a time was expected in column 1, found "#REF!"'],
+    ['start_time,end_time,node\n0,1,a\n0,5,1,b', 'faulty.txt:3: 3 columns were expected, found 4'],
+    [
+      'start_time,end_time,status\n0,1,75',
+      'faulty.txt:2: the share that was down was expected in column 3, from 0 to 1',
+    ],
+    ['start_time,end_time,node\n0,1,"a\n2,3,b', 'faulty.txt:2: a quotation mark has no second one'],
+  ])('is refused where it cannot be meant: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
+
+  it('has times in the unit that one names, and dates in the order', () => {
+    const times = (text: string, options: ReadOptions) => outagesIn(`start_time,end_time\n${text}`, options).outages[0];
+    expect(times('60000,90000', { unit: 'ms' })).toEqual(['all', 60, 90]);
+    expect(times('1,1.5', { unit: 'h' })).toEqual(['all', 3_600, 5_400]);
+    const [, from] = times('02/01/2024 00:00,03/01/2024', { dayFirst: true })!;
+    expect(from).toBe(Date.UTC(2024, 0, 2) / 1_000);
+    expect(outagesIn('start_time,end_time\n01/02/2024,01/03/2024').remarks).toEqual([
+      'the month comes first in dates, as far as one can tell (faulty.txt:2); else: --day-first',
+    ]);
+  });
+});
+
+describe('the clocks of a time zone', () => {
+  /** How long outages lasted that began and ended at these times, in minutes. */
+  const minutes = (rows: string, timeZone: string) =>
+    outagesIn(`start_time,end_time,node\n${rows}`, { timeZone }).outages.map(
+      ([, from, to]) => (Number(to) - Number(from)) / 60,
+    );
+
+  it('were changed within some outages', () => {
+    const spring = '4/6/2003 1:30,4/6/2003 3:30,a\n4/7/2003 1:30,4/7/2003 3:30,b';
+    expect(minutes(spring, 'America/Denver')).toEqual([60, 120]);
+    const autumn = '10/26/2003 1:50,10/26/2003 1:10,a\n10/26/2003 0:30,10/26/2003 3:30,b';
+    expect(minutes(autumn, 'America/Denver').sort((a, b) => a - b)).toEqual([20, 240]);
+    expect(() => minutes(spring, 'Middle/Earth')).toThrow('there is no time zone "Middle/Earth"');
+  });
+
+  it('do not matter to dates that tell how far they are ahead', () => {
+    const [[, from]] = outagesIn('start_time,end_time\n2024-07-01T12:00+02:00,2024-07-01T12:00', {
+      timeZone: 'Europe/Berlin',
+    }).outages as [[string, number, number]];
+    expect(from).toBe(Date.UTC(2024, 6, 1, 10) / 1_000);
+  });
+});
+
+it('numbers are put in order by their digits as by comparison', () => {
+  const numbers = fc.array(fc.oneof(fc.double({ noNaN: true, min: 0 }), fc.integer({ min: -5, max: 1_000 })));
+  fc.assert(
+    fc.property(numbers, (given) => {
+      const places = [...given.keys()].sort((a, b) => given[a]! - given[b]! || a - b);
+      expect([...ascending(Float64Array.from(given, (number) => number + 0))]).toEqual(places);
+    }),
+    { seed: 1 },
+  );
+});

@@ -1,0 +1,125 @@
+import { existsSync, readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { UsageError } from '../../../engine/index.js';
+import { dateIn, serialDate } from '../../../scenarios/import/cells.js';
+import { readRecord, type ReadOptions } from '../../../scenarios/import/read-record.js';
+
+/** With the outages as objects. */
+function read(text: string, options: ReadOptions = {}) {
+  const record = readRecord(text, 'x.csv', options);
+  return { ...record, outages: [...record.outages] };
+}
+
+describe('a record of failures', () => {
+  it('is recognised by what it holds', () => {
+    expect(read('10 a down\n30 a up\n40 b down\n50 a down')).toMatchObject({
+      format: 'changes',
+      nodes: ['a', 'b'],
+      outages: [
+        { node: 'a', from: 10, to: 30 },
+        { node: 'b', from: 40, to: 50 },
+        { node: 'a', from: 50, to: 50 },
+      ],
+    });
+    expect(read('a,b\n1,0\n1,1\n0,1', { everySeconds: 60 })).toMatchObject({
+      format: 'matrix',
+      outages: [
+        { node: 'b', from: 0, to: 60 },
+        { node: 'a', from: 120, to: 120 },
+      ],
+    });
+    const archive = '1\t7\t3\t1\tpc\t1\t100\t200\t0\n2\t7\t3\t1\tpc\t0\t200\t260\t0';
+    const down = { format: 'fta', from: 100, to: 260, outages: [{ node: 'pc', from: 200, to: 260 }] };
+    expect(read(archive)).toMatchObject(down);
+    expect(read(`#event_id\tcomponent_id\tnode_id\n${archive}`)).toMatchObject(down);
+    const turned = 'event_stop_time,event_start_time,event_type,node_name,node_id\n200,100,1.0,pc,3\n260,200,0.0,pc,3';
+    expect(read(turned)).toMatchObject(down);
+  });
+
+  it.each([
+    ['semicolons and decimal commas', 'start_time;end_time;status;service\n0,0;40,5;0,5;web'],
+    ['a title and an empty line above', 'Outages of 2020\n\nstart_time,end_time,status,service\n0.0,40.5,0.5,web'],
+    [
+      'headings in capitals, quotes and Windows',
+      '"Start Time","End Time","Status","Service"\r\n"0.0","40.5","0.5","web"\r\n',
+    ],
+    ['rows of empty cells at the end', 'start_time,end_time,status,service\n0.0,40.5,0.5,web\n,,,\n,,,'],
+  ])('reads the same with %s', (_, text) => {
+    expect(read(text).outages).toMatchObject([{ node: 'web', from: 0, to: 40.5, share: 0.5 }]);
+  });
+
+  it('joins outages of one node that overlap, and says so', () => {
+    const { outages, remarks } = read('start_time,end_time,node\n0,10,a\n5,20,a\n15,18,b');
+    expect(outages).toMatchObject([
+      { node: 'a', from: 0, to: 20 },
+      { node: 'b', from: 15, to: 18 },
+    ]);
+    expect(remarks).toEqual(['one outage, first in line 3: overlaps another one of the same node, and is one with it']);
+  });
+
+  it.each([
+    ['a b c\n1 2 3', 'x.csv: this is no record of failures that splitbrain knows'],
+    ['10 a down\n20 a sideways', 'x.csv:2: a time, a node, and up or down were expected, found "20 a sideways"'],
+    ['a,b\n1,0\n1', 'x.csv:3: 2 samples were expected, found 1'],
+    ['start_time,end_time\n90000,10', 'x.csv:2: the outage of all ends 89990 s before it begins'],
+    ['start_time,end_time\nsoon,10', 'x.csv:2: a time was expected in column 1, found "soon"'],
+  ])('names the place of a mistake: %j', (text, message) => {
+    expect(() => read(text)).toThrow(message);
+  });
+
+  it('knows dates as people write them', () => {
+    const time = Date.UTC(2003, 8, 26, 16, 40) / 1_000;
+    for (const cell of ['9/26/2003 16:40', '2003-09-26T16:40:00Z', '26.09.2003 16:40', '9/26/03 4:40 PM'])
+      expect([cell, Math.abs(dateIn(cell)! - time) < 1]).toEqual([cell, true]);
+    expect(serialDate(37890.694444)).toBeCloseTo(time, -1);
+    expect(dateIn('2003-09-26 18:40+02:00')).toBe(time);
+    for (const cell of ['26/9/2003 16:40', '2003-02-29', 'soon', '']) expect(dateIn(cell)).toBeNull();
+  });
+
+  it('agrees with the calendar of the platform', () => {
+    fc.assert(
+      fc.property(fc.date({ min: new Date(0), max: new Date('2399-12-31'), noInvalidDate: true }), (date) => {
+        const text = date.toISOString().slice(0, 19);
+        expect(dateIn(text)).toBe(Math.floor(date.getTime() / 1_000));
+      }),
+      { seed: 1, numRuns: 500 },
+    );
+  });
+
+  it('is read, or refused in a sentence, whatever it holds', () => {
+    const part = fc.constantFrom(
+      'start_time,end_time\n',
+      '1,0\n',
+      '10 a down\n',
+      '"',
+      ';',
+      '\t',
+      '9/26/2003 16:40',
+      '\n',
+    );
+    const text = fc.array(fc.oneof(part, fc.string()), { maxLength: 20 }).map((parts) => parts.join(''));
+    fc.assert(
+      fc.property(text, (given) => {
+        try {
+          expect(read(given).nodes.length).toBeGreaterThan(0);
+        } catch (error) {
+          expect(error).toBeInstanceOf(UsageError);
+        }
+      }),
+      { seed: 1, numRuns: 500 },
+    );
+  });
+
+  const samples = new URL('../../../../shared/data/traces/', import.meta.url);
+  it.skipIf(!existsSync(samples)).each([
+    ['lanl-systems-3-4-8.csv', 'lanl'],
+    ['web-servers-20-hosts.csv', 'matrix'],
+    ['github-outages.csv', 'outages'],
+    ['discord-outages.csv', 'outages'],
+  ])('reads the published %s', (file, format) => {
+    const record = read(readFileSync(new URL(file, samples), 'utf8'));
+    expect(record.format).toBe(format);
+    expect(record.outages.length).toBeGreaterThan(5);
+  });
+});

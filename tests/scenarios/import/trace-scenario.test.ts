@@ -1,0 +1,91 @@
+import { describe, expect, it } from 'vitest';
+import { readRecord } from '../../../scenarios/import/read-record.js';
+import { relive, type Relive } from '../../../scenarios/import/trace-scenario.js';
+import { pictureOf, summariseRecord } from '../../../scenarios/import/summary.js';
+
+const record = readRecord(
+  [
+    'time,node,state',
+    '0,a,up',
+    '0,b,up',
+    '100,a,down',
+    '110,b,down',
+    '130,b,up',
+    '200,a,up',
+    '900,a,down',
+    '1000,a,up',
+  ].join('\n'),
+  'x.csv',
+);
+const wish: Relive = { count: 2, from: 0, length: 1_000, speed: 100, means: 'crash' };
+
+describe('a record', () => {
+  it('is summed up', () => {
+    expect(summariseRecord(record)).toMatchObject({
+      ...{ nodes: 2, outages: 3, seconds: 1_000, downAtOnce: 2 },
+      availability: 1 - 220 / 2_000,
+      upSeconds: { mean: 700, median: 700, law: null },
+      downSeconds: { mean: 220 / 3, median: 100, law: null },
+      together: 2 / 3,
+    });
+    expect(pictureOf(record, [0], 5)).toEqual([[0.5, 0, 0, 0, 0.5]]);
+  });
+
+  it('happens again, faster, from the nodes that failed most on', () => {
+    const { faults, until, nodes } = relive(record, wish);
+    expect(nodes).toEqual([
+      ['n1', 'a'],
+      ['n2', 'b'],
+    ]);
+    expect(until).toBe(10_000_000);
+    expect(faults).toEqual([
+      { do: 'crash', whom: 'n1', at: '1000 ms', for: '1000 ms' },
+      { do: 'crash', whom: 'n2', at: '1100 ms', for: '200 ms' },
+      { do: 'crash', whom: 'n1', at: '9000 ms', for: '1000 ms' },
+    ]);
+  });
+
+  it('keeps the order of its nodes if none is left out', () => {
+    const calm = readRecord('0,a,up\n0,b,up\n0,c,up\n10,c,down\n20,c,up\n90,a,up', 'x.csv');
+    const order = (count: number): readonly string[] => relive(calm, { count }).nodes.map(([, name]) => name);
+    expect([order(2), order(3)]).toEqual([
+      ['c', 'a'],
+      ['a', 'b', 'c'],
+    ]);
+  });
+
+  it('happens again in part: what began before is under way, and what is too short is counted', () => {
+    const part = relive(record, { ...wish, nodes: ['b', 'a'], from: 120, length: 100, means: 'partition' });
+    expect(part.faults).toEqual([
+      { do: 'partition', shape: { isolate: 'n2' }, at: '0 ms', for: '800 ms' },
+      { do: 'partition', shape: { isolate: 'n1' }, at: '0 ms', for: '100 ms' },
+    ]);
+    expect(part.remarks).toEqual(['2 outages are cut where the window begins or ends']);
+    const fast = relive(record, { ...wish, speed: 50_000 });
+    expect(fast.remarks).toEqual(['1 outage is too short at this speed, and left out']);
+    expect(() => relive(record, { ...wish, nodes: ['c'] })).toThrow('the record has no node "c"');
+  });
+
+  it('of a service that was down in part loses that part of its messages', () => {
+    const partly = readRecord('start_time,end_time,status,service\n0,10,0.25,web', 'x.csv');
+    const [fault] = relive(partly, { ...wish, length: 10, speed: 1 }).faults;
+    expect(fault).toMatchObject({ do: 'link', from: 'n1', rule: { loss: 0.25 } });
+    const slow = relive(partly, { ...wish, length: 10, speed: 1, partial: 'slow', slowness: 40_000 });
+    expect(slow.faults).toEqual([{ do: 'slow', whom: 'n1', processing: '10 ms', at: '0 ms', for: '10000 ms' }]);
+  });
+
+  it.each([
+    ['wipe', { do: 'crash', disk: 'wiped', whom: 'n1' }],
+    ['slow', { do: 'slow', whom: 'n1', processing: '100 ms' }],
+    ['zone', { do: 'partition', shape: { isolate: ['n1', 'n3'] } }],
+  ] as const)('means %s if one says so', (means, fault) => {
+    const text = 'start_time,end_time,node,rack\n0,10,a,1\n20,21,b,2\n30,31,c,1';
+    const racks = readRecord(text, 'x.csv', { zone: ['rack'] });
+    expect(relive(racks, { nodes: ['a', 'b', 'c'], means }).faults[0]).toMatchObject(fault);
+    expect(relive(racks, { nodes: ['a', 'c'], means: 'zone' }).remarks).toEqual([
+      '1 outage is of other nodes, and left out',
+      'all nodes are in one zone: to cut it off parts none of them',
+    ]);
+    expect(() => relive(record, { ...wish, means: 'zone' })).toThrow('the record was read without zones');
+  });
+});

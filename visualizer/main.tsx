@@ -3,7 +3,7 @@ import { LESSON_ELEMENT_ID, RUN_ELEMENT_ID, type OwnLesson } from '../report/emb
 import { readEmbeddedRun } from './source/embedded-run.js';
 import { EngineInPage } from './source/engine-in-page.js';
 import { askedFor } from './source/address.js';
-import { makeShown, Page } from './view/page.js';
+import { makeShown, Page } from './app/page.js';
 
 async function start(root: HTMLElement): Promise<void> {
   const embedded = await readEmbeddedRun(document, RUN_ELEMENT_ID);

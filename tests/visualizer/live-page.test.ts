@@ -6,8 +6,8 @@ import { pageParts } from '../../search/fuzz/page-parts.js';
 import { openRun, runScenario, scenarioNamed, traceFooter, traceHeader, type Scenario } from '../../scenarios/index.js';
 import { embedRun, type PageRecord } from '../../report/embed/embed-run.js';
 import { buildRunModel } from '../../report/model/run-model.js';
-import { createAxis } from '../../visualizer/view/axis.js';
-import { geometryOf } from '../../visualizer/view/space-time-geometry.js';
+import { createAxis } from '../../visualizer/canvas/axis.js';
+import { geometryOf } from '../../visualizer/space-time/space-time-geometry.js';
 import { Workplace } from '../cli/workplace.js';
 import {
   browserMissing,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cellsIn, columnsOf, rowsWithNumbers } from '../../visualizer/view/log-columns.js';
+import { cellsIn, columnsOf, rowsWithNumbers } from '../../visualizer/state/log-columns.js';
 
 const log = (first: number, ...texts: string[]) => ({ first, cells: texts.map((text) => ({ text })) });
 

@@ -2,9 +2,9 @@ import type { EvidenceArrow, EvidenceBar, EvidenceOrder } from '../../checkers/r
 import { firstAbove } from '../../report/model/interval-index.js';
 import { arrowBetween, type BarPlace } from '../../report/html/arrow.js';
 import { axisLabel, multiplesOf, roundStep } from '../../report/html/scale.js';
-import { drawOperationBar, OPERATION_BAR } from '../view/operation-bar.js';
-import { shortened, widthOf } from '../view/text-width.js';
-import type { Theme } from '../view/theme.js';
+import { drawOperationBar, OPERATION_BAR } from '../history/operation-bar.js';
+import { shortened, widthOf } from '../canvas/text-width.js';
+import type { Theme } from '../app/theme.js';
 import { AXIS, NAMES, STRIP, type EvidenceView } from './evidence-view.js';
 
 const TICK_WIDTH = 110;

@@ -1,7 +1,7 @@
 import type { JSX, RefObject } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { theme } from '../view/theme.js';
-import { useLayers, useSize } from '../view/use-canvas.js';
+import { theme } from '../app/theme.js';
+import { useLayers, useSize } from '../canvas/use-canvas.js';
 import { drawChosen, drawEvidence } from './draw-evidence.js';
 import type { EvidenceView } from './evidence-view.js';
 

@@ -1,0 +1,117 @@
+import { goTo } from './go-to.js';
+import { actionsNow, doNow, toggleByHand } from '../interactive/manual-actions.js';
+import { isTheatre } from './presentation-mode.js';
+import type { ViewContext } from './view-context.js';
+
+const PAGE = 50;
+
+/** Does what a key stands for. @returns whether the key meant something. */
+export function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
+  if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event)) return false;
+  const { player, axis, model, helpOpen, pinnedNode, pinnedMessage } = view;
+  if (event.key === '?') {
+    helpOpen.value = !helpOpen.value;
+    return true;
+  }
+  if (helpOpen.value) return false;
+  const middle = axis.of(player.cursor.value);
+  const around = middle >= axis.from.value && middle <= axis.to.value ? middle : (axis.from.value + axis.to.value) / 2;
+  switch (event.key) {
+    case 'ArrowRight':
+    case 'ArrowLeft': {
+      const by = event.key === 'ArrowRight' ? 1 : -1;
+      if (event.shiftKey) axis.pan(0.15 * by);
+      else step(view, by);
+      return true;
+    }
+    case 'PageDown':
+      step(view, PAGE);
+      return true;
+    case 'PageUp':
+      step(view, -PAGE);
+      return true;
+    case 'Home':
+      step(view, -Infinity);
+      return true;
+    case 'End':
+      step(view, Infinity);
+      return true;
+    case ' ':
+      // A focused button takes the space bar for itself.
+      if (event.target instanceof HTMLButtonElement) return false;
+      player.togglePlay();
+      return true;
+    case '+':
+    case '=':
+      axis.zoom(1 / 1.5, around);
+      return true;
+    case '-':
+      axis.zoom(1.5, around);
+      return true;
+    case '0':
+      axis.fit();
+      return true;
+    case 's':
+      axis.setMode(axis.mode.value === 'time' ? 'steps' : 'time');
+      return true;
+    case 'o':
+      view.showsCones.value = !view.showsCones.value;
+      return true;
+    case 't':
+      isTheatre.value = !isTheatre.value;
+      return true;
+    case 'n':
+      jump(view, model.story.find((item) => item.at > player.cursor.value)?.at);
+      return true;
+    case 'p':
+      jump(view, model.story.findLast((item) => item.at < player.cursor.value)?.at);
+      return true;
+    case 'v':
+      jump(view, model.story.find((item) => item.kind === 'violation')?.at);
+      return true;
+    case 'Escape':
+      pinnedNode.value = null;
+      pinnedMessage.value = null;
+      return true;
+    default:
+      return changeByKey(event.key, view);
+  }
+}
+
+/** `1` to `9` select a node; a letter does what the button beside it says. */
+function changeByKey(key: string, view: ViewContext): boolean {
+  const { live, model, pinnedNode, pinnedMessage } = view;
+  if (live === null) return false;
+  const node = /^[1-9]$/.test(key) ? model.nodes[Number(key) - 1] : undefined;
+  if (node !== undefined) {
+    pinnedNode.value = node;
+    pinnedMessage.value = null;
+    return true;
+  }
+  if (key === 'e' || (key === 'a' && model.clients.length > 0)) {
+    toggleByHand(view, key === 'e' ? 'upcoming' : 'ask');
+    return true;
+  }
+  const action = actionsNow(view).find((one) => one.key === key);
+  if (action !== undefined) doNow(view, action.does);
+  return action !== undefined;
+}
+
+function step(view: ViewContext, by: number): void {
+  view.player.step(by);
+  view.axis.reveal(view.axis.of(view.player.cursor.value));
+}
+
+function jump(view: ViewContext, at: number | undefined): void {
+  if (at !== undefined) goTo(view, at);
+}
+
+function isTyping(event: KeyboardEvent): boolean {
+  const target = event.target;
+  if (target instanceof HTMLSelectElement || target instanceof HTMLTextAreaElement) return true;
+  if (!(target instanceof HTMLInputElement)) return false;
+  // An answer to a question is chosen with these.
+  if (target.type === 'radio') return event.key === ' ' || event.key.startsWith('Arrow');
+  // The slider is the scrubber: stepping by events is better than by its own steps.
+  return target.type !== 'range' && target.type !== 'checkbox';
+}

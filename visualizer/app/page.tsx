@@ -1,0 +1,148 @@
+import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { signal, type ReadonlySignal } from '@preact/signals';
+import type { PageRecord } from '../../report/embed/embed-run.js';
+import type { LiveRecord } from '../live/live-engine.js';
+import { readAddress, readLessonAddress, slideParts, type Address } from '../source/address.js';
+import type { EngineInPage } from '../source/engine-in-page.js';
+import { fileText } from '../source/file-text.js';
+import type { RunReading } from '../source/run-reading.js';
+import { App } from './app.js';
+import { Catalogue } from './catalogue.js';
+import { HistoryVerdict } from '../history/history-verdict.js';
+import { makeLiveRun } from '../interactive/live-run.js';
+import type { Content } from '../events/content.js';
+import { Playground } from '../lesson-panel/playground.js';
+import { Teaching, type Attempt } from '../lesson-panel/teaching.js';
+import { Problem } from './problem.js';
+import { CATALOGUE } from './run-header.js';
+
+/** A longer run is only looked at: every change by hand would take as long as it. */
+const LIVE_EVENTS_MAX = 200_000;
+
+/** What the page shows: a run that is written into it, one that its address names or that was dropped on it, or the catalogue. */
+export interface Shown {
+  readonly content: ReadonlySignal<Content | null>;
+  readonly isBusy: ReadonlySignal<boolean>;
+  /** Shows what the address names. */
+  follow(hash: string): Promise<void>;
+  read(file: File): Promise<void>;
+}
+
+/** @param embedded null where the page holds no run */
+export function makeShown(engine: EngineInPage, embedded: RunReading | null): Shown {
+  const content = signal<Content | null>(null);
+  const isBusy = signal(false);
+  let drops = 0;
+
+  const showRun = (record: PageRecord, notices: readonly string[], address: Address | null): void => {
+    const live = canBeRepeated(record) ? makeLiveRun(engine, record) : null;
+    content.value = { record, notices: [...notices, ...(record.notes ?? [])], live, address };
+  };
+  const showCatalogue = async (): Promise<void> => {
+    const [scenarios, lessons] = [await engine.call('list'), await engine.call('lessons')];
+    content.value = { scenarios, lessons, exercises: await engine.call('exercises') };
+  };
+  // One after the other, so that what was asked for last is what stays.
+  let before = Promise.resolve();
+  const attempt: Attempt = (title, work) => (before = before.then(() => show(title, work)));
+  const show: Attempt = async (title, work) => {
+    isBusy.value = true;
+    try {
+      await work();
+    } catch (error) {
+      content.value = { problem: { title, detail: (error as Error).message } };
+    } finally {
+      isBusy.value = false;
+    }
+  };
+  const teaching = new Teaching(engine, content, attempt);
+  return {
+    content,
+    isBusy,
+    follow: (hash) => {
+      Object.assign(document.documentElement.dataset, slideParts(hash));
+      return attempt('This address names no run that can be shown', async () => {
+        const step = readLessonAddress(hash);
+        if (step !== null) return teaching.startLesson(await engine.call('lesson', step.lesson), step.index);
+        const exercise = new URLSearchParams(hash.replace(/^#/, '')).get('exercise');
+        if (exercise !== null) return teaching.showExercise(exercise);
+        const address = readAddress(hash);
+        if (hash === CATALOGUE) await showCatalogue();
+        else if (embedded !== null && !embedded.ok) content.value = embedded;
+        else if (embedded !== null && (address === null || isSameRun(address.repro, embedded.record)))
+          showRun(embedded.record, embedded.notices, address);
+        else if (address !== null) showRun(await engine.call('open', address.repro), [], address);
+        else await showCatalogue();
+      });
+    },
+    read: (file) =>
+      attempt(`${file.name} cannot be shown`, async () => {
+        const [text, name] = [await fileText(file), file.name.replace(/\.gz$/i, '')];
+        if (/\.md$/i.test(name)) return teaching.startLesson(await engine.call('readLesson', text, name), 0);
+        const read = await engine.call('read', text, name);
+        if ('events' in read) showRun(read, [], null);
+        else
+          content.value = { history: { ...read, judge: (...by) => engine.call('judgeHistory', ...by) }, drop: ++drops };
+      }),
+  };
+}
+
+function canBeRepeated(record: PageRecord): record is LiveRecord {
+  const { repro, own, header, events } = record;
+  return repro !== undefined && (header.file === undefined || own !== undefined) && events.length <= LIVE_EVENTS_MAX;
+}
+
+/** Does the address name the run that is in the page already? */
+function isSameRun(text: string, { repro }: PageRecord): boolean {
+  if (repro === undefined) return false;
+  const [asked, there] = [text, repro].map((one) => {
+    const { digest: _, property: __, online: ___, ...rest } = JSON.parse(one) as Readonly<Record<string, unknown>>;
+    return JSON.stringify(Object.entries(rest).sort(([a], [b]) => (a < b ? -1 : 1)));
+  });
+  return asked === there;
+}
+
+export function Page(props: { readonly shown: Shown }): JSX.Element {
+  const { shown } = props;
+  useEffect(() => takeDroppedFiles((file) => void shown.read(file)), [shown]);
+  const content = shown.content.value;
+  const running = shown.isBusy.value ? (
+    <p role="status" class="running">
+      running …
+    </p>
+  ) : null;
+  if (content === null) return <>{running}</>;
+  return (
+    <>
+      {running}
+      {'problem' in content ? (
+        <Problem {...content.problem} />
+      ) : 'playground' in content ? (
+        <Playground {...content.playground} />
+      ) : 'history' in content ? (
+        <HistoryVerdict key={content.drop} {...content.history} />
+      ) : 'scenarios' in content ? (
+        <Catalogue {...content} />
+      ) : (
+        <App key={`${content.visit ?? ''} ${content.record.repro ?? ''}`} {...content} />
+      )}
+    </>
+  );
+}
+
+function takeDroppedFiles(take: (file: File) => void): () => void {
+  const listening = new AbortController();
+  const { signal } = listening;
+  addEventListener('dragover', (event) => event.preventDefault(), { signal });
+  addEventListener(
+    'drop',
+    (event) => {
+      event.preventDefault();
+      const file = event.dataTransfer?.files[0];
+      if (file !== undefined) take(file);
+    },
+    { signal },
+  );
+  return () => listening.abort();
+}

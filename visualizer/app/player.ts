@@ -1,0 +1,138 @@
+import { batch, computed, signal, type ReadonlySignal, type Signal } from '@preact/signals';
+import type { RunModel } from '../../report/model/run-model.js';
+import type { StoryItem } from '../../report/model/story.js';
+import type { ClusterImage } from '../../report/model/node-states.js';
+import { StoryTeller } from '../events/story-player.js';
+
+/** Microseconds of the run in a second before the screen, with the words for it. */
+export const SPEEDS: readonly { readonly rate: number; readonly says: string }[] = [
+  { rate: 2_000, says: '500× slower' },
+  { rate: 5_000, says: '200× slower' },
+  { rate: 10_000, says: '100× slower' },
+  { rate: 20_000, says: '50× slower' },
+  { rate: 50_000, says: '20× slower' },
+  { rate: 100_000, says: '10× slower' },
+  { rate: 250_000, says: '4× slower' },
+  { rate: 1_000_000, says: 'real time' },
+  { rate: 5_000_000, says: '5× faster' },
+  { rate: 30_000_000, says: '30× faster' },
+];
+
+/** In place of an index into `SPEEDS`: quiet stretches pass quickly, and play stops at each line of the story for as long as it takes to read. */
+export const STORY = -1;
+
+/** A message should be seen moving for about this long. */
+const FLIGHT_SECONDS = 0.7;
+/** Where nothing moves, the next event is at most this far away. */
+const QUIET_SECONDS = 0.4;
+
+/** Where we are in the run, and how to get elsewhere. */
+export interface Player {
+  /** Position of the last event that has happened; -1 before the first. */
+  readonly cursor: ReadonlySignal<number>;
+  /** Microseconds; between the cursor's event and the next. */
+  readonly now: ReadonlySignal<number>;
+  readonly image: ReadonlySignal<ClusterImage>;
+  /** The image one event earlier, for what just changed. */
+  readonly before: ReadonlySignal<ClusterImage>;
+  /** The cursor's causal chain, nearest first; empty while playing. */
+  readonly chain: ReadonlySignal<readonly number[]>;
+  readonly playing: Signal<boolean>;
+  /** An index into `SPEEDS`, or `STORY`. */
+  readonly speed: Signal<number>;
+  /** Play stops, once, when this event has happened. */
+  readonly stopsAt: Signal<number | null>;
+  /** The line of the story at which play has stopped. */
+  readonly told: ReadonlySignal<StoryItem | null>;
+  goTo(at: number): void;
+  step(by: number): void;
+  seek(time: number): void;
+  togglePlay(): void;
+  /** Lets this many seconds before the screen pass. */
+  advance(seconds: number): void;
+}
+
+export function createPlayer(model: RunModel): Player {
+  const cursor = signal(-1);
+  const now = signal(0);
+  const playing = signal(false);
+  const speed = signal(STORY);
+  const stopsAt = signal<number | null>(null);
+  const story = new StoryTeller(model, SPEEDS[suitableSpeed(model)]!.rate);
+  const last = model.events.length - 1;
+
+  const goTo = (at: number): void => {
+    const wanted = Math.max(-1, Math.min(last, at));
+    batch(() => {
+      cursor.value = wanted;
+      now.value = model.timeOf(wanted);
+    });
+  };
+  const seek = (time: number): void => {
+    const wanted = Math.max(0, Math.min(model.endTime, time));
+    batch(() => {
+      now.value = wanted;
+      cursor.value = model.lastAt(wanted);
+    });
+  };
+  const pass = (seconds: number): void => {
+    if (speed.value === STORY) {
+      const reached = story.advance(seconds, cursor.value, now.value);
+      if (typeof reached === 'number') seek(reached);
+      else goTo(reached.at);
+      return;
+    }
+    let us = seconds * (SPEEDS[speed.value]?.rate ?? 1);
+    const next = model.timeOf(cursor.value + 1) - now.value;
+    const slowest = (seconds / QUIET_SECONDS) * next;
+    if (slowest > us && !somethingMoves(model, cursor.value)) us = slowest;
+    seek(now.value + us);
+  };
+  return {
+    cursor,
+    now,
+    playing,
+    speed,
+    stopsAt,
+    told: story.told,
+    image: computed(() => model.states.at(cursor.value)),
+    before: computed(() => model.states.at(cursor.value - 1)),
+    chain: computed(() => (playing.value || cursor.value < 0 ? [] : model.chainOf(cursor.value))),
+    goTo,
+    seek,
+    step(by) {
+      playing.value = false;
+      goTo(cursor.value + by);
+    },
+    togglePlay() {
+      if (!playing.value && now.value >= model.endTime) goTo(-1);
+      story.forget();
+      playing.value = !playing.value;
+    },
+    advance(seconds) {
+      const from = cursor.value;
+      pass(seconds);
+      const stop = stopsAt.value;
+      const isThere = stop !== null && from < stop && stop <= cursor.value;
+      if (isThere) {
+        goTo(stop);
+        stopsAt.value = null;
+      }
+      if (isThere || now.value >= model.endTime) playing.value = false;
+    },
+  };
+}
+
+function somethingMoves(model: RunModel, cursor: number): boolean {
+  let moves = false;
+  model.messages.overlapping(cursor, cursor, (leg) => {
+    if (leg.sentAt <= cursor && leg.endedAt > cursor && leg.outcome !== 'open') moves = true;
+  });
+  return moves;
+}
+
+function suitableSpeed(model: RunModel): number {
+  const wanted = model.flightUs / FLIGHT_SECONDS;
+  const index = SPEEDS.findIndex((entry) => entry.rate >= wanted);
+  return index < 0 ? SPEEDS.length - 1 : index;
+}

@@ -1,0 +1,226 @@
+import type { JSX } from 'preact';
+import { useSignal } from '@preact/signals';
+import type { TraceFooter, Violation } from '../../engine/index.js';
+import type { Published } from '../../report/embed/embed-run.js';
+import { describeViolation } from '../../report/model/sentences.js';
+import { ExportMenu } from './export-menu.js';
+import { goTo } from './go-to.js';
+import { SeedGrid } from '../interactive/seed-grid.js';
+import { useRun } from './view-context.js';
+
+/** The address of the page without a run. */
+export const CATALOGUE = '#catalogue';
+
+const VERDICTS: Readonly<Record<TraceFooter['verdict'], { readonly sign: string; readonly says: string }>> = {
+  ok: { sign: '✓', says: 'ok' },
+  violation: { sign: '✗', says: 'violation' },
+  undecided: { sign: '?', says: 'undecided' },
+};
+
+/** What was run, how it ended, and the line that runs it again. */
+export function RunHeader(): JSX.Element {
+  const { model, helpOpen } = useRun();
+  const { header, footer, reproduce } = model.record;
+  return (
+    <header class="run-header">
+      <a href={CATALOGUE} class="brand-link" title="All runs and lessons">
+        <Brand />
+        <span class="visually-hidden">all runs and lessons</span>
+      </a>
+      <div class="run-name">
+        <h1>{header.scenario}</h1>
+        <dl>
+          <Fact name="protocol" value={header.protocol} />
+          <Fact name="seed" value={header.seed} />
+          {header.bug === undefined ? null : <Fact name="bug" value={header.bug} />}
+          {Object.entries(header.settings).map(([key, value]) => (
+            <Fact key={key} name={key} value={value} />
+          ))}
+        </dl>
+      </div>
+      <VerdictBadge />
+      <NotCheckedList />
+      <SeedGrid />
+      <ExportMenu />
+      <div class="run-copy">
+        {footer.digest === '' ? null : (
+          <Copyable label="digest" text={footer.digest} shown={`${footer.digest.slice(0, 12)}…`} />
+        )}
+        {reproduce === undefined ? null : <Copyable label="reproduce" text={reproduce} shown={reproduce} />}
+      </div>
+      <button
+        type="button"
+        class="icon help-button"
+        aria-label="Help: keys and signs"
+        title="Help (?)"
+        onClick={() => (helpOpen.value = true)}
+      >
+        ?
+      </button>
+    </header>
+  );
+}
+
+/** What the run shows, in the words of its scenario. */
+export function About(): JSX.Element | null {
+  const { model } = useRun();
+  const { about } = model.record;
+  if (about === undefined) return null;
+  return (
+    <p class="about">
+      {about.summary} {about.teaches === undefined ? null : <strong>{about.teaches}</strong>}
+      {about.published === undefined ? null : <Source published={about.published} />}
+    </p>
+  );
+}
+
+/** Where the failure was published that the run relives, and what the scenario adds to that. */
+function Source({ published: { source, url, assumed } }: { readonly published: Published }): JSX.Element {
+  return (
+    <>
+      {' '}
+      Published:{' '}
+      <a href={url} target="_blank" rel="noreferrer">
+        {source}
+      </a>
+      . {assumed === undefined ? null : `Assumed: ${assumed}`}
+    </>
+  );
+}
+
+/** Two halves of one circle that no longer meet. */
+export function Brand(): JSX.Element {
+  return (
+    <svg class="brand" viewBox="0 0 40 40" width="38" height="38" role="img" aria-label="splitbrain">
+      <path d="M18 4 A16 16 0 0 0 18 36 L14.5 27 L19 20 L14.5 12 Z" fill="var(--follower)" />
+      <path d="M23 4 A16 16 0 0 1 23 36 L19.5 28 L24 20 L19.5 12.5 Z" fill="var(--leader)" />
+    </svg>
+  );
+}
+
+function Fact(props: { readonly name: string; readonly value: string }): JSX.Element {
+  return (
+    <div class="fact">
+      <dt>{props.name}</dt>
+      <dd>{props.value}</dd>
+    </div>
+  );
+}
+
+function VerdictBadge(): JSX.Element {
+  const { model } = useRun();
+  const { footer, about } = model.record;
+  const verdict = VERDICTS[footer.verdict];
+  const isExpected = footer.verdict === 'violation' && about?.expected === true;
+  const properties = [...new Set(footer.violations.map((violation) => violation.property))];
+  return (
+    <p class={`verdict ${isExpected ? 'expected' : footer.verdict}`} data-testid="verdict">
+      <span class="verdict-sign" aria-hidden="true">
+        {isExpected ? '✓' : verdict.sign}
+      </span>
+      <span>
+        <strong>
+          {verdict.says}
+          {isExpected ? ', as expected' : ''}
+        </strong>
+        {properties.length === 0
+          ? endingWords(footer)
+          : `: ${properties.slice(0, 2).join(', ')}${properties.length > 2 ? ' …' : ''}`}
+      </span>
+    </p>
+  );
+}
+
+function endingWords({ verdict, ending, notChecked = [] }: TraceFooter): string {
+  if (ending !== 'finished' && ending !== 'violation') return ` (${ending.replaceAll('-', ' ')})`;
+  return verdict === 'ok' && notChecked.length === 0 ? ': every property held' : '';
+}
+
+/** The checks that a run without a violation says nothing about. */
+function NotCheckedList(): JSX.Element | null {
+  const { verdict, notChecked = [] } = useRun().model.record.footer;
+  if (verdict === 'violation' || notChecked.length === 0) return null;
+  return (
+    <details class="not-checked" data-testid="not-checked">
+      <summary>{notChecked.length} not checked</summary>
+      <ul>
+        {notChecked.map(({ check, reason }) => (
+          <li key={check}>
+            <strong>{check}</strong>: {reason}
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+function Copyable(props: { readonly label: string; readonly text: string; readonly shown: string }): JSX.Element {
+  const copied = useSignal(false);
+  const copy = async (): Promise<void> => {
+    await copyText(props.text);
+    copied.value = true;
+    setTimeout(() => (copied.value = false), 1_500);
+  };
+  return (
+    <div class="copyable">
+      <span class="copy-label">{props.label}</span>
+      <code title={props.text}>{props.shown}</code>
+      <button
+        type="button"
+        aria-label={`Copy the ${props.label === 'digest' ? 'digest' : 'command that reproduces this run'}`}
+        onClick={() => void copy()}
+      >
+        {copied.value ? 'copied' : 'copy'}
+      </button>
+    </div>
+  );
+}
+
+/** Pages opened from a file may not use the clipboard's own interface everywhere. */
+async function copyText(text: string): Promise<void> {
+  try {
+    await navigator.clipboard.writeText(text);
+  } catch {
+    const field = document.createElement('textarea');
+    field.value = text;
+    document.body.append(field);
+    field.select();
+    document.execCommand('copy');
+    field.remove();
+  }
+}
+
+/** The violations in full sentences, each with the way to where it was noticed. */
+export function Violations(): JSX.Element | null {
+  const { model } = useRun();
+  const { violations } = model.record.footer;
+  if (violations.length === 0) return null;
+  return (
+    <ul class="violations" aria-label="Violations">
+      {violations.slice(0, 3).map((violation, index) => (
+        <ViolationLine key={index} violation={violation} />
+      ))}
+      {violations.length > 3 ? <li>and {violations.length - 3} more, in the story</li> : null}
+    </ul>
+  );
+}
+
+function ViolationLine(props: { readonly violation: Violation }): JSX.Element {
+  const view = useRun();
+  const { violation } = props;
+  const place = view.model.placeOf(violation);
+  return (
+    <li>
+      <span aria-hidden="true" class="sign">
+        ✗
+      </span>
+      <span>
+        <strong>{violation.property}</strong>
+        {describeViolation(violation).slice(violation.property.length)}
+      </span>
+      <button type="button" onClick={() => goTo(view, place)}>
+        show where
+      </button>
+    </li>
+  );
+}

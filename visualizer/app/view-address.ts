@@ -1,0 +1,85 @@
+import { effect } from '@preact/signals';
+import { formatDuration } from '../../engine/index.js';
+import { writeAddress, type AddressedView } from '../source/address.js';
+import { stateViews } from '../state/state-views.js';
+import { isTheatre } from './presentation-mode.js';
+import type { ViewContext } from './view-context.js';
+
+/** Browsers take only so many changes of an address. */
+const ADDRESS_MS = 400;
+
+/** Writes the run and the view into the address, so that a link opens them again. */
+export function keepAddress(view: ViewContext): () => void {
+  const { repro } = view.model.record;
+  if (repro === undefined) return () => {};
+  let timer = 0;
+  const stop = effect(() => {
+    clearTimeout(timer);
+    if (view.player.playing.value) return;
+    const address = { repro, view: addressOf(view) };
+    timer = window.setTimeout(() => history.replaceState(null, '', writeAddress(address)), ADDRESS_MS);
+  });
+  return () => {
+    stop();
+    clearTimeout(timer);
+  };
+}
+
+function addressOf(view: ViewContext): AddressedView {
+  const { model, player, axis } = view;
+  const at = Math.floor(player.now.value);
+  const cursor = player.cursor.value;
+  const [node, message, state] = [view.pinnedNode.value, view.pinnedMessage.value, view.stateView.value];
+  const switches = { heartbeats: !view.foldsHeartbeats.value, cones: view.showsCones.value, theatre: isTheatre.value };
+  const show = Object.entries(switches).flatMap(([name, isOn]) => (isOn ? [name] : []));
+  return {
+    at,
+    ...(cursor === model.lastAt(at) ? {} : { event: model.events[cursor]?.id ?? 0 }),
+    ...(node === null || !model.nodes.includes(node) ? {} : { node }),
+    ...(message === null ? {} : { message }),
+    axis: axis.mode.value,
+    from: Math.round(axis.from.value),
+    to: Math.round(axis.to.value),
+    ...(state === stateViews(model)[0] ? {} : { state }),
+    ...(show.length === 0 ? {} : { show: show.join() }),
+  };
+}
+
+/** Shows a run as an address says. @returns what the address names and the run does not have, a sentence each */
+export function openAddress(view: ViewContext, asked: AddressedView): readonly string[] {
+  const missing = [...goToPlace(view, asked), ...select(view, asked)];
+  const { from, to, axis, state, show = '' } = asked;
+  if (axis === 'time' || axis === 'steps') view.axis.setMode(axis);
+  if (from !== undefined && to !== undefined) view.axis.show(from, to);
+  else view.axis.reveal(view.axis.ofTime(view.player.now.peek()));
+  const switches = show.split(',');
+  view.foldsHeartbeats.value = !switches.includes('heartbeats');
+  view.showsCones.value = switches.includes('cones');
+  if (switches.includes('theatre')) isTheatre.value = true;
+  if (state !== undefined && stateViews(view.model).includes(state)) view.stateView.value = state;
+  else if (state !== undefined) missing.push(`the view ${state} of states, which this run does not have`);
+  return missing.map((what) => `the address names ${what}`);
+}
+
+function goToPlace({ model, player }: ViewContext, { at, event }: AddressedView): readonly string[] {
+  if (at !== undefined) player.seek(at);
+  if (at !== undefined && at > model.endTime)
+    return [`an instant ${formatDuration(at)} into the run, which is over after ${formatDuration(model.endTime)}`];
+  if (event === undefined) return [];
+  const position = event === 0 ? -1 : model.positionOf(event);
+  if (position === undefined) return [`event ${event}, which this run does not have`];
+  if (at !== undefined && model.timeOf(position) !== at)
+    return [`event ${event} at ${formatDuration(at)}, and in this run it happens at another time`];
+  player.goTo(position);
+  return [];
+}
+
+function select({ model, pinnedNode, pinnedMessage }: ViewContext, { node, message }: AddressedView): string[] {
+  const missing: string[] = [];
+  if (node !== undefined && model.nodes.includes(node)) pinnedNode.value = node;
+  else if (node !== undefined) missing.push(`node ${node}, which this run does not have`);
+  if (message === undefined) return missing;
+  if (model.messages.begunBy.has(model.positionOf(message) ?? -1)) pinnedMessage.value = message;
+  else missing.push(`the message of event ${message}, and in this run that event sends none`);
+  return missing;
+}

@@ -1,0 +1,241 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { useSignal } from '@preact/signals';
+import { activeAt, type FaultBand } from '../../report/model/faults.js';
+import type { NodeImage } from '../../report/model/node-states.js';
+import {
+  CLUSTER_HEIGHT,
+  CLUSTER_WIDTH,
+  convexHull,
+  placeAll,
+  SMALL_RADIUS_MAX,
+  type Place,
+  type Point,
+} from './cluster-layout.js';
+import { ByHand } from '../interactive/manual-controls.js';
+import { carrying } from './drag-node.js';
+import { CutLine } from './partition-line.js';
+import { Shape } from './shapes.js';
+import { lostLately, Traffic } from './traffic.js';
+import { useRun } from '../app/view-context.js';
+
+const LOSSES_TOLD_MAX = 2;
+/** Of smaller nodes only the one of the event and the selected one have their names. */
+const NAMED_RADIUS_MIN = 9;
+
+/** Who is there, in which role, and what travels between them at this instant. */
+export function Cluster(): JSX.Element {
+  const { model, player } = useRun();
+  const places = useMemo(() => placeAll(model.nodes, model.clients), [model]);
+  const cursor = player.cursor.value;
+  const faults = activeAt(model.faults, cursor);
+  return (
+    <section class="panel cluster" aria-labelledby="cluster-title">
+      <header class="panel-head">
+        <h2 id="cluster-title">Cluster</h2>
+        <RoleLegend />
+      </header>
+      <svg
+        viewBox={`0 0 ${CLUSTER_WIDTH} ${CLUSTER_HEIGHT}`}
+        role="group"
+        aria-label="The nodes and what travels between them"
+      >
+        <CutLine places={places} />
+        <Partitions faults={faults} places={places} />
+        {model.clients.map((client) => (
+          <ClientDot key={client} name={client} place={places.get(client)} />
+        ))}
+        {model.nodes.map((node) => (
+          <NodeBadge
+            key={node}
+            name={node}
+            place={places.get(node)}
+            image={player.image.value.get(node)}
+            touched={model.events[cursor]?.node === node}
+            troubled={faults.some((fault) => fault.groups.length === 0 && fault.nodes.includes(node))}
+          />
+        ))}
+        <Traffic places={places} />
+      </svg>
+      <Caption faults={faults} />
+      <ByHand />
+    </section>
+  );
+}
+
+function RoleLegend(): JSX.Element {
+  const { model } = useRun();
+  return (
+    <ul class="legend" aria-label="Roles">
+      {[...model.roles].slice(0, 5).map(([name, style]) => (
+        <li key={name}>
+          <svg viewBox="-10 -10 20 20" width="15" height="15" aria-hidden="true">
+            <Shape shape={style.shape} radius={7.5} style={`fill: var(${style.colour})`} />
+          </svg>
+          {name}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Partitions(props: {
+  readonly faults: readonly FaultBand[];
+  readonly places: ReadonlyMap<string, Place>;
+}): JSX.Element {
+  return (
+    <g aria-hidden="true">
+      {props.faults.flatMap((fault) =>
+        fault.groups.map((group, index) => {
+          const members = group.map((node) => props.places.get(node)).filter((place) => place !== undefined);
+          const path = `${convexHull(members)
+            .map((point, at) => `${at === 0 ? 'M' : 'L'}${point.x.toFixed(1)},${point.y.toFixed(1)}`)
+            .join(' ')} Z`;
+          const width = 2 * (members[0]?.radius ?? 20) + 30;
+          return (
+            <g key={`${fault.fault}/${index}`} class={`halo halo-${index % 3}`}>
+              <path d={path} stroke-width={width + 5} class="halo-edge" />
+              <path d={path} stroke-width={width} class="halo-body" />
+            </g>
+          );
+        }),
+      )}
+    </g>
+  );
+}
+
+/** The faults at this instant, and why messages were lost just now. */
+function Caption(props: { readonly faults: readonly FaultBand[] }): JSX.Element {
+  const { model, player } = useRun();
+  const losses = lostLately(model, player.cursor.value, player.now.value).slice(0, LOSSES_TOLD_MAX);
+  const told = player.told.value;
+  if (told !== null) return <p class={`told ${told.kind}`}>{told.text}</p>;
+  return (
+    <ul class="caption" aria-label="Faults and losses at this instant">
+      {props.faults.length + losses.length === 0 ? <li class="none">no fault at this instant</li> : null}
+      {props.faults.slice(0, 4).map((fault) => (
+        <li key={fault.fault}>
+          <span aria-hidden="true">⚡</span> {fault.says}
+        </li>
+      ))}
+      {losses.map((leg) => (
+        <li key={`${leg.msg}/${leg.sentAt}`}>
+          <span class="cross" aria-hidden="true">
+            ✕
+          </span>{' '}
+          {leg.type} {leg.from} → {leg.to} lost
+          {leg.why === null || leg.why === 'lost' ? ` at ${leg.lostAt ?? 'delivery'}` : `: ${leg.why}`}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+interface NodeBadgeProps {
+  readonly name: string;
+  readonly place: Place | undefined;
+  readonly image: NodeImage | undefined;
+  readonly touched: boolean;
+  readonly troubled: boolean;
+}
+
+function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
+  const view = useRun();
+  const { model, pinnedNode, pinnedMessage } = view;
+  const { name, place, image, touched, troubled } = props;
+  const carried = useSignal<Point | null>(null);
+  const hand = useMemo(
+    () => (view.live === null || place === undefined ? {} : carrying(view, name, place, carried)),
+    [view, name, place],
+  );
+  if (place === undefined) return null;
+  const { x, y } = carried.value ?? place;
+  const status = image?.status ?? 'unstarted';
+  const role = image?.role ?? null;
+  const style = role === null ? undefined : model.roles.get(role.name);
+  const up = status === 'up' || status === 'paused';
+  const small = place.radius <= SMALL_RADIUS_MAX;
+  const words = status === 'down' ? 'down' : status === 'unstarted' ? 'not started' : (role?.name ?? 'up');
+  // A ballot that there is not yet has no number.
+  const term = role?.term === undefined || !up || !/\d/.test(String(role.term)) ? '' : `${model.termName} ${role.term}`;
+  const choose = (): void => {
+    pinnedNode.value = name;
+    pinnedMessage.value = null;
+  };
+  return (
+    <g
+      class={`node ${up ? 'is-up' : 'is-down'} ${touched ? 'is-touched' : ''}`}
+      transform={`translate(${x.toFixed(1)} ${y.toFixed(1)})`}
+      role="button"
+      // Preact writes names of attributes in SVG as they are, and browsers know only this one.
+      tabindex={0}
+      aria-label={`${name}: ${words}${term === '' ? '' : `, ${term}`}${status === 'paused' ? ', paused' : ''}. Show its state.`}
+      onClick={choose}
+      // As after a click on a button, the space bar plays.
+      onMouseUp={(event) => event.currentTarget.blur()}
+      {...hand}
+      onKeyDown={(event) => {
+        if (event.key !== 'Enter' && event.key !== ' ') return;
+        event.preventDefault();
+        event.stopPropagation();
+        choose();
+      }}
+    >
+      {touched ? <Shape shape={style?.shape ?? 'circle'} radius={place.radius + 6} class="touch-ring" /> : null}
+      {troubled ? <circle r={place.radius + (small ? 4 : 10)} class="trouble-ring" /> : null}
+      <Shape
+        shape={up ? (style?.shape ?? 'circle') : 'circle'}
+        radius={place.radius}
+        class="node-body"
+        style={up ? `fill: var(${style?.colour ?? '--follower'})` : ''}
+      />
+      {style?.leads === true && up ? <Shape shape="hexagon" radius={place.radius - 5} class="leader-line" /> : null}
+      {place.radius < NAMED_RADIUS_MIN && !touched && pinnedNode.value !== name ? null : (
+        <NodeName name={name} radius={place.radius} y={term === '' ? 6 : 0} />
+      )}
+      {small || term === '' ? null : (
+        <text class="node-term" y={15}>
+          {model.termName[0]}
+          {role?.term}
+        </text>
+      )}
+      {status !== 'down' ? null : (
+        <path class="down-cross" d="M-12,-12 L12,12 M12,-12 L-12,12" transform={`scale(${place.radius / 20})`} />
+      )}
+      {status === 'paused' ? <path class="pause-bars" d="M-5,-24 V-14 M5,-24 V-14" /> : null}
+      {small ? null : (
+        <text class="node-role" y={place.radius + 19}>
+          {status === 'paused' ? `${words}, paused` : words}
+        </text>
+      )}
+    </g>
+  );
+}
+
+/** @param props.y where there is room for more than the name */
+function NodeName({ name, radius, y }: Record<'radius' | 'y', number> & { readonly name: string }): JSX.Element {
+  const isSmall = radius <= SMALL_RADIUS_MAX;
+  const size = isSmall ? `font-size: ${Math.max(11, 0.95 * radius).toFixed(1)}px` : '';
+  return (
+    <text class="node-name" y={isSmall ? 0.35 * radius : y} style={size}>
+      {name}
+    </text>
+  );
+}
+
+function ClientDot(props: { readonly name: string; readonly place: Place | undefined }): JSX.Element | null {
+  const { place, name } = props;
+  if (place === undefined) return null;
+  return (
+    <g class="client" transform={`translate(${place.x.toFixed(1)} ${place.y.toFixed(1)})`}>
+      <rect
+        x={-place.radius - 3}
+        y={-place.radius + 1}
+        width={2 * place.radius + 6}
+        height={2 * place.radius - 2}
+        rx="5"
+      />
+      <text y="4.5">{name}</text>
+    </g>
+  );
+}

@@ -1,0 +1,74 @@
+import type { TargetedEvent } from 'preact';
+import type { Signal } from '@preact/signals';
+import { activeAt } from '../../report/model/faults.js';
+import { placeAll, type Place, type Point } from './cluster-layout.js';
+import { pointOf } from './partition-line.js';
+import { doNow } from '../interactive/manual-actions.js';
+import type { ViewContext } from '../app/view-context.js';
+
+/** A node that was moved less was clicked. */
+const CLICK_SLACK = 12;
+/** So far from its place, a node has left the others. */
+const AWAY = 55;
+
+type PointerOnNode = TargetedEvent<SVGGElement, PointerEvent>;
+
+interface Handlers {
+  onPointerDown(event: PointerOnNode): void;
+  onPointerMove(event: PointerOnNode): void;
+  onPointerUp(): void;
+  onPointerCancel(): void;
+  onClickCapture(event: Event): void;
+}
+
+/** Lets a node be carried to another group of a partition; without a partition it is cut off. */
+export function carrying(view: ViewContext, node: string, place: Place, carried: Signal<Point | null>): Handlers {
+  const distance = ({ x, y }: Point): number => Math.hypot(x - place.x, y - place.y);
+  let isHeld = false;
+  let wasCarried = false;
+  return {
+    onPointerDown(event) {
+      event.currentTarget.setPointerCapture(event.pointerId);
+      isHeld = true;
+    },
+    onPointerMove(event) {
+      const point = pointOf(event);
+      if (isHeld && (carried.value !== null || distance(point) > CLICK_SLACK)) carried.value = point;
+    },
+    onPointerUp() {
+      const point = carried.value;
+      isHeld = false;
+      carried.value = null;
+      wasCarried = point !== null;
+      if (point !== null && distance(point) > AWAY) regroup(view, node, point);
+    },
+    onPointerCancel() {
+      isHeld = false;
+      carried.value = null;
+    },
+    onClickCapture(event) {
+      if (wasCarried) event.stopPropagation();
+      wasCarried = false;
+    },
+  };
+}
+
+function regroup(view: ViewContext, node: string, to: Point): void {
+  const { model, player } = view;
+  const cut = activeAt(model.faults, player.cursor.value).findLast(({ groups }) => groups.length > 0);
+  if (cut === undefined) return doNow(view, { do: 'partition', shape: { isolate: node } });
+  const places = placeAll(model.nodes, model.clients);
+  const others = model.nodes.filter((other) => other !== node);
+  const nearest = others.reduce((best, other) => (apart(places, other, to) < apart(places, best, to) ? other : best));
+  const groups = cut.groups
+    .map((group) => [...group.filter((other) => other !== node), ...(group.includes(nearest) ? [node] : [])])
+    .filter((group) => group.length > 0);
+  const heal = { do: 'heal' } as const;
+  if (groups.length < 2) doNow(view, heal);
+  else doNow(view, heal, { do: 'partition', shape: { groups } });
+}
+
+function apart(places: ReadonlyMap<string, Place>, node: string, { x, y }: Point): number {
+  const place = places.get(node)!;
+  return Math.hypot(place.x - x, place.y - y);
+}

@@ -1,0 +1,58 @@
+import type { Signal } from '@preact/signals';
+import type { MessageLeg } from '../../report/model/messages.js';
+import type { Axis } from '../canvas/axis.js';
+import { senderOf } from '../interactive/manual-actions.js';
+import { legSegment, type Geometry } from '../space-time/space-time-geometry.js';
+import type { Hit } from '../space-time/space-time-overlay.js';
+import type { Theme } from '../app/theme.js';
+import type { ViewContext } from '../app/view-context.js';
+
+/** A message whose head is being dragged to another time of arrival. */
+export interface HeldMessage {
+  readonly leg: MessageLeg;
+  /** Pixels. */
+  readonly x: number;
+}
+
+/** So close to its head, in pixels, a message is taken hold of. */
+const REACH = 9;
+
+/** Takes hold of a message by its head. When it is let go, the message arrives at that time, and the run goes on from there. */
+export function holdMessage(
+  { model, axis, live, player }: ViewContext,
+  geometry: Geometry,
+  hit: Hit | null,
+  x: number,
+  y: number,
+  held: Signal<HeldMessage | null>,
+): ((x: number, isOver: boolean) => void) | null {
+  const leg = hit?.leg ?? (hit === null ? undefined : model.messages.endedBy.get(hit.at));
+  const segment = leg === undefined ? undefined : legSegment(geometry, axis, leg);
+  if (live === null || leg === undefined || segment === undefined) return null;
+  if (leg.outcome !== 'delivered' || Math.hypot(segment.x1 - x, segment.y1 - y) > REACH) return null;
+  const begun = model.events[leg.sentAt]!;
+  return (to, isOver) => {
+    held.value = isOver ? null : { leg, x: Math.max(segment.x0, to) };
+    if (!isOver) return;
+    player.playing.value = false;
+    const until = Math.max(begun.time, Math.round(axis.toTime(geometry.coordinate(to))));
+    void live.change({ event: begun.id }, [{ do: 'delay', sentBy: senderOf(model, leg).id, until }]);
+  };
+}
+
+export function drawHeld(
+  context: CanvasRenderingContext2D,
+  axis: Axis,
+  geometry: Geometry,
+  theme: Theme,
+  { leg, x }: HeldMessage,
+): void {
+  const segment = legSegment(geometry, axis, leg);
+  if (segment === undefined) return;
+  context.strokeStyle = theme['--accent'];
+  context.lineWidth = 3;
+  context.beginPath();
+  context.moveTo(segment.x0, segment.y0);
+  context.lineTo(x, segment.y1);
+  context.stroke();
+}

@@ -1,0 +1,71 @@
+import type { JSX, TargetedEvent } from 'preact';
+import { useSignal } from '@preact/signals';
+import { CLUSTER_HEIGHT, CLUSTER_WIDTH, type Place, type Point } from './cluster-layout.js';
+import { doNow } from '../interactive/manual-actions.js';
+import { useRun } from '../app/view-context.js';
+
+/** A shorter line was a click. */
+const SHORTEST = 30;
+
+interface Line {
+  readonly from: Point;
+  readonly to: Point;
+}
+
+/** The ground of the cluster. A line that is drawn on it cuts the network: the nodes on its two sides no longer reach each other. */
+export function CutLine(props: { readonly places: ReadonlyMap<string, Place> }): JSX.Element | null {
+  const view = useRun();
+  const line = useSignal<Line | null>(null);
+  if (view.live === null) return null;
+  const cut = (): void => {
+    const drawn = line.value;
+    line.value = null;
+    if (drawn === null || Math.hypot(drawn.to.x - drawn.from.x, drawn.to.y - drawn.from.y) < SHORTEST) return;
+    const groups = sidesOf(drawn, view.model.nodes, props.places);
+    if (groups.every((group) => group.length > 0)) doNow(view, { do: 'partition', shape: { groups } });
+  };
+  return (
+    <g class="cut">
+      <rect
+        width={CLUSTER_WIDTH}
+        height={CLUSTER_HEIGHT}
+        onPointerDown={(event) => {
+          event.currentTarget.setPointerCapture(event.pointerId);
+          const from = pointOf(event);
+          line.value = { from, to: from };
+        }}
+        onPointerMove={(event) => {
+          if (line.value !== null) line.value = { ...line.value, to: pointOf(event) };
+        }}
+        onPointerUp={cut}
+        onPointerCancel={() => (line.value = null)}
+      />
+      {line.value === null ? null : (
+        <line x1={line.value.from.x} y1={line.value.from.y} x2={line.value.to.x} y2={line.value.to.y} />
+      )}
+    </g>
+  );
+}
+
+/** Where the pointer is, in the units of the picture. */
+export function pointOf({ currentTarget, clientX, clientY }: TargetedEvent<SVGGraphicsElement, PointerEvent>): Point {
+  const picture = currentTarget.ownerSVGElement!;
+  const { x, y } = new DOMPoint(clientX, clientY).matrixTransform(picture.getScreenCTM()!.inverse());
+  return { x, y };
+}
+
+/** The nodes on either side of the line, as if it went on for ever. */
+export function sidesOf(
+  { from, to }: Line,
+  nodes: readonly string[],
+  places: ReadonlyMap<string, Place>,
+): readonly [string[], string[]] {
+  const sides: [string[], string[]] = [[], []];
+  for (const node of nodes) {
+    const place = places.get(node);
+    if (place === undefined) continue;
+    const isLeft = (to.x - from.x) * (place.y - from.y) - (to.y - from.y) * (place.x - from.x) < 0;
+    sides[isLeft ? 0 : 1].push(node);
+  }
+  return sides;
+}

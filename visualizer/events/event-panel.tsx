@@ -1,0 +1,114 @@
+import type { JSX } from 'preact';
+import { refusalBehind } from '../../report/model/refusals.js';
+import { describeEvent } from '../../report/model/sentences.js';
+import { clockText, secondsText } from '../canvas/time-ticks.js';
+import { goTo } from '../app/go-to.js';
+import { PlainTree } from '../state/plain-tree.js';
+import { SearchBox } from '../app/search-box.js';
+import { useOfRun, useRun } from '../app/view-context.js';
+
+const NO_PATHS: ReadonlySet<string> = new Set();
+/** The rest of a long chain is behind a button. */
+const LINKS_MAX = 12;
+
+/** The event at the cursor, and why it happened. */
+export function EventPanel(): JSX.Element {
+  const { model, player } = useRun();
+  const event = model.events[player.cursor.value];
+  // A message's content is written where it is sent.
+  const sent = event?.msg === undefined ? undefined : model.messages.sends.get(event.msg);
+  const refusal = event === undefined ? null : refusalBehind(model.events, event, model.positionOf);
+  const content = event?.body ?? (sent === undefined ? undefined : model.events[sent]?.body);
+  return (
+    <section class="panel event" aria-labelledby="event-title">
+      <header class="panel-head">
+        <h2 id="event-title">This event</h2>
+        {event === undefined ? null : (
+          <span class="quiet">
+            #{event.id} · {clockText(event.time)}
+          </span>
+        )}
+      </header>
+      <SearchBox />
+      <div class="scroll-y" tabIndex={0} role="group" aria-label="The event and what led to it">
+        {event === undefined ? (
+          <p class="quiet">Nothing has happened yet. Press → for the first event, or space to play.</p>
+        ) : (
+          <>
+            <p class="event-sentence" data-testid="event-sentence">
+              {describeEvent(event)}
+            </p>
+            {refusal === null ? null : (
+              <p class="why-not" data-testid="why-not">
+                <strong>Why not?</strong> {refusal}
+              </p>
+            )}
+            {content === undefined || content === null ? null : (
+              <div class="event-body">
+                <PlainTree value={content} name="content" path="" changed={NO_PATHS} open />
+              </div>
+            )}
+            <Why />
+          </>
+        )}
+      </div>
+    </section>
+  );
+}
+
+function Why(): JSX.Element {
+  const view = useRun();
+  const { model, player } = view;
+  const links = useOfRun(() => player.chain.value.slice(1));
+  if (player.playing.value) return <p class="quiet">Pause to see what led here.</p>;
+  const all = links.value;
+  if (all.length === 0)
+    return <p class="quiet">Nothing in the run led to this: it was planned, done by hand, or begins the run.</p>;
+  const first = all.at(-1);
+  const told = withoutRepeats(all, (at) => describeEvent(model.events[at]!));
+  const shown = told.slice(0, LINKS_MAX);
+  return (
+    <div class="why">
+      <h3>Why</h3>
+      <ol>
+        {shown.map(({ at, times }) => {
+          const event = model.events[at];
+          return event === undefined ? null : (
+            <li key={at}>
+              <button type="button" class="link-row" onClick={() => goTo(view, at)}>
+                <span class="arrow" aria-hidden="true">
+                  ↑
+                </span>
+                <span class="grow">
+                  because {describeEvent(event)}
+                  {times > 1 ? `, ${times} times in a row` : ''}
+                </span>
+                <time>{secondsText(event.time)}</time>
+              </button>
+            </li>
+          );
+        })}
+      </ol>
+      {told.length > LINKS_MAX && first !== undefined ? (
+        <button type="button" class="link-row" onClick={() => goTo(view, first)}>
+          … {told.length - LINKS_MAX} further links; go to the first
+        </button>
+      ) : null}
+    </div>
+  );
+}
+
+/** A timer that set itself again and again is one link. */
+function withoutRepeats(
+  chain: readonly number[],
+  textOf: (at: number) => string,
+): readonly { readonly at: number; readonly times: number }[] {
+  const links: { at: number; times: number; text: string }[] = [];
+  for (const at of chain) {
+    const text = textOf(at);
+    const last = links.at(-1);
+    if (last?.text === text) last.times += 1;
+    else links.push({ at, times: 1, text });
+  }
+  return links;
+}

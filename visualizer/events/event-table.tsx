@@ -1,0 +1,42 @@
+import type { JSX } from 'preact';
+import { describeEvent } from '../../report/model/sentences.js';
+import { goTo } from '../app/go-to.js';
+import { secondsText } from '../canvas/time-ticks.js';
+import { useRun } from '../app/view-context.js';
+
+const AROUND = 12;
+
+/** The events around the cursor as a table, for those who cannot see the diagrams. */
+export function EventTable(): JSX.Element {
+  const view = useRun();
+  const { model, player } = view;
+  const cursor = player.cursor.value;
+  const first = Math.max(0, cursor - AROUND);
+  const events = player.playing.value ? [] : model.events.slice(first, cursor + AROUND + 1);
+  return (
+    <section class="visually-hidden" aria-label="Events near the cursor, as a table">
+      <table>
+        <thead>
+          <tr>
+            <th>number</th>
+            <th>time</th>
+            <th>event</th>
+          </tr>
+        </thead>
+        <tbody>
+          {events.map((event, index) => (
+            <tr key={event.id} aria-current={first + index === cursor ? 'true' : undefined}>
+              <td>{event.id}</td>
+              <td>{secondsText(event.time)}</td>
+              <td>
+                <button type="button" tabIndex={-1} onClick={() => goTo(view, first + index)}>
+                  {describeEvent(event)}
+                </button>
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}

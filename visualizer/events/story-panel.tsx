@@ -1,0 +1,121 @@
+import type { JSX } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import { useSignal } from '@preact/signals';
+import { nodesTogether, type StoryItem, type StoryKind } from '../../report/model/story.js';
+import { goTo } from '../app/go-to.js';
+import { secondsText } from '../canvas/time-ticks.js';
+import { useOfRun, useRun } from '../app/view-context.js';
+
+const KINDS: readonly { readonly kind: StoryKind; readonly says: string; readonly sign: string }[] = [
+  { kind: 'published', says: 'published', sign: '❝' },
+  { kind: 'fault', says: 'faults', sign: '⚡' },
+  { kind: 'role', says: 'roles', sign: '◆' },
+  { kind: 'mark', says: 'marks', sign: '⚑' },
+  { kind: 'violation', says: 'violations', sign: '✗' },
+];
+
+/** So many lines at once; a longer story shows those around the cursor. */
+const LINES_MAX = 120;
+
+/** The run as a person would tell it. */
+export function StoryPanel(): JSX.Element {
+  const { model, player } = useRun();
+  const hidden = useSignal<ReadonlySet<StoryKind>>(new Set());
+  const items = useOfRun(() => nodesTogether(model.story.filter((item) => !hidden.value.has(item.kind))));
+  const here = useOfRun(() => items.value.findLastIndex((item) => item.at <= player.cursor.value));
+  const start = Math.max(0, Math.min(items.value.length - LINES_MAX, here.value - LINES_MAX / 2));
+  const shown = items.value.slice(start, start + LINES_MAX);
+  const list = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const box = list.current!;
+    const reveal = (): void => revealLine(box, box.querySelector('[aria-current]'));
+    reveal();
+    const resized = new ResizeObserver(reveal);
+    resized.observe(box);
+    return () => resized.disconnect();
+  }, [here.value, items.value]);
+  const toggle = (kind: StoryKind): void => {
+    const next = new Set(hidden.value);
+    if (!next.delete(kind)) next.add(kind);
+    hidden.value = next;
+  };
+  return (
+    <section class="panel story" aria-labelledby="story-title">
+      <header class="panel-head">
+        <h2 id="story-title">Story</h2>
+        <div class="chips" role="group" aria-label="Show">
+          {KINDS.filter(({ kind }) => kind !== 'published' || model.record.about?.published !== undefined).map(
+            ({ kind, says }) => (
+              <button
+                type="button"
+                key={kind}
+                class="chip"
+                aria-pressed={!hidden.value.has(kind)}
+                onClick={() => toggle(kind)}
+              >
+                {says}
+              </button>
+            ),
+          )}
+        </div>
+      </header>
+      <div class="scroll-y" ref={list} tabIndex={0} role="group" aria-label="What happened, in order">
+        {shown.length === 0 ? (
+          <p class="quiet">Nothing to tell: no faults, changes of role, marks or violations.</p>
+        ) : null}
+        {start > 0 ? <p class="quiet">… {start} earlier</p> : null}
+        <ol class="story-list">
+          {shown.map((item, index) => (
+            <StoryLine
+              key={start + index}
+              item={item}
+              current={start + index === here.value}
+              future={item.at > player.cursor.value}
+            />
+          ))}
+        </ol>
+        {start + shown.length < items.value.length ? (
+          <p class="quiet">… {items.value.length - start - shown.length} later</p>
+        ) : null}
+      </div>
+    </section>
+  );
+}
+
+function revealLine(list: HTMLElement, line: Element | null): void {
+  if (line === null) return;
+  const [around, { top, bottom }] = [list.getBoundingClientRect(), line.getBoundingClientRect()];
+  // What comes next can be read, too.
+  const ahead = around.height / 3;
+  if (top < around.top) list.scrollTop -= around.top - top + 8;
+  else if (bottom > around.bottom - ahead) list.scrollTop += bottom - around.bottom + ahead;
+}
+
+function StoryLine(props: {
+  readonly item: StoryItem;
+  readonly current: boolean;
+  readonly future: boolean;
+}): JSX.Element {
+  const view = useRun();
+  const { model } = view;
+  const { item, current, future } = props;
+  return (
+    <li>
+      <button
+        type="button"
+        class={`story-line ${item.kind} ${future ? 'future' : ''}`}
+        {...(current ? { 'aria-current': 'step' as const } : {})}
+        onClick={() => goTo(view, item.at)}
+      >
+        <time>{secondsText(model.timeOf(item.at))}</time>
+        <span class="sign" aria-hidden="true">
+          {KINDS.find(({ kind }) => kind === item.kind)?.sign}
+        </span>
+        <span class="grow">
+          {item.text}
+          {item.times > 1 ? ` (${item.times} times)` : ''}
+        </span>
+      </button>
+    </li>
+  );
+}

@@ -1,0 +1,122 @@
+import type { ProcessId } from '../../engine/index.js';
+import { abbreviateOperation, describeOperation, knownAt, type Operation } from '../../report/model/operations.js';
+import type { RunModel } from '../../report/model/run-model.js';
+import type { Axis } from '../canvas/axis.js';
+import { drawOperationBar } from './operation-bar.js';
+import { GUTTER } from '../space-time/space-time-geometry.js';
+import type { Theme } from '../app/theme.js';
+
+export const HISTORY_ROW = 32;
+
+export interface HistoryRow {
+  readonly process: ProcessId;
+  readonly client: string | null;
+  readonly operations: readonly Operation[];
+}
+
+/** One row a process, those of one client together, in the order of their first operation. */
+export function historyRows(operations: readonly Operation[]): readonly HistoryRow[] {
+  const rows = new Map<ProcessId, { process: ProcessId; client: string | null; operations: Operation[] }>();
+  for (const operation of operations) {
+    const row = rows.get(operation.process);
+    if (row === undefined)
+      rows.set(operation.process, { process: operation.process, client: operation.client, operations: [operation] });
+    else row.operations.push(operation);
+  }
+  const clients = [...new Set(operations.map((operation) => operation.client))].sort((a, b) =>
+    (a ?? '') < (b ?? '') ? -1 : 1,
+  );
+  return [...rows.values()].sort((a, b) => clients.indexOf(a.client) - clients.indexOf(b.client));
+}
+
+export interface HistoryFrame {
+  readonly width: number;
+  readonly height: number;
+  /** How far the rows are scrolled, in pixels. */
+  readonly top: number;
+  x(coordinate: number): number;
+}
+
+export function historyFrame(axis: Axis, width: number, height: number, top: number): HistoryFrame {
+  const from = axis.from.value;
+  const scale = (width - GUTTER - 10) / (axis.to.value - from);
+  return { width, height, top, x: (coordinate) => GUTTER + (coordinate - from) * scale };
+}
+
+/** @param until answers that come after this event are not known yet */
+export function drawHistory(
+  context: CanvasRenderingContext2D,
+  model: RunModel,
+  axis: Axis,
+  rows: readonly HistoryRow[],
+  frame: HistoryFrame,
+  theme: Theme,
+  until: number,
+): void {
+  for (const [index, row] of rows.entries()) {
+    const y = index * HISTORY_ROW + HISTORY_ROW / 2 - frame.top;
+    if (y < -HISTORY_ROW || y > frame.height + HISTORY_ROW) continue;
+    context.textBaseline = 'middle';
+    context.textAlign = 'left';
+    context.font = `600 13px ${theme.sans}`;
+    context.fillStyle = theme['--ink'];
+    const name = row.client === null ? `process ${row.process}` : row.client;
+    context.fillText(name, 4, row.client === null ? y : y - 6);
+    if (row.client !== null) {
+      context.font = `11px ${theme.sans}`;
+      context.fillStyle = theme['--ink-2'];
+      context.fillText(`process ${row.process}`, 4, y + 8);
+    }
+    context.fillStyle = theme['--line'];
+    context.fillRect(GUTTER, y + HISTORY_ROW / 2 - 1, frame.width - GUTTER, 1);
+    context.save();
+    context.beginPath();
+    context.rect(GUTTER, 0, frame.width - GUTTER, frame.height);
+    context.clip();
+    drawRow(context, model, axis, row, frame, y, theme, until);
+    context.restore();
+  }
+}
+
+function drawRow(
+  context: CanvasRenderingContext2D,
+  model: RunModel,
+  axis: Axis,
+  row: HistoryRow,
+  frame: HistoryFrame,
+  y: number,
+  theme: Theme,
+  until: number,
+): void {
+  let skippedTo = -Infinity;
+  for (const [index, whole] of row.operations.entries()) {
+    const operation = knownAt(whole, until);
+    const x0 = frame.x(axis.of(operation.beginsAt));
+    const x1 = Math.max(x0 + 2, operation.outcome === 'unknown' ? frame.width : frame.x(axis.of(operation.endsAt)));
+    if (x1 < GUTTER || x0 > frame.width) continue;
+    const isMarked = operation === whole && model.marked.has(operation.invoke);
+    // Zoomed far out, bars closer than a pixel to the last are one.
+    if (!isMarked && x1 < skippedTo + 1) continue;
+    skippedTo = x1;
+    const next = row.operations[index + 1];
+    const room = next === undefined ? frame.width : frame.x(axis.of(next.beginsAt));
+    const texts = (): string[] => [describeOperation(operation), abbreviateOperation(operation)];
+    const extent = { x0, x1, room, y, least: GUTTER, most: frame.width };
+    drawOperationBar(context, { texts, outcome: operation.outcome, isMarked, ...extent }, theme);
+  }
+}
+
+export function operationAt(
+  rows: readonly HistoryRow[],
+  axis: Axis,
+  frame: HistoryFrame,
+  x: number,
+  y: number,
+): Operation | undefined {
+  const row = rows[Math.floor((y + frame.top) / HISTORY_ROW)];
+  return row?.operations.findLast((operation) => {
+    const x0 = frame.x(axis.of(operation.beginsAt));
+    const x1 = operation.outcome === 'unknown' ? frame.width : frame.x(axis.of(operation.endsAt));
+    return x >= x0 - 4 && x <= Math.max(x1, x0) + 4;
+  });
+}

@@ -1,0 +1,84 @@
+import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { useSignal } from '@preact/signals';
+import type { HistoryChoices } from '../live/dropped-history.js';
+import { Brand } from '../app/run-header.js';
+import { saveFile } from '../app/save-file.js';
+
+export interface HistoryVerdictProps extends HistoryChoices {
+  /** The page of the verdict, as `check --html` writes it. */
+  readonly judge: (model: string, level: string) => Promise<string>;
+}
+
+const UNCHOSEN = 'choose …';
+
+type Judged = { readonly page: string } | { readonly problem: string };
+
+/** A history that was dropped on the page: what it is judged by, and the verdict. */
+export function HistoryVerdict({ file, models, levels, judge }: HistoryVerdictProps): JSX.Element {
+  // Adds and reads are those of a set, or of a counter: a guess could blame a history that is right.
+  const offered = models.length > 1 ? [UNCHOSEN, ...models] : models;
+  const model = useSignal(offered[0] ?? '');
+  const level = useSignal(levels[0] ?? '');
+  const judged = useSignal<Judged | null>(null);
+  useEffect(() => {
+    document.title = `${file} · splitbrain`;
+    let isWanted = true;
+    judged.value = null;
+    if (model.value === UNCHOSEN) return;
+    void judge(model.value, level.value)
+      .then(
+        (page): Judged => ({ page }),
+        (error: Error) => ({ problem: error.message }),
+      )
+      .then((found) => isWanted && (judged.value = found));
+    return () => void (isWanted = false);
+  }, [model.value, level.value]);
+  const found = judged.value;
+  return (
+    <main class="history-verdict">
+      <header>
+        <Brand />
+        <h1>{file}</h1>
+        <Choice says="model" among={offered} chosen={model} />
+        <Choice says="level" among={levels} chosen={level} />
+        {found !== null && 'page' in found ? (
+          <button type="button" onClick={() => saveFile(`${file}.html`, new Blob([found.page], { type: 'text/html' }))}>
+            save the verdict
+          </button>
+        ) : null}
+      </header>
+      {found === null ? (
+        <p role="status">
+          {model.value === UNCHOSEN ? 'Several models take these operations: which one is meant?' : 'judging …'}
+        </p>
+      ) : 'page' in found ? (
+        <iframe title="The verdict" sandbox="allow-scripts" srcdoc={found.page} />
+      ) : (
+        <p role="alert" class="bad-text">
+          {found.problem}
+        </p>
+      )}
+    </main>
+  );
+}
+
+interface ChoiceProps {
+  readonly says: string;
+  readonly among: readonly string[];
+  readonly chosen: { value: string };
+}
+
+function Choice({ says, among, chosen }: ChoiceProps): JSX.Element | null {
+  if (among.length === 0) return null;
+  return (
+    <label>
+      {says}{' '}
+      <select value={chosen.value} onChange={({ currentTarget }) => (chosen.value = currentTarget.value)}>
+        {among.map((name) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+    </label>
+  );
+}

@@ -1,0 +1,94 @@
+import type { Operation } from '../../report/model/operations.js';
+import type { ColourName, Theme } from '../app/theme.js';
+import { shortened, widthOf } from '../canvas/text-width.js';
+
+export const OPERATION_BAR = 20;
+/** Narrower bars have no ends of their own: side by side, these would be all that is seen. */
+const WIDE = 8;
+/** A part of a text needs so much room to say anything. */
+const PART_MIN = 40;
+/** No text is narrower, in pixels. To put operations into words that have no room would be most of the work of a frame. */
+const TEXT_MIN = 16;
+
+/** Of bars, and of what clients do in the diagram of messages. */
+export const OUTCOME_COLOURS: Readonly<Record<Operation['outcome'], ColourName>> = {
+  ok: '--ok',
+  fail: '--fail',
+  unknown: '--unknown',
+};
+
+export interface OperationBar {
+  /** What it says: the first of these that has room. */
+  readonly texts: () => readonly string[];
+  readonly outcome: Operation['outcome'];
+  /** Fits nowhere. */
+  readonly isMarked: boolean;
+  readonly x0: number;
+  readonly x1: number;
+  /** The next bar of its row begins here, or the drawing ends. */
+  readonly room: number;
+  /** The middle. */
+  readonly y: number;
+  /** Between these, it is seen. */
+  readonly least: number;
+  readonly most: number;
+}
+
+/** What a client asked, from call to answer; open on the right where it was not answered. */
+export function drawOperationBar(context: CanvasRenderingContext2D, bar: OperationBar, theme: Theme): void {
+  const { outcome, isMarked, x0, x1, room, y } = bar;
+  const alpha = context.globalAlpha;
+  const isNarrow = x1 - x0 < WIDE && !isMarked;
+  context.fillStyle = context.strokeStyle = theme[isMarked ? '--bad' : OUTCOME_COLOURS[outcome]];
+  context.globalAlpha = alpha * (isNarrow ? 0.5 : outcome === 'fail' ? 0.1 : 0.24);
+  context.fillRect(x0, y - OPERATION_BAR / 2, x1 - x0, OPERATION_BAR);
+  context.globalAlpha = alpha;
+  if (!isNarrow) drawEdge(context, bar);
+  if (isMarked || Math.max(x1 - insideOf(bar), room - x1 - 6) >= TEXT_MIN) drawText(context, bar, theme);
+}
+
+function insideOf({ x0, least }: OperationBar): number {
+  return Math.max(x0, least) + 7;
+}
+
+function drawEdge(context: CanvasRenderingContext2D, { outcome, isMarked, x0, x1, y }: OperationBar): void {
+  const top = y - OPERATION_BAR / 2;
+  context.lineWidth = isMarked ? 2.5 : 1.5;
+  context.setLineDash(outcome === 'unknown' ? [6, 4] : []);
+  context.beginPath();
+  context.moveTo(x1, top);
+  context.lineTo(x0, top);
+  context.lineTo(x0, top + OPERATION_BAR);
+  context.lineTo(x1, top + OPERATION_BAR);
+  if (outcome !== 'unknown') context.closePath();
+  context.stroke();
+  context.setLineDash([]);
+  context.fillRect(x0 - 1, top - 1, 3, OPERATION_BAR + 2);
+  if (outcome !== 'unknown') context.fillRect(x1 - 2, top - 1, 3, OPERATION_BAR + 2);
+}
+
+/** In the bar or beside it; where neither has room for all of it, as much as the bar has room for. */
+function drawText(context: CanvasRenderingContext2D, bar: OperationBar, theme: Theme): void {
+  const { outcome, isMarked, x0, x1, room, y } = bar;
+  const sign = isMarked ? '✗ ' : outcome === 'fail' ? '⊘ ' : outcome === 'unknown' ? '? ' : '';
+  context.font = `${isMarked ? '700' : '500'} 12.5px ${theme.sans}`;
+  context.textAlign = 'left';
+  context.textBaseline = 'middle';
+  const inside = insideOf(bar);
+  const within = (text: string): boolean => x1 - inside > widthOf(context, text) + 4;
+  const beside = (text: string): boolean => isMarked || room - x1 - 6 > widthOf(context, text) + 4;
+  const texts = bar.texts().map((one) => sign + one);
+  const whole = texts.find((one) => within(one) || beside(one));
+  const text = whole ?? (x1 - inside < PART_MIN ? '' : shortened(context, texts.at(-1)!, x1 - inside - 5));
+  if (text === '') return;
+  const fits = within(text);
+  const isCut = isMarked && x1 + 6 + widthOf(context, text) > bar.most;
+  const at = fits ? inside : isCut ? x0 - 6 - widthOf(context, text) : x1 + 6;
+  if (!fits) {
+    context.lineWidth = 4;
+    context.strokeStyle = theme['--panel'];
+    context.strokeText(text, at, y);
+  }
+  context.fillStyle = theme['--ink'];
+  context.fillText(text, at, y);
+}

@@ -1,0 +1,106 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { useSignal } from '@preact/signals';
+import type { Plain } from '../../engine/index.js';
+import { isObject } from '../../report/model/json-object.js';
+import type { RunModel } from '../../report/model/run-model.js';
+import { doNow } from './manual-actions.js';
+import { useRun } from '../app/view-context.js';
+
+const REQUEST = 'request:';
+
+/** Asks something in the name of a client. What clients asked in this run serves as a pattern. */
+export function AskForm(): JSX.Element {
+  const view = useRun();
+  const { model, live } = view;
+  const patterns = useMemo(() => requestsIn(model), [model]);
+  // A client waits for one answer at a time; another one can ask meanwhile.
+  const newClient = `c${model.clients.length + 1}`;
+  const client = useSignal(model.clients[0] ?? 'c1');
+  const target = useSignal('');
+  const request = useSignal(patterns.keys().next().value ?? '');
+  const given = useSignal(JSON.stringify(patterns.get(request.value) ?? {}));
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    let args: Plain;
+    try {
+      args = JSON.parse(given.value) as Plain;
+    } catch {
+      live!.problem.value = `the arguments are no JSON: ${given.value}`;
+      return;
+    }
+    const to = target.value === '' ? {} : { target: target.value };
+    doNow(view, { do: 'request', client: client.value, request: request.value, args, ...to });
+  };
+  return (
+    <form class="ask" onSubmit={submit}>
+      <Choice says="client" value={client} among={[...model.clients, newClient]} />
+      <label>
+        asks{' '}
+        <select
+          value={target.value}
+          aria-label="Node that is asked"
+          onChange={(event) => (target.value = event.currentTarget.value)}
+        >
+          <option value="">any node</option>
+          {model.nodes.map((node) => (
+            <option key={node}>{node}</option>
+          ))}
+        </select>
+      </label>
+      <label>
+        <select
+          value={request.value}
+          aria-label="Request"
+          onChange={(event) => {
+            request.value = event.currentTarget.value;
+            given.value = JSON.stringify(patterns.get(request.value) ?? {});
+          }}
+        >
+          {[...patterns.keys()].map((name) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      </label>
+      <textarea
+        rows={2}
+        spellcheck={false}
+        aria-label="Arguments, as JSON"
+        value={given.value}
+        onInput={(event) => (given.value = event.currentTarget.value)}
+        onKeyDown={(event) => {
+          if (event.key !== 'Enter') return;
+          event.preventDefault();
+          event.currentTarget.form?.requestSubmit();
+        }}
+      />
+      <button type="submit">ask</button>
+    </form>
+  );
+}
+
+function Choice(props: {
+  readonly says: string;
+  readonly value: { value: string };
+  readonly among: readonly string[];
+}): JSX.Element {
+  const { says, value, among } = props;
+  return (
+    <select value={value.value} aria-label={says} onChange={(event) => (value.value = event.currentTarget.value)}>
+      {among.map((name) => (
+        <option key={name}>{name}</option>
+      ))}
+    </select>
+  );
+}
+
+/** The requests that clients sent, each with the arguments of the first one. */
+function requestsIn({ events }: RunModel): ReadonlyMap<string, Plain> {
+  const requests = new Map<string, Plain>();
+  for (const { kind, name, body } of events) {
+    if (kind !== 'send' || name?.startsWith(REQUEST) !== true) continue;
+    const request = name.slice(REQUEST.length);
+    if (!requests.has(request)) requests.set(request, isObject(body) ? (body['args'] ?? null) : null);
+  }
+  return requests;
+}

@@ -1,0 +1,61 @@
+import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { useSignal } from '@preact/signals';
+import type { SeedVerdict } from '../live/live-engine.js';
+import { writeAddress } from '../source/address.js';
+import { useMenu } from '../app/use-menu.js';
+import { useRun } from '../app/view-context.js';
+
+const SEEDS = 60;
+const SIGNS = { ok: '✓', violation: '✗', undecided: '?' } as const;
+
+/** What comes of the same scenario with other seeds: a click opens one of them. */
+export function SeedGrid(): JSX.Element | null {
+  const { live, model } = useRun();
+  const { isOpen, root } = useMenu();
+  const verdicts = useSignal<readonly SeedVerdict[]>([]);
+  useEffect(() => {
+    if (!isOpen.value || live === null) return;
+    let isPast = false;
+    void (async () => {
+      for (let seed = 1; seed <= SEEDS && !isPast; seed += 1) {
+        const verdict = await live.judge(String(seed));
+        if (!isPast) verdicts.value = [...verdicts.value, verdict];
+      }
+    })().catch((error: unknown) => (live.problem.value = (error as Error).message));
+    return () => {
+      isPast = true;
+      verdicts.value = [];
+    };
+  }, [isOpen.value, live]);
+  if (live === null) return null;
+  return (
+    <div class="seeds" ref={root}>
+      <button type="button" aria-expanded={isOpen.value} onClick={() => (isOpen.value = !isOpen.value)}>
+        other seeds
+      </button>
+      {isOpen.value ? (
+        <ol aria-label="Seeds and their verdicts">
+          {verdicts.value.map(({ seed, verdict, expected, says }) => (
+            <li key={seed}>
+              <a
+                class={expected ? 'ok' : verdict}
+                href={addressOf(model.record.repro!, seed)}
+                aria-current={seed === model.record.header.seed ? 'true' : undefined}
+                aria-label={`seed ${seed}: ${verdict}${says === null ? '' : `, ${says}`}`}
+                title={says ?? verdict}
+              >
+                {SIGNS[verdict]} {seed}
+              </a>
+            </li>
+          ))}
+        </ol>
+      ) : null}
+    </div>
+  );
+}
+
+function addressOf(repro: string, seed: string): string {
+  const text = JSON.stringify({ ...(JSON.parse(repro) as object), seed });
+  return writeAddress({ repro: text, view: {} });
+}

@@ -1,0 +1,170 @@
+import type { JSX } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import { missingIn } from '../lesson/missing.js';
+import { actionOf, isDone, outcomeOf, placeOf, type Done } from '../lesson/follow.js';
+import type { Question, Step, Task } from '../lesson/lesson.js';
+import { buildRunModel } from '../../report/model/run-model.js';
+import { placeOfEvent } from '../interactive/manual-actions.js';
+import type { LessonPlayer } from './lesson-player.js';
+import type { Way } from '../interactive/live-run.js';
+import { LessonSheet } from './lesson-sheet.js';
+import { useRun } from '../app/view-context.js';
+import { Text } from '../app/rich-text.js';
+
+/** One step of a lesson: what to look at, what to do, what to answer. */
+export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Element {
+  const { player } = props;
+  const { lesson } = player;
+  const [index, step] = [player.index.value, player.step.value];
+  const heading = useRef<HTMLHeadingElement>(null);
+  useEffect(() => {
+    // A slide leaves the keys to the slides around it until somebody uses it.
+    if (!player.hasMoved.peek() && 'embed' in document.documentElement.dataset) return;
+    // On a phone, the picture is above the text. A screen reader begins and goes on where the lesson does.
+    scrollTo(0, 0);
+    heading.current?.focus();
+  }, [index]);
+  const isLast = index === lesson.steps.length - 1;
+  return (
+    <section class="panel lesson" aria-labelledby="lesson-title">
+      <header class="panel-head">
+        <h2 id="lesson-title">{lesson.title}</h2>
+        <span class="quiet">
+          {index + 1} of {lesson.steps.length}
+        </span>
+      </header>
+      <div class="scroll-y">
+        <h3 ref={heading} tabIndex={-1}>
+          {step.title}
+        </h3>
+        <div class="lesson-text">
+          <Text words={step.text} />
+        </div>
+        <Missing step={step} file={lesson.name} />
+        {step.question === null ? null : <Asked key={index} question={step.question} player={player} />}
+        {step.task === null ? null : <ToDo key={index} task={step.task} until={step.until} />}
+      </div>
+      <nav aria-label="Steps of the lesson">
+        <button type="button" disabled={index === 0} onClick={() => player.goTo(index - 1)}>
+          back
+        </button>
+        <button type="button" onClick={() => player.goTo(index)} title="Shows the run of this step as it was">
+          again
+        </button>
+        <button
+          type="button"
+          class="print"
+          onClick={() => print()}
+          title="The questions on paper, with the answers on a page of their own"
+        >
+          print
+        </button>
+        {isLast ? (
+          <a class="button" href="#catalogue">
+            all lessons
+          </a>
+        ) : (
+          <button type="button" class="main" onClick={() => player.goTo(index + 1)}>
+            next
+          </button>
+        )}
+      </nav>
+      <LessonSheet lesson={lesson} />
+    </section>
+  );
+}
+
+/** An alert where a step names what its run does not have, as it was before anybody changed it. */
+function Missing({ step, file }: { readonly step: Step; readonly file: string }): JSX.Element | null {
+  const { live, model } = useRun();
+  if (live?.ways.value[0]?.record !== model.record) return null;
+  const missing = missingIn(model, step);
+  return missing.length === 0 ? null : (
+    <p role="alert" class="bad-text">
+      {file}:{step.line}: {missing.join('; ')}
+    </p>
+  );
+}
+
+function Asked(props: { readonly question: Question; readonly player: LessonPlayer }): JSX.Element {
+  const { question, player } = props;
+  const index = player.index.value;
+  const given = player.answers.value.get(index);
+  const chosen = question.answers.find(({ says }) => says === given);
+  return (
+    <fieldset class="asked">
+      <legend>
+        <Text words={question.asks} />
+      </legend>
+      {question.answers.map(({ says }) => (
+        // Who clicks an answer goes on with the keys of the page, and who chooses it with a key stays there.
+        <label key={says} onPointerUp={() => setTimeout(() => (document.activeElement as HTMLElement | null)?.blur())}>
+          <input
+            type="radio"
+            name={`answer-${index}`}
+            checked={says === given}
+            onChange={() => (player.answers.value = new Map(player.answers.value).set(index, says))}
+          />
+          {says}
+        </label>
+      ))}
+      <p role="status" class={chosen?.isRight === true ? 'right' : ''}>
+        {chosen === undefined ? null : (
+          <>
+            {chosen.isRight ? '✓' : '✗'} <Text words={chosen.reply} />
+          </>
+        )}
+      </p>
+    </fieldset>
+  );
+}
+
+function ToDo({ task, until }: { readonly task: Task } & Pick<Step, 'until'>): JSX.Element {
+  const view = useRun();
+  const { live, model } = view;
+  const { says, check, solution, done } = task;
+  const ways = live?.ways.value ?? [];
+  const doneIn = ({ record, departs }: Way): Done | null =>
+    departs === null ? null : { events: record.events, verdict: record.footer.verdict, ...departs };
+  const isMet = ways.map(doneIn).some((done) => done !== null && isDone(check, done));
+  useEffect(() => {
+    const done = live === null ? null : doneIn(live.shown.value);
+    // Played on, the run stops where there is something to see.
+    if (done !== null && isDone(check, done)) view.player.stopsAt.value = outcomeOf(check, done);
+  }, [view]);
+  /** Begins where the step does, also for those who have played on or done something else. */
+  const show = (): void => {
+    const asItWas = ways[0]!;
+    const run = asItWas.record === model.record ? model : buildRunModel(asItWas.record);
+    const begin = until === null ? null : placeOf(run, until);
+    if (begin === null) return;
+    const actions = solution.map((one) => actionOf(one, run, begin.at));
+    view.player.playing.value = false;
+    live!.shown.value = asItWas;
+    void live!.change(
+      placeOfEvent(run.events[begin.at], begin.time),
+      actions.filter((action) => action !== null),
+    );
+  };
+  return (
+    <div class={`task ${isMet ? 'is-met' : ''}`}>
+      <p>
+        <strong>{isMet ? '✓ Done.' : 'Try it:'}</strong> {isMet ? null : <Text words={says} />}
+      </p>
+      <p role="status">
+        {isMet ? (
+          <Text words={done} />
+        ) : ways.length > 1 ? (
+          <>
+            Not yet. <em>again</em> shows the run as it was.
+          </>
+        ) : null}
+      </p>
+      {isMet || solution.length === 0 || live === null ? null : (
+        <button type="button" onClick={show}>
+          show me
+        </button>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,56 @@
+import type { JSX } from 'preact';
+import type { Lesson } from '../lesson/lesson.js';
+import { Text } from '../app/rich-text.js';
+
+/**
+ * A lesson on paper: how it begins, what is asked and what is to be done, and the answers on a page of their own, as steps that only tell something would
+ * give them away. Only printers see it.
+ */
+export function LessonSheet(props: { readonly lesson: Lesson }): JSX.Element {
+  const { title, steps } = props.lesson;
+  const asked = steps.flatMap(({ question }) => (question === null ? [] : [question]));
+  let number = 0;
+  const active = steps.filter(({ question, task }, index) => index === 0 || question !== null || task !== null);
+  return (
+    <article class="sheet" aria-hidden="true">
+      <h1>{title}</h1>
+      {active.map((step) => (
+        <section key={step.title}>
+          <h2>{step.title}</h2>
+          <Text words={step.text} />
+          {step.question === null ? null : (
+            <>
+              <p>
+                <strong>{++number}.</strong> <Text words={step.question.asks} />
+              </p>
+              <ul>
+                {step.question.answers.map(({ says }) => (
+                  <li key={says}>☐ {says}</li>
+                ))}
+              </ul>
+            </>
+          )}
+          {step.task === null ? null : (
+            <p>
+              To do: <Text words={step.task.says} />
+            </p>
+          )}
+        </section>
+      ))}
+      <section class="answers">
+        <h2>Answers</h2>
+        <ol>
+          {asked.map(({ answers }, index) => {
+            const right = answers.find(({ isRight }) => isRight);
+            return (
+              <li key={index}>
+                <strong>{right?.says}</strong> <Text words={right?.reply ?? []} />
+              </li>
+            );
+          })}
+        </ol>
+        <Text words={steps.at(-1)!.text} />
+      </section>
+    </article>
+  );
+}

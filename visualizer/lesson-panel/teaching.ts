@@ -1,0 +1,60 @@
+import { batch, type Signal } from '@preact/signals';
+import type { Lesson } from '../lesson/lesson.js';
+import { lessonAddress, slideParts } from '../source/address.js';
+import type { EngineInPage } from '../source/engine-in-page.js';
+import type { Content } from '../events/content.js';
+import { makeLessonPlayer, stepOfRun, type LessonPlayer } from './lesson-player.js';
+import { makeLiveRun } from '../interactive/live-run.js';
+import { resumeWork, type PlaygroundProps } from './playground.js';
+
+/** Does something that may fail, and shows why it did. */
+export type Attempt = (title: string, work: () => Promise<void>) => Promise<void>;
+
+/** Puts lessons and exercises on the page. */
+export class Teaching {
+  /** How often a step was shown: each time its run begins anew. */
+  private visits = 0;
+
+  constructor(
+    private readonly engine: EngineInPage,
+    private readonly content: Signal<Content | null>,
+    private readonly attempt: Attempt,
+  ) {}
+
+  async showExercise(name: string): Promise<void> {
+    const { engine, content } = this;
+    const exercise = await engine.call('exercise', name);
+    const look = (student: EngineInPage, run: string, seed: string): Promise<void> =>
+      this.attempt('This run cannot be shown', async () => {
+        const record = await student.call('open', JSON.stringify({ ...(JSON.parse(run) as object), seed }));
+        const back = (): void => void (content.value = { playground });
+        content.value = { record, notices: [], live: makeLiveRun(student, record), address: null, back };
+      });
+    const playground: PlaygroundProps = { exercise, engine, work: resumeWork(exercise), look };
+    content.value = { playground };
+  }
+
+  startLesson(lesson: Lesson, step: number): Promise<void> {
+    const player = makeLessonPlayer(
+      lesson,
+      step,
+      (...wanted) => void this.attempt('This step cannot be shown', () => this.showStep(...wanted)),
+    );
+    return this.showStep(player, player.index.value, true);
+  }
+
+  private async showStep(player: LessonPlayer, index: number, opens: boolean): Promise<void> {
+    const { lesson } = player;
+    const parts = Object.entries(slideParts(location.hash)).map(([name, value]) => `&${name}=${value}`);
+    history.replaceState(null, '', lessonAddress(lesson.name, index) + parts.join(''));
+    if (!opens && lesson.steps[index]!.run === null) return void (player.index.value = index);
+    const run = stepOfRun(lesson, index)?.run;
+    if (run === undefined || run === null) throw new Error('the first step of a lesson must name a run');
+    const record = await this.engine.call('open', run);
+    const live = makeLiveRun(this.engine, record);
+    batch(() => {
+      player.index.value = index;
+      this.content.value = { record, notices: [], live, address: null, lesson: player, visit: ++this.visits };
+    });
+  }
+}

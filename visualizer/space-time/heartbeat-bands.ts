@@ -1,0 +1,54 @@
+import type { MessageLeg } from '../../report/model/messages.js';
+import type { Axis } from '../canvas/axis.js';
+import { GUTTER, type Geometry } from './space-time-geometry.js';
+import type { Theme } from '../app/theme.js';
+import { widthOf } from '../canvas/text-width.js';
+
+/** Heartbeats that are farther apart, in pixels, belong to two bands. */
+const GAP = 90;
+const HEIGHT = 5;
+
+interface Band {
+  readonly from: number;
+  to: number;
+  count: number;
+}
+
+/** One band along the lane of each sender, with the number of heartbeats in it. */
+export function drawHeartbeats(
+  context: CanvasRenderingContext2D,
+  axis: Axis,
+  geometry: Geometry,
+  heartbeats: readonly MessageLeg[],
+  theme: Theme,
+): void {
+  const lanes = new Map<string, Band[]>();
+  for (const { from, sentAt } of heartbeats) {
+    const x = Math.max(GUTTER, geometry.x(axis.of(sentAt)));
+    const bands = lanes.get(from) ?? [];
+    lanes.set(from, bands);
+    const last = bands.at(-1);
+    if (last === undefined || x - last.to > GAP) bands.push({ from: x, to: x, count: 1 });
+    else {
+      last.to = x;
+      last.count += 1;
+    }
+  }
+  context.font = `11px ${theme.sans}`;
+  context.textAlign = 'left';
+  context.textBaseline = 'middle';
+  for (const [lane, bands] of lanes) {
+    const y = geometry.y(lane);
+    if (y === undefined) continue;
+    for (const { from, to, count } of bands) {
+      context.fillStyle = theme['--line-2'];
+      context.fillRect(from, y + 8, Math.max(3, to - from), HEIGHT);
+      const text = `${count} ${count === 1 ? 'heartbeat' : 'heartbeats'}`;
+      if (widthOf(context, text) + 8 > to - from) continue;
+      context.fillStyle = theme['--panel'];
+      context.fillRect(from + 6, y + 5, widthOf(context, text) + 6, 11);
+      context.fillStyle = theme['--ink-2'];
+      context.fillText(text, from + 9, y + 11);
+    }
+  }
+}

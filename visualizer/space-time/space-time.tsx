@@ -1,0 +1,239 @@
+import type { JSX, RefObject } from 'preact';
+import { useRef } from 'preact/hooks';
+import { useSignal, type Signal } from '@preact/signals';
+import { formatDuration } from '../../engine/index.js';
+import { describeEvent } from '../../report/model/sentences.js';
+import { geometryOf, GUTTER, LANE_MIN, lanesHeight, type Geometry } from './space-time-geometry.js';
+import { drawCones } from './draw-cones.js';
+import { drawSpaceTime, type Drawn } from './space-time-draw.js';
+import { coverAhead, drawOverlay, hitTest, type Hit } from './space-time-overlay.js';
+import { drawHeld, holdMessage, type HeldMessage } from '../cluster/held-message.js';
+import { messageColourName, theme } from '../app/theme.js';
+import { useLayers, useSize } from '../canvas/use-canvas.js';
+import { useAxisGestures, type GestureHandlers } from '../canvas/use-axis-gestures.js';
+import { useRun } from '../app/view-context.js';
+
+interface Tip {
+  readonly x: number;
+  readonly y: number;
+  readonly hit: Hit;
+}
+
+/**
+ * A lane for every node and client, and every message as a line between them.
+ *
+ * @param props.isSecond stands below another diagram, which explains the colours
+ */
+export function SpaceTime(props: { readonly title?: string; readonly isSecond?: boolean }): JSX.Element {
+  const { title = 'Messages over time', isSecond = false } = props;
+  const { model, player, axis, foldsHeartbeats, showsCones, tellsAhead, differsAt } = useRun();
+  const surface = useRef<HTMLDivElement>(null);
+  const base = useRef<HTMLCanvasElement>(null);
+  const over = useRef<HTMLCanvasElement>(null);
+  const size = useSize(surface);
+  const tip = useSignal<Tip | null>(null);
+  const held = useSignal<HeldMessage | null>(null);
+  const drawn = useSignal<Drawn>({ stride: 1, messages: 0, folded: 0 });
+  const geometry = useRef<Geometry | null>(null);
+
+  useLayers(
+    size,
+    model,
+    {
+      canvas: base,
+      watch: () => void [axis.from.value, axis.to.value, axis.mode.value, theme.value, foldsHeartbeats.value],
+      draw(context) {
+        geometry.current = geometryOf(model, axis, size.width, size.height);
+        const how = { foldsHeartbeats: foldsHeartbeats.value, differsAt };
+        const result = drawSpaceTime(context, model, axis, geometry.current, theme.value, how);
+        if (!sameCounts(result, drawn.peek())) drawn.value = result;
+      },
+    },
+    {
+      canvas: over,
+      watch: () =>
+        void [player.now.value, player.cursor.value, player.playing.value, tip.value, held.value, showsCones.value],
+      draw(context) {
+        if (geometry.current === null) return;
+        if (!tellsAhead) coverAhead(context, model, axis, player, geometry.current, theme.value);
+        if (showsCones.value) drawCones(context, model, axis, player, geometry.current, theme.value);
+        drawOverlay(context, model, axis, player, geometry.current, theme.value, tip.value?.hit ?? null);
+        if (held.value !== null) drawHeld(context, axis, geometry.current, theme.value, held.value);
+      },
+    },
+  );
+  useAxisGestures(surface, axis, useHandlers(geometry, drawn, tip, held));
+
+  return (
+    <section class="panel space-time" aria-label={title}>
+      <header class="panel-head">
+        <h2>{title}</h2>
+        <AxisControls />
+        {isSecond ? null : <MessageLegend folded={drawn.value.folded} />}
+      </header>
+      <div
+        class="scroll-y"
+        tabIndex={0}
+        role="group"
+        aria-label={diagramLabel(model.nodes.length, model.events.length)}
+      >
+        <div
+          class="surface"
+          ref={surface}
+          style={`min-height: ${lanesHeight(model, LANE_MIN)}px; cursor: ${tip.value === null ? 'grab' : 'pointer'}`}
+        >
+          <canvas ref={base} aria-hidden="true" />
+          <canvas ref={over} aria-hidden="true" />
+          {tip.value === null ? null : <EventTip tip={tip.value} width={size.width} />}
+        </div>
+      </div>
+      {drawn.value.stride > 1 ? (
+        <p class="footnote" role="status">
+          {drawn.value.messages.toLocaleString('en')} messages here: one in {drawn.value.stride} is drawn. Zoom in to
+          see all.
+        </p>
+      ) : null}
+    </section>
+  );
+}
+
+/** What the pointer does in the diagram. */
+function useHandlers(
+  geometry: RefObject<Geometry | null>,
+  drawn: Signal<Drawn>,
+  tip: Signal<Tip | null>,
+  held: Signal<HeldMessage | null>,
+): RefObject<GestureHandlers | null> {
+  const view = useRun();
+  const { model, player, axis, tellsAhead } = view;
+  const handlers = useRef<GestureHandlers | null>(null);
+  const hit = (x: number, y: number): Hit | null => {
+    const found = geometry.current === null ? null : hitTest(model, axis, geometry.current, x, y, drawn.value);
+    const isAhead = found !== null && (found.leg?.sentAt ?? found.at) > player.cursor.value;
+    return isAhead && !tellsAhead ? null : found;
+  };
+  const seek = (x: number): void => {
+    player.playing.value = false;
+    if (geometry.current !== null) player.seek(axis.toTime(geometry.current.coordinate(x)));
+  };
+  handlers.current = {
+    scrubBelow: geometry.current?.axisHeight ?? 0,
+    onScrub: seek,
+    onClick(x, y) {
+      const found = hit(x, y);
+      player.playing.value = false;
+      if (found !== null) player.goTo(found.at);
+      else if (x > GUTTER) seek(x);
+    },
+    onHover(x, y) {
+      const found = hit(x, y);
+      tip.value = found === null ? null : { x, y, hit: found };
+    },
+    onLeave() {
+      tip.value = null;
+    },
+    onGrab: (x, y) => (geometry.current === null ? null : holdMessage(view, geometry.current, hit(x, y), x, y, held)),
+  };
+  return handlers;
+}
+
+function diagramLabel(nodes: number, events: number): string {
+  return `Space-time diagram of ${nodes} nodes and ${events} events. Plus and minus zoom, Shift with the arrow keys moves, the arrow keys step through the events.`;
+}
+
+function EventTip(props: { readonly tip: Tip; readonly width: number }): JSX.Element | null {
+  const { model } = useRun();
+  const { x, y, hit } = props.tip;
+  const event = model.events[hit.at];
+  if (event === undefined) return null;
+  const { leg } = hit;
+  const flight =
+    leg === null || leg.endedAt >= model.events.length
+      ? null
+      : `${leg.outcome === 'lost' ? 'lost' : 'arrives'} after ${formatDuration(model.timeOf(leg.endedAt) - model.timeOf(leg.sentAt))}${leg.why === null ? '' : ` (${leg.why})`}`;
+  const side = x > props.width * 0.6 ? `right: ${props.width - x + 14}px` : `left: ${x + 14}px`;
+  return (
+    <div class="tip" style={`${side}; top: ${y + 14}px`}>
+      <strong>{describeEvent(event)}</strong>
+      <span>
+        #{event.id} · {formatDuration(event.time)}
+        {flight === null ? '' : ` · ${flight}`}
+      </span>
+    </div>
+  );
+}
+
+function sameCounts(one: Drawn, other: Drawn): boolean {
+  return one.stride === other.stride && one.messages === other.messages && one.folded === other.folded;
+}
+
+function MessageLegend(props: { readonly folded: number }): JSX.Element {
+  const { model, foldsHeartbeats } = useRun();
+  const { folded } = props;
+  const { types } = model.messages;
+  return (
+    <ul class="legend" aria-label="Message types">
+      {types.slice(0, 5).map((type) => (
+        <li key={type}>
+          <span class="swatch" style={`background: var(${messageColourName(types, type)})`} />
+          {type}
+        </li>
+      ))}
+      {types.length > 5 ? (
+        <li title={types.slice(5).join(', ')}>
+          <span class="swatch" style="background: var(--msg-other)" />
+          {types.length === 6 ? types[5] : `${types.length - 5} others`}
+        </li>
+      ) : null}
+      <li>
+        <span class="cross" aria-hidden="true">
+          ✕
+        </span>
+        lost
+      </li>
+      {folded === 0 && foldsHeartbeats.value ? null : (
+        <li>
+          <label>
+            <input
+              type="checkbox"
+              checked={!foldsHeartbeats.value}
+              onChange={(event) => (foldsHeartbeats.value = !event.currentTarget.checked)}
+            />{' '}
+            {folded > 0 ? `${folded.toLocaleString('en')} heartbeats` : 'heartbeats'}
+          </label>
+        </li>
+      )}
+    </ul>
+  );
+}
+
+function AxisControls(): JSX.Element {
+  const { axis } = useRun();
+  const middle = (): number => (axis.from.value + axis.to.value) / 2;
+  return (
+    <div class="controls">
+      <div class="segmented" role="group" aria-label="Axis">
+        <button type="button" aria-pressed={axis.mode.value === 'time'} onClick={() => axis.setMode('time')}>
+          time
+        </button>
+        <button
+          type="button"
+          aria-pressed={axis.mode.value === 'steps'}
+          title="One step an event: quiet stretches take no room"
+          onClick={() => axis.setMode('steps')}
+        >
+          steps
+        </button>
+      </div>
+      <button type="button" class="icon" aria-label="Zoom out" onClick={() => axis.zoom(1.6, middle())}>
+        −
+      </button>
+      <button type="button" class="icon" aria-label="Zoom in" onClick={() => axis.zoom(1 / 1.6, middle())}>
+        +
+      </button>
+      <button type="button" onClick={() => axis.fit()}>
+        fit
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,102 @@
+import type { JSX } from 'preact';
+import type { RingOverview } from '../../protocols/parts/overview.js';
+import { formatPlain } from '../../report/model/format-plain.js';
+import { colourOf } from './figures.js';
+import { useRun } from '../app/view-context.js';
+
+const RADIUS = 62;
+/** With more places than this, only their colours name their owners. */
+const NAMED_MAX = 16;
+/** Names outside and inside of the ring that are closer than this, in turns, would overlap. */
+const APART = { places: 0.04, keys: 0.09 };
+const LISTED_MAX = 40;
+
+/** A ring of consistent hashing: an arc for each virtual node, in the colour of its owner, and the keys inside. */
+export function RingPicture({ ring: { places, keys } }: { readonly ring: RingOverview }): JSX.Element {
+  const chosen = useRun().pinnedNode.value;
+  const owners = [...new Set(places.map(({ owner }) => owner))].sort((a, b) =>
+    a.localeCompare(b, 'en', { numeric: true }),
+  );
+  const isChosen = chosen !== null && owners.includes(chosen);
+  return (
+    <div class="ring">
+      <svg
+        viewBox="-92 -92 184 184"
+        role="img"
+        aria-label={`A ring with ${places.length} places of ${owners.join(', ')}`}
+      >
+        {places.map(({ at, owner }, i) => (
+          <g key={i} class={`group-${colourOf(owner)}${isChosen && owner !== chosen ? ' is-faint' : ''}`}>
+            <title>{owner}</title>
+            <path class="arc" d={arcOf(places.at(i - 1)!.at, at)} />
+            <path class="place" d={`M${pointAt(at, RADIUS - 6)}L${pointAt(at, RADIUS + 6)}`} />
+          </g>
+        ))}
+        {(places.length > NAMED_MAX ? [] : apart(places, APART.places)).map(({ at, owner }) => (
+          <Label key={at} at={at} radius={RADIUS + 18} text={owner} />
+        ))}
+        {keys.map(({ at, name }) => (
+          <circle key={name} class="key" transform={`translate(${pointAt(at, RADIUS - 11)})`} r="2.5">
+            <title>{name}</title>
+          </circle>
+        ))}
+        {apart(keys, APART.keys).map(({ at, name }) => (
+          <Label key={name} at={at} radius={RADIUS - 26} text={shortName(name)} />
+        ))}
+      </svg>
+      <div>
+        <ul class="owners">
+          {owners.map((owner) => (
+            <li key={owner} class={`group-${colourOf(owner)}`}>
+              {owner}
+            </li>
+          ))}
+        </ul>
+        <ul aria-label="Who keeps each key">
+          {keys.slice(0, LISTED_MAX).map(({ name, keptBy }) => (
+            <li key={name}>
+              <strong>{shortName(name)}</strong> at {keptBy.join(' ')}
+            </li>
+          ))}
+          {keys.length > LISTED_MAX ? <li>and {keys.length - LISTED_MAX} more</li> : null}
+        </ul>
+      </div>
+    </div>
+  );
+}
+
+function Label({
+  at,
+  radius,
+  text,
+}: {
+  readonly at: number;
+  readonly radius: number;
+  readonly text: string;
+}): JSX.Element {
+  return <text transform={`translate(${pointAt(at, radius)})`}>{text}</text>;
+}
+
+/** Those that keep this distance from all before them. */
+function apart<T extends { readonly at: number }>(all: readonly T[], distance: number): T[] {
+  const kept: T[] = [];
+  for (const one of all)
+    if (kept.every(({ at }) => Math.abs(((one.at - at + 1.5) % 1) - 0.5) >= distance)) kept.push(one);
+  return kept;
+}
+
+function shortName(key: string): string {
+  return formatPlain(key, 12).replaceAll('"', '');
+}
+
+function pointAt(share: number, radius: number): string {
+  const angle = 2 * Math.PI * share;
+  return `${(radius * Math.sin(angle)).toFixed(2)} ${(-radius * Math.cos(angle)).toFixed(2)}`;
+}
+
+/** Clockwise, in two halves: one arc of SVG cannot be a whole circle. */
+function arcOf(from: number, to: number): string {
+  const length = to > from ? to - from : to - from + 1;
+  const halves = [from + length / 2, to].map((end) => `A${RADIUS} ${RADIUS} 0 0 1 ${pointAt(end, RADIUS)}`);
+  return `M${pointAt(from, RADIUS)}${halves.join('')}`;
+}

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { GOAL_SEEDS } from '../../exercises/goal-seeds.js';
+import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { checkFolder, checkOutputs, writeWhole } from '../../node/files/files.js';

@@ -85,8 +85,8 @@ async function pageFor(target: string | undefined, flags: OpenFlags, context: Co
     const html = await pageOf(target, flags, context);
     return () => html;
   }
-  const { readLesson } = await import('../../visualizer/lesson/read-lesson.js');
-  const { checkRuns } = await import('../../visualizer/lesson/check-runs.js');
+  const { readLesson } = await import('../../teaching/reader/read-lesson.js');
+  const { checkRuns } = await import('../../teaching/reader/check-runs.js');
   const { embedLesson } = await import('../../report/embed/embed-run.js');
   const text = (): string => readText(target);
   checkRuns(readLesson(text(), target), target);

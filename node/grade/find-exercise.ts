@@ -1,4 +1,4 @@
-import { exercises, type Exercise } from '../../exercises/index.js';
+import { exercises, type Exercise } from '../../teaching/exercises/index.js';
 import { UsageError } from '../../engine/errors.js';
 import { nearest } from '../../scenarios/schema/nearest.js';
 import { shown } from '../files/files.js';

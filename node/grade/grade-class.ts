@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import type { Exercise } from '../../exercises/index.js';
+import type { Exercise } from '../../teaching/exercises/index.js';
 import type { CommandContext } from '../../cli/context.js';
 import { readText, removeIfThere, shown, writeWhole } from '../files/files.js';
 import { writeRepro } from '../campaign/repro-files.js';

@@ -1,5 +1,5 @@
 import { dirname, relative, resolve } from 'node:path';
-import { inputOfGoal, type Exercise, type Goal } from '../../exercises/index.js';
+import { inputOfGoal, type Exercise, type Goal } from '../../teaching/exercises/index.js';
 import { oneLine } from '../../search/repro/repro-text.js';
 import { quoted, typescriptOf } from '../../search/repro/typescript-text.js';
 import { writeWhole } from '../files/files.js';

@@ -8,7 +8,7 @@ export const packageModules: Readonly<Record<string, URL>> = {
   'splitbrain/checkers': new URL('package/checkers.js', dist),
   'splitbrain/scenarios': new URL('package/scenarios.js', dist),
   'splitbrain/fuzz': new URL('search/index.js', dist),
-  'splitbrain/exercises': new URL('exercises/index.js', dist),
+  'splitbrain/exercises': new URL('teaching/exercises/index.js', dist),
   'splitbrain/records': new URL('integrations/records.js', dist),
   ...Object.fromEntries(
     protocols.map(({ name }) => [`splitbrain/protocols/${name}`, new URL(`protocols/${name}/protocol.js`, dist)]),

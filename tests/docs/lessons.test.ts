@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { exercises } from '../../exercises/index.js';
+import { exercises } from '../../teaching/exercises/index.js';
 import { Workplace } from '../cli/workplace.js';
 import { fencesOf } from '../tidy/repository.js';
 import { commandsOf, itShowsWhatHappens } from './shown-output.js';
@@ -12,7 +12,7 @@ afterAll(() => place.remove());
 
 /** The exercise solved as a student would hand it in, with one of the mistakes or none. */
 function solution(mistake?: string): string {
-  return readFileSync(`${root}tests/exercises/solution.ts`, 'utf8')
+  return readFileSync(`${root}tests/teaching/solution.ts`, 'utf8')
     .replace('../../engine/index.js', 'splitbrain')
     .replaceAll(/node\.bug\('([\w-]+)'\)/g, (_, bug: string) => String(bug === mistake));
 }

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser, Page } from 'playwright-core';
-import { election } from '../../exercises/election.js';
+import { election } from '../../teaching/exercises/election.js';
 import { browserMissing, launchBrowser, openPage, shippedPage } from './page-browser.js';
 
-const SOLUTION = readFileSync(new URL('../exercises/solution.ts', import.meta.url), 'utf8').replace(
+const SOLUTION = readFileSync(new URL('../teaching/solution.ts', import.meta.url), 'utf8').replace(
   '../../engine/index.js',
   'splitbrain',
 );

@@ -1,5 +1,5 @@
-import { placeOf } from '../lesson/follow.js';
-import type { Step } from '../lesson/lesson.js';
+import { placeOf } from '../../teaching/reader/follow.js';
+import type { Step } from '../../teaching/reader/lesson.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
 import type { ViewContext } from './view-context.js';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Words } from '../lesson/words.js';
+import type { Words } from '../../teaching/reader/words.js';
 
 /** A text of a lesson. */
 export function Text(props: { readonly words: readonly Words[] }): JSX.Element {

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { missingIn } from '../lesson/missing.js';
-import { actionOf, isDone, outcomeOf, placeOf, type Done } from '../lesson/follow.js';
-import type { Question, Step, Task } from '../lesson/lesson.js';
+import { missingIn } from '../../teaching/reader/missing.js';
+import { actionOf, isDone, outcomeOf, placeOf, type Done } from '../../teaching/reader/follow.js';
+import type { Question, Step, Task } from '../../teaching/reader/lesson.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { placeOfEvent } from '../interactive/manual-actions.js';
 import type { LessonPlayer } from './lesson-player.js';

@@ -1,5 +1,5 @@
 import { computed, signal, type ReadonlySignal, type Signal } from '@preact/signals';
-import type { Lesson, Step } from '../lesson/lesson.js';
+import type { Lesson, Step } from '../../teaching/reader/lesson.js';
 
 /** Where a class is in a lesson, and what was answered on the way. */
 export interface LessonPlayer {

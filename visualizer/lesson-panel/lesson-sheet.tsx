@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Lesson } from '../lesson/lesson.js';
+import type { Lesson } from '../../teaching/reader/lesson.js';
 import { Text } from '../app/rich-text.js';
 
 /**

@@ -1,5 +1,5 @@
 import { batch, type Signal } from '@preact/signals';
-import type { Lesson } from '../lesson/lesson.js';
+import type { Lesson } from '../../teaching/reader/lesson.js';
 import { lessonAddress, slideParts } from '../source/address.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
 import type { Content } from '../events/content.js';

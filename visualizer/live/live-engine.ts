@@ -8,8 +8,8 @@ import {
 } from '../../engine/index.js';
 import { TRACE_FORMAT } from '../../engine/trace/record.js';
 import { readRepro, type Repro } from '../../search/index.js';
-import { GOAL_SEEDS } from '../../exercises/goal-seeds.js';
-import { exercises, goalName } from '../../exercises/index.js';
+import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
+import { exercises, goalName } from '../../teaching/exercises/index.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { reproOfTrace } from '../../search/repro/repro-of-trace.js';
 import { optionsOf, scenarioOf } from '../../search/repro/run-repro.js';
@@ -36,9 +36,9 @@ import { describeViolation } from '../../report/model/sentences.js';
 import { verdictPage } from '../../report/html/verdict-page.js';
 import { DroppedHistory, type HistoryChoices } from './dropped-history.js';
 import { exerciseNamed, programOf } from './student-code.js';
-import type { Lesson } from '../lesson/lesson.js';
-import { readLesson, readText } from '../lesson/read-lesson.js';
-import type { Words } from '../lesson/words.js';
+import type { Lesson } from '../../teaching/reader/lesson.js';
+import { readLesson, readText } from '../../teaching/reader/read-lesson.js';
+import type { Words } from '../../teaching/reader/words.js';
 
 /** A run as it goes after a change by hand. */
 export interface ChangedRun {

@@ -1,6 +1,6 @@
 import { transform } from 'sucrase';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
-import { exercises, scenarioOfGoal, type Exercise } from '../../exercises/index.js';
+import { exercises, scenarioOfGoal, type Exercise } from '../../teaching/exercises/index.js';
 import type { Scenario } from '../../scenarios/index.js';
 import { countLoops } from './count-loops.js';
 import { exportsOf, type OwnModule } from './own-scenario.js';

@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../engine/index.js';
 import { lessonToStart } from '../../cli/templates/new-lesson.js';
-import { checkRuns } from '../../visualizer/lesson/check-runs.js';
-import { readLesson } from '../../visualizer/lesson/read-lesson.js';
-import { plainText } from '../../visualizer/lesson/words.js';
+import { checkRuns } from '../../teaching/reader/check-runs.js';
+import { readLesson } from '../../teaching/reader/read-lesson.js';
+import { plainText } from '../../teaching/reader/words.js';
 
 const RUN = 'scenario: raft/happy-path';
 const lesson = (...block: readonly string[]): string =>

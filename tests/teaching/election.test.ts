@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyProtocol } from '../../engine/index.js';
-import { election } from '../../exercises/election.js';
-import { GOAL_SEEDS } from '../../exercises/goal-seeds.js';
-import { scenarioOfGoal, type Goal } from '../../exercises/index.js';
+import { election } from '../../teaching/exercises/election.js';
+import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
+import { scenarioOfGoal, type Goal } from '../../teaching/exercises/index.js';
 import { runScenario } from '../../scenarios/index.js';
 import { otherSolutions } from './other-solutions.js';
 import { protocol, type Mistake } from './solution.js';

@@ -1,5 +1,5 @@
-import type { AnyProtocol } from '../engine/index.js';
-import { defineScenario, type Scenario, type ScenarioInput } from '../scenarios/index.js';
+import type { AnyProtocol } from '../../engine/index.js';
+import { defineScenario, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
 
 /** A protocol that students write, and what it must do. */
 export interface Exercise {

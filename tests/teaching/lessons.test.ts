@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { actionOf, isDone, placeOf } from '../../visualizer/lesson/follow.js';
-import { PANELS, type Step } from '../../visualizer/lesson/lesson.js';
-import { readLesson } from '../../visualizer/lesson/read-lesson.js';
-import { plainText } from '../../visualizer/lesson/words.js';
+import { actionOf, isDone, placeOf } from '../../teaching/reader/follow.js';
+import { PANELS, type Step } from '../../teaching/reader/lesson.js';
+import { readLesson } from '../../teaching/reader/read-lesson.js';
+import { plainText } from '../../teaching/reader/words.js';
 import { LiveEngine, type LiveRecord } from '../../visualizer/live/live-engine.js';
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 
-const FOLDER = new URL('../../lessons/', import.meta.url);
+const FOLDER = new URL('../../teaching/lessons/', import.meta.url);
 
 const files = readdirSync(FOLDER).filter((file) => file.endsWith('.md'));
 

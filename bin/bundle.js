@@ -15,7 +15,7 @@ function packageEntries() {
     .filter((entry) => entry.isDirectory() && entry.name !== 'parts')
     .map(({ name }) => `protocols/${name}/protocol`);
   const rooms = ['engine/index', 'package/checkers', 'package/scenarios', 'fuzz/index', 'exercises/index'];
-  const integrations = ['testing', 'vitest', 'fast-check', 'records'].map((name) => `integrations/${name}`);
+  const integrations = ['testing', 'vitest', 'fast-check', 'records'].map((name) => `api/test-support/${name}`);
   const command = ['cli/main', 'cli/worker', 'cli/check-worker', 'cli/student-process'];
   return [...rooms, ...protocols, ...integrations, ...command];
 }

@@ -5,11 +5,11 @@ const dist = new URL('../../', import.meta.url);
 /** By the names that people import: the modules of this very copy of the package. */
 export const packageModules: Readonly<Record<string, URL>> = {
   'splitbrain/engine': new URL('engine/index.js', dist),
-  'splitbrain/checkers': new URL('package/checkers.js', dist),
-  'splitbrain/scenarios': new URL('package/scenarios.js', dist),
+  'splitbrain/checkers': new URL('api/checkers.js', dist),
+  'splitbrain/scenarios': new URL('api/scenarios.js', dist),
   'splitbrain/fuzz': new URL('search/index.js', dist),
   'splitbrain/exercises': new URL('teaching/exercises/index.js', dist),
-  'splitbrain/records': new URL('integrations/records.js', dist),
+  'splitbrain/records': new URL('api/records.js', dist),
   ...Object.fromEntries(
     protocols.map(({ name }) => [`splitbrain/protocols/${name}`, new URL(`protocols/${name}/protocol.js`, dist)]),
   ),

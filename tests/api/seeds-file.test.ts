@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { SeedsFile } from '../../integrations/seeds-file.js';
+import { SeedsFile } from '../../api/test-support/seeds-file.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-seeds-'));
 afterAll(() => rmSync(folder, { recursive: true }));

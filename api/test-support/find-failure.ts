@@ -7,10 +7,10 @@ import {
   type SeedOutcome,
   type ShrinkHost,
   type ShrinkState,
-} from '../search/index.js';
-import { addedTotals, type CheckTotal } from '../search/fuzz/check-tally.js';
-import { confirmedDigest } from '../search/shrink/confirmed-digest.js';
-import type { Scenario } from '../scenarios/index.js';
+} from '../../search/index.js';
+import { addedTotals, type CheckTotal } from '../../search/fuzz/check-tally.js';
+import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
+import type { Scenario } from '../../scenarios/index.js';
 
 /** A seed that does not hold, and the smallest run that fails for the same cause. */
 export interface FoundFailure {

@@ -6,7 +6,7 @@ import { kindsOf } from '../engine/protocol/request-kinds.js';
 import type { Scenario, ScenarioInput } from '../scenarios/index.js';
 import { nodesOf } from '../scenarios/schema/scenario.js';
 import { planSchema, swarmFamilies } from '../scenarios/schema/schema.js';
-import type { OneRun } from './one-run.js';
+import type { OneRun } from './test-support/one-run.js';
 
 type Operation = NonNullable<ScenarioInput['script']>[number];
 type Fault = NonNullable<ScenarioInput['faults']>[number];

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fuzzSeed, shrink, tryRepro, writtenOut } from '../../search/index.js';
-import { runs } from '../../integrations/fast-check.js';
-import { expectHolds, type OneRun } from '../../integrations/testing.js';
+import { runs } from '../../api/fast-check.js';
+import { expectHolds, type OneRun } from '../../api/testing.js';
 import { catalogue, scenarioNamed, type Scenario } from '../../scenarios/index.js';
 import { store } from './stores.js';
 

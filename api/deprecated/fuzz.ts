@@ -6,12 +6,12 @@
 export {
   /** @deprecated `CampaignState` has the faults of a campaign. */
   NO_FAULTS,
-} from './fuzz/fault-tally.js';
+} from '../../search/fuzz/fault-tally.js';
 export {
   /** @deprecated Use `fuzzSeed`. */
   runSwarm,
-} from './fuzz/fuzz-seed.js';
+} from '../../search/fuzz/fuzz-seed.js';
 export {
   /** @deprecated Use `makeRepro`. */
   reproOf,
-} from './repro/repro.js';
+} from '../../search/repro/repro.js';

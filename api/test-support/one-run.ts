@@ -1,9 +1,9 @@
-import { UsageError } from '../engine/index.js';
-import type { Repro } from '../search/index.js';
-import { outcomeOf } from '../search/shrink/outcome.js';
-import type { Scenario, ScenarioRun } from '../scenarios/index.js';
-import { parseWith } from '../scenarios/schema/problems.js';
-import { REPRO_FORMAT, REPRO_VERSION, reproSchema, type ReproInput } from '../scenarios/schema/repro-schema.js';
+import { UsageError } from '../../engine/index.js';
+import type { Repro } from '../../search/index.js';
+import { outcomeOf } from '../../search/shrink/outcome.js';
+import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
+import { parseWith } from '../../scenarios/schema/problems.js';
+import { REPRO_FORMAT, REPRO_VERSION, reproSchema, type ReproInput } from '../../scenarios/schema/repro-schema.js';
 
 /** One run of a scenario, written as in a repro: its seed, and where it has one its plan and the choices that chance does not make. */
 export type OneRun = Omit<ReproInput, 'format' | 'version' | 'scenario' | 'file' | 'settings' | 'digest'>;

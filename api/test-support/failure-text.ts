@@ -1,9 +1,9 @@
-import { reportOf } from '../node/jobs/run-job.js';
-import { widthOf } from '../report/text/layout.js';
-import { runScreen } from '../report/text/run-screen.js';
-import { terminalOf, type Terminal } from '../cli/terminal.js';
-import { runRepro, type Repro } from '../search/index.js';
-import type { Scenario } from '../scenarios/index.js';
+import { reportOf } from '../../node/jobs/run-job.js';
+import { widthOf } from '../../report/text/layout.js';
+import { runScreen } from '../../report/text/run-screen.js';
+import { terminalOf, type Terminal } from '../../cli/terminal.js';
+import { runRepro, type Repro } from '../../search/index.js';
+import type { Scenario } from '../../scenarios/index.js';
 
 /** What stands below a failure. */
 export interface Advice {

@@ -1,9 +1,9 @@
 import { test } from 'vitest';
 import type { Scenario } from '../scenarios/index.js';
-import { blamedOn, callersOf } from './scenario-failure.js';
-import { testSeeds, type SeedOptions } from './seed-test.js';
+import { blamedOn, callersOf } from './test-support/scenario-failure.js';
+import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 
-export type { SeedOptions } from './seed-test.js';
+export type { SeedOptions } from './test-support/seed-test.js';
 
 /** No time-out: how many seeds there are says how long it takes, and what it has found it must be able to tell. */
 const NEVER = 0;

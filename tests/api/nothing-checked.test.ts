@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defineProtocol } from '../../engine/index.js';
-import { runs } from '../../integrations/fast-check.js';
-import { expectHolds, expectNoFailure } from '../../integrations/testing.js';
+import { runs } from '../../api/fast-check.js';
+import { expectHolds, expectNoFailure } from '../../api/testing.js';
 import { defineScenario, type Scenario } from '../../scenarios/index.js';
 
 interface Store {

@@ -1,14 +1,14 @@
 import { runRepro } from '../search/index.js';
 import type { Scenario } from '../scenarios/index.js';
-import { expectCoverage } from './expect-coverage.js';
-import { failureText } from './failure-text.js';
-import { fails, reproOfRun, type OneRun } from './one-run.js';
-import { blamedOn, callersOf, ScenarioFailure } from './scenario-failure.js';
-import { testSeeds, type SeedOptions } from './seed-test.js';
+import { expectCoverage } from './test-support/expect-coverage.js';
+import { failureText } from './test-support/failure-text.js';
+import { fails, reproOfRun, type OneRun } from './test-support/one-run.js';
+import { blamedOn, callersOf, ScenarioFailure } from './test-support/scenario-failure.js';
+import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 
-export { ScenarioFailure } from './scenario-failure.js';
-export type { OneRun } from './one-run.js';
-export type { SeedOptions } from './seed-test.js';
+export { ScenarioFailure } from './test-support/scenario-failure.js';
+export type { OneRun } from './test-support/one-run.js';
+export type { SeedOptions } from './test-support/seed-test.js';
 
 /**
  * Runs a scenario over seeds, each with faults of its own if the scenario has a `swarm`. For any test runner.

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { UsageError } from '../../engine/index.js';
-import { expectHolds, expectNoFailure, ScenarioFailure, type SeedOptions } from '../../integrations/testing.js';
+import { expectHolds, expectNoFailure, ScenarioFailure, type SeedOptions } from '../../api/testing.js';
 import { defineScenario } from '../../scenarios/index.js';
 import { missing } from '../docs/shown-output.js';
 import { fencesOf } from '../tidy/repository.js';
@@ -83,7 +83,7 @@ describe('expectNoFailure', () => {
   ])('refuses %s', async (_, options) => {
     const error = await failureOf(options);
     expect(error).toBeInstanceOf(UsageError);
-    expect(error.stack).not.toContain('integrations/testing.ts');
+    expect(error.stack).not.toContain('api/testing.ts');
   });
 });
 

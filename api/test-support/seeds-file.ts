@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { legible } from '../checkers/report/legible.js';
-import { readText, shown, writeWhole } from '../node/files/files.js';
-import { UsageError } from '../engine/index.js';
+import { legible } from '../../checkers/report/legible.js';
+import { readText, shown, writeWhole } from '../../node/files/files.js';
+import { UsageError } from '../../engine/index.js';
 
 const HEAD = `# Seeds that have failed. The tests of the file beside this one run them first.
 # A line may go once it is of no use. After a merge, keep the lines of both sides.

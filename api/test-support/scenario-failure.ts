@@ -1,4 +1,4 @@
-import { UsageError } from '../engine/index.js';
+import { UsageError } from '../../engine/index.js';
 
 /** A test has found a failure. The message is the screen that the command shows of one. */
 export class ScenarioFailure extends Error {

@@ -112,7 +112,7 @@
 - file: roles.ts
   code: leader === transfer.to
   becomes: leader !== transfer.to
-  why: No scenario looks at the answer of a transfer; tests/paper/raft-transfer.test.ts does.
+  why: No scenario looks at the answer of a transfer; tests/protocols/raft/paper-transfer.test.ts does.
 - file: client.ts
   code: volatile.transfer !== null
   becomes: "false"

@@ -1,0 +1,53 @@
+import { describe, expect, it } from 'vitest';
+import { ms } from '../../../engine/index.js';
+import { queueing } from '../../../scenarios/experiments/caching/queueing.js';
+import { sideBySide } from '../../../scenarios/experiments/caching/side-by-side.js';
+import { staleReads } from '../../../scenarios/experiments/caching/stale-reads.js';
+import { runScenario, simulationConfig } from '../../../scenarios/index.js';
+import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
+import { named } from '../../scenarios/catalogue-runs.js';
+
+const STORMY = ['caching/stormy', 'caching/stormy-through'];
+
+describe('swarms find nothing', () => {
+  it.each(STORMY)('%s', (name) => {
+    for (let seed = 1; seed <= 10; seed++) {
+      const { added } = drawSwarm(named(name), `${seed}`);
+      const { verdict, violations } = runScenario(named(name), { seed: `${seed}`, ...added });
+      expect(verdict, `seed ${seed}: ${JSON.stringify(violations)}`).toBe('ok');
+    }
+  });
+});
+
+describe('laws', () => {
+  it.each(STORMY)('%s', (name) => {
+    const config = { ...simulationConfig(named(name), { seed: '3' }), until: ms(3000) };
+    assertReplaysIdentically(config);
+    assertSameAtBothSpeeds(config, ['1', '2']);
+    assertRunsPoisoned(config);
+  });
+});
+
+it.each([
+  ['the formulas of queueing theory', queueing, { seconds: 2 }],
+  ['seven designs side by side', sideBySide, { seconds: 2 }],
+])('%s', (_, experiment, settings) => {
+  const { comparisons } = experiment.run({ seed: '2', settings, progress: () => undefined });
+  expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
+});
+
+it('a read is stale if no order of the operations explains it', () => {
+  const event = (time: number, type: 'invoke' | 'ok', process: number, f: string, value: number | null) => ({
+    ...{ index: time, time, type, process, f, value },
+    key: 'x',
+  });
+  const during = (from: number, to: number, process: number, f: string, value: number | null) => [
+    event(from, 'invoke', process, f, f === 'read' ? null : value),
+    event(to, 'ok', process, f, value),
+  ];
+  const writes = [...during(1, 2, 0, 'write', 1), ...during(3, 6, 0, 'write', 2)];
+  const stale = (from: number, to: number, value: number | null): number =>
+    staleReads([...writes, ...during(from, to, 1, 'read', value)].sort((a, b) => a.time - b.time)).stale;
+  expect([stale(7, 8, 2), stale(7, 8, 1), stale(5, 8, 1), stale(7, 8, null)]).toEqual([0, 1, 0, 1]);
+});

@@ -1,0 +1,12 @@
+import { expect, it } from 'vitest';
+import { Simulation } from '../../../engine/index.js';
+import { scenarioNamed, simulationConfig, type Scenario } from '../../../scenarios/index.js';
+
+// That each planted bug is found in its own scenario is tested in tests/scenarios/catalogue-bugs.test.ts.
+
+it('clears-vote-on-leader: after the second vote of one server, a second leader is elected in the same term', () => {
+  const scenario = scenarioNamed('raft/bug-delayed-vote-request') as Scenario;
+  const config = simulationConfig(scenario, { seed: '1', bug: 'clears-vote-on-leader' });
+  const { violations } = new Simulation({ ...config, continueAfterViolation: true }).run();
+  expect(violations.map(({ property }) => property)).toContain('Election Safety');
+});

@@ -1,0 +1,420 @@
+import { describe, expect, it } from 'vitest';
+import { nodeId, type Invariant, type NodeView, type World } from '../../../engine/index.js';
+import {
+  electionSafety,
+  leaderAppendOnly,
+  leaderCompleteness,
+  logMatching,
+  oneVotePerTerm,
+  raftInvariants,
+  REMEMBERED_ENTRIES_MAX,
+  stateMachineSafety,
+} from '../../../protocols/raft/invariants.js';
+import {
+  appliesWhatIsCommitted,
+  latestConfigurationInForce,
+  machinesAgree,
+  noForgottenClients,
+  snapshotsKeepUp,
+  stateFitsRole,
+} from '../../../protocols/raft/role-invariants.js';
+import { raft, type Entry, type Raft, type RaftDurable, type RaftVolatile } from '../../../protocols/raft/protocol.js';
+import { entries, entry } from './scripted-node.js';
+
+/** Servers without a protocol: a test sets their states, right or wrong, and the invariant sees each change. */
+class States {
+  readonly views = new Map<string, NodeView<Raft>>();
+  private readonly memory: unknown;
+
+  constructor(private readonly invariant: Invariant<Raft>) {
+    this.memory = invariant.memory();
+  }
+
+  private get world(): World<Raft> {
+    return { now: 0, nodes: [...this.views.values()], node: (id) => this.views.get(id) };
+  }
+
+  /** Changes the state of this server. @returns what the invariant says of the change. */
+  step(
+    id: string,
+    change: { durable?: Partial<RaftDurable>; volatile?: Partial<RaftVolatile>; synced?: Partial<RaftDurable> },
+  ): string | null {
+    const before = this.views.get(id);
+    const durable = { ...(before?.durable ?? raft.durable()), ...change.durable };
+    const view = {
+      id: nodeId(id),
+      members: [],
+      options: raft.options,
+      durable,
+      synced: change.synced === undefined ? durable : { ...durable, ...change.synced },
+      volatile: { ...(before?.volatile ?? raft.volatile()), ...change.volatile },
+      up: true,
+    } as NodeView<Raft>;
+    this.views.set(id, view);
+    return this.invariant.afterStep(this.memory, view, this.world) ?? null;
+  }
+
+  end(): string | null {
+    return this.invariant.atEnd?.(this.memory, this.world) ?? null;
+  }
+}
+
+const leads = (currentTerm: number, log: Entry[] = [], commitIndex = 0) =>
+  ({ durable: { currentTerm, log }, volatile: { role: 'leader', commitIndex } }) as const;
+const follows = (currentTerm: number) => ({ durable: { currentTerm }, volatile: { role: 'follower' } }) as const;
+const hasLog = (log: Entry[]) => ({ durable: { log } });
+const votes = (term: number, candidate: string) =>
+  ({ durable: { currentTerm: term, votedFor: { term, candidate: nodeId(candidate) } } }) as const;
+const snapshotTo = (lastIncludedIndex: number, lastIncludedTerm: number): Pick<RaftDurable, 'snapshot'> => ({
+  snapshot: {
+    lastIncludedIndex,
+    lastIncludedTerm,
+    configuration: { index: 0, configuration: { voters: [nodeId('n1')], oldVoters: null, learners: [] } },
+    machine: { data: new Map(), sessions: new Map() },
+  },
+});
+
+describe('Election Safety', () => {
+  it('is broken by two leaders of one term', () => {
+    const states = new States(electionSafety);
+    expect(states.step('n1', leads(3))).toBeNull();
+    expect(states.step('n1', leads(3))).toBeNull();
+    expect(states.step('n2', leads(4))).toBeNull();
+    expect(states.step('n1', follows(3))).toBeNull();
+    expect(states.step('n2', leads(3))).toBe('n1 and n2 both lead term 3');
+  });
+});
+
+describe('One Vote Per Term', () => {
+  it('is broken by a second vote in one term, even if the first was cleared before', () => {
+    const states = new States(oneVotePerTerm);
+    expect(states.step('n1', votes(2, 'n2'))).toBeNull();
+    expect(states.step('n2', votes(2, 'n3'))).toBeNull();
+    expect(states.step('n1', votes(3, 'n3'))).toBeNull();
+    expect(states.step('n1', votes(3, 'n2'))).toBe('n1 voted for n3 and then for n2 in term 3');
+
+    const cleared = new States(oneVotePerTerm);
+    cleared.step('n1', votes(3, 'n3'));
+    expect(cleared.step('n1', { durable: { votedFor: null }, volatile: { leader: nodeId('n3') } })).toBeNull();
+    expect(cleared.step('n1', votes(3, 'n2'))).toContain('n1 voted for n3 and then for n2');
+  });
+
+  it('holds if a crash has taken a vote that was not synced', () => {
+    const states = new States(oneVotePerTerm);
+    states.step('n1', votes(2, 'n2'));
+    states.step('n1', votes(3, 'n3'));
+    expect(states.step('n1', votes(2, 'n2'))).toBeNull();
+    expect(states.step('n1', votes(3, 'n2'))).toBeNull();
+  });
+});
+
+describe('Leader Append-Only', () => {
+  it('is broken by a leader that truncates or overwrites its log', () => {
+    const states = new States(leaderAppendOnly);
+    expect(states.step('n1', leads(3, entries(1, [1, 3])))).toBeNull();
+    expect(states.step('n1', leads(3, entries(1, [1, 3, 3])))).toBeNull();
+    expect(states.step('n1', leads(3, entries(1, [1, 3])))).toContain('n1, leader of term 3, cut its log from 3 to 2');
+
+    const other = new States(leaderAppendOnly);
+    other.step('n1', leads(3, entries(1, [1, 2])));
+    expect(other.step('n1', leads(3, entries(1, [1, 3, 3])))).toContain(
+      'put an entry of term 3 in the place of entry 2 of term 2',
+    );
+  });
+
+  it('holds if a follower truncates its log, or a leader discards what a snapshot covers', () => {
+    const states = new States(leaderAppendOnly);
+    states.step('n1', leads(3, entries(1, [1, 3])));
+    expect(states.step('n1', { durable: { log: entries(3, [3]), ...snapshotTo(2, 3) } })).toBeNull();
+    states.step('n1', follows(4));
+    expect(states.step('n1', hasLog([]))).toBeNull();
+    expect(states.step('n1', leads(5, entries(3, [5])))).toBeNull();
+  });
+});
+
+describe('Log Matching', () => {
+  it('is broken by two commands at one index and term', () => {
+    const states = new States(logMatching);
+    expect(states.step('n1', hasLog(entries(1, [1, 1])))).toBeNull();
+    const other: Entry = { ...entry(2, 1), command: { op: 'write', key: 'x', value: 99 } };
+    expect(states.step('n2', hasLog([entry(1, 1), other]))).toBe(
+      'entry 2 of term 1 is write x = 2 at n1 and write x = 99 at n2',
+    );
+  });
+
+  it('is broken by two sessions at one index and term', () => {
+    const states = new States(logMatching);
+    states.step('n1', hasLog([{ ...entry(1, 1), session: { client: 'c', sequence: 1 } }]));
+    expect(states.step('n2', hasLog([{ ...entry(1, 1), session: { client: 'c', sequence: 2 } }]))).toContain(
+      'entry 1 of term 1',
+    );
+  });
+
+  it('is broken by the same entry after different ones', () => {
+    const states = new States(logMatching);
+    states.step('n1', hasLog(entries(1, [1, 2, 3])));
+    expect(states.step('n2', hasLog(entries(1, [1, 1, 3])))).toBe(
+      'entry 3 of term 3 follows an entry of term 2 at n1 and one of term 1 at n2',
+    );
+  });
+
+  it('is broken by entries that changed while the log kept its length', () => {
+    const states = new States(logMatching);
+    states.step('n1', hasLog(entries(1, [1, 2, 2])));
+    states.step('n2', hasLog(entries(1, [1, 1, 1])));
+    const other: Entry = { ...entry(2, 2), command: { op: 'noop' } };
+    expect(states.step('n2', hasLog([entry(1, 1), other, entry(3, 2)]))).toContain('entry 2 of term 2');
+  });
+
+  it('is broken by a gap in a log; a change in its middle is found when the run ends', () => {
+    const states = new States(logMatching);
+    expect(states.step('n1', hasLog([entry(1, 1), entry(3, 1)]))).toBe('n1 keeps entry 3 in the place of entry 2');
+
+    const middle = new States(logMatching);
+    middle.step('n1', hasLog(entries(1, [1, 1, 1])));
+    const other: Entry = { ...entry(2, 1), command: { op: 'noop' } };
+    expect(middle.step('n1', hasLog([entry(1, 1), other, entry(3, 1)]))).toBeNull();
+    expect(middle.end()).toContain('entry 2 of term 1');
+  });
+
+  it('holds for logs that are equal, truncated, or begin after a snapshot', () => {
+    const states = new States(logMatching);
+    states.step('n1', hasLog(entries(1, [1, 1, 2])));
+    expect(states.step('n2', hasLog(entries(1, [1, 1])))).toBeNull();
+    expect(states.step('n2', hasLog(entries(1, [1, 1, 2])))).toBeNull();
+    expect(states.step('n1', { durable: { log: entries(3, [2, 2]), ...snapshotTo(2, 1) } })).toBeNull();
+    expect(states.step('n3', { durable: { log: entries(4, [2]), ...snapshotTo(3, 2) } })).toBeNull();
+    expect(states.end()).toBeNull();
+  });
+});
+
+it('Log Matching holds if the log of a halted server differs, as its disk may be damaged', () => {
+  const states = new States(logMatching);
+  states.step('n1', hasLog(entries(1, [1, 1])));
+  const damaged = [entry(1, 1), { ...entry(2, 1), command: { op: 'noop' } as const }];
+  const entryChangesIn = (up: boolean): string | null => {
+    states.step('n2', hasLog([...entries(1, [1, 1])]));
+    states.views.set('n2', { ...states.views.get('n2')!, durable: { ...raft.durable(), log: damaged }, up });
+    return states.end();
+  };
+  expect(entryChangesIn(false)).toBeNull();
+  expect(entryChangesIn(true)).toContain('entry 2 of term 1');
+});
+
+describe('Leader Completeness', () => {
+  it('is broken by a later leader that lacks a committed entry', () => {
+    const states = new States(leaderCompleteness);
+    expect(states.step('n1', leads(2, entries(1, [1, 2]), 2))).toBeNull();
+    expect(states.step('n2', leads(3, entries(1, [1, 2, 3]), 0))).toBeNull();
+    expect(states.step('n3', leads(4, entries(1, [1])))).toBe(
+      'n3 leads term 4 without entry 2 of term 2, which n1 committed in term 2: its log ends at 1',
+    );
+  });
+
+  it('is broken by a later leader that has another entry in its place', () => {
+    const states = new States(leaderCompleteness);
+    states.step('n1', leads(2, entries(1, [1, 2]), 2));
+    expect(states.step('n3', leads(4, entries(1, [1, 3])))).toContain('there it has one of term 3');
+  });
+
+  it('is broken by an old leader that commits an entry which a later leader lacks', () => {
+    const states = new States(leaderCompleteness);
+    states.step('n1', leads(2, entries(1, [1, 2])));
+    states.step('n2', leads(3, entries(1, [1, 3])));
+    expect(states.step('n1', leads(2, entries(1, [1, 2]), 2))).toContain('n2 leads term 3 without entry 2 of term 2');
+  });
+
+  it('holds if the entry is in the later leader’s snapshot, or was committed in a later term', () => {
+    const states = new States(leaderCompleteness);
+    states.step('n1', leads(2, entries(1, [1, 2]), 2));
+    expect(states.step('n2', { ...leads(3), durable: { currentTerm: 3, log: [], ...snapshotTo(5, 2) } })).toBeNull();
+    expect(states.step('n3', { durable: { currentTerm: 2, log: [] }, volatile: { role: 'leader' } })).toBeNull();
+  });
+
+  it('holds if a crash has taken an entry that only its leader had, and not yet synced', () => {
+    for (const elsewhere of [false, true]) {
+      const states = new States(leaderCompleteness);
+      if (elsewhere) states.step('n2', hasLog(entries(1, [1, 2])));
+      states.step('n1', { ...leads(2, entries(1, [1, 2]), 2), synced: hasLog(entries(1, [1])).durable });
+      const lacking = states.step('n3', leads(3, entries(1, [1, 3])));
+      if (elsewhere) expect(lacking).toContain('n3 leads term 3 without entry 2 of term 2');
+      else expect(lacking).toBeNull();
+    }
+  });
+});
+
+describe('State Machine Safety', () => {
+  const applies = (log: Entry[], lastApplied: number) => ({ durable: { log }, volatile: { lastApplied } });
+
+  it('is broken by different entries applied at one index', () => {
+    const states = new States(stateMachineSafety);
+    expect(states.step('n1', applies(entries(1, [1, 1]), 2))).toBeNull();
+    expect(states.step('n2', applies(entries(1, [1, 2]), 1))).toBeNull();
+    expect(states.step('n2', applies(entries(1, [1, 2]), 2))).toBe(
+      'at index 2 n1 applied write x = 2 of term 1 and n2 applied write x = 2 of term 2',
+    );
+  });
+
+  it('is broken by a snapshot that ends with another entry than was applied there', () => {
+    const states = new States(stateMachineSafety);
+    states.step('n1', applies(entries(1, [1, 1]), 2));
+    expect(states.step('n2', { durable: { log: [], ...snapshotTo(2, 2) }, volatile: { lastApplied: 2 } })).toContain(
+      'at index 2',
+    );
+  });
+
+  it('holds if a crash has taken an applied entry that was not synced', () => {
+    for (const onDisk of [1, 2]) {
+      const states = new States(stateMachineSafety);
+      states.step('n1', { ...applies(entries(1, [1, 1]), 2), synced: { log: entries(1, [1, 1]).slice(0, onDisk) } });
+      const difference =
+        states.step('n1', applies(entries(1, [1, 2]), 0)) ?? states.step('n1', applies(entries(1, [1, 2]), 2));
+      if (onDisk === 2) expect(difference).toContain('at index 2');
+      else expect(difference).toBeNull();
+    }
+  });
+
+  it('holds if a server applies its log again after a restart', () => {
+    const states = new States(stateMachineSafety);
+    states.step('n1', applies(entries(1, [1, 1]), 2));
+    expect(states.step('n1', { volatile: { lastApplied: 0 } })).toBeNull();
+    expect(states.step('n1', { volatile: { lastApplied: 2 } })).toBeNull();
+  });
+});
+
+describe('State Fits Role', () => {
+  const [n1, n2] = [nodeId('n1'), nodeId('n2')];
+  /** n1 leads term 3, and then n2 is in this state. */
+  const besideLeader = (volatile: Partial<RaftVolatile>, currentTerm = 3): string | null => {
+    const states = new States(stateFitsRole);
+    const leading = { role: 'leader', leader: n1, progress: { [n2]: {} } } as Partial<RaftVolatile>;
+    expect(states.step('n1', { durable: { currentTerm: 3 }, volatile: leading })).toBeNull();
+    return states.step('n2', { durable: { currentTerm }, volatile });
+  };
+  const transfer = { refs: [], to: n1, beganAt: 0, told: true };
+
+  it.each([
+    [{ role: 'follower', votes: [n2] }, 'n2 is a follower and has 1 votes'],
+    [{ role: 'candidate', votes: [] }, 'n2 is a candidate and has 0 votes'],
+    [{ role: 'candidate', votes: [n2], leader: n1 }, 'n2 stands for election although n1 leads'],
+    [{ role: 'leader', leader: null }, 'n2 leads, and sends clients to null'],
+    [{ leader: n2 }, 'n2 is a follower, and sends clients to itself'],
+    [{ leader: nodeId('n3') }, 'n2 follows n3 in term 3, which n1 leads'],
+    [{ progress: { [n1]: {} } }, 'still has the progress of followers'],
+    [{ reads: [{}] }, 'still has reads'],
+    [{ change: {} }, 'still has a change of membership'],
+    [{ leader: n1, transfer }, 'still has a transfer'],
+  ] as [object, string][])('is broken by %j', (state, message) => {
+    expect(besideLeader(state)).toContain(message);
+  });
+
+  it('holds for a follower, a candidate, and a former leader that waits for the outcome of a transfer', () => {
+    expect(besideLeader({ leader: n1 })).toBeNull();
+    expect(besideLeader({ leader: nodeId('n3') }, 2)).toBeNull();
+    expect(besideLeader({ role: 'candidate', votes: [n2] }, 4)).toBeNull();
+    expect(besideLeader({ transfer })).toBeNull();
+  });
+});
+
+it('Snapshots Keep Up is broken by a server that takes none, or goes back behind its last one', () => {
+  const states = new States(snapshotsKeepUp);
+  const { snapshotAfter } = raft.options;
+  expect(states.step('n1', { volatile: { lastApplied: snapshotAfter - 1 } })).toBeNull();
+  expect(states.step('n1', { volatile: { lastApplied: snapshotAfter } })).toBe(
+    'n1 has applied 200 entries since its last snapshot',
+  );
+  expect(states.step('n1', { durable: snapshotTo(snapshotAfter, 1) })).toBeNull();
+  expect(states.step('n1', { volatile: { lastApplied: 7 } })).toContain('its snapshot holds 200');
+});
+
+it('Only Committed Is Applied is broken by a commit index that falls', () => {
+  const states = new States(appliesWhatIsCommitted);
+  expect(states.step('n1', { volatile: { commitIndex: 5, lastApplied: 5 } })).toBeNull();
+  expect(states.step('n1', { volatile: { commitIndex: 4 } })).toBe('n1 has applied 5 entries, and 4 are committed');
+});
+
+it('No Forgotten Clients is broken by a client that waits for an applied entry', () => {
+  const states = new States(noForgottenClients);
+  const updates = new Map([[6, {}]]) as unknown as RaftVolatile['updates'];
+  expect(states.step('n1', { volatile: { updates, lastApplied: 5 } })).toBeNull();
+  expect(states.step('n1', { volatile: { lastApplied: 6 } })).toBe(
+    'a client of n1 waits for entry 6, and 6 are applied',
+  );
+});
+
+describe('Latest Configuration In Force', () => {
+  const configuration = { voters: [nodeId('n1')], oldVoters: null, learners: [] };
+  const change = (index: number, term: number): Entry => {
+    return { index, term, command: { op: 'configuration', configuration }, session: null };
+  };
+  const uses = (...indices: number[]) => ({
+    volatile: { configurations: indices.map((index) => ({ index, configuration })) },
+  });
+
+  it('is broken by a server that does not use what it appends, or uses what it has truncated', () => {
+    const states = new States(latestConfigurationInForce);
+    const log = [entry(1, 1), change(2, 1), entry(3, 1)];
+    expect(states.step('n1', { ...hasLog(log), ...uses(0, 2) })).toBeNull();
+    expect(states.step('n1', hasLog([...log, entry(4, 1)]))).toBeNull();
+    expect(states.step('n1', hasLog([...log, change(4, 1)]))).toBeNull();
+    expect(states.step('n1', hasLog([...log, change(4, 2)]))).toBe(
+      'n1 uses the configuration of entry 2, and the latest one in its log is entry 4',
+    );
+    expect(states.step('n1', uses(0, 2, 4))).toBeNull();
+    expect(states.step('n1', hasLog([entry(1, 1)]))).toBe(
+      'n1 uses the configuration of entry 4, and the latest one in its log is entry 0',
+    );
+    expect(states.step('n1', uses(0))).toBeNull();
+  });
+
+  it('is broken by a snapshot with a later configuration, or one that is not in force', () => {
+    const states = new States(latestConfigurationInForce);
+    const { snapshot } = snapshotTo(5, 1);
+    const placed = (index: number) => ({
+      durable: { snapshot: { ...snapshot!, configuration: { index, configuration } } },
+    });
+    expect(states.step('n1', { ...placed(3), ...uses(3) })).toBeNull();
+    expect(states.step('n1', uses(0))).toBe(
+      'n1 uses the configuration of entry 0, and the latest one in its log is entry 3',
+    );
+    expect(states.step('n1', { ...placed(6), ...uses(6) })).toBe(
+      'the snapshot of n1 ends at entry 5, and has the configuration of entry 6',
+    );
+  });
+});
+
+it('Machines Agree is broken by other data after the same entries', () => {
+  const states = new States(machinesAgree);
+  const after = (lastApplied: number, value: number) => {
+    const machine = { data: new Map([['x', value]]), sessions: new Map() };
+    return { volatile: { lastApplied, machine } as Partial<RaftVolatile> };
+  };
+  states.step('n1', after(5, 1));
+  states.step('n2', after(6, 2));
+  states.step('n3', after(5, 1));
+  expect(states.end()).toBeNull();
+  states.step('n3', after(6, 1));
+  expect(states.end()).toBe('n2 and n3 have other data after the same 6 entries');
+});
+
+it('invariants remember the newest REMEMBERED_ENTRIES_MAX entries only', () => {
+  const states = new States(stateMachineSafety);
+  const log: Entry[] = [];
+  for (let index = 1; index <= REMEMBERED_ENTRIES_MAX + 10; index += 1) log.push(entry(index, 1));
+  const noopAt = (index: number) =>
+    log.map((entry) => (entry.index === index ? { ...entry, command: { op: 'noop' } as const } : entry));
+  states.step('n1', { durable: { log }, volatile: { lastApplied: log.length } });
+  expect(states.step('n2', { durable: { log: noopAt(3) }, volatile: { lastApplied: 5 } })).toBeNull();
+  states.step('n3', {
+    durable: { log: [], ...snapshotTo(log.length - 1, 1) },
+    volatile: { lastApplied: log.length - 1 },
+  });
+  expect(states.step('n3', { durable: { log: noopAt(log.length) }, volatile: { lastApplied: log.length } })).toContain(
+    'noop',
+  );
+});
+
+it('every invariant states its rule and its source', () => {
+  expect(raftInvariants).toHaveLength(12);
+  for (const { source, says } of raftInvariants) expect([source, says]).not.toContain('');
+});

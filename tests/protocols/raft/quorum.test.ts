@@ -1,0 +1,20 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { hasQuorumReached, reachedByQuorum } from '../../../protocols/raft/quorum.js';
+import type { RaftNode } from '../../../protocols/raft/shape.js';
+
+it('counting followers and sorting their values agree on what a quorum has reached', () => {
+  const server = fc.constantFrom('n1', 'n2', 'n3', 'n4', 'n5', 'n6');
+  const voters = fc.uniqueArray(server, { minLength: 1 });
+  const known = fc.dictionary(server, fc.nat(4));
+  fc.assert(
+    fc.property(voters, fc.option(voters), known, fc.nat(4), fc.nat(5), (voters, oldVoters, known, own, value) => {
+      const progress = Object.fromEntries(Object.entries(known).map(([name, round]) => [name, { round }]));
+      const configurations = [{ index: 0, configuration: { voters, oldVoters, learners: [] } }];
+      const leader = { id: 'n1', volatile: { configurations, progress }, bug: () => false } as unknown as RaftNode;
+      const reached = reachedByQuorum(leader, own, ({ round }) => round);
+      expect(hasQuorumReached(leader, value, own, ({ round }) => round)).toBe(reached >= value);
+    }),
+    { seed: 1 },
+  );
+});

@@ -1,4 +1,4 @@
-// The walls of the house (docs/architecture.md). tests/tidy/ breaks each of them once, to see that it stands.
+// The walls of the house (docs/internals/architecture.md). tests/tidy/ breaks each of them once, to see that it stands.
 
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -55,7 +55,7 @@ const message = {
   schema: [],
   messages: {
     ourselves: "Import our own files by a relative path, not by the package's name.",
-    room: '{{ from }} may not import {{ to }} (docs/architecture.md says who imports whom).',
+    room: '{{ from }} may not import {{ to }} (docs/internals/architecture.md says who imports whom).',
     typesOnly: '{{ from }} may import types from {{ to }}, and nothing that runs: `import type { … }`.',
     protocol: 'A protocol imports no other protocol: what several share lives in protocols/parts/.',
     door: "Protocols import the engine by its door, '../../engine/index.js', so that a user can write one too.",

@@ -55,7 +55,7 @@ export interface ConsistencyResult extends Spent {
 }
 
 /**
- * Which levels of consistency does a history of reads and writes keep? `docs/checkers-consistency.md` defines each. All
+ * Which levels of consistency does a history of reads and writes keep? `docs/reference/checkers-consistency.md` defines each. All
  * but `linearizable` and `sequential` are judged in polynomial time. `violation` is proof, and so is `ok`. Some levels
  * are `undecided` where values were written to a key more than once, as reads then do not tell whose write they saw.
  *

@@ -141,7 +141,7 @@ export function badOperation({ call, id }: Operation, message: string, expected:
       index: id,
       message,
       expected,
-      hint: 'docs/checkers-workloads.md shows each workload.',
+      hint: 'docs/reference/checkers-workloads.md shows each workload.',
     },
   ]);
 }

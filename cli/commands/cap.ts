@@ -26,7 +26,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
     .command('cap')
     .summary('measure what stores do when the network is cut')
     .description(
-      'Cuts the network of every store in five ways, probes every node on both sides, judges what clients saw, and derives what the store is: AP, CP or less. docs/cap.md says how.',
+      'Cuts the network of every store in five ways, probes every node on both sides, judges what clients saw, and derives what the store is: AP, CP or less. docs/guides/cap.md says how.',
     )
     .argument('[store...]', 'only these protocols, such as raft or quorum (default: all)')
     .option('-s, --seed <seed>', 'the first seed', seedOption, '1')

@@ -1,4 +1,4 @@
-# Surviving mutants that break no promise, and why (docs/command.md, Untested code).
+# Surviving mutants that break no promise, and why (docs/reference/command.md, Untested code).
 
 - file: protocol.ts
   code: node.members[2]

@@ -1,4 +1,4 @@
-# Surviving mutants that break no promise, and why (docs/command.md, Untested code).
+# Surviving mutants that break no promise, and why (docs/reference/command.md, Untested code).
 
 - file: event-log.ts
   code: log.events.length <= node.options.logLength

@@ -1,4 +1,4 @@
-# Mutants that no scenario kills, and why that is right (docs/command.md, Untested code).
+# Mutants that no scenario kills, and why that is right (docs/reference/command.md, Untested code).
 
 - file: client.ts
   code: status === 'normal' || status === 'transitioning' || status === 'shut-down'

@@ -27,7 +27,7 @@ export function capScreen({ rows, boundUs, settlingUs, control }: CapListing, te
     ),
     '',
     ...paragraph(
-      `Reads/writes answered within ${durationText(boundUs)}, in percent, in the worst seed, of what was asked ${durationText(settlingUs)} after the cut or later; the class is the worst over five cuts. AP: always answers, and was refuted. CP: never refuted, and does not always answer. EL and EC: what a message's delay costs when all is well. Lost writes: of elements that were added and acknowledged; – where no request adds without replacing. How it is measured: docs/cap.md.`,
+      `Reads/writes answered within ${durationText(boundUs)}, in percent, in the worst seed, of what was asked ${durationText(settlingUs)} after the cut or later; the class is the worst over five cuts. AP: always answers, and was refuted. CP: never refuted, and does not always answer. EL and EC: what a message's delay costs when all is well. Lost writes: of elements that were added and acknowledged; – where no request adds without replacing. How it is measured: docs/guides/cap.md.`,
       2,
       terminal,
     ),

@@ -80,7 +80,7 @@ function sizeText({ sizeBefore, sizeAfter }: ZooRow): string {
   return sizeAfter === null ? String(sizeBefore) : `${sizeBefore} → ${sizeAfter}`;
 }
 
-/** For docs/planted-bugs.md. */
+/** For docs/reference/planted-bugs.md. */
 export function zooMarkdown({ rows, budget }: ZooReport): string {
   const titles = ['protocol', 'bug', 'found', 'seeds', 'seen in', 'what goes wrong'];
   const cells = rows

@@ -1,7 +1,7 @@
 import type { MessageAction, PageAction } from '../../report/model/page-action.js';
 import type { Words } from './words.js';
 
-/** What a class goes through, step by step. Written in Markdown (docs/lessons.md). */
+/** What a class goes through, step by step. Written in Markdown (docs/guides/lessons.md). */
 export interface Lesson {
   /** Of the lessons that are in the page: what addresses name. */
   readonly name: string;

@@ -28,13 +28,13 @@ describe('expectNoFailure', () => {
     await expect(expectNoFailure(store, { seeds: 5 })).resolves.toBeUndefined();
   });
 
-  it('shows the smallest run, as docs/testing.md does, and no stack of ours', async () => {
+  it('shows the smallest run, as docs/guides/testing.md does, and no stack of ours', async () => {
     const error = await failureOf({ bug, seeds });
     expect(error).toBeInstanceOf(ScenarioFailure);
     const [, ...frames] = error.stack!.split(error.message);
     expect(frames.join('')).toMatch(/^(\n +at .*testing\.test\.ts.*)+$/);
-    const page = readFileSync(new URL('../../docs/testing.md', import.meta.url), 'utf8');
-    const { text } = fencesOf('docs/testing.md', page).find(({ info }) => info === 'text')!;
+    const page = readFileSync(new URL('../../docs/guides/testing.md', import.meta.url), 'utf8');
+    const { text } = fencesOf('docs/guides/testing.md', page).find(({ info }) => info === 'text')!;
     expect(missing(text.split('\n'), `${error.name}: ${error.message}`), error.message).toEqual([]);
   });
 

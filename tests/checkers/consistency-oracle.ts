@@ -3,7 +3,7 @@ import { operationsOf, type ConsistencyLevel, type Operation } from '../../check
 
 /*
  * The levels by definition, each by trying every order there is. For a handful of reads and writes whose values are written once, or of
- * adds and reads of a set or a list. Written from the definitions in docs/checkers-consistency.md, and sharing nothing with the checkers.
+ * adds and reads of a set or a list. Written from the definitions in docs/reference/checkers-consistency.md, and sharing nothing with the checkers.
  */
 
 export interface Op {

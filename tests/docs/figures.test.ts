@@ -59,16 +59,16 @@ it.each([
   ['README.md', `${inWords(models.length)} models`],
   ['README.md', `${inWords(LEVELS.length - 1)} weaker levels`],
   ['README.md', `${inWords(LEVELS.length)} levels of consistency`],
-  ['docs/checkers-consistency.md', `which of ${inWords(LEVELS.length)} levels`],
+  ['docs/reference/checkers-consistency.md', `which of ${inWords(LEVELS.length)} levels`],
 ])('%s counts %s', (path, count) => expect(page(path).replaceAll(/\s+/g, ' ')).toContain(count));
 
-describe('docs/trace-format.md', async () => {
+describe('docs/reference/trace-format.md', async () => {
   const real = new Set<string>();
   for (const level of ['events', 'states']) {
     await splitbrain(`run raft/bug-stale-read --trace-level ${level} --trace run.jsonl`, place);
     for (const line of readFileSync(place.path('run.jsonl'), 'utf8').trimEnd().split('\n')) real.add(fieldsOf(line));
   }
-  const shown = fencesOf('', page('docs/trace-format.md')).flatMap(({ info, text }) =>
+  const shown = fencesOf('', page('docs/reference/trace-format.md')).flatMap(({ info, text }) =>
     info === 'json' ? text.split('\n') : [],
   );
   it('shows lines of every part', () => expect(shown.length).toBeGreaterThan(6));

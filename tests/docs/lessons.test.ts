@@ -17,11 +17,11 @@ function solution(mistake?: string): string {
     .replaceAll(/node\.bug\('([\w-]+)'\)/g, (_, bug: string) => String(bug === mistake));
 }
 
-describe('docs/lessons.md', () => {
+describe('docs/guides/lessons.md', () => {
   place.write('class/anna.ts', solution());
   place.write('class/ben.ts', solution('never-again'));
   place.write('class/carla.ts', exercises[0]!.start);
-  const fences = fencesOf('docs/lessons.md', readFileSync(`${root}docs/lessons.md`, 'utf8'));
+  const fences = fencesOf('docs/guides/lessons.md', readFileSync(`${root}docs/guides/lessons.md`, 'utf8'));
   it('shows the grades of a class', () => expect(fences.flatMap(commandsOf)).toHaveLength(1));
   for (const fence of fences) itShowsWhatHappens(fence, place);
 

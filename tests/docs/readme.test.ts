@@ -39,8 +39,8 @@ describe('README.md', () => {
   it.each(lines)('%s', { timeout: 300_000 }, itRuns);
 });
 
-describe('docs/scenarios.md', () => {
-  const fences = fencesOf('docs/scenarios.md', readFileSync(`${root}docs/scenarios.md`, 'utf8'));
+describe('docs/reference/scenarios.md', () => {
+  const fences = fencesOf('docs/reference/scenarios.md', readFileSync(`${root}docs/reference/scenarios.md`, 'utf8'));
   writeFilesOf(fences, place);
   // The others run experiments, for minutes.
   const lines = linesOf(fences).filter((line) => line.includes('my-scenario.yaml'));
@@ -48,8 +48,8 @@ describe('docs/scenarios.md', () => {
   it.each(lines)('%s', { timeout: 300_000 }, itRuns);
 });
 
-describe('docs/command.md', () => {
-  const fences = fencesOf('docs/command.md', readFileSync(`${root}docs/command.md`, 'utf8'));
+describe('docs/reference/command.md', () => {
+  const fences = fencesOf('docs/reference/command.md', readFileSync(`${root}docs/reference/command.md`, 'utf8'));
   const [example] = fences.filter((fence) => commandsOf(fence).some((command) => command.includes(' mutate ')));
   it('has a protocol to start from', () => itRuns('npx splitbrain new my-register'));
   itShowsWhatHappens(example!, place);

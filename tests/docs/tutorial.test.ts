@@ -8,12 +8,12 @@ import { fencesOf, type Fence } from '../tidy/repository.js';
 import { commandsOf, itShowsWhatHappens, splitbrain, writeFilesOf } from './shown-output.js';
 
 /*
- * Does what docs/tutorial.md says, in its order: writes the files, runs the commands, and compares what comes out with what the
+ * Does what docs/guides/tutorial.md says, in its order: writes the files, runs the commands, and compares what comes out with what the
  * page shows.
  */
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const page = 'docs/tutorial.md';
+const page = 'docs/guides/tutorial.md';
 // Inside the checkout, so that `splitbrain` in an import means this package; git does not look there.
 const place = new Workplace(join(root, '.splitbrain'));
 afterAll(() => place.remove());

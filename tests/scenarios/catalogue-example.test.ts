@@ -35,8 +35,8 @@ describe(NAME, () => {
   });
 });
 
-describe('docs/scenarios.md', () => {
-  const docs = readFileSync(new URL('docs/scenarios.md', root), 'utf8');
+describe('docs/reference/scenarios.md', () => {
+  const docs = readFileSync(new URL('docs/reference/scenarios.md', root), 'utf8');
 
   it('says something of every field, fault and family', () => {
     const faults = fault.options.map(({ shape }) => [...shape.do.values][0]!);
@@ -48,13 +48,13 @@ describe('docs/scenarios.md', () => {
 
 const page = (name: string): string => readFileSync(new URL(`docs/${name}`, root), 'utf8');
 
-it('docs/experiments.md has every experiment', () => {
+it('docs/guides/experiments.md has every experiment', () => {
   const experiments = catalogue.filter(({ kind }) => kind === 'experiment').map(({ name }) => `\`${name}\``);
   expect(experiments.length).toBeGreaterThan(0);
   expect(experiments.filter((name) => !page('experiments.md').includes(name))).toEqual([]);
 });
 
-it('docs/planted-bugs.md names storms that there are, and bugs of their protocols', () => {
+it('docs/reference/planted-bugs.md names storms that there are, and bugs of their protocols', () => {
   const rows = [...page('planted-bugs.md').matchAll(/^\| ([\w-]+) \| `([^`]+)` \|.*?\| `([^`]+)` \|/gm)];
   const bugs = protocols.flatMap((protocol) => Object.keys(protocol.bugs).map((bug) => `${protocol.name} ${bug}`));
   expect(rows.map(([, protocol, bug]) => `${protocol} ${bug}`).sort()).toEqual(bugs.sort());

@@ -35,7 +35,7 @@ describe('swarms', () => {
     },
   );
 
-  // How many seeds find each: docs/planted-bugs.md.
+  // How many seeds find each: docs/reference/planted-bugs.md.
   it.each([
     ['counts-votes-not-voters', 60],
     ['clears-vote-on-leader', 60],

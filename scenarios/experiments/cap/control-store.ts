@@ -21,7 +21,7 @@ export interface ControlStore {
  */
 export const controlStore = defineProtocol<ControlStore>({
   name: 'control',
-  source: 'docs/cap.md',
+  source: 'docs/guides/cap.md',
   summary: 'Every node answers by itself, and tells the others afterwards.',
   volatile: () => ({ data: new Map() }),
   onRequest: {

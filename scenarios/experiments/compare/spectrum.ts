@@ -121,7 +121,7 @@ export const spectrum = defineExperiment({
     'The promise of a store shows where its column turns from ✗ to ✓. Levels are no line: a store with stale reads ' +
     'may be causal, and snapshot isolation and repeatable read each allow anomalies that the other forbids.',
   protocol: transactions,
-  source: 'docs/checkers-consistency.md, docs/checkers-transactions.md',
+  source: 'docs/reference/checkers-consistency.md, docs/reference/checkers-transactions.md',
   settings: { seeds: { default: 8, summary: 'runs of each store' } },
   run({ seed, settings, progress }) {
     const seeds = Array.from({ length: settings['seeds']! }, (_, n) => `${seed}/${n}`);

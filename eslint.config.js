@@ -1,76 +1,57 @@
-// The walls of the house (docs/internals/architecture.md). tests/tidy/ breaks each of them once, to see that it stands.
+// Enforces the import and determinism rules of docs/internals/architecture.md. tests/tidy/lint-rules.test.ts breaks
+// each rule once.
 
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import tseslint from 'typescript-eslint';
 
 const root = path.dirname(fileURLToPath(import.meta.url));
-const sandbox = ['engine', 'protocols', 'checkers', 'scenarios', 'fuzz'];
+/** The modules that run inside a simulation and must be deterministic. */
+const sandbox = ['engine', 'protocols', 'checkers', 'scenarios', 'search'];
+const portable = [...sandbox, 'report', 'teaching'];
 
 /**
- * What each room may import: other rooms, a part of one (`visualizer/embed`), types only (`{ types: … }`), and packages.
- * @type {Record<string, { rooms: string[], types?: string[], packages: string[], node?: boolean }>}
+ * The imports allowed in each module: other modules, modules whose types only may be imported, packages, and `node:*`.
+ * @type {Record<string, { modules: string[], types?: string[], packages: string[], node?: boolean }>}
  */
-const mayImport = {
-  engine: { rooms: [], packages: ['seedrandom/lib/alea.js', 'immer'] },
-  protocols: { rooms: ['engine'], packages: [] },
-  checkers: { rooms: [], types: ['engine'], packages: [] },
-  scenarios: { rooms: ['engine', 'protocols', 'checkers'], packages: ['zod', 'yaml'] },
-  fuzz: { rooms: ['engine', 'protocols', 'checkers', 'scenarios'], packages: [] },
-  records: { rooms: ['engine', 'scenarios'], packages: [] },
-  exercises: { rooms: ['engine', 'scenarios'], packages: [] },
-  'visualizer/embed': { rooms: ['engine'], packages: [] },
-  'visualizer/model': { rooms: ['engine', 'visualizer/embed'], packages: [] },
-  'visualizer/lesson': {
-    rooms: [...sandbox, 'visualizer/embed', 'visualizer/model'],
-    packages: ['marked', 'zod'],
-  },
-  'visualizer/paper': {
-    rooms: [...sandbox, 'visualizer/embed', 'visualizer/model'],
-    packages: ['preact', 'preact/jsx-runtime', 'preact-render-to-string'],
-  },
+export const mayImport = {
+  engine: { modules: [], packages: ['seedrandom/lib/alea.js', 'immer'] },
+  protocols: { modules: ['engine'], packages: [] },
+  checkers: { modules: [], types: ['engine'], packages: [] },
+  scenarios: { modules: ['engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml'] },
+  search: { modules: ['engine', 'protocols', 'checkers', 'scenarios'], packages: ['immer'] },
+  report: { modules: sandbox, packages: ['immer', 'preact', 'preact/jsx-runtime', 'preact-render-to-string', 'zod'] },
+  teaching: { modules: [...sandbox, 'report'], packages: ['marked', 'zod'] },
   visualizer: {
-    rooms: [...sandbox, 'exercises', 'visualizer/embed', 'visualizer/lesson', 'visualizer/model', 'visualizer/paper'],
-    packages: ['preact', 'preact/hooks', 'preact/jsx-runtime', '@preact/signals', 'sucrase', 'acorn'],
+    modules: portable,
+    packages: ['immer', 'preact', 'preact/hooks', 'preact/jsx-runtime', '@preact/signals', 'sucrase', 'acorn'],
   },
-  cli: {
-    rooms: [
-      ...sandbox,
-      'exercises',
-      'records',
-      'visualizer/embed',
-      'visualizer/lesson',
-      'visualizer/model',
-      'visualizer/paper',
-    ],
-    packages: ['commander', 'jiti', 'xz-decompress', '@resvg/resvg-js', 'yaml', 'zod'],
-    node: true,
-  },
-  package: { rooms: ['checkers', 'scenarios', 'visualizer/paper'], packages: [] },
-  integrations: { rooms: [...sandbox, 'records', 'cli'], packages: ['fast-check', 'vitest'], node: true },
+  node: { modules: portable, packages: ['jiti', 'xz-decompress', '@resvg/resvg-js', 'yaml', 'zod'], node: true },
+  cli: { modules: [...portable, 'node'], packages: ['commander', 'yaml', 'zod'], node: true },
+  api: { modules: [...portable, 'node'], packages: ['fast-check', 'vitest'], node: true },
 };
 
 const message = {
   type: 'problem',
   schema: [],
   messages: {
-    ourselves: "Import our own files by a relative path, not by the package's name.",
-    room: '{{ from }} may not import {{ to }} (docs/internals/architecture.md says who imports whom).',
-    typesOnly: '{{ from }} may import types from {{ to }}, and nothing that runs: `import type { … }`.',
-    protocol: 'A protocol imports no other protocol: what several share lives in protocols/parts/.',
-    door: "Protocols import the engine by its door, '../../engine/index.js', so that a user can write one too.",
-    node: 'node:* exists only in cli and integrations: the rest runs in a browser as well.',
+    ourselves: "Import splitbrain's own files by relative path, not by package name.",
+    module: '{{ from }} may not import {{ to }} (see docs/internals/architecture.md).',
+    typesOnly: '{{ from }} may import only types from {{ to }}: use `import type { … }`.',
+    protocol: 'A protocol may not import another protocol. Move shared code to protocols/parts/.',
+    entryPoint: "Protocols must import the engine through '../../engine/index.js', which is all that users can reach.",
+    node: 'Only node/, cli/ and api/ may import node:*; the other modules also run in browsers.',
     package: '{{ from }} may not import the package {{ to }}; the list is in eslint.config.js.',
-    dynamic: 'No dynamic import here: what runs in a simulation is known before it starts.',
+    dynamic: 'Dynamic imports are not allowed here: simulation code must be loaded before a run starts.',
   },
 };
 
-/** Who imports whom, judged on resolved paths: a pattern on the written path cannot tell engine/ from protocols/x/engine/. */
-const roomImports = {
+/** Checks resolved paths, because a pattern on the import string would confuse engine/ with protocols/x/engine/. */
+const moduleImports = {
   meta: message,
   create(context) {
     const file = path.relative(root, context.filename).split(path.sep).join('/');
-    const from = roomOf(file);
+    const from = moduleOf(file);
     if (from === undefined) return {};
     const allowed = mayImport[from];
 
@@ -81,18 +62,18 @@ const roomImports = {
 
     function relativeImport(source, typeOnly) {
       const target = path.posix.normalize(path.posix.join(path.posix.dirname(file), source));
-      const to = roomOf(target) ?? target.split('/')[0];
-      if (from === 'protocols' && to === 'engine' && target !== 'engine/index.js') return { messageId: 'door' };
+      const to = moduleOf(target) ?? target.split('/')[0];
+      if (from === 'protocols' && to === 'engine' && target !== 'engine/index.js') return { messageId: 'entryPoint' };
       if (to === from) return from === 'protocols' ? betweenProtocols(target) : null;
-      if (allowed.rooms.includes(to)) return null;
-      if (!allowed.types?.includes(to)) return { messageId: 'room', data: { from, to } };
+      if (allowed.modules.includes(to)) return null;
+      if (!allowed.types?.includes(to)) return { messageId: 'module', data: { from, to } };
       return typeOnly ? null : { messageId: 'typesOnly', data: { from, to } };
     }
 
     function betweenProtocols(target) {
       const [, here] = file.split('/');
       const [, there] = target.split('/');
-      // protocols/index.ts, the list of all of them, is a file and not a folder.
+      // Files directly in protocols/ may import every protocol.
       const isList = file.split('/').length === 2;
       return isList || there === here || there === 'parts' ? null : { messageId: 'protocol' };
     }
@@ -112,7 +93,8 @@ const roomImports = {
       ExportAllDeclaration: declared,
       TSImportType: (node) => check(node, node.source.value, true),
       ImportExpression(node) {
-        if (!allowed.node && from !== 'visualizer') context.report({ node, messageId: 'dynamic' });
+        if (!allowed.node && from !== 'visualizer' && file !== 'scenarios/manifest.ts')
+          context.report({ node, messageId: 'dynamic' });
         else if (node.source.type === 'Literal') check(node, String(node.source.value), false);
       },
     };
@@ -126,9 +108,9 @@ function isTypeOnly(node) {
 }
 
 /** The innermost room that holds this file, or nothing for tests, bench and tool configuration. */
-function roomOf(file) {
+function moduleOf(file) {
   if (/(^|\/)(vite|vitest|eslint)\.config\.[jt]s$/.test(file)) return undefined;
-  return Object.keys(mayImport).find((room) => file.startsWith(`${room}/`));
+  return Object.keys(mayImport).find((module) => file.startsWith(`${module}/`));
 }
 
 // What ECMAScript leaves to the engine: only + − × ÷ √ and the integer functions are exact everywhere.
@@ -228,9 +210,9 @@ export default tseslint.config(
     files: ['**/*.{ts,tsx}'],
     extends: [tseslint.configs.recommended],
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: root } },
-    plugins: { walls: { rules: { 'room-imports': roomImports } } },
+    plugins: { layers: { rules: { 'module-imports': moduleImports } } },
     rules: {
-      'walls/room-imports': 'error',
+      'layers/module-imports': 'error',
       ...syntax(),
       ...common,
       'object-shorthand': 'error',
@@ -249,7 +231,7 @@ export default tseslint.config(
     },
   },
   {
-    files: sandbox.map((room) => `${room}/**/*.ts`),
+    files: sandbox.map((module) => `${module}/**/*.ts`),
     rules: {
       'no-restricted-globals': [
         'error',
@@ -274,7 +256,7 @@ export default tseslint.config(
   },
   {
     // Node writes these files, and so does a page: they have what both have.
-    files: ['visualizer/{lesson,model,paper}/**/*.{ts,tsx}'],
+    files: ['{report,teaching}/**/*.{ts,tsx}'],
     rules: {
       'no-restricted-globals': [
         'error',

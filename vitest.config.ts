@@ -11,13 +11,11 @@ const SHARING = [
   'bench',
   'checkers',
   'engine',
-  'exercises',
-  'fuzz',
   'laws',
-  'paper',
   'protocols',
-  'records',
   'scenarios',
+  'search',
+  'teaching',
 ].map((room) => `tests/${room}/**/*.test.ts`);
 /** A protocol of one's own, in a folder beside these rooms: from the tutorial, or from `splitbrain new`. */
 const OWN = '*/*.test.ts';
@@ -26,6 +24,8 @@ const MOCKING = ['tests/scenarios/properties-budget.test.ts'];
 
 export default defineConfig({
   test: {
+    // Failures show long messages and values in full.
+    chaiConfig: { truncateThreshold: 400 },
     globalSetup: ['tests/global-setup.ts'],
     testTimeout: soakTimeout,
     hookTimeout: 60_000,

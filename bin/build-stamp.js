@@ -1,32 +1,27 @@
-// Does dist hold what the sources say? Modification times answer cheaply; where they raise a doubt (a fresh clone, a copied
-// folder, a file saved without a change) the contents decide, so that there is no false alarm.
+// Detects whether dist is up to date. Modification times give a cheap answer; if they suggest a change (as in a fresh
+// clone, or after saving an unchanged file), content hashes decide.
 
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** @typedef {'code' | 'page'} Target the command with the package, and the page */
+/** @typedef {'code' | 'page' | 'types'} Target The command and package, the visualizer, or the declarations. */
 
 const root = fileURLToPath(new URL('../', import.meta.url));
-const sandboxRooms = ['engine', 'protocols', 'checkers', 'scenarios', 'fuzz'];
-const roomsOf = {
-  code: [
-    ...sandboxRooms,
-    'exercises',
-    'records',
-    'cli',
-    'integrations',
-    'package',
-    'visualizer/embed',
-    'visualizer/lesson',
-    'visualizer/model',
-    'visualizer/paper',
-  ],
-  page: [...sandboxRooms, 'exercises', 'visualizer', 'lessons'],
-};
+/** The modules that cannot affect each target. */
+const unrelatedTo = { code: ['visualizer'], types: ['visualizer', 'cli'], page: ['node', 'cli', 'api'] };
 const sourceFile = /\.(ts|tsx|json|html|css|svg|yaml|yml|md)$/;
 /** Explains what `splitbrain mutate` finds, and is no part of dist. */
 const explanations = 'mutants.yaml';
+
+/**
+ * The top-level folders that hold the product's source: every TypeScript project except tests and tooling.
+ * @returns {string[]}
+ */
+export function sourceModules() {
+  const tooling = ['bench', 'bin', 'tests', 'tools'];
+  return readdirSync(root).filter((name) => !tooling.includes(name) && existsSync(`${root}${name}/tsconfig.json`));
+}
 
 /**
  * The files that a target is made of, relative to the checkout, in a fixed order.
@@ -35,7 +30,7 @@ const explanations = 'mutants.yaml';
  */
 export function sourcesOf(target) {
   /** @type {string[]} */
-  const files = ['tsconfig.base.json', 'bin/bundle.js', 'bin/style-sheets.js'];
+  const files = ['tsconfig.base.json', 'tools/bundle.js', 'tools/style-sheets.js'];
   /** @param {string} folder */
   const walk = (folder) => {
     for (const entry of readdirSync(root + folder, { withFileTypes: true })) {
@@ -44,7 +39,7 @@ export function sourcesOf(target) {
       else if (entry.isFile() && sourceFile.test(entry.name) && entry.name !== explanations) files.push(path);
     }
   };
-  for (const room of roomsOf[target]) if (exists(room)) walk(room);
+  for (const module of sourceModules()) if (!unrelatedTo[target].includes(module)) walk(module);
   return files.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
 }
 
@@ -116,13 +111,4 @@ function digest(/** @type {string} */ path) {
 
 function stampPath(/** @type {Target} */ target) {
   return `${root}dist/.stamp-${target}.json`;
-}
-
-function exists(/** @type {string} */ path) {
-  try {
-    statSync(root + path);
-    return true;
-  } catch {
-    return false;
-  }
 }

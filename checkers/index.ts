@@ -155,4 +155,4 @@ export type { Breach, Judged, Judgement, JudgementReport } from './verdict/judge
 export { DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from './budget.js';
 export { CheckError } from './check-error.js';
 
-export * from '../api/deprecated/checkers.js';
+export * from './deprecated.js';

@@ -3,12 +3,13 @@ import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
 import { VERSION } from '../scenarios/version.js';
 import { commandsFor } from './commands/index.js';
-import type { CommandContext } from './context.js';
+import type { CommandContext } from '../node/context.js';
 import { EXIT, type ExitCode } from './exit.js';
 import { exitWithThreads } from './exit-with-threads.js';
 import { StrayHandler, Pool } from '../node/pool/pool.js';
 import { withSourcePlaces } from '../node/loading/source-locations.js';
-import { terminalOf, type Terminal } from './terminal.js';
+import { terminalOf } from '../node/terminal.js';
+import type { Terminal } from '../report/text/terminal.js';
 
 export { Pool, terminalOf };
 

@@ -2,9 +2,8 @@ import { InvalidArgumentError } from 'commander';
 import { valueFromJson } from '../checkers/formats/json-value.js';
 import type { Value } from '../engine/index.js';
 import { parseDuration, US_PER_MS } from '../engine/time.js';
+import type { GivenValue } from '../node/pool/jobs.js';
 import type { Settings } from '../scenarios/index.js';
-
-export type { Settings };
 
 /** What `history-file.ts` writes, by the ending of the file's name. */
 export const HISTORY_ENDINGS = 'JSON lines; .edn as Jepsen; .txt, .log as the logs of kv and etcd that Porcupine reads';
@@ -46,11 +45,6 @@ export function memoryOption(text: string): number {
   const [, digits = '', unit = ''] = /^(\d{1,6})(KB|MB|GB)$/.exec(text) ?? [];
   if (digits !== '') return Number(digits) * (BYTES[unit] as number);
   throw new InvalidArgumentError(`${JSON.stringify(text)} (a size such as 512MB or 2GB was expected).`);
-}
-
-/** A value of a history, in an object as commander takes null for nothing. */
-export interface GivenValue {
-  readonly value: Value;
 }
 
 export function valueOption(text: string): GivenValue {

@@ -1,6 +1,6 @@
 import { formatLongDuration, US_PER_SECOND, type Micros } from '../engine/time.js';
 import { grouped } from '../report/text/layout.js';
-import type { Terminal } from './terminal.js';
+import type { Terminal } from '../report/text/terminal.js';
 
 /** A bar that comes and goes at once only flickers. */
 const QUIET_MS = 500;

@@ -108,4 +108,4 @@ export { formatPath } from './trace/changes.js';
 export { fromJson, toJson } from './content/plain.js';
 export { happenedBefore, vectorClocks, type VectorClock } from './trace/vector-clock.js';
 
-export * from '../api/deprecated/engine.js';
+export * from './deprecated.js';

@@ -36,4 +36,4 @@ export { measureCap, type CapReport, type CutReport } from './experiments/cap/ca
 export { capStores, type CapStore } from './experiments/cap/store.js';
 export type { Answered, Availability } from './experiments/cap/availability.js';
 
-export * from '../api/deprecated/scenarios.js';
+export * from './deprecated.js';

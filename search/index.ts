@@ -29,4 +29,4 @@ export { neededParts, type Needed } from './explain/needed.js';
 export { sufficientSets, type SufficientSet } from './explain/sufficient.js';
 export { turningPoint, type FailingShare, type TurningPoint } from './explain/turning-point.js';
 
-export * from '../api/deprecated/fuzz.js';
+export * from './deprecated.js';

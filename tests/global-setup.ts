@@ -1,26 +1,23 @@
 import type { TestProject } from 'vitest/node';
-import { build } from '../bin/build.js';
+import { build } from '../tools/build.js';
 
-/**
- * Tests import the sources, the command runs dist: both must be the same code. TypeScript writes its output in spite of type
- * errors (`npm run lint` is where those fail), so the tests go on, and the errors are shown.
- */
+/** Tests import the sources but run the command from dist, so dist is rebuilt first if it is out of date. */
 export function setup(project: TestProject): void {
-  buildBoth();
-  project.onTestsRerun(buildBoth);
+  buildTargets();
+  project.onTestsRerun(buildTargets);
 }
 
-function buildBoth(): void {
-  report('code', build('code'));
-  if (mayNeedPage()) report('page', build('page'));
+function buildTargets(): void {
+  for (const target of onlySimulationTests() ? (['code'] as const) : (['code', 'page', 'types'] as const)) {
+    const { ok, output } = build(target);
+    if (!ok) throw new Error(`building the target "${target}" failed:\n${output}`);
+  }
 }
 
-/** Whoever runs one room's tests should not wait for the page of another. */
-function mayNeedPage(): boolean {
+/** Tests of the simulation modules need neither the visualizer nor the declarations. */
+function onlySimulationTests(): boolean {
   const filters = process.argv.slice(2).filter((word) => /^[^-].*\/|\.test/.test(word));
-  return filters.length === 0 || filters.some((filter) => /visualizer|cli|page/.test(filter));
-}
-
-function report(target: string, built: { ok: boolean; output: string }): void {
-  if (!built.ok) process.stderr.write(`\nThe build of the ${target} has errors:\n${built.output}\n\n`);
+  return (
+    filters.length > 0 && filters.every((filter) => /tests\/(engine|protocols|checkers|scenarios|search)/.test(filter))
+  );
 }

@@ -4,7 +4,7 @@ import { deflateRawSync } from 'node:zlib';
 import { build, type InputOptions } from 'rolldown';
 import { defineConfig, type Plugin } from 'vite';
 import { viteSingleFile } from 'vite-plugin-singlefile';
-import { styleSheets } from '../bin/style-sheets.js';
+import { styleSheets } from '../tools/style-sheets.js';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 
@@ -24,7 +24,7 @@ async function scriptOf(entry: string, treeshake: InputOptions['treeshake'] = tr
 
 /** The texts of all lessons, by name, in the order of their numbers. */
 function lessons(): Readonly<Record<string, string>> {
-  const folder = `${here}../lessons/`;
+  const folder = `${here}../teaching/lessons/`;
   const files = readdirSync(folder)
     .filter((file) => file.endsWith('.md'))
     .sort();
@@ -66,8 +66,7 @@ export default defineConfig({
   plugins: [engineInPage(), viteSingleFile(), verdictProgram()],
   build: {
     outDir: '../dist/visualizer',
-    // dist/visualizer/embed, which tsc writes, lives beside the page.
-    emptyOutDir: false,
+    emptyOutDir: true,
     modulePreload: false,
     target: 'es2022',
     rolldownOptions: { input: `${here}page.html`, checks: { pluginTimings: false } },

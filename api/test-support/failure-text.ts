@@ -1,7 +1,8 @@
 import { reportOf } from '../../node/jobs/run-job.js';
 import { widthOf } from '../../report/text/layout.js';
 import { runScreen } from '../../report/text/run-screen.js';
-import { terminalOf, type Terminal } from '../../cli/terminal.js';
+import { terminalOf } from '../../node/terminal.js';
+import type { Terminal } from '../../report/text/terminal.js';
 import { runRepro, type Repro } from '../../search/index.js';
 import type { Scenario } from '../../scenarios/index.js';
 

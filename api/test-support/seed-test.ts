@@ -3,7 +3,7 @@ import { wrapped } from '../../report/text/layout.js';
 import { shrunkLine } from '../../report/text/fuzz-screen.js';
 import { shown } from '../../node/files/files.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from '../../report/text/terminal.js';
 import { UsageError } from '../../engine/index.js';
 import { reproOf } from '../../search/repro/repro.js';
 import type { Scenario } from '../../scenarios/index.js';

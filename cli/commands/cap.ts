@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { CapReport, CapStore } from '../../scenarios/index.js';
 import { nearest } from '../../scenarios/schema/nearest.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { checkOutputs, writeWhole } from '../../node/files/files.js';
 import { capSeedsOption, seedOption } from '../options.js';

@@ -3,7 +3,7 @@ import type { StalenessBound } from '../../checkers/index.js';
 import { historyFormats } from '../../checkers/formats/history-formats.js';
 import type { Micros } from '../../engine/index.js';
 import { parseDuration } from '../../engine/time.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import type { CheckFlags } from '../../node/pool/jobs.js';
 import { HISTORY_ENDINGS, memoryOption, stepsOption, timeOption, valueOption } from '../options.js';

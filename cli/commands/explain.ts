@@ -4,7 +4,7 @@ import type { Explanation } from '../../search/explain/explanation.js';
 import { mermaidOf } from '../../search/explain/mermaid.js';
 import { sufficientSets } from '../../search/explain/sufficient.js';
 import type { Repro } from '../../search/index.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { explained } from '../../node/campaign/explaining.js';
 import { checkOutputs, readText, writeWhole } from '../../node/files/files.js';

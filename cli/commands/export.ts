@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import type { ExportFlags } from '../../node/jobs/export-run.js';
 import { instantOption } from '../options.js';

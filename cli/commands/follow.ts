@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
 import { coverageLines } from '../../report/text/coverage-lines.js';
 import { counted } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
-import type { Terminal } from '../terminal.js';
+import type { Terminal } from '../../report/text/terminal.js';
 
 interface FollowFlags {
   readonly map: string;

@@ -6,20 +6,13 @@ import { addedReport } from '../../report/json/added-report.js';
 import { CampaignFile } from '../../node/campaign/campaign-file.js';
 import { CampaignFolder } from '../../node/campaign/campaign-folder.js';
 import { campaignKey, campaignName, type Shard } from '../../node/campaign/campaign-key.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { whyItFails } from '../../node/campaign/explaining.js';
 import { checkFolder } from '../../node/files/files.js';
-import {
-  countOption,
-  seedOption,
-  settingOption,
-  shardOption,
-  timeOption,
-  workersOption,
-  type Settings,
-} from '../options.js';
-import { BUG_HELP, withPlantedBug } from '../../report/planted-bug.js';
+import { countOption, seedOption, settingOption, shardOption, timeOption, workersOption } from '../options.js';
+import type { Settings } from '../../scenarios/index.js';
+import { BUG_HELP, withPlantedBug } from '../bug-option.js';
 import { fuzzReport } from '../../node/campaign/fuzz-report.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { ReproFiles, type SavedFailure } from '../../node/campaign/repro-files.js';

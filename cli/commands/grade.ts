@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { checkFolder, checkOutputs, writeWhole } from '../../node/files/files.js';
 import { seedOption, seedsOption, workersOption } from '../options.js';

@@ -5,11 +5,11 @@ import type { ReadOptions } from '../../scenarios/import/read-record.js';
 import type { FailureRecord } from '../../scenarios/import/record.js';
 import type { Meaning, PartialMeaning, Relived } from '../../scenarios/import/trace-scenario.js';
 import type { ScenarioInput } from '../../scenarios/index.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { checkOutputs, shown, withLineEnds, writeWhole } from '../../node/files/files.js';
 import { countOption, instantOption } from '../options.js';
-import type { Terminal } from '../terminal.js';
+import type { Terminal } from '../../report/text/terminal.js';
 import { linesOf } from '../../node/files/text-pieces.js';
 import { textStream } from '../../node/files/text-stream.js';
 

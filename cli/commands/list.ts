@@ -4,7 +4,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { describeRule, optionRuleOf } from '../../engine/protocol/valid-options.js';
 import { nearest } from '../../scenarios/schema/nearest.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import type { Listing } from '../../report/json/reports.js';
 import { showingLine } from '../../report/planted-bug.js';

@@ -4,7 +4,7 @@ import { campaignState } from '../../search/fuzz/campaign.js';
 import { mergedTally } from '../../search/fuzz/campaign-tally.js';
 import { CampaignFolder } from '../../node/campaign/campaign-folder.js';
 import { campaignName, differenceFrom, shardText, type Shard } from '../../node/campaign/campaign-key.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { checkFolder } from '../../node/files/files.js';
 import { fuzzReport } from '../../node/campaign/fuzz-report.js';

@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { InvalidArgumentError, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { shown } from '../../node/files/files.js';
 import { KINDS, type Kind, type Mutant } from '../../search/mutate/mutant.js';
-import type { MutateReport } from '../../node/mutate/report.js';
+import type { MutateReport } from '../../report/json/mutate-report.js';
 import { countOption, workersOption } from '../options.js';
 
 interface MutateFlags {

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { writeWhole } from '../../node/files/files.js';
 import { lessonToStart } from '../templates/new-lesson.js';

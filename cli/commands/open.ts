@@ -5,12 +5,13 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { endingOf, readText } from '../../node/files/files.js';
 import { pageHtml } from '../../node/files/page-html.js';
-import { BUG_HELP, withPlantedBug } from '../../report/planted-bug.js';
-import { portOption, seedOption, settingOption, type Settings } from '../options.js';
+import { BUG_HELP, withPlantedBug } from '../bug-option.js';
+import { portOption, seedOption, settingOption } from '../options.js';
+import type { Settings } from '../../scenarios/index.js';
 
 interface OpenFlags {
   readonly seed: string;

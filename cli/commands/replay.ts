@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { checkOutputs } from '../../node/files/files.js';
 import { strayReport } from '../../node/pool/runaway-report.js';
@@ -10,7 +10,7 @@ import { grouped, paragraph, widthOf } from '../../report/text/layout.js';
 import { strayScreen } from '../../report/text/runaway-screen.js';
 import { runScreen } from '../../report/text/run-screen.js';
 import type { ReplayReport } from '../../report/json/reports.js';
-import type { Terminal } from '../terminal.js';
+import type { Terminal } from '../../report/text/terminal.js';
 import { standardInput, TextPieces } from '../../node/files/text-pieces.js';
 import { publicReport } from './run.js';
 

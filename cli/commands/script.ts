@@ -2,14 +2,14 @@ import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../engine/errors.js';
 import { ACTIONS, MESSAGES } from '../../scenarios/script/actions.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { readText, writeWhole } from '../../node/files/files.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
 import { coverageLines } from '../../report/text/coverage-lines.js';
 import { counted } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
-import type { Terminal } from '../terminal.js';
+import type { Terminal } from '../../report/text/terminal.js';
 
 interface ScriptFlags {
   readonly update?: boolean;

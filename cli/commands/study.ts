@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { readText, shown } from '../../node/files/files.js';
 
@@ -34,7 +34,7 @@ Example, published.yaml:
     .action(async (file: string, flags: StudyFlags) => {
       const { readStudy } = await import('../../node/study/plan.js');
       const { runStudy } = await import('../../node/study/run-study.js');
-      const { studyScreen } = await import('../../report/text/study-screen.js');
+      const { studyScreen } = await import('./study-screen.js');
       const text = readText(file);
       const study = readStudy(text, shown(file));
       const folder = flags.out ?? file.replace(/\.\w+$/, '');

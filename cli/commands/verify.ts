@@ -1,9 +1,10 @@
 import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { seedOption, seedsOption, settingOption, type Settings } from '../options.js';
-import { BUG_HELP, withPlantedBug } from '../../report/planted-bug.js';
+import { seedOption, seedsOption, settingOption } from '../options.js';
+import type { Settings } from '../../scenarios/index.js';
+import { BUG_HELP, withPlantedBug } from '../bug-option.js';
 import { StrayHandler } from '../../node/pool/pool.js';
 import type { VerifyReport } from '../../report/json/reports.js';
 import { legibleReport } from '../../report/text/legible-report.js';

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { ZooFinding } from '../../search/fuzz/zoo.js';
 import { nearest } from '../../scenarios/schema/nearest.js';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { countOption, seedOption, workersOption } from '../options.js';
 import { zooMarkdown, zooScreen } from '../../report/text/zoo-screen.js';

@@ -1,5 +1,5 @@
 import { FileProblem } from '../files/files.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from '../../report/text/terminal.js';
 
 /**
  * The folder that a campaign writes to. If the disk is full, or the folder has become read-only, the campaign goes on: the reason is told

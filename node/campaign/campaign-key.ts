@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import { VERSION } from '../../scenarios/version.js';
 import { codeVersion } from '../loading/code-version.js';
-import type { Settings } from '../../cli/options.js';
+import type { Settings } from '../../scenarios/index.js';
 import { namePart } from './repro-files.js';
 
 /** All that decides what the seeds of a campaign do. One that has the same key can go on where another ended. */

@@ -3,7 +3,7 @@ import type { Repro } from '../../search/index.js';
 import type { Explanation } from '../../search/explain/explanation.js';
 import { neededParts } from '../../search/explain/needed.js';
 import { turningPoint } from '../../search/explain/turning-point.js';
-import type { CommandContext } from '../../cli/context.js';
+import type { CommandContext } from '../context.js';
 import { readText } from '../files/files.js';
 import { explanationLines } from '../../report/text/explain-screen.js';
 import { nothingIfStray, reproHost } from './shrinking.js';

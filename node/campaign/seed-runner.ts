@@ -1,7 +1,7 @@
 import type { SeedOutcome } from '../../search/index.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import type { CampaignKey } from './campaign-key.js';
-import type { CommandContext } from '../../cli/context.js';
+import type { CommandContext } from '../context.js';
 import { GreedyHandler, OutOfMemory, StrayHandler, WorkerFailure } from '../pool/pool.js';
 import { withSourcePlaces } from '../loading/source-locations.js';
 

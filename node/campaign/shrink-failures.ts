@@ -1,6 +1,6 @@
 import type { ShrinkState } from '../../search/index.js';
 import { byCause } from '../../search/fuzz/causes.js';
-import type { CommandContext } from '../../cli/context.js';
+import type { CommandContext } from '../context.js';
 import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js';
 import { nothingIfStray, SHRINK_RUNS, shrinkOnWorkers } from './shrinking.js';
 

@@ -4,7 +4,7 @@ import type { Outcome, Repro, ShrinkState } from '../../search/index.js';
 import { NO_FAILURE } from '../../search/shrink/no-failure.js';
 import type { ShrinkHost } from '../../search/shrink/workers.js';
 import { shrink } from '../../search/shrink/shrink.js';
-import type { CommandContext } from '../../cli/context.js';
+import type { CommandContext } from '../context.js';
 import { StrayHandler } from '../pool/pool.js';
 import { counted } from '../../report/text/layout.js';
 

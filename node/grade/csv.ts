@@ -1,6 +1,6 @@
 import { csvLine } from '../../report/csv.js';
-import type { GradedStudent, GradeReport } from './report.js';
-import { tellingGoal } from './decisive-goal.js';
+import type { GradedStudent, GradeReport } from '../../report/json/grade-report.js';
+import { tellingGoal } from '../../report/decisive-goal.js';
 
 /** A table for a spreadsheet: UTF-8 with a byte-order mark, without which some take it for another encoding. */
 export function gradeCsv({ goals, students }: GradeReport): string {

@@ -2,17 +2,17 @@ import { rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import type { Exercise } from '../../teaching/exercises/index.js';
-import type { CommandContext } from '../../cli/context.js';
+import type { CommandContext } from '../context.js';
 import { readText, removeIfThere, shown, writeWhole } from '../files/files.js';
 import { writeRepro } from '../campaign/repro-files.js';
 import { commandLine, fileLines, shellWord } from '../../report/reproduce.js';
 import { feedbackText } from '../../report/text/grade-screen.js';
 import type { GoalFile, GoalResult } from './assignment.js';
 import { judgeApart, type Findings } from './grade-in-process.js';
-import type { GradedStudent, GradeReport } from './report.js';
+import type { GradedStudent, GradeReport } from '../../report/json/grade-report.js';
 import { writeScenario } from './scenario-file.js';
 import type { Student, StudentFiles } from './students.js';
-import { tellingGoal } from './decisive-goal.js';
+import { tellingGoal } from '../../report/decisive-goal.js';
 
 export interface GradeOptions {
   readonly seeds: readonly string[];

@@ -54,7 +54,7 @@ function studentProcess(): ChildProcess {
   const permission = ['--permission', '--experimental-permission'].find((flag) => flags.has(flag));
   // It may read, and use threads; it may write no file and start no program.
   const limits = permission === undefined ? [] : [permission, '--allow-fs-read=*', '--allow-worker'];
-  return fork(new URL('../cli/student-process.js', import.meta.url), {
+  return fork(new URL('../workers/student-process.js', import.meta.url), {
     execArgv: [`--max-old-space-size=${HEAP_MAX_MB}`, ...limits],
     env: { SPLITBRAIN_HANG_MS: String(HANG_MS), ...process.env },
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],

@@ -1,12 +1,12 @@
 import { UsageError } from '../../engine/errors.js';
 import { DETERMINISM } from '../../search/fuzz/determinism.js';
 import type { SeedOutcome } from '../../search/index.js';
-import type { CommandContext } from '../../cli/context.js';
+import type { CommandContext } from '../context.js';
 import { explained, QUICK_EVENTS } from '../campaign/explaining.js';
 import { OutOfMemory, StrayHandler, WorkerFailure, type Pool } from '../pool/pool.js';
 import { SHRINK_RUNS, shrinkOnWorkers } from '../campaign/shrinking.js';
 import type { Assignment, Finding, GoalFile, GoalResult, Miss } from './assignment.js';
-import { tellingGoal } from './decisive-goal.js';
+import { tellingGoal } from '../../report/decisive-goal.js';
 
 const BATCH = 10;
 

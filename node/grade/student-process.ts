@@ -1,5 +1,5 @@
 import { Pool } from '../pool/pool.js';
-import { terminalOf } from '../../cli/terminal.js';
+import { terminalOf } from '../terminal.js';
 import { GIVE_UP_MS, MEMORY_MAX } from './limits.js';
 import type { Assignment, Finding } from './assignment.js';
 import { judgeStudent } from './grade-student.js';

@@ -10,7 +10,7 @@ import { reproText } from '../../search/repro/repro-text.js';
 import { nearest } from '../../scenarios/schema/nearest.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { EXPORTS, isEmptyFor, type RunExport } from '../../report/exports/exports.js';
-import type { CommandContext } from '../../cli/context.js';
+import type { CommandContext } from '../context.js';
 import { checkOutputs, readText, shown, writeWhole } from '../files/files.js';
 import { pngOf } from '../files/png.js';
 import { looksLikeRepro } from './replay-job.js';

@@ -50,7 +50,7 @@ function placeOf(error: Error): CodePlace | null {
   return null;
 }
 
-const OURS = fileURLToPath(new URL('../../', import.meta.url));
+const OURS = fileURLToPath(new URL('../', import.meta.url));
 
 /** Neither ours nor a package's: somebody wrote it to be loaded here. */
 function isForeign(path: string): boolean {

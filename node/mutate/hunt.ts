@@ -1,4 +1,4 @@
-import type { CommandContext } from '../../cli/context.js';
+import type { CommandContext } from '../context.js';
 import { StrayHandler } from '../pool/pool.js';
 import type { Mutant, MutantList } from '../../search/mutate/mutant.js';
 import { NONE, SEEN } from '../../search/mutate/switches.js';

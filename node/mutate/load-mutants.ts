@@ -22,7 +22,7 @@ export interface Mutable {
 }
 
 const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
-const dist = new URL('../../cli/', import.meta.url);
+const dist = new URL('../', import.meta.url);
 
 /**
  * Loads files of scenarios, or a protocol of the catalogue, with an altered copy of their code. No file is written.

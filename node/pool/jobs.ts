@@ -1,14 +1,24 @@
 import type { StalenessBound } from '../../checkers/index.js';
-import type { Micros } from '../../engine/index.js';
+import type { Micros, Value } from '../../engine/index.js';
 import type { CausalChain, Outcome, PlacedEvent, Repro, SeedOutcome, WrittenOut } from '../../search/index.js';
 import type { ZooFinding } from '../../search/fuzz/zoo.js';
 import type { CapReport, Settings } from '../../scenarios/index.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
 import type { MutantList } from '../../search/mutate/mutant.js';
 import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
-import type { GivenValue } from '../../cli/options.js';
-import type { CheckReport, ExperimentRunReport, ReplayReport, RunReport, VerifyReport } from '../../report/json/reports.js';
+import type {
+  CheckReport,
+  ExperimentRunReport,
+  ReplayReport,
+  RunReport,
+  VerifyReport,
+} from '../../report/json/reports.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
+
+/** A history value in a wrapper, so that `null` differs from an absent option. */
+export interface GivenValue {
+  readonly value: Value;
+}
 
 /** A task for a worker thread. The task and its result are plain data. */
 export type Job =

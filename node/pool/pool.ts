@@ -268,7 +268,7 @@ export class Pool {
   /** @param afresh in a thread in which nothing has run */
   async run<J extends Job>(job: J, progress: OnProgress = () => {}, afresh = false): Promise<ResultOf<J>> {
     // The bundle may have this code in another folder of dist.
-    const file = job.kind === 'check' ? '../cli/check-worker.js' : '../cli/worker.js';
+    const file = job.kind === 'check' ? '../workers/check-worker.js' : '../workers/worker.js';
     const idle = this.idle.findLastIndex((one) => one.file === file);
     let worker = idle === -1 ? undefined : this.idle.splice(idle, 1)[0];
     if (worker === undefined) this.all.push((worker = new WatchedWorker(this, file)));

@@ -4,7 +4,7 @@ import { reproOf } from '../../search/repro/repro.js';
 import { withSettings } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { loadScenario } from '../loading/load.js';
-import type { Settings } from '../../cli/options.js';
+import type { Settings } from '../../scenarios/index.js';
 import type { StrayHandler } from './pool.js';
 
 /** What became of a seed in which a handler did not end when it ought to have: told from outside, as the worker that ran it is gone. */

@@ -7,7 +7,7 @@ import { VERSION } from '../../scenarios/version.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import type { FigureTable } from '../../report/html/figures.js';
 import { codeVersion } from '../loading/code-version.js';
-import type { CommandContext } from '../../cli/context.js';
+import type { CommandContext } from '../context.js';
 import { readText, shown, writeWhole } from '../files/files.js';
 import type { ExperimentRunReport, RunReport } from '../../report/json/reports.js';
 import { figuresCsv, figuresOf, sumUpFigures } from './figures.js';

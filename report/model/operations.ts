@@ -1,7 +1,7 @@
 import type { HistoryEvent, ProcessId, TraceEvent } from '../../engine/index.js';
 import { isObject } from './json-object.js';
 import { firstAbove } from './interval-index.js';
-import { formatPlain } from './format-plain.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
 
 export type Outcome = 'ok' | 'fail' | 'unknown';
 

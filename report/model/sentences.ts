@@ -1,6 +1,6 @@
 import type { TraceEvent, Violation } from '../../engine/index.js';
 import { isObject } from './json-object.js';
-import { formatPlain } from './format-plain.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
 
 /** Begins with the name of the property. The messages of some properties do so already. */
 export function describeViolation({ property, message }: Violation): string {

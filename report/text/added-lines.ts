@@ -1,6 +1,6 @@
 import { formatDuration } from '../../engine/time.js';
 import type { AddedReport } from '../json/reports.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { wrapped } from './layout.js';
 
 /** What was added to the scenario, in words: a failure may need it. */

@@ -1,6 +1,6 @@
 import { percentAnswered } from '../../scenarios/experiments/cap/availability.js';
 import type { CapListing, CapRow } from '../json/cap-report.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { counted, durationText, label, paragraph, table } from './layout.js';
 
 /** A row a store; of one store alone, every cut, and why it was refuted. */

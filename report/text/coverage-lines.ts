@@ -1,5 +1,5 @@
 import type { NotChecked } from '../../engine/index.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { label, wrapped } from './layout.js';
 
 /** The "checked" and "not checked" lines of a run or a campaign. Checks with the same reason share a line. */

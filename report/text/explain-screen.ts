@@ -2,7 +2,7 @@ import { legible } from '../../checkers/report/legible.js';
 import type { ChainLink, Mistake, Needed, PlacedEvent, SufficientSet, TurningPoint } from '../../search/index.js';
 import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../search/explain/explanation.js';
 import { intervalOf, type FailingShare } from '../../search/explain/turning-point.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { counted, paragraph, secondsText } from './layout.js';
 
 const PARTS_MAX = 8;

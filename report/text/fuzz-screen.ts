@@ -1,6 +1,6 @@
 import { partsText } from '../../search/explain/explanation.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { coverageLines } from './coverage-lines.js';
 import { counted, grouped, label, paragraph, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';

@@ -1,6 +1,6 @@
-import type { GradedStudent, GradeReport } from '../../node/grade/report.js';
-import { tellingGoal } from '../../node/grade/decisive-goal.js';
-import { terminalOf, type Terminal } from '../../cli/terminal.js';
+import type { GradedStudent, GradeReport } from '../json/grade-report.js';
+import { tellingGoal } from '../decisive-goal.js';
+import { silentTerminal, type Terminal } from './terminal.js';
 import { eventLines, explanationLines, saysSomething } from './explain-screen.js';
 import { counted, paragraph, table } from './layout.js';
 import { legibleReport } from './legible-report.js';
@@ -103,8 +103,7 @@ function studentLines(student: GradedStudent, terminal: Terminal): string[] {
  * @param again the command that judges the file in the same way
  */
 export function feedbackText(student: GradedStudent, title: string, again: string | null): string {
-  const silent = { write: () => {} };
-  const terminal = terminalOf({ stdout: silent, stderr: silent, env: { COLUMNS: '100' } });
+  const terminal = silentTerminal(100);
   const elsewhere = student.passed || again === null ? [] : ['', `  On your own machine: ${again}`];
   return `${[title, '', ...studentLines(legibleReport(student), terminal), ...elsewhere].join('\n')}\n`;
 }

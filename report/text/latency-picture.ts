@@ -1,6 +1,6 @@
 import { formatLongDuration } from '../../engine/time.js';
 import type { RunReport } from '../json/reports.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { durationText, label } from './layout.js';
 
 const HEIGHTS = '▁▂▃▄▅▆▇█';

@@ -1,5 +1,6 @@
-import { stripVTControlCharacters } from 'node:util';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
+
+const COLOUR_CODE = new RegExp(`${'\u001b'}\\[\\d+m`, 'g');
 
 const LABEL_WIDTH = 13;
 const COLUMNS_MAX = 120;
@@ -42,7 +43,7 @@ export function wrapped(name: string, items: readonly string[], terminal: Termin
 export function flowed(name: string, text: string, terminal: Terminal): string[] {
   const width = proseWidth(terminal) - LABEL_WIDTH - 2;
   const lines = [''];
-  const fits = (line: string): boolean => stripVTControlCharacters(line).length <= width;
+  const fits = (line: string): boolean => line.replace(COLOUR_CODE, '').length <= width;
   // What belongs together goes to the next line together, if it fits there.
   const pieces = text
     .split(/(?<=\S)(?= {2})/)

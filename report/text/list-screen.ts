@@ -1,6 +1,6 @@
 import { isBugScenario } from '../planted-bug.js';
 import type { Listing } from '../json/reports.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { linesOf, widthOf } from './layout.js';
 
 const NAME_WIDTH_MAX = 44;

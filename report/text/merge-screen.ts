@@ -1,5 +1,5 @@
 import type { MergeReport } from '../json/campaign-reports.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { fuzzScreen } from './fuzz-screen.js';
 import { copyLines, grouped, label, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';

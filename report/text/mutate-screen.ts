@@ -1,5 +1,5 @@
-import type { JudgedMutant, MutateReport } from '../../node/mutate/report.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { JudgedMutant, MutateReport } from '../json/mutate-report.js';
+import type { Terminal } from './terminal.js';
 import { counted, paragraph } from './layout.js';
 
 const FATES = {

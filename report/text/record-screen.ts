@@ -1,7 +1,7 @@
 import type { FailureRecord } from '../../scenarios/import/record.js';
 import type { LatencySummary } from '../../scenarios/import/latencies.js';
 import { pictureOf, type RecordSummary, type Spread } from '../../scenarios/import/summary.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 
 const NODES_MAX = 12;
 /** From always up to always down. */

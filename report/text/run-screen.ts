@@ -1,6 +1,6 @@
 import { formatDuration, formatLongDuration } from '../../engine/time.js';
 import type { Phase, RunReport, StoryLine } from '../json/reports.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { addedLines } from './added-lines.js';
 import { coverageLines } from './coverage-lines.js';
 import { eventLines } from './explain-screen.js';

@@ -1,5 +1,5 @@
 import type { StrayReport } from '../json/reports.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { copyLines, paragraph } from './layout.js';
 import { legibleReport } from './legible-report.js';
 

@@ -1,6 +1,6 @@
 import { formatLongDuration, US_PER_HOUR } from '../../engine/time.js';
 import type { RunReport, StoryLine } from '../json/reports.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { linesOf, proseWidth } from './layout.js';
 
 const LINES_MAX = 14;

@@ -1,5 +1,5 @@
 import type { RunReport } from '../json/reports.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import { aligned, durationText, label } from './layout.js';
 
 const PARTS_MAX = 8;

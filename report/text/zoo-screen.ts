@@ -1,5 +1,5 @@
 import { legible } from '../../checkers/report/legible.js';
-import type { Terminal } from '../../cli/terminal.js';
+import type { Terminal } from './terminal.js';
 import type { ZooReport, ZooRow } from '../json/zoo-report.js';
 import { counted, paragraph, table } from './layout.js';
 

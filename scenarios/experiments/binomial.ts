@@ -1,24 +1,10 @@
 import type { Comparison } from './experiment.js';
 
-/** z for a two-sided interval of 95 %, and for one of 99.99 %. */
-export const Z_95 = 1.959964;
+/** The z-score of a two-sided 99.99% confidence interval. */
 export const Z_9999 = 3.890592;
 const TAIL = 0.00005;
 /** Below this variance of the number of hits, the bell curve is no good guide to tails of 0.005 %. */
 const VARIANCE_MIN = 100;
-
-/**
- * Wilson's score interval for a probability of which `hits` of `trials` came about (Wilson, JASA 1927): sound where the
- * usual p ± z·√(p(1−p)/n) is not, for few or no hits.
- */
-export function wilson(hits: number, trials: number, z: number): { readonly from: number; readonly to: number } {
-  const p = hits / trials;
-  const z2 = z * z;
-  const scale = 1 + z2 / trials;
-  const centre = (p + z2 / (2 * trials)) / scale;
-  const half = (z * Math.sqrt((p * (1 - p)) / trials + z2 / (4 * trials * trials))) / scale;
-  return { from: Math.max(0, centre - half), to: Math.min(1, centre + half) };
-}
 
 /**
  * Where a frequency over `trials` lies with 99.99 % if this is its probability: so wide that a table of fifty figures is

@@ -1,6 +1,6 @@
 import { type RunResult, Simulation, type SimulationConfig } from '../../engine/index.js';
 import { Digest } from '../../engine/kernel/digest.js';
-import { Z_95 } from './binomial.js';
+import { Z_95 } from '../statistics.js';
 import { compare, type Comparison } from './experiment.js';
 
 /** Runs many simulations and keeps what their report needs. */

@@ -1,6 +1,7 @@
 import type { HistoryEvent, Latencies, Micros, TraceEvent } from '../../engine/index.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import { US_PER_SECOND } from '../../engine/time.js';
+import { quantile } from '../statistics.js';
 
 /** Durations of operations that succeeded, in microseconds; null when there were none. */
 export interface Latency {
@@ -165,11 +166,6 @@ function countOutcomes(
   const count = (outcome: Finished['outcome']): number => operations.filter((one) => one.outcome === outcome).length;
   const served = operations.filter((one) => one.isServed).length;
   return { operations: operations.length, ok: count('ok'), failed: count('fail'), unknown: count('info'), served };
-}
-
-/** The value below which a share `q` of the sorted values lies (nearest rank). */
-export function quantile(sorted: readonly number[], q: number): number {
-  return sorted[Math.max(0, Math.ceil(q * sorted.length) - 1)]!;
 }
 
 function phasesOf(faults: readonly TraceEvent[], until: Micros): Pick<Phase, 'from' | 'to' | 'faults'>[] {

@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { CONSISTENCY_LEVELS, ISOLATION_LEVELS, type ConsistencyLevel, type IsolationLevel } from '../../checkers/index.js';
+import {
+  CONSISTENCY_LEVELS,
+  ISOLATION_LEVELS,
+  type ConsistencyLevel,
+  type IsolationLevel,
+} from '../../checkers/index.js';
 import type {
   Budget,
   ClientsConfig,

@@ -1,4 +1,12 @@
-import type { DiskConfig, Fault, FaultFamily, Micros, NetworkConfig, PartitionShape, Whom } from '../../engine/index.js';
+import type {
+  DiskConfig,
+  Fault,
+  FaultFamily,
+  Micros,
+  NetworkConfig,
+  PartitionShape,
+  Whom,
+} from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { addedBy, type Added } from '../run/added.js';

@@ -80,7 +80,7 @@ describe('conformance', () => {
     const root = fileURLToPath(new URL('../../', import.meta.url));
     const run = (...argv: string[]): SpawnSyncReturns<string> =>
       spawnSync(process.execPath, argv, { cwd: root, encoding: 'utf8' });
-    expect(run('bin/bundle.js', 'bench').status).toBe(0);
+    expect(run('tools/bundle.js', 'bench').status).toBe(0);
     const bench = (from: string): SpawnSyncReturns<string> =>
       run('dist/bench/run-checkers.js', '--conformance', from, '--rounds', '1');
     expect(bench(folder)).toMatchObject({ status: 1, stdout: expect.stringContaining('violation ✗') });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { gradeShape, type GradedStudent, type GradeReport } from '../../node/grade/report.js';
-import { tellingGoal } from '../../node/grade/decisive-goal.js';
+import { gradeShape, type GradedStudent, type GradeReport } from '../../report/json/grade-report.js';
+import { tellingGoal } from '../../report/decisive-goal.js';
 import { Workplace, type Done } from './workplace.js';
 
 /** A protocol in which each node greets the others; `first` says what it does when it starts. */

@@ -4,9 +4,16 @@ import { fuzzShape, mergeShape } from '../../report/json/campaign-reports.js';
 import { explainShape } from '../../report/json/explain-report.js';
 import { capShape } from '../../report/json/cap-report.js';
 import { followShape } from '../../report/json/follow-report.js';
-import { gradeShape } from '../../node/grade/report.js';
-import { mutateShape } from '../../node/mutate/report.js';
-import { checkShape, listShape, replayShape, runOutputShape, shrinkShape, verifyShape } from '../../report/json/reports.js';
+import { gradeShape } from '../../report/json/grade-report.js';
+import { mutateShape } from '../../report/json/mutate-report.js';
+import {
+  checkShape,
+  listShape,
+  replayShape,
+  runOutputShape,
+  shrinkShape,
+  verifyShape,
+} from '../../report/json/reports.js';
 import { scriptShape } from '../../report/json/script-report.js';
 import { zooShape } from '../../report/json/zoo-report.js';
 import { toyScenario, Workplace } from './workplace.js';

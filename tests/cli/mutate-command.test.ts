@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { MutateReport } from '../../node/mutate/report.js';
+import type { MutateReport } from '../../report/json/mutate-report.js';
 import { Workplace } from './workplace.js';
 
 /** n1 counts to 9 and tells the others; the larger number wins. The rule is in a file of its own. */

@@ -46,7 +46,7 @@ describe('docs/reference/scenarios.md', () => {
   });
 });
 
-const page = (name: string): string => readFileSync(new URL(`docs/${name}`, root), 'utf8');
+const page = (name: string): string => readFileSync(new URL(`docs/reference/${name}`, root), 'utf8');
 
 it('docs/guides/experiments.md has every experiment', () => {
   const experiments = catalogue.filter(({ kind }) => kind === 'experiment').map(({ name }) => `\`${name}\``);

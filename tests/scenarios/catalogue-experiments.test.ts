@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { frequencyInterval, medianInterval, wilson, Z_95 } from '../../scenarios/experiments/binomial.js';
+import { frequencyInterval, medianInterval } from '../../scenarios/experiments/binomial.js';
+import { wilson, Z_95 } from '../../scenarios/statistics.js';
 import { electionTrial, type ElectionTrial } from '../../scenarios/experiments/raft/election-trial.js';
 import { scenarioNamed, type ExperimentReport } from '../../scenarios/index.js';
 

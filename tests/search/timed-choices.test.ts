@@ -1,6 +1,12 @@
 import { expect, it } from 'vitest';
 import { runRepro, tryRepro, writtenOut, type Repro } from '../../search/index.js';
-import { dullBut, following, livelyChoices, overridesOf, type TimedChoices } from '../../search/shrink/timed-choices.js';
+import {
+  dullBut,
+  following,
+  livelyChoices,
+  overridesOf,
+  type TimedChoices,
+} from '../../search/shrink/timed-choices.js';
 import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
 
 const like: TimedChoices = { timeout: { dull: 0.5, times: [10, 20, 20, 40], values: [0.1, 0.2, 0.3, 0.4] } };

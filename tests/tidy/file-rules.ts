@@ -1,10 +1,11 @@
 import path from 'node:path';
+import { sourceModules } from '../../bin/build-stamp.js';
 import type { Tree } from './repository.js';
 
 // Each rule answers with one sentence a finding, the file first. tests/tidy/files.test.ts shows each of them a planted fault.
 
 const isSource = (path: string): boolean => /\.(ts|tsx|js)$/.test(path);
-const rooms = /^(engine|protocols|checkers|scenarios|fuzz|visualizer|cli|integrations|package)\//;
+const modules = new RegExp(`^(${sourceModules().join('|')})/`);
 
 export const LINES_FEW = 400;
 export const LINES_MAX = 500;
@@ -40,7 +41,7 @@ const writtenByHand = new Set(['node/files/xz-decompress.d.ts', 'engine/random/s
 /** Compiled output beside a source would be what the tests run in its stead. */
 export function outputBesideSources(tree: Tree): string[] {
   return [...tree.keys()]
-    .filter((path) => rooms.test(path) && /\.(js|js\.map|d\.ts|d\.ts\.map)$/.test(path))
+    .filter((path) => modules.test(path) && /\.(js|js\.map|d\.ts|d\.ts\.map)$/.test(path))
     .filter((path) => !writtenByHand.has(path))
     .map((path) => `${path}: compiled output belongs in dist/`);
 }
@@ -51,7 +52,7 @@ export function outputBesideSources(tree: Tree): string[] {
  */
 export function importCircles(tree: Tree): string[] {
   const imports = new Map<string, readonly string[]>();
-  for (const [file, text] of tree) if (rooms.test(file)) imports.set(file, importsWithinRoom(file, text, tree));
+  for (const [file, text] of tree) if (modules.test(file)) imports.set(file, importsWithinRoom(file, text, tree));
   const found = new Set<string>();
   return [...imports.keys()].flatMap((file) => {
     const circle = found.has(file) ? null : wayBack(file, imports);

@@ -87,7 +87,7 @@ describe('no false alarm', () => {
       badNames(new Map(['engine/event-queue.ts', 'vitest.config.ts', 'tests/a/b-c.test.tsx'].map((p) => [p, '']))),
     ],
     ['imports that meet again', importCircles(new Map([...circle('engine/a.ts', 'engine/b.ts'), ['engine/b.ts', '']]))],
-    ['a circle through another room', importCircles(circle('engine/a.ts', 'fuzz/b.ts'))],
+    ['a circle through another room', importCircles(circle('engine/a.ts', 'search/b.ts'))],
     ['the declaration written by hand', outputBesideSources(planted('engine/random/seedrandom.d.ts', ''))],
     [
       'a reason on the line',

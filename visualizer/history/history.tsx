@@ -4,7 +4,7 @@ import { useSignal, type Signal } from '@preact/signals';
 import { formatDuration } from '../../engine/index.js';
 import { describeOperation, type Operation } from '../../report/model/operations.js';
 import { readEvidence } from '../../report/model/evidence.js';
-import { formatPlain } from '../../report/model/format-plain.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
 import { drawHistory, historyFrame, historyRows, HISTORY_ROW, operationAt, type HistoryFrame } from './history-draw.js';
 import { GUTTER } from '../space-time/space-time-geometry.js';
 import { coverAhead, cursorCoordinate } from '../space-time/space-time-overlay.js';

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { figures } from '../../protocols/figures.js';
 import type { Figure, FigureCell, FigureRow, PicturedNode } from '../../protocols/parts/figure.js';
-import { formatPlain } from '../../report/model/format-plain.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
 import type { NodeImage } from '../../report/model/node-states.js';
 import { cellsIn, columnsOf, isNumbered, rowsWithNumbers, type LogColumns } from './log-columns.js';
 import { RoleGlyph } from '../cluster/shapes.js';

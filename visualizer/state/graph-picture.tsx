@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Graph } from '../../protocols/parts/overview.js';
-import { formatPlain } from '../../report/model/format-plain.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
 
 const BOX_HEIGHT = 30;
 const GAP = 12;

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Plain } from '../../engine/index.js';
-import { formatPlain } from '../../report/model/format-plain.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
 
 /** Values that fit into so many characters are shown in one line. */
 const INLINE_MAX = 44;

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { RingOverview } from '../../protocols/parts/overview.js';
-import { formatPlain } from '../../report/model/format-plain.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
 import { colourOf } from './figures.js';
 import { useRun } from '../app/view-context.js';
 

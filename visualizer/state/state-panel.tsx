@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { formatPath, type Change, type Plain, type TraceEvent } from '../../engine/index.js';
 import { valueAt } from '../../engine/trace/changes.js';
-import { formatPlain } from '../../report/model/format-plain.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
 import type { NodeImage } from '../../report/model/node-states.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import { Figures } from './figures.js';

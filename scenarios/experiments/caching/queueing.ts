@@ -1,6 +1,6 @@
 import { ln, type Micros, ms, seconds } from '../../../engine/index.js';
 import { caching } from '../../../protocols/caching/protocol.js';
-import { quantile } from '../../run/summary.js';
+import { quantile } from '../../statistics.js';
 import {
   compare,
   type Comparison,

@@ -1,7 +1,7 @@
 import { type RunResult, Simulation } from '../../../engine/index.js';
 import { Digest } from '../../../engine/kernel/digest.js';
 import { raft } from '../../../protocols/raft/protocol.js';
-import { quantile } from '../../run/summary.js';
+import { quantile } from '../../statistics.js';
 import { servesAppends } from '../cap/store.js';
 import {
   type Comparison,

@@ -6,7 +6,7 @@ import {
   type PartitionedLog,
   type PartitionedLogOptions,
 } from '../../../protocols/partitioned-log/protocol.js';
-import { quantile } from '../../run/summary.js';
+import { quantile } from '../../statistics.js';
 import { compare, defineExperiment, type ExperimentContext, type ExperimentReport } from '../experiment.js';
 import { bar, exactly, Mean } from '../measure.js';
 

@@ -7,7 +7,7 @@ import {
   type SimulationConfig,
 } from '../../../engine/index.js';
 import { quorum } from '../../../protocols/quorum/protocol.js';
-import { quantile } from '../../run/summary.js';
+import { quantile } from '../../statistics.js';
 import { frequencyInterval, percent } from '../binomial.js';
 import {
   compare,

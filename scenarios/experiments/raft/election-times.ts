@@ -1,7 +1,8 @@
 import { Choices } from '../../../engine/random/choices.js';
 import { Digest } from '../../../engine/kernel/digest.js';
 import { raft } from '../../../protocols/raft/protocol.js';
-import { compareFrequency, medianInterval, percent, wilson, Z_95, Z_9999 } from '../binomial.js';
+import { compareFrequency, medianInterval, percent, Z_9999 } from '../binomial.js';
+import { wilson, Z_95 } from '../../statistics.js';
 import {
   compare,
   type Comparison,

@@ -1,7 +1,8 @@
 import { ms, seconds, Simulation } from '../../../engine/index.js';
 import { Digest } from '../../../engine/kernel/digest.js';
 import { twoGenerals } from '../../../protocols/two-generals/protocol.js';
-import { compareFrequency, percent, wilson, Z_95 } from '../binomial.js';
+import { compareFrequency, percent } from '../binomial.js';
+import { wilson, Z_95 } from '../../statistics.js';
 import {
   type Comparison,
   defineExperiment,

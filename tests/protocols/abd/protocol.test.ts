@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { ms, nodeId, seconds, Simulation, type Invariant, type NodeView, type World } from '../../../engine/index.js';
 import { fuzzSeed } from '../../../search/index.js';
-import { completedAtMajority, oneValuePerTag, REMEMBERED_TAGS_MAX, tagsRise } from '../../../protocols/abd/invariants.js';
+import {
+  completedAtMajority,
+  oneValuePerTag,
+  REMEMBERED_TAGS_MAX,
+  tagsRise,
+} from '../../../protocols/abd/invariants.js';
 import { abd, type Abd } from '../../../protocols/abd/protocol.js';
 import type { AbdVolatile, Register } from '../../../protocols/abd/shape.js';
 import { roundTrips } from '../../../scenarios/experiments/abd/round-trips.js';

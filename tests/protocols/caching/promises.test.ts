@@ -1,7 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { ms, type Node, type NodeId, type NodeView, seconds, Simulation } from '../../../engine/index.js';
 import { caching, type Caching } from '../../../protocols/caching/protocol.js';
-import { readYamlScenario, runScenario, type Scenario, simulationConfig, withSettings } from '../../../scenarios/index.js';
+import {
+  readYamlScenario,
+  runScenario,
+  type Scenario,
+  simulationConfig,
+  withSettings,
+} from '../../../scenarios/index.js';
 import {
   assertFailsWithoutGuarantee,
   assertSameAtBothSpeeds,

@@ -1,10 +1,10 @@
 import type { Study } from '../../node/study/plan.js';
-import { configurationText } from '../html/configuration-text.js';
-import { estimateText } from '../html/estimate.js';
-import type { FigureTable } from '../html/figures.js';
+import { configurationText } from '../../report/html/configuration-text.js';
+import { estimateText } from '../../report/html/estimate.js';
+import type { FigureTable } from '../../report/html/figures.js';
 import { METRICS, type Summed } from '../../node/study/results.js';
 import type { StudyDone } from '../../node/study/run-study.js';
-import { aligned, roundText } from './layout.js';
+import { aligned, roundText } from '../../report/text/layout.js';
 
 /** What a study has measured: a line a configuration, and of experiments the figures that are not as they should be. */
 export function studyScreen({ name, seeds }: Study, { summed, figures, resumed, files }: StudyDone): string {

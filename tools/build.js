@@ -1,35 +1,37 @@
-// `npm run build`: what changed since the last build, and nothing else. `npm run build -- page` or `-- code` for one half.
+// `npm run build` rebuilds the targets whose sources changed. `npm run build -- code` (or `page`, `types`) builds one.
+// Nothing is type-checked here; `npm run lint` does that.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { staleSource, takeStamp, writeStamp } from './build-stamp.js';
+import { staleSource, takeStamp, writeStamp } from '../bin/build-stamp.js';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 const lock = `${root}dist/.lock`;
 const lockWaitMsMax = 180_000;
 
-/** @typedef {{ ok: boolean, ran: boolean, output: string }} Built */
+/** The Node script that builds each target, with its arguments. */
+const scripts = /** @type {const} */ ({
+  code: ['tools/bundle.js'],
+  page: ['node_modules/vite/bin/vite.js', 'build', '--config', 'visualizer/vite.config.ts'],
+  types: ['node_modules/typescript-native/bin/tsc', '--project', 'tsconfig.declarations.json'],
+});
 
 /**
- * Builds a target where its sources changed. Type errors do not keep the code from being built: `ok` tells of them, and dist
- * holds the sources either way.
- * @param {import('./build-stamp.js').Target} target
- * @returns {Built}
+ * Builds a target if its sources changed.
+ * @param {import('../bin/build-stamp.js').Target} target
+ * @returns {{ ok: boolean, output: string }}
  */
 export function build(target) {
-  if (target === 'page' && !existsSync(`${root}visualizer/page.html`)) return { ok: true, ran: false, output: '' };
   return locked(() => {
-    if (staleSource(target) === null) return { ok: true, ran: false, output: '' };
+    if (staleSource(target) === null) return { ok: true, output: '' };
     const stamp = takeStamp(target);
-    // TypeScript checks the types and writes the declarations; the bundlers write what runs.
-    const checked = target === 'code' ? node('node_modules/typescript/bin/tsc', '-b') : { ok: true, output: '' };
-    const bundled =
-      target === 'code'
-        ? node('bin/bundle.js')
-        : node('node_modules/vite/bin/vite.js', 'build', '--config', 'visualizer/vite.config.ts');
-    if (bundled.ok) writeStamp(stamp);
-    return { ok: checked.ok && bundled.ok, ran: true, output: `${checked.output}\n${bundled.output}`.trim() };
+    // The bundlers clear their own output, but tsc would keep the declarations of deleted files.
+    if (target === 'types') rmSync(`${root}dist/types`, { recursive: true, force: true });
+    const [script, ...args] = scripts[target];
+    const built = node(script, ...args);
+    if (built.ok) writeStamp(stamp);
+    return built;
   });
 }
 
@@ -81,7 +83,7 @@ function ownerLives() {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const wanted = process.argv.slice(2);
-  for (const target of /** @type {const} */ (['code', 'page'])) {
+  for (const target of /** @type {const} */ (['code', 'page', 'types'])) {
     if (wanted.length > 0 && !wanted.includes(target)) continue;
     const built = build(target);
     if (built.output !== '') process.stderr.write(`${built.output}\n`);

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Explanation } from '../../search/explain/explanation.js';
-import { explainShape } from '../../report/json/explain-report.js';
-import { count } from '../../report/json/reports.js';
+import { explainShape } from './explain-report.js';
+import { count } from './reports.js';
 
 const goal = z.object({
   goal: z.string(),

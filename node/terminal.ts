@@ -1,24 +1,6 @@
 import { styleText } from 'node:util';
 import { legible } from '../checkers/report/legible.js';
-
-type Style = Parameters<typeof styleText>[0];
-
-/**
- * Where the command writes. Prose and progress go to stderr, results to stdout. Whatever the text, a terminal gets nothing to
- * act on but line ends and our own colours.
- */
-export interface Terminal {
-  out(text: string): void;
-  err(text: string): void;
-  /** Colours, where stdout is a terminal and `NO_COLOR` is not set. */
-  readonly colour: boolean;
-  paint(style: Style, text: string): string;
-  readonly columns: number;
-  /** Shows a line that the next one replaces; nothing where stderr is no terminal. */
-  progress(text: string): void;
-  /** Removes the progress line. */
-  settle(): void;
-}
+import type { Terminal } from '../report/text/terminal.js';
 
 /** What is written to: the process itself, unless a test looks on. */
 export interface Outlet {

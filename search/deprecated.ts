@@ -6,12 +6,12 @@
 export {
   /** @deprecated `CampaignState` has the faults of a campaign. */
   NO_FAULTS,
-} from '../../search/fuzz/fault-tally.js';
+} from './fuzz/fault-tally.js';
 export {
   /** @deprecated Use `fuzzSeed`. */
   runSwarm,
-} from '../../search/fuzz/fuzz-seed.js';
+} from './fuzz/fuzz-seed.js';
 export {
   /** @deprecated Use `makeRepro`. */
   reproOf,
-} from '../../search/repro/repro.js';
+} from './repro/repro.js';

@@ -1,5 +1,5 @@
-import type { Pool } from '../node/pool/pool.js';
-import type { Terminal } from './terminal.js';
+import type { Pool } from './pool/pool.js';
+import type { Terminal } from '../report/text/terminal.js';
 
 /** What commands work with. */
 export interface CommandContext {

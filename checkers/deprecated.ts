@@ -3,43 +3,43 @@
  * import such parts from their files.
  */
 
-export type { Standpoint } from '../../checkers/linearizability/frontier-summary.js';
-export { weakIsolation, type WeakIsolationResult } from '../../checkers/transactions/weak-isolation.js';
+export type { Standpoint } from './linearizability/frontier-summary.js';
+export { weakIsolation, type WeakIsolationResult } from './transactions/weak-isolation.js';
 export {
   /** @deprecated Use `formatTransactions`. */
   formatWeakIsolation,
-} from '../../checkers/transactions/format-transactions.js';
+} from './transactions/format-transactions.js';
 export {
   /** @deprecated `readHistory` recognises the format, and says which one it was. */
   detectFormat,
-} from '../../checkers/formats/detect-format.js';
+} from './formats/detect-format.js';
 export {
   /** @deprecated Use the type `HistoryFormat`. */
   historyFormats,
-} from '../../checkers/formats/history-formats.js';
+} from './formats/history-formats.js';
 export {
   /** @deprecated Use `lineOf` of what `readHistory` gives. */
   locateProblem,
-} from '../../checkers/formats/read-history.js';
+} from './formats/read-history.js';
 export {
   /** @deprecated Use `readHistory`. */
   JsonlReader,
   /** @deprecated Use `writeJsonl`. */
   jsonlLine,
-} from '../../checkers/formats/jsonl.js';
+} from './formats/jsonl.js';
 export {
   /** @deprecated Use `readHistory`. */
   type LocatedEvent,
-} from '../../checkers/formats/event-shape.js';
+} from './formats/event-shape.js';
 export {
   /** @deprecated Use `writeJepsen`. */
   jepsenLine,
-} from '../../checkers/formats/write-jepsen.js';
+} from './formats/write-jepsen.js';
 export {
   /** @deprecated `formatVerdict` and the other reports are legible. */
   legible,
-} from '../../checkers/report/legible.js';
+} from './report/legible.js';
 export {
   /** @deprecated `transactions` gives a verdict for the level that is asked for. */
   breaks,
-} from '../../checkers/transactions/transactions.js';
+} from './transactions/transactions.js';

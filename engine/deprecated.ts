@@ -3,11 +3,11 @@
  * such parts from their files.
  */
 
-export { readEntry, readItem, readOnly } from '../../engine/protocol/read-only.js';
+export { readEntry, readItem, readOnly } from './protocol/read-only.js';
 export {
   /** @deprecated Handlers return `void`. */
   type Nothing,
-} from '../../engine/protocol/protocol.js';
+} from './protocol/protocol.js';
 export {
   /** @deprecated Use `ms(1)`. */
   US_PER_MS,
@@ -15,7 +15,7 @@ export {
   US_PER_SECOND,
   /** @deprecated `parseDuration` says whether it can read a text. */
   DURATION_UNITS,
-} from '../../engine/time.js';
+} from './time.js';
 export {
   /** @deprecated Throw an `Error` of your own. */
   assert,
@@ -25,7 +25,7 @@ export {
   isOutlived,
   /** @deprecated The engine itself makes a finding of it: see `RunResult.violations`. */
   OUTLIVED,
-} from '../../engine/errors.js';
+} from './errors.js';
 export {
   /** @deprecated Protocols draw from `node.random`; `SimulationConfig.choices` records, replays and overrides choices. */
   Choices,
@@ -33,7 +33,7 @@ export {
   type Stream,
   /** @deprecated Use `node.random.integer`. */
   toInteger,
-} from '../../engine/random/choices.js';
+} from './random/choices.js';
 export {
   /** @deprecated Distributions are data in a configuration, and the engine draws from them. */
   compileDistribution,
@@ -41,26 +41,26 @@ export {
   DistributionError,
   /** @deprecated Distributions are data in a configuration, and the engine draws from them. */
   type Sampler,
-} from '../../engine/random/distribution.js';
+} from './random/distribution.js';
 export {
   /** @deprecated Use the type `FaultFamily`. */
   FAULT_FAMILIES,
   /** @deprecated A fault in a trace names its family: see `FaultNote`. */
   familyOf,
-} from '../../engine/faults/fault.js';
+} from './faults/fault.js';
 export {
   /** @deprecated Compare `RunResult.digest`. */
   Digest,
-} from '../../engine/kernel/digest.js';
+} from './kernel/digest.js';
 export {
   /** @deprecated `writeTrace` writes it, and `readTrace` checks it. */
   TRACE_FORMAT,
   /** @deprecated `writeTrace` writes it, and `readTrace` checks it. */
   TRACE_VERSION,
-} from '../../engine/trace/record.js';
+} from './trace/record.js';
 export {
   /** @deprecated A trace of level `states` has the `changes` of every event. */
   changesBetween,
   /** @deprecated Use `applyChanges`, which gives whole states. */
   valueAt,
-} from '../../engine/trace/changes.js';
+} from './trace/changes.js';

@@ -21,7 +21,7 @@ async function rulesBroken(path: string, code: string): Promise<string[]> {
 
 type Case = readonly [rule: string, path: string, breaks: string, keeps: string];
 
-const sandbox = ['engine/x.ts', 'protocols/raft/x.ts', 'checkers/x.ts', 'scenarios/x.ts', 'fuzz/x.ts'];
+const sandbox = ['engine/x.ts', 'protocols/raft/x.ts', 'checkers/x.ts', 'scenarios/x.ts', 'search/x.ts'];
 const everywhere = (rule: string, breaks: string, keeps: string): Case[] =>
   sandbox.map((path) => [rule, path, breaks, keeps] as const);
 
@@ -33,7 +33,7 @@ const globals = [
 const exact = ['abs', 'ceil', 'clz32', 'floor', 'fround', 'imul', 'max', 'min', 'round', 'sign', 'sqrt', 'trunc'];
 const locale = ['a.localeCompare(b)', 'n.toLocaleString()', 's.toLocaleUpperCase()', 's.toLocaleLowerCase()'];
 
-const chance: Case[] = [
+const determinism: Case[] = [
   ...everywhere('no-restricted-globals', 'export const x = Date.now();', 'export const x = node.monotonic();'),
   ...globals.map((use): Case => [
     'no-restricted-globals',
@@ -43,7 +43,7 @@ const chance: Case[] = [
   ]),
   ...['document.title', 'process.pid'].map((use): Case => [
     'no-restricted-globals',
-    'visualizer/paper/x.tsx',
+    'report/html/x.tsx',
     `export const x = ${use};`,
     'export const x = <p>1</p>;',
   ]),
@@ -71,7 +71,7 @@ const chance: Case[] = [
     'export const x = list.sort();',
     'export const x = list.sort((a, b) => a - b);',
   ),
-  ['no-restricted-syntax', 'fuzz/x.ts', 'export const x = list.toSorted();', 'export const x = list.toSorted(byTime);'],
+  ['no-restricted-syntax', 'search/x.ts', 'export const x = list.toSorted();', 'export const x = list.toSorted(byTime);'],
   ['no-restricted-syntax', 'engine/x.ts', 'export const M = Math;', 'export const m = Math.max(1, 2);'],
   ['no-restricted-syntax', 'engine/x.ts', 'export const x = Math[name](2);', 'export const x = table[name](2);'],
   ['no-restricted-syntax', 'engine/x.ts', 'export const x = import.meta.url;', 'export const x = file;'],
@@ -84,7 +84,7 @@ const waiting: Case[] = ['engine/x.ts', 'protocols/raft/x.ts'].flatMap((path): C
   ['no-restricted-syntax', path, 'export const x = Promise.resolve(1);', 'export const x = 1;'],
 ]);
 
-const named: Case[] = [...sandbox, 'cli/x.ts', 'visualizer/view/x.tsx', 'tests/x.test.ts', 'bench/x.ts'].flatMap(
+const named: Case[] = [...sandbox, 'cli/x.ts', 'visualizer/app/x.tsx', 'tests/x.test.ts', 'bench/x.ts'].flatMap(
   (path): Case[] => [
     ['no-restricted-syntax', path, 'export default 4;', 'export const four = 4;'],
     ['no-restricted-syntax', path, 'const four = 4; export { four as default };', 'const four = 4; export { four };'],
@@ -92,135 +92,135 @@ const named: Case[] = [...sandbox, 'cli/x.ts', 'visualizer/view/x.tsx', 'tests/x
 );
 
 const imports: Case[] = [
-  ...everywhere('walls/room-imports', `import fs from 'node:fs';`, `import { x } from './y.js';`),
-  ...everywhere('walls/room-imports', `import { x } from 'splitbrain';`, `import { x } from './y.js';`),
-  ...everywhere('walls/room-imports', `export const x = import('./y.js');`, `export { x } from './y.js';`),
-  ...everywhere('walls/room-imports', `import { chunk } from 'lodash';`, `import { x } from './y.js';`),
-  ['walls/room-imports', 'visualizer/x.ts', `import fs from 'node:fs';`, `import { x } from '../engine/index.js';`],
-  ['walls/room-imports', 'cli/x.ts', `import { x } from 'splitbrain/checkers';`, `import fs from 'node:fs';`],
-  ['walls/room-imports', 'engine/x.ts', `import { x } from 'yaml';`, `import { produce } from 'immer';`],
+  ...everywhere('layers/module-imports', `import fs from 'node:fs';`, `import { x } from './y.js';`),
+  ...everywhere('layers/module-imports', `import { x } from 'splitbrain';`, `import { x } from './y.js';`),
+  ...everywhere('layers/module-imports', `export const x = import('./y.js');`, `export { x } from './y.js';`),
+  ...everywhere('layers/module-imports', `import { chunk } from 'lodash';`, `import { x } from './y.js';`),
+  ['layers/module-imports', 'visualizer/x.ts', `import fs from 'node:fs';`, `import { x } from '../engine/index.js';`],
+  ['layers/module-imports', 'cli/x.ts', `import { x } from 'splitbrain/checkers';`, `import fs from 'node:fs';`],
+  ['layers/module-imports', 'engine/x.ts', `import { x } from 'yaml';`, `import { produce } from 'immer';`],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'engine/x.ts',
     `import { x } from '../checkers/index.js';`,
     `import { x } from './trace/log.js';`,
   ],
-  ['walls/room-imports', 'engine/x.ts', `export * from '../protocols/raft/protocol.js';`, `export * from './time.js';`],
-  ['walls/room-imports', 'engine/x.ts', `export type X = import('../fuzz/x.js').X;`, `export type X = number;`],
+  ['layers/module-imports', 'engine/x.ts', `export * from '../protocols/raft/protocol.js';`, `export * from './time.js';`],
+  ['layers/module-imports', 'engine/x.ts', `export type X = import('../search/x.js').X;`, `export type X = number;`],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'engine/trace/x.ts',
-    `import { x } from '../../fuzz/x.js';`,
+    `import { x } from '../../search/x.js';`,
     `import { x } from '../time.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'protocols/raft/x.ts',
     `import { x } from '../zab/x.js';`,
     `import { x } from '../parts/ring.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'protocols/raft/x.ts',
     `import type { X } from '../zab/x.js';`,
     `import { x } from './log.js';`,
   ],
-  ['walls/room-imports', 'protocols/parts/x.ts', `import { x } from '../raft/x.js';`, `import { x } from './ring.js';`],
+  ['layers/module-imports', 'protocols/parts/x.ts', `import { x } from '../raft/x.js';`, `import { x } from './ring.js';`],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'protocols/raft/x.ts',
     `import { x } from '../../checkers/index.js';`,
     `import { x } from '../../engine/index.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'protocols/raft/x.ts',
     `import { x } from '../../engine/time.js';`,
     `import { x } from '../../engine/index.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'protocols/raft/engine/x.ts',
     `import { x } from '../../../engine/time.js';`,
     `import { x } from '../engine/y.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'checkers/x.ts',
     `import { x } from '../engine/history.js';`,
     `import type { X } from '../engine/history.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'checkers/x.ts',
     `import { type X, y } from '../engine/history.js';`,
     `import { type X } from '../engine/history.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'checkers/x.ts',
     `import type { X } from '../protocols/raft/protocol.js';`,
     `import { x } from './values.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'scenarios/x.ts',
-    `import { x } from '../fuzz/index.js';`,
+    `import { x } from '../search/index.js';`,
     `import { raft } from '../protocols/raft/protocol.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'scenarios/x.ts',
     `import { x } from '../cli/main.js';`,
     `import { x } from '../checkers/index.js';`,
   ],
   [
-    'walls/room-imports',
-    'fuzz/x.ts',
+    'layers/module-imports',
+    'search/x.ts',
     `import { x } from '../visualizer/x.js';`,
     `import { x } from '../scenarios/index.js';`,
   ],
-  ['walls/room-imports', 'fuzz/x.ts', `import { x } from '../tests/x.js';`, `import { x } from '../engine/index.js';`],
+  ['layers/module-imports', 'search/x.ts', `import { x } from '../tests/x.js';`, `import { x } from '../engine/index.js';`],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'cli/x.ts',
     `import { x } from '../bench/x.js';`,
-    `import { x } from '../visualizer/embed/embed-run.js';`,
+    `import { x } from '../report/embed/embed-run.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'cli/x.ts',
-    `import { x } from '../visualizer/view/x.js';`,
-    `import { x } from '../fuzz/index.js';`,
+    `import { x } from '../visualizer/app/x.js';`,
+    `import { x } from '../search/index.js';`,
   ],
-  ['walls/room-imports', 'cli/x.ts', `import { x } from '../integrations/testing.js';`, `import { x } from './y.js';`],
+  ['layers/module-imports', 'cli/x.ts', `import { x } from '../api/testing.js';`, `import { x } from './y.js';`],
   [
-    'walls/room-imports',
-    'integrations/x.ts',
-    `import { x } from '../visualizer/embed/embed-run.js';`,
-    `import { x } from '../cli/terminal.js';`,
+    'layers/module-imports',
+    'api/x.ts',
+    `import { x } from '../visualizer/app/app.js';`,
+    `import { x } from '../node/terminal.js';`,
   ],
-  ['walls/room-imports', 'integrations/x.ts', `import { x } from 'zod';`, `import { test } from 'vitest';`],
+  ['layers/module-imports', 'api/x.ts', `import { x } from 'zod';`, `import { test } from 'vitest';`],
   [
-    'walls/room-imports',
-    'visualizer/paper/x.tsx',
-    `import { x } from '../view/theme.js';`,
+    'layers/module-imports',
+    'report/html/x.tsx',
+    `import { x } from '../../visualizer/app/theme.js';`,
     `import { x } from '../../search/index.js';`,
   ],
   [
-    'walls/room-imports',
-    'visualizer/paper/x.tsx',
+    'layers/module-imports',
+    'report/html/x.tsx',
     `import { signal } from '@preact/signals';`,
     `import { h } from 'preact';`,
   ],
   [
-    'walls/room-imports',
-    'package/x.ts',
+    'layers/module-imports',
+    'node/x.ts',
     `export * from '../cli/main.js';`,
-    `export * from '../visualizer/paper/cap-page.js';`,
+    `export * from '../report/html/cap-page.js';`,
   ],
   [
-    'walls/room-imports',
+    'layers/module-imports',
     'visualizer/x.ts',
     `import { x } from '../cli/main.js';`,
     `import { signal } from '@preact/signals';`,
@@ -228,7 +228,7 @@ const imports: Case[] = [
 ];
 
 describe.each([
-  ['chance and place', chance],
+  ['determinism', determinism],
   ['waiting', waiting],
   ['names of exports', named],
   ['who imports whom', imports],

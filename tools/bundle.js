@@ -1,29 +1,37 @@
 // Makes the few files that the command and the package load, out of the TypeScript sources. What several of them need lies in
-// `dist/chunks/`, so that a program and the command that runs it have one copy of the engine. `node bin/bundle.js bench` makes the
+// `dist/chunks/`, so that a program and the command that runs it have one copy of the engine. `node tools/bundle.js bench` makes the
 // benchmarks, with an engine that is bundled in the same way.
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
 import { styleSheets } from './style-sheets.js';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 
-/** What `package.json` exports, the command, and its threads. */
+/** The entry points of the package, the command and the workers: the source file for each path in `dist`. */
 function packageEntries() {
-  const protocols = readdirSync(`${root}protocols`, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name !== 'parts')
-    .map(({ name }) => `protocols/${name}/protocol`);
-  const rooms = ['engine/index', 'package/checkers', 'package/scenarios', 'fuzz/index', 'exercises/index'];
-  const integrations = ['testing', 'vitest', 'fast-check', 'records'].map((name) => `api/test-support/${name}`);
-  const command = ['cli/main', 'cli/worker', 'cli/check-worker', 'cli/student-process'];
-  return [...rooms, ...protocols, ...integrations, ...command];
+  const api = readdirSync(`${root}api`)
+    .filter((file) => file.endsWith('.ts'))
+    .map((file) => `api/${file}`);
+  const protocols = filesIn('protocols')
+    .filter((file) => basename(file) === 'protocol.ts')
+    .map((file) => `protocols/${file}`);
+  return {
+    ...samePaths([...api, ...protocols, 'cli/main.ts']),
+    'workers/worker': 'node/pool/worker.ts',
+    'workers/check-worker': 'node/pool/check-worker.ts',
+    'workers/student-process': 'node/grade/student-process.ts',
+  };
 }
 
 function benchEntries() {
-  return filesIn('bench')
-    .filter((file) => file.endsWith('.ts'))
-    .map((file) => `bench/${file.slice(0, -'.ts'.length)}`);
+  return samePaths(filesIn('bench').flatMap((file) => (file.endsWith('.ts') ? `bench/${file}` : [])));
+}
+
+function samePaths(/** @type {string[]} */ files) {
+  return Object.fromEntries(files.map((file) => [file.slice(0, -'.ts'.length), file]));
 }
 
 /** @returns {string[]} */
@@ -54,7 +62,7 @@ const bench = process.argv[2] === 'bench';
 removeScripts();
 const { output } = await build({
   cwd: root,
-  input: Object.fromEntries((bench ? benchEntries() : packageEntries()).map((entry) => [entry, `${entry}.ts`])),
+  input: bench ? benchEntries() : packageEntries(),
   platform: 'node',
   // No module does anything but define what it exports, so that who imports one name from an index does not load all the rest.
   treeshake: { moduleSideEffects: false },

@@ -1,0 +1,1 @@
+export { loadScenario } from './loading/load.js';

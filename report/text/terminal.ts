@@ -1,0 +1,33 @@
+/** A text style that a {@link Terminal} can apply. */
+export type Style = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'blue' | 'magenta' | 'cyan';
+
+/**
+ * The destination of text output. Results go to stdout; diagnostics and progress go to stderr. Control characters in the
+ * text are escaped, except for line breaks and the codes that `paint` adds.
+ */
+export interface Terminal {
+  out(text: string): void;
+  err(text: string): void;
+  /** True if stdout is a terminal and `NO_COLOR` is not set. */
+  readonly colour: boolean;
+  paint(style: Style | Style[], text: string): string;
+  readonly columns: number;
+  /** Shows a progress line, replacing the previous one. Does nothing if stderr is not a terminal. */
+  progress(text: string): void;
+  /** Removes the progress line. */
+  settle(): void;
+}
+
+/** A terminal that discards all output. Use it to lay out uncoloured text for a file or an error message. */
+export function silentTerminal(columns: number): Terminal {
+  const ignore = (): void => {};
+  return {
+    out: ignore,
+    err: ignore,
+    colour: false,
+    paint: (_, text) => text,
+    columns,
+    progress: ignore,
+    settle: ignore,
+  };
+}

@@ -1,29 +1,31 @@
+// Generated from scenarios/manifest.ts by `npm run register`. Do not edit.
+
 import type { FigureOf } from './parts/figure.js';
 import type { OverviewsOf } from './parts/overview.js';
-import { abdFigure } from './abd/figure.js';
-import { bullyFigure } from './bully/figure.js';
-import { cachingFigure } from './caching/figure.js';
-import { changRobertsFigure } from './chang-roberts/figure.js';
-import { floodMaxFigure } from './flood-max/figure.js';
-import { lcrFigure } from './lcr/figure.js';
-import { leasesFigure } from './leases/figure.js';
-import { messageQueueFigure } from './message-queue/figure.js';
-import { multiPaxosFigure } from './multi-paxos/figure.js';
-import { partitionedLogFigure } from './partitioned-log/figure.js';
-import { paxosFigure } from './paxos/figure.js';
-import { primaryBackupFigure } from './primary-backup/figure.js';
-import { quorumFigure } from './quorum/figure.js';
-import { quorumOverviews } from './quorum/overviews.js';
 import { raftFigure } from './raft/figure.js';
-import { sagasFigure } from './sagas/figure.js';
-import { splitBrainFigure } from './split-brain/figure.js';
-import { threePhaseCommitFigure } from './three-phase-commit/figure.js';
-import { transactionsFigure } from './transactions/figure.js';
-import { twoPhaseCommitFigure } from './two-phase-commit/figure.js';
+import { paxosFigure } from './paxos/figure.js';
+import { multiPaxosFigure } from './multi-paxos/figure.js';
+import { primaryBackupFigure } from './primary-backup/figure.js';
+import { abdFigure } from './abd/figure.js';
+import { quorumFigure } from './quorum/figure.js';
 import { viewstampedReplicationFigure } from './viewstamped-replication/figure.js';
 import { zabFigure } from './zab/figure.js';
+import { twoPhaseCommitFigure } from './two-phase-commit/figure.js';
+import { threePhaseCommitFigure } from './three-phase-commit/figure.js';
+import { transactionsFigure } from './transactions/figure.js';
+import { messageQueueFigure } from './message-queue/figure.js';
+import { partitionedLogFigure } from './partitioned-log/figure.js';
+import { cachingFigure } from './caching/figure.js';
+import { sagasFigure } from './sagas/figure.js';
+import { leasesFigure } from './leases/figure.js';
+import { splitBrainFigure } from './split-brain/figure.js';
+import { bullyFigure } from './bully/figure.js';
+import { changRobertsFigure } from './chang-roberts/figure.js';
+import { lcrFigure } from './lcr/figure.js';
+import { floodMaxFigure } from './flood-max/figure.js';
+import { quorumOverviews } from './quorum/overviews.js';
 
-/** How the nodes of each protocol are drawn, by its name. A protocol that is not here is shown by its fields. */
+/** The function that draws a node's state, by protocol name. For other protocols, the visualizer lists the fields. */
 export const figures: ReadonlyMap<string, FigureOf<never>> = new Map<string, FigureOf<never>>([
   ['raft', raftFigure],
   ['paxos', paxosFigure],
@@ -48,7 +50,7 @@ export const figures: ReadonlyMap<string, FigureOf<never>> = new Map<string, Fig
   ['flood-max', floodMaxFigure],
 ]);
 
-/** Pictures of the whole system, for the protocols that have some. */
+/** The function that draws the whole system, for the protocols that have one. */
 export const overviews: ReadonlyMap<string, OverviewsOf<never>> = new Map([
   ['quorum', quorumOverviews as unknown as OverviewsOf<never>],
 ]);

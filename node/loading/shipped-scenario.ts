@@ -1,44 +1,19 @@
 import type { Experiment, Scenario } from '../../scenarios/index.js';
-import { defineScenario, type ScenarioDefinition } from '../../scenarios/schema/scenario.js';
-
-type Part = readonly (ScenarioDefinition | Experiment)[];
-
-/** Parts of the catalogue that need one protocol each, by its name. */
-const PARTS: Readonly<Record<string, () => Promise<Part>>> = {
-  raft: async () => (await import('../../scenarios/catalogue/raft/index.js')).raftScenarios,
-  paxos: async () => (await import('../../scenarios/catalogue/paxos/index.js')).paxosScenarios,
-  'multi-paxos': async () => (await import('../../scenarios/catalogue/multi-paxos/index.js')).multiPaxosScenarios,
-  'primary-backup': async () => (await import('../../scenarios/catalogue/primary-backup/index.js')).primaryBackupScenarios,
-  abd: async () => (await import('../../scenarios/catalogue/abd/index.js')).abdScenarios,
-  quorum: async () => (await import('../../scenarios/catalogue/quorum/index.js')).quorumScenarios,
-  'viewstamped-replication': async () =>
-    (await import('../../scenarios/catalogue/viewstamped-replication/index.js')).viewstampedReplicationScenarios,
-  zab: async () => (await import('../../scenarios/catalogue/zab/index.js')).zabScenarios,
-  'two-phase-commit': async () =>
-    (await import('../../scenarios/catalogue/two-phase-commit/index.js')).twoPhaseCommitScenarios,
-  'three-phase-commit': async () =>
-    (await import('../../scenarios/catalogue/three-phase-commit/index.js')).threePhaseCommitScenarios,
-  transactions: async () => (await import('../../scenarios/catalogue/transactions/index.js')).transactionsScenarios,
-  'message-queue': async () => (await import('../../scenarios/catalogue/message-queue/index.js')).messageQueueScenarios,
-  'partitioned-log': async () =>
-    (await import('../../scenarios/catalogue/partitioned-log/index.js')).partitionedLogScenarios,
-  caching: async () => (await import('../../scenarios/catalogue/caching/index.js')).cachingScenarios,
-  sagas: async () => (await import('../../scenarios/catalogue/sagas/index.js')).sagasScenarios,
-  'two-generals': async () => (await import('../../scenarios/catalogue/two-generals/index.js')).twoGeneralsScenarios,
-  leases: async () => (await import('../../scenarios/catalogue/leases/index.js')).leasesScenarios,
-  'split-brain': async () => (await import('../../scenarios/catalogue/split-brain/index.js')).splitBrainScenarios,
-};
+import { manifest } from '../../scenarios/manifest.js';
+import { defineScenario } from '../../scenarios/schema/scenario.js';
 
 /**
- * A scenario of the catalogue. A run loads the part that has it, which takes a third of the time of all protocols; names that
- * are in none of these parts are looked for in the whole catalogue.
+ * Loads a built-in scenario or experiment by name. The prefix of the name (`raft` in `raft/leader-crash`) selects the part
+ * of the catalogue to load, which is three times as fast as loading all of it. If that part does not contain the name, the
+ * whole catalogue is searched.
  *
- * @throws UsageError that suggests the nearest name.
+ * @throws UsageError if there is no such scenario. The hint suggests the closest name.
  */
 export async function shippedScenario(name: string): Promise<Scenario | Experiment> {
-  const [protocol = ''] = name.split('/', 1);
-  const part = Object.hasOwn(PARTS, protocol) ? await PARTS[protocol]!() : [];
-  const found = part.find((definition) => definition.name === name);
+  const [prefix = ''] = name.split('/', 1);
+  const [, entry] =
+    Object.entries(manifest).find(([folder, { protocols }]) => folder === prefix || protocols.includes(prefix)) ?? [];
+  const found = (await entry?.load())?.scenarios.find((definition) => definition.name === name);
   if (found === undefined) return (await import('../../scenarios/catalogue/index.js')).scenarioNamed(name);
   return 'run' in found ? found : defineScenario(found);
 }

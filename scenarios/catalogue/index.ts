@@ -1,52 +1,8 @@
 import { UsageError } from '../../engine/index.js';
 import type { Experiment } from '../experiments/experiment.js';
+import { definitions } from '../generated/catalogue.js';
 import { nearest } from '../schema/nearest.js';
-import { defineScenario, type Scenario, type ScenarioDefinition } from '../schema/scenario.js';
-import { abdScenarios } from './abd/index.js';
-import { compareExperiments } from '../experiments/compare/index.js';
-import { cachingScenarios } from './caching/index.js';
-import { electionScenarios } from './elections/index.js';
-import { leasesScenarios } from './leases/index.js';
-import { messageQueueScenarios } from './message-queue/index.js';
-import { multiPaxosScenarios } from './multi-paxos/index.js';
-import { partitionedLogScenarios } from './partitioned-log/index.js';
-import { outageScenarios } from './outages/index.js';
-import { paxosScenarios } from './paxos/index.js';
-import { primaryBackupScenarios } from './primary-backup/index.js';
-import { quorumScenarios } from './quorum/index.js';
-import { raftScenarios } from './raft/index.js';
-import { sagasScenarios } from './sagas/index.js';
-import { splitBrainScenarios } from './split-brain/index.js';
-import { threePhaseCommitScenarios } from './three-phase-commit/index.js';
-import { transactionsScenarios } from './transactions/index.js';
-import { twoGeneralsScenarios } from './two-generals/index.js';
-import { twoPhaseCommitScenarios } from './two-phase-commit/index.js';
-import { viewstampedReplicationScenarios } from './viewstamped-replication/index.js';
-import { zabScenarios } from './zab/index.js';
-
-const definitions: readonly (ScenarioDefinition | Experiment)[] = [
-  ...raftScenarios,
-  ...paxosScenarios,
-  ...multiPaxosScenarios,
-  ...primaryBackupScenarios,
-  ...abdScenarios,
-  ...quorumScenarios,
-  ...viewstampedReplicationScenarios,
-  ...zabScenarios,
-  ...twoPhaseCommitScenarios,
-  ...threePhaseCommitScenarios,
-  ...transactionsScenarios,
-  ...messageQueueScenarios,
-  ...partitionedLogScenarios,
-  ...cachingScenarios,
-  ...sagasScenarios,
-  ...twoGeneralsScenarios,
-  ...leasesScenarios,
-  ...splitBrainScenarios,
-  ...electionScenarios,
-  ...outageScenarios,
-  ...compareExperiments,
-];
+import { defineScenario, type Scenario } from '../schema/scenario.js';
 
 /**
  * Everything that `splitbrain run` knows by name. To check and make all scenarios takes as long as some hundred runs, so each is

@@ -1,17 +1,19 @@
+import { produce } from '../schema/immutable.js';
 import { makeScenario, type Scenario } from '../schema/scenario.js';
 import { planSchema, type RunPlan, type ScenarioInput } from '../schema/schema.js';
 
 /**
- * The scenario with another plan: what is left of it is how a run is judged.
+ * Returns the scenario with its nodes, network, clients and faults replaced by an explicit plan. The swarm is removed;
+ * the checks are kept.
  *
- * @throws ScenarioError when the plan makes no sense with this protocol.
+ * @throws ScenarioError if the plan is not valid for the scenario's protocol.
  */
 export function withPlan(scenario: Scenario, plan: RunPlan): Scenario {
-  const { swarm: _, ...own } = scenario.input;
-  const judged = Object.entries(own).filter(
-    ([field, value]) => value !== undefined && !Object.hasOwn(planSchema.shape, field),
-  );
-  const { protocol, versions, file } = scenario;
-  const input = { ...Object.fromEntries(judged), ...plan } as unknown as ScenarioInput;
-  return { ...makeScenario(input, { protocol, versions, ...(file === undefined ? {} : { file }) }), plan };
+  const checks = produce(scenario.input as Record<string, unknown>, (draft) => {
+    for (const [field, value] of Object.entries(scenario.input)) {
+      if (field === 'swarm' || value === undefined || Object.hasOwn(planSchema.shape, field)) delete draft[field];
+    }
+  });
+  // The plan is added outside the recipe, because immer would traverse it in search of drafts.
+  return { ...makeScenario({ ...checks, ...plan } as unknown as ScenarioInput, scenario), plan };
 }

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import type { PartitionShape } from '../../engine/index.js';
+import { withWhomKey } from './fault-target.js';
 import { count, distribution, duration, linkRule, name, plain, signedDuration, types, whom } from './schema-parts.js';
 
-export const clientName = z.string().regex(/^c[1-9]\d*$/, 'a client is named c1, c2, …');
+export const clientName = z.string().regex(/^c[1-9]\d*$/, 'expected a client name such as c1 or c2');
 
 const shape: z.ZodType<PartitionShape> = z.union([
   z.strictObject({ groups: z.array(whom).describe('Who can still talk among themselves') }),
@@ -39,38 +40,66 @@ const timing = {
   every: duration.optional(),
 };
 
-/** Every fault, with what is said beside it of when and how often. */
-const actions = <T extends z.ZodRawShape>(beside: T) =>
+/** Typed as the parser's output, which always has `whom`. `ScenarioInput` adds `target` to the input type. */
+const target = {
+  target: whom.optional().describe('The nodes that the fault applies to'),
+  whom: whom.optional().describe('An older name for target'),
+} as unknown as { whom: typeof whom };
+
+/** A fault that applies to nodes. Exactly one of `target` and `whom` must be given. */
+function nodeFault<Shape extends z.ZodRawShape>(fields: Shape) {
+  const given = (fault: object): number =>
+    Object.entries(fault).filter(([key, value]) => key in target && value !== undefined).length;
+  // These two checks also run if other fields are invalid, so that all problems are reported together.
+  const when = (): boolean => true;
+  return z
+    .strictObject(fields)
+    .refine((fault) => given(fault) > 0, {
+      path: ['target'],
+      message: 'expected a node name, a role or another node selector',
+      when,
+    })
+    .refine((fault) => given(fault) < 2, {
+      path: ['whom'],
+      message: '"whom" is an older name for "target", and this fault has both; remove "whom"',
+      when,
+    })
+    .overwrite(withWhomKey)
+    .meta({ oneOf: [{ required: ['target'] }, { required: ['whom'] }] });
+}
+
+/** The schema of each kind of fault, extended with the `common` fields that say when and how often it is injected. */
+const actions = <T extends z.ZodRawShape>(common: T) =>
   [
-    z.strictObject({
+    nodeFault({
       do: z.literal('crash'),
       disk: z.enum(['kept', 'wiped']).optional().describe('What becomes of the disk; default: kept'),
-      whom,
-      ...beside,
+      ...target,
+      ...common,
     }),
-    z.strictObject({ do: z.literal('restart'), whom, ...beside }),
-    z.strictObject({ do: z.literal('pause'), whom, ...beside }),
-    z.strictObject({ do: z.literal('resume'), whom, ...beside }),
-    z.strictObject({ do: z.literal('slow'), processing: distribution, whom, ...beside }),
-    z.strictObject({ do: z.literal('stop'), whom, ...beside }),
-    z.strictObject({ do: z.literal('start'), whom, ...beside }),
-    z.strictObject({
+    nodeFault({ do: z.literal('restart'), ...target, ...common }),
+    nodeFault({ do: z.literal('pause'), ...target, ...common }),
+    nodeFault({ do: z.literal('resume'), ...target, ...common }),
+    nodeFault({ do: z.literal('slow'), processing: distribution, ...target, ...common }),
+    nodeFault({ do: z.literal('stop'), ...target, ...common }),
+    nodeFault({ do: z.literal('start'), ...target, ...common }),
+    nodeFault({
       do: z.literal('upgrade'),
       options: z.record(name, plain).optional().describe('Other options for the protocol'),
       version: name.optional().describe('Another version of the protocol, which the scenario names'),
-      whom,
-      ...beside,
+      ...target,
+      ...common,
     }),
     z.strictObject({
       do: z.literal('partition'),
       shape: shape.describe('Who can still talk to whom'),
       name: name.optional().describe('For the heal that ends it'),
-      ...beside,
+      ...common,
     }),
     z.strictObject({
       do: z.literal('heal'),
       name: name.optional().describe('Which partition ends; default: all'),
-      ...beside,
+      ...common,
     }),
     z.strictObject({
       do: z.literal('link'),
@@ -79,23 +108,23 @@ const actions = <T extends z.ZodRawShape>(beside: T) =>
       types,
       rule: z.strictObject(linkRule).describe('How these links behave meanwhile'),
       bothWays: z.boolean().optional().describe('Also from `to` to `from`'),
-      ...beside,
+      ...common,
     }),
-    z.strictObject({
+    nodeFault({
       do: z.literal('clock'),
       driftPpm: z.number().min(-900_000).max(900_000).optional().describe('Runs so much faster, in millionths'),
       jump: signedDuration.optional(),
-      whom,
-      ...beside,
+      ...target,
+      ...common,
     }),
-    z.strictObject({
+    nodeFault({
       do: z.literal('disk'),
       how: z.enum(['corrupt', 'misdirected', 'unreadable', 'full', 'slow']).describe('What goes wrong'),
       field: name.optional().describe('The field of the durable state that is damaged; default: one that is drawn'),
       noticed: z.boolean().optional().describe('Does the checksum of the node notice it? Default: true'),
       syncLatency: distribution.optional(),
-      whom,
-      ...beside,
+      ...target,
+      ...common,
     }),
   ] as const;
 
@@ -108,7 +137,7 @@ const placed = {
 };
 const message = z
   .string()
-  .regex(/^\S+>\S+ .+#\d+$/, 'a message is named by its link, type and number: n2>n4 Vote#1')
+  .regex(/^\S+>\S+ .+#\d+$/, 'expected a message ID (link, type and number) such as n2>n4 Vote#1')
   .describe('A message by its link, type and number: n2>n4 Vote#1');
 
 export const intervention = z
@@ -135,5 +164,5 @@ export const intervention = z
     z.strictObject({ do: z.literal('reseed'), seed: name.describe('Of all choices from here on'), ...placed }),
   ])
   .refine(({ afterEvent, afterTime }) => (afterEvent === undefined) !== (afterTime === undefined), {
-    message: 'one of afterEvent and afterTime is needed, which say where it was done',
+    message: 'an intervention needs exactly one of afterEvent and afterTime',
   });

@@ -67,7 +67,8 @@ interface Issue {
 
 interface Found {
   readonly path: readonly (string | number)[];
-  readonly kind: 'unknown-key' | 'missing' | 'wrong';
+  /** For `rule`, a custom check failed and `expected` is its complete message. */
+  readonly kind: 'unknown-key' | 'missing' | 'wrong' | 'rule';
   readonly expected: string;
   /** Names of which the value should be one. */
   readonly names?: readonly string[];
@@ -89,6 +90,8 @@ function told(issue: Issue, before: readonly (string | number)[]): Found[] {
     return ofUnion(issue.errors, path);
   if (issue.input === undefined && issue.code === 'invalid_type')
     return [{ path, kind: 'missing', expected: typeWord(issue.expected) }];
+  if (issue.code === 'custom' && !issue.message.startsWith('expected '))
+    return [{ path, kind: 'rule', expected: issue.message }];
   return [{ path, kind: 'wrong', expected: expectation(issue) }];
 }
 
@@ -129,9 +132,9 @@ function expectation(issue: Issue): string {
 }
 
 const TYPE_WORDS: Readonly<Record<string, string>> = {
-  string: 'a text',
+  string: 'a string',
   number: 'a number',
-  int: 'a whole number',
+  int: 'an integer',
   boolean: 'true or false',
   array: 'a list',
   tuple: 'a list',
@@ -154,11 +157,15 @@ function worded(found: Found, schema: z.ZodType, input: unknown): Problem {
       message: `unknown key ${JSON.stringify(key)}${like === undefined ? '' : `; did you mean ${like}?`}`,
     };
   }
-  if (kind === 'missing') return { path, message: `is missing (${expected} was expected)` };
+  if (kind === 'rule') return { path, message: expected };
   const value = at(input, path);
+  if (kind === 'missing' || value === undefined)
+    return { path, message: `required field is missing (expected ${expected})` };
   const like = names === undefined || typeof value !== 'string' ? undefined : nearestName(value, names);
-  const said = / (was|cannot|is) /.test(` ${expected} `) ? expected : `${expected} was expected`;
-  return { path, message: `${said}, found ${excerpt(value)}${like === undefined ? '' : `; did you mean ${like}?`}` };
+  return {
+    path,
+    message: `expected ${expected}, got ${excerpt(value)}${like === undefined ? '' : `; did you mean ${like}?`}`,
+  };
 }
 
 /** The key that a misspelt one was to be: near in spelling, and known in that very place. */

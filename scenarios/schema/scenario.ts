@@ -1,12 +1,13 @@
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { modelNamed, type AnyModel, type StalenessBound } from '../../checkers/index.js';
+import { withWhomKey } from './fault-target.js';
 import { unknownNames, unknownName } from './known-names.js';
 import { missingNodes } from './missing-nodes.js';
 import { scenarioOptionProblems } from './option-problems.js';
 import { parseWith, type Problem } from './problems.js';
 import { requestProblems } from './request-problems.js';
-import { scenarioSchema, type RunPlan, type ScenarioData, type ScenarioInput } from './schema.js';
+import { scenarioSchema, type NormalizedInput, type RunPlan, type ScenarioData, type ScenarioInput } from './schema.js';
 
 /** What to run: a protocol, the world it runs in, what goes wrong there, how the outcome is judged. */
 export interface Scenario extends ScenarioData {
@@ -17,8 +18,8 @@ export interface Scenario extends ScenarioData {
   readonly file: string | undefined;
   /** What a repro put in place of the scenario's own parts. */
   readonly plan?: RunPlan;
-  /** As it was written: what `--set` changes. */
-  readonly input: ScenarioInput;
+  /** The input before parsing, which `withSettings` edits. A fault's `target` appears here as `whom`. */
+  readonly input: NormalizedInput;
 }
 
 /** A scenario that makes no sense, with every problem found. */
@@ -43,6 +44,8 @@ export interface ScenarioParts {
   readonly file?: string;
 }
 
+type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
+
 /** A scenario as its author writes it. */
 export type ScenarioDefinition = ScenarioInput & ScenarioParts;
 
@@ -56,23 +59,42 @@ export type ScenarioDefinition = ScenarioInput & ScenarioParts;
  */
 export function defineScenario(definition: ScenarioDefinition): Scenario {
   const { protocol, versions, file, ...input } = definition;
-  return makeScenario(input, { protocol, ...(versions && { versions }), ...(file !== undefined && { file }) });
+  return makeScenario(input, { protocol, versions, file });
 }
 
-export function makeScenario(input: ScenarioInput, parts: ScenarioParts): Scenario {
+export function makeScenario(
+  input: ScenarioInput,
+  parts: Pick<Scenario, 'protocol'> & Optional<ScenarioParts>,
+): Scenario {
   const parsed = parseWith(scenarioSchema, input);
   if ('problems' in parsed) throw new ScenarioError(parts.file ?? nameOf(input), parsed.problems);
   const data = parsed.data as ScenarioData;
   const problems = crossProblems(data, parts.protocol, parts.versions ?? {});
-  if (problems.length > 0) throw new ScenarioError(parts.file ?? data.name, problems);
+  if (problems.length > 0)
+    throw new ScenarioError(
+      parts.file ?? data.name,
+      problems.map((problem) => asWritten(problem, input)),
+    );
   return {
     ...(data.history === 'measured' ? judgedByInvariants(data) : data),
     kind: 'scenario',
     protocol: parts.protocol,
     versions: parts.versions ?? {},
     file: parts.file,
-    input,
+    input: normalized(input),
   };
+}
+
+function normalized(input: ScenarioInput): NormalizedInput {
+  const usesTarget = input.faults?.some((fault) => 'target' in fault) === true;
+  return (usesTarget ? { ...input, faults: input.faults!.map(withWhomKey) } : input) as NormalizedInput;
+}
+
+/** Problems found in parsed data have `whom` in their path. Changes it to `target` if the author wrote that. */
+function asWritten(problem: Problem, input: ScenarioInput): Problem {
+  const [field, index, key, ...rest] = problem.path;
+  if (field !== 'faults' || key !== 'whom' || !('target' in input.faults![index as number]!)) return problem;
+  return { ...problem, path: [field, index!, 'target', ...rest] };
 }
 
 /** A history that is not kept cannot be judged, nor can what needs it. */

@@ -17,7 +17,7 @@ export const signedDuration = z
   .meta({ description: 'A duration: 150ms, 2s, 1.5h, … or whole microseconds', examples: ['150ms', '2s'] });
 
 export const duration = signedDuration
-  .refine((us) => us >= 0, { message: 'a duration here cannot be negative' })
+  .refine((us) => us >= 0, { message: 'expected a non-negative duration' })
   .meta({
     id: 'duration',
     description: 'A duration: 150ms, 2s, 1.5h, … or whole microseconds',

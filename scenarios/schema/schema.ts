@@ -18,6 +18,7 @@ import type {
 } from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
 import { clientName, fault } from './fault-schema.js';
+import type { WithTarget } from './fault-target.js';
 import { network } from './network-schema.js';
 import { propertySchema } from './property-schema.js';
 import { published } from './published-schema.js';
@@ -65,7 +66,7 @@ const afterRequest = z.enum(['continue', 'repeat', 'restart']);
 
 const keep = z
   .string()
-  .regex(/^[A-Za-z]\w*$/, 'a name is made of letters, digits and _')
+  .regex(/^[A-Za-z]\w*$/, 'expected a name made of letters, digits and _')
   .optional()
   .describe('The name for the result: later arguments have it as $name, or a field of it as $name.field');
 
@@ -221,11 +222,12 @@ const swarm = z
     const families = swarmFamilies(profile);
     const need = (key: 'late' | 'powerCutsAfter', message: string): void =>
       context.addIssue({ code: 'custom', path: [key], message, input: profile[key] });
-    if (profile.late === true && !families.includes('link')) need('late', 'link among the families was expected');
+    if (profile.late === true && !families.includes('link'))
+      need('late', 'this setting requires link in swarm.families');
     if (profile.powerCutsAfter !== undefined && !families.includes('crash'))
-      need('powerCutsAfter', 'crash among the families was expected');
+      need('powerCutsAfter', 'this setting requires crash in swarm.families');
     if (profile.powerCutsAfter !== undefined && profile.disk === false)
-      need('powerCutsAfter', 'a power cut needs a disk that syncs late, and disk: false rules it out');
+      need('powerCutsAfter', 'power cuts require disks with delayed syncs, which disk: false turns off');
   });
 
 /** The families of faults that a swarm may turn on. */
@@ -241,7 +243,7 @@ export function swarmFamilies({
 export const scenarioSchema = z.strictObject({
   name: z
     .string()
-    .regex(/^[a-z0-9][a-z0-9-]*(\/[a-z0-9][a-z0-9-]*)*$/, 'a name is made of lower-case words, - and /')
+    .regex(/^[a-z0-9][a-z0-9-]*(\/[a-z0-9][a-z0-9-]*)*$/, 'expected a name made of lower-case words, - and /')
     .describe('Lower-case words, - and /: raft/leader-crash'),
   summary: z.string().min(1).describe('What happens, in one sentence'),
   teaches: z.string().optional().describe('What a reader can learn from it'),
@@ -314,7 +316,14 @@ export const planSchema = scenarioSchema.pick({
   until: true,
 });
 
-export type ScenarioInput = z.input<typeof scenarioSchema>;
+/** A scenario's input after every fault's `target` has been renamed to `whom`. */
+export type NormalizedInput = z.input<typeof scenarioSchema>;
+
+/** The data fields of a scenario as they are written. Durations are strings such as `'150ms'`, or microseconds. */
+export type ScenarioInput = Omit<NormalizedInput, 'faults'> & {
+  faults?: WithTarget<z.input<typeof fault>>[] | undefined;
+};
+
 type Parsed = z.output<typeof scenarioSchema>;
 
 /** A scenario's data, durations in microseconds. */

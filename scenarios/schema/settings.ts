@@ -1,48 +1,74 @@
 import { UsageError } from '../../engine/index.js';
+import { withTargetKey, withWhomKey } from './fault-target.js';
+import { produce } from './immutable.js';
 import { makeScenario, type Scenario } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
 
-/** What `--set` changes: a path such as `network.loss`, and a value as YAML would read a scalar. */
+/**
+ * Overrides for a scenario, as given to `--set`. Each key is a dotted path such as `network.loss` or `faults.0.at`. Each
+ * value is parsed as a number, boolean, null or JSON if possible, and is otherwise a string.
+ */
 export type Settings = Readonly<Record<string, string>>;
 
 /**
- * A scenario with some of its data replaced.
+ * Returns a copy of a scenario with the settings applied. The original is not changed.
  *
- * @throws ScenarioError when the result makes no sense, UsageError for a path through something that has no parts.
+ * @throws ScenarioError if the result is not a valid scenario.
+ * @throws UsageError if a path goes through a scalar or beyond the end of a list.
  * @example
- * withSettings(scenario, { nodes: '7', 'network.loss': '0.1', 'options.preVote': 'true' });
+ * ```ts
+ * import { scenarioNamed, withSettings, type Scenario } from 'splitbrain/scenarios';
+ *
+ * const scenario = scenarioNamed('raft/happy-path') as Scenario;
+ * const larger = withSettings(scenario, { nodes: '7', 'network.loss': '0.1', 'options.preVote': 'true' });
+ * larger.nodes; // => 7
+ * ```
  */
 export function withSettings(scenario: Scenario, settings: Settings): Scenario {
   if (Object.keys(settings).length === 0) return scenario;
-  let input: unknown = scenario.input;
-  for (const [path, text] of Object.entries(settings)) input = replaced(input, path.split('.'), scalar(text), path);
-  return makeScenario(input as ScenarioInput, {
-    protocol: scenario.protocol,
-    versions: scenario.versions,
-    ...(scenario.file === undefined ? {} : { file: scenario.file }),
+  const input = produce(scenario.input as Container, (draft) => {
+    for (const [path, text] of Object.entries(settings)) set(draft, path, scalar(text));
   });
+  return makeScenario(input as ScenarioInput, scenario);
 }
 
-function replaced(value: unknown, path: readonly string[], to: unknown, whole: string): unknown {
-  const [key, ...rest] = path;
-  if (key === undefined) return to;
-  if (key === '' || key === '__proto__') throw badPath(whole);
-  if (Array.isArray(value)) {
-    const index = Number(key);
-    if (!Number.isInteger(index) || index < 0 || index >= value.length) throw badPath(whole);
-    return value.map((item: unknown, i) => (i === index ? replaced(item, rest, to, whole) : item));
+type Container = Record<string, unknown>;
+
+function set(input: Container, path: string, value: unknown): void {
+  const keys = path.split('.');
+  let container = input;
+  for (const [depth, key] of keys.entries()) {
+    const problem = keyProblem(container, key);
+    if (problem !== undefined) {
+      throw new UsageError(
+        'bad-setting',
+        `cannot set ${JSON.stringify(path)}: ${problem}`,
+        'e.g. --set network.loss=0.1',
+      );
+    }
+    const slot = Array.isArray(container) ? String(Number(key)) : key;
+    if (depth === keys.length - 1) container[slot] = value;
+    else {
+      if (!Object.hasOwn(container, slot) || container[slot] === undefined) container[slot] = {};
+      if (depth === 1 && keys[0] === 'faults') container[slot] = spelledAs(container[slot], keys[2]!);
+      container = container[slot] as Container;
+    }
   }
-  if (value !== undefined && (typeof value !== 'object' || value === null)) throw badPath(whole);
-  const record = (value ?? {}) as Record<string, unknown>;
-  return { ...record, [key]: replaced(record[key], rest, to, whole) };
 }
 
-function badPath(path: string): UsageError {
-  return new UsageError(
-    'bad-setting',
-    `there is no place ${JSON.stringify(path)} in the scenario`,
-    'e.g. --set network.loss=0.1',
-  );
+function keyProblem(container: unknown, key: string): string | undefined {
+  if (key === '' || key === '__proto__') return `${JSON.stringify(key)} is not a valid key`;
+  if (typeof container !== 'object' || container === null) return `the parent of "${key}" is not a mapping or a list`;
+  if (Array.isArray(container) && !Object.hasOwn(container, Number(key)))
+    return `expected a list index below ${container.length}, got "${key}"`;
+  return undefined;
+}
+
+/** `faults.0.target` and `faults.0.whom` are the same field, whichever name the scenario uses. */
+function spelledAs(fault: unknown, key: string): unknown {
+  if (typeof fault !== 'object' || fault === null) return fault;
+  if (key === 'target') return withTargetKey(fault);
+  return key === 'whom' ? withWhomKey(fault) : fault;
 }
 
 /** Numbers, booleans, null, JSON lists and objects; everything else is a text. */

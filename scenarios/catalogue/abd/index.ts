@@ -22,7 +22,7 @@ import {
 } from './tags-and-replies.js';
 
 /** In the order in which a newcomer might want them. */
-export const abdScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   minorityCrash,
   singleWriter,

@@ -36,7 +36,7 @@ import {
 import { overtakenFetch, overtakenFill, overtakenFlush, overtakenLease, overtakenWrite } from './races.js';
 import { overloadedStore, slowStore, slowStoreThrough } from './slow-store.js';
 
-export const cachingScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   staleFill,
   withoutLeases,

@@ -8,7 +8,7 @@ import { floodMaxScenarios } from './flood-max.js';
 import { lcrScenarios } from './lcr.js';
 import { changRobertsComplexity, lcrComplexity } from '../../experiments/elections/ring-complexity.js';
 
-export const electionScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   ...bullyScenarios,
   bullyComplexity,
   ...changRobertsScenarios,

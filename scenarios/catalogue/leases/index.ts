@@ -11,7 +11,7 @@ import {
 import { stormy, stormyClocks } from './stormy.js';
 import { clockJump, delayedReply, driftBeyondBounds, driftingClocks, serviceRestart } from './terms-and-clocks.js';
 
-export const leasesScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   pausedHolder,
   delayedWrite,

@@ -16,7 +16,7 @@ import {
 } from './deliveries.js';
 import { stormy, stormyAtMostOnce } from './stormy.js';
 
-export const messageQueueScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   consumerCrash,
   lostAcknowledgement,

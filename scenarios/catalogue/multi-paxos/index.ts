@@ -34,7 +34,7 @@ import {
 import { stormy, stormyDisks, stormyFlexibleQuorums, stormyReconfiguration, stormySmall } from './stormy.js';
 
 /** In the order in which a newcomer might want them. */
-export const multiPaxosScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   leaderCrash,
   gap,

@@ -4,4 +4,4 @@ import { partialCuts } from './partial-cuts.js';
 import { staleBeliefs } from './stale-beliefs.js';
 
 /** Failures that were published, each followed by the same run with the repair. */
-export const outageScenarios: readonly ScenarioDefinition[] = [...partialCuts, ...failovers, ...staleBeliefs];
+export const scenarios: readonly ScenarioDefinition[] = [...partialCuts, ...failovers, ...staleBeliefs];

@@ -48,7 +48,7 @@ import { staleCommitted, staleFetch, staleRecords } from './stale-messages.js';
 import { stormy, stormyConsumers, stormySmall, stormyUnclean } from './stormy.js';
 import { consumerAfterTruncation, discardedLog } from './unclean-elections.js';
 
-export const partitionedLogScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   leaderCrash,
   leaderAcknowledges,

@@ -15,7 +15,7 @@ import {
 import { stormy, stormyOptions } from './stormy.js';
 
 /** In the order in which a newcomer might want them. */
-export const paxosScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   duellingProposers,
   randomBackOff,

@@ -39,7 +39,7 @@ import { fleet } from './fleet.js';
 import { stormy, stormyLocal, stormyReplica, stormySmall } from './stormy.js';
 
 /** In the order in which a newcomer might want them. */
-export const primaryBackupScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   primaryCrash,
   semiSynchronous,

@@ -10,7 +10,7 @@ import { ring } from '../../experiments/quorum/ring.js';
 import { storms } from './stormy.js';
 import { versionScenarios } from './versions.js';
 
-export const quorumScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   levels,
   minority,

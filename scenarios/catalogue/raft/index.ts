@@ -87,7 +87,7 @@ import {
 } from './stormy.js';
 
 /** In the order in which a newcomer might read them. */
-export const raftScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   leaderCrash,
   minorityPartition,

@@ -16,7 +16,7 @@ import {
 import { dualWrite, outbox, publishedTooEarly, replay, viewBehind } from './publishing.js';
 import { recovery, stormy, stormyChoreographed } from './stormy.js';
 
-export const sagasScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   choreographed,
   soldOut,

@@ -12,7 +12,7 @@ import {
 } from './scenarios.js';
 import { sideBySide } from '../../experiments/split-brain/side-by-side.js';
 
-export const splitBrainScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   noQuorum,
   quorum,
   quorumAndFencing,

@@ -13,7 +13,7 @@ import {
   uncertainTogether,
 } from './scenarios.js';
 
-export const threePhaseCommitScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   coordinatorCrash,
   uncertainTogether,

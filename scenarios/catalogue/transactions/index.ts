@@ -22,7 +22,7 @@ import {
   stormySnapshot,
 } from './stormy.js';
 
-export const transactionsScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   twoPhaseLocking,
   deadlocks,
   readUncommitted,

@@ -3,7 +3,7 @@ import { lossAgainstConfidence } from '../../experiments/two-generals/loss-again
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { lastMessenger, lossyMessengers } from './messengers.js';
 
-export const twoGeneralsScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   lossyMessengers,
   lastMessenger,
   lossAgainstConfidence,

@@ -11,7 +11,7 @@ import {
 } from './decisions.js';
 import { stormy, stormyCooperative, stormySmall } from './stormy.js';
 
-export const twoPhaseCommitScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   coordinatorCrashes,
   cooperativeTermination,

@@ -34,7 +34,7 @@ import {
 } from './view-changes.js';
 
 /** In the order in which a newcomer might want them. */
-export const viewstampedReplicationScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   primaryCrash,
   recovery,

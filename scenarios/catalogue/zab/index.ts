@@ -18,7 +18,7 @@ import { stormy, stormyLocal, stormySmall, stormySync, zookeeperStormy } from '.
 import { adoptedHistory, catchUp, notMostRecent, refusedEpoch } from './synchronization.js';
 
 /** In the order in which a newcomer might want them. */
-export const zabScenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   leaderCrash,
   lateFollowers,

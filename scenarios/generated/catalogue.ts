@@ -1,0 +1,49 @@
+// Generated from scenarios/manifest.ts by `npm run register`. Do not edit.
+
+import type { Experiment } from '../experiments/experiment.js';
+import type { ScenarioDefinition } from '../schema/scenario.js';
+import { scenarios as raft } from '../catalogue/raft/index.js';
+import { scenarios as paxos } from '../catalogue/paxos/index.js';
+import { scenarios as multiPaxos } from '../catalogue/multi-paxos/index.js';
+import { scenarios as primaryBackup } from '../catalogue/primary-backup/index.js';
+import { scenarios as abd } from '../catalogue/abd/index.js';
+import { scenarios as quorum } from '../catalogue/quorum/index.js';
+import { scenarios as viewstampedReplication } from '../catalogue/viewstamped-replication/index.js';
+import { scenarios as zab } from '../catalogue/zab/index.js';
+import { scenarios as twoPhaseCommit } from '../catalogue/two-phase-commit/index.js';
+import { scenarios as threePhaseCommit } from '../catalogue/three-phase-commit/index.js';
+import { scenarios as transactions } from '../catalogue/transactions/index.js';
+import { scenarios as messageQueue } from '../catalogue/message-queue/index.js';
+import { scenarios as partitionedLog } from '../catalogue/partitioned-log/index.js';
+import { scenarios as caching } from '../catalogue/caching/index.js';
+import { scenarios as sagas } from '../catalogue/sagas/index.js';
+import { scenarios as twoGenerals } from '../catalogue/two-generals/index.js';
+import { scenarios as leases } from '../catalogue/leases/index.js';
+import { scenarios as splitBrain } from '../catalogue/split-brain/index.js';
+import { scenarios as elections } from '../catalogue/elections/index.js';
+import { scenarios as outages } from '../catalogue/outages/index.js';
+import { scenarios as compare } from '../catalogue/compare/index.js';
+
+export const definitions: readonly (ScenarioDefinition | Experiment)[] = [
+  ...raft,
+  ...paxos,
+  ...multiPaxos,
+  ...primaryBackup,
+  ...abd,
+  ...quorum,
+  ...viewstampedReplication,
+  ...zab,
+  ...twoPhaseCommit,
+  ...threePhaseCommit,
+  ...transactions,
+  ...messageQueue,
+  ...partitionedLog,
+  ...caching,
+  ...sagas,
+  ...twoGenerals,
+  ...leases,
+  ...splitBrain,
+  ...elections,
+  ...outages,
+  ...compare,
+];

@@ -1,0 +1,77 @@
+// Generated from scenarios/manifest.ts by `npm run register`. Do not edit.
+
+import type { AnyProtocol } from '../../engine/index.js';
+import * as raft from '../../protocols/raft/protocol.js';
+import * as paxos from '../../protocols/paxos/protocol.js';
+import * as multiPaxos from '../../protocols/multi-paxos/protocol.js';
+import * as primaryBackup from '../../protocols/primary-backup/protocol.js';
+import * as abd from '../../protocols/abd/protocol.js';
+import * as quorum from '../../protocols/quorum/protocol.js';
+import * as viewstampedReplication from '../../protocols/viewstamped-replication/protocol.js';
+import * as zab from '../../protocols/zab/protocol.js';
+import * as twoPhaseCommit from '../../protocols/two-phase-commit/protocol.js';
+import * as threePhaseCommit from '../../protocols/three-phase-commit/protocol.js';
+import * as transactions from '../../protocols/transactions/protocol.js';
+import * as messageQueue from '../../protocols/message-queue/protocol.js';
+import * as partitionedLog from '../../protocols/partitioned-log/protocol.js';
+import * as caching from '../../protocols/caching/protocol.js';
+import * as sagas from '../../protocols/sagas/protocol.js';
+import * as twoGenerals from '../../protocols/two-generals/protocol.js';
+import * as leases from '../../protocols/leases/protocol.js';
+import * as splitBrain from '../../protocols/split-brain/protocol.js';
+import * as bully from '../../protocols/bully/protocol.js';
+import * as changRoberts from '../../protocols/chang-roberts/protocol.js';
+import * as lcr from '../../protocols/lcr/protocol.js';
+import * as floodMax from '../../protocols/flood-max/protocol.js';
+
+/** The built-in protocols. */
+export const protocols: readonly AnyProtocol[] = [
+  raft.raft,
+  paxos.paxos,
+  multiPaxos.multiPaxos,
+  primaryBackup.primaryBackup,
+  abd.abd,
+  quorum.quorum,
+  viewstampedReplication.viewstampedReplication,
+  zab.zab,
+  twoPhaseCommit.twoPhaseCommit,
+  threePhaseCommit.threePhaseCommit,
+  transactions.transactions,
+  messageQueue.messageQueue,
+  partitionedLog.partitionedLog,
+  caching.caching,
+  sagas.sagas,
+  twoGenerals.twoGenerals,
+  leases.leases,
+  splitBrain.splitBrain,
+  bully.bully,
+  changRoberts.changRoberts,
+  lcr.lcr,
+  floodMax.floodMax,
+];
+
+/** The module of each built-in protocol, by its public import path. */
+export const protocolModules: Readonly<Record<string, object>> = {
+  'splitbrain/protocols/raft': raft,
+  'splitbrain/protocols/paxos': paxos,
+  'splitbrain/protocols/multi-paxos': multiPaxos,
+  'splitbrain/protocols/primary-backup': primaryBackup,
+  'splitbrain/protocols/abd': abd,
+  'splitbrain/protocols/quorum': quorum,
+  'splitbrain/protocols/viewstamped-replication': viewstampedReplication,
+  'splitbrain/protocols/zab': zab,
+  'splitbrain/protocols/two-phase-commit': twoPhaseCommit,
+  'splitbrain/protocols/three-phase-commit': threePhaseCommit,
+  'splitbrain/protocols/transactions': transactions,
+  'splitbrain/protocols/message-queue': messageQueue,
+  'splitbrain/protocols/partitioned-log': partitionedLog,
+  'splitbrain/protocols/caching': caching,
+  'splitbrain/protocols/sagas': sagas,
+  'splitbrain/protocols/two-generals': twoGenerals,
+  'splitbrain/protocols/leases': leases,
+  'splitbrain/protocols/split-brain': splitBrain,
+  'splitbrain/protocols/bully': bully,
+  'splitbrain/protocols/chang-roberts': changRoberts,
+  'splitbrain/protocols/lcr': lcr,
+  'splitbrain/protocols/flood-max': floodMax,
+};

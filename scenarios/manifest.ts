@@ -1,0 +1,49 @@
+import type { Experiment } from './experiments/experiment.js';
+import type { ScenarioDefinition } from './schema/scenario.js';
+
+export interface ManifestEntry {
+  /** The folders in protocols/ that this part of the catalogue introduces. */
+  readonly protocols: readonly string[];
+  /** Loads only this part of the catalogue and the protocols that it uses. */
+  readonly load: () => Promise<{ readonly scenarios: readonly (ScenarioDefinition | Experiment)[] }>;
+}
+
+/**
+ * The built-in protocols and scenarios: one entry for each folder in scenarios/catalogue/, in the order that
+ * `splitbrain list` prints them.
+ *
+ * Code that needs everything synchronously uses lists of static imports, which are generated from this manifest. After
+ * adding an entry, update them with `npm run register`.
+ */
+export const manifest: Readonly<Record<string, ManifestEntry>> = {
+  raft: { protocols: ['raft'], load: () => import('./catalogue/raft/index.js') },
+  paxos: { protocols: ['paxos'], load: () => import('./catalogue/paxos/index.js') },
+  'multi-paxos': { protocols: ['multi-paxos'], load: () => import('./catalogue/multi-paxos/index.js') },
+  'primary-backup': { protocols: ['primary-backup'], load: () => import('./catalogue/primary-backup/index.js') },
+  abd: { protocols: ['abd'], load: () => import('./catalogue/abd/index.js') },
+  quorum: { protocols: ['quorum'], load: () => import('./catalogue/quorum/index.js') },
+  'viewstamped-replication': {
+    protocols: ['viewstamped-replication'],
+    load: () => import('./catalogue/viewstamped-replication/index.js'),
+  },
+  zab: { protocols: ['zab'], load: () => import('./catalogue/zab/index.js') },
+  'two-phase-commit': { protocols: ['two-phase-commit'], load: () => import('./catalogue/two-phase-commit/index.js') },
+  'three-phase-commit': {
+    protocols: ['three-phase-commit'],
+    load: () => import('./catalogue/three-phase-commit/index.js'),
+  },
+  transactions: { protocols: ['transactions'], load: () => import('./catalogue/transactions/index.js') },
+  'message-queue': { protocols: ['message-queue'], load: () => import('./catalogue/message-queue/index.js') },
+  'partitioned-log': { protocols: ['partitioned-log'], load: () => import('./catalogue/partitioned-log/index.js') },
+  caching: { protocols: ['caching'], load: () => import('./catalogue/caching/index.js') },
+  sagas: { protocols: ['sagas'], load: () => import('./catalogue/sagas/index.js') },
+  'two-generals': { protocols: ['two-generals'], load: () => import('./catalogue/two-generals/index.js') },
+  leases: { protocols: ['leases'], load: () => import('./catalogue/leases/index.js') },
+  'split-brain': { protocols: ['split-brain'], load: () => import('./catalogue/split-brain/index.js') },
+  elections: {
+    protocols: ['bully', 'chang-roberts', 'lcr', 'flood-max'],
+    load: () => import('./catalogue/elections/index.js'),
+  },
+  outages: { protocols: [], load: () => import('./catalogue/outages/index.js') },
+  compare: { protocols: [], load: () => import('./catalogue/compare/index.js') },
+};

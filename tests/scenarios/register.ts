@@ -1,0 +1,71 @@
+// Writes the static import lists that are derived from scenarios/manifest.ts. Run it with `npm run register`.
+// manifest.test.ts fails if the files are out of date.
+
+import { existsSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { format, resolveConfig } from 'prettier';
+import { manifest } from '../../scenarios/manifest.js';
+
+export const root = fileURLToPath(new URL('../../', import.meta.url));
+export const folders = Object.keys(manifest);
+export const protocols = Object.values(manifest).flatMap((entry) => entry.protocols);
+
+/** Applies a template to each name. `id` is the name in camel case, which is how a protocol's exports are named. */
+function each(names: readonly string[], template: (name: string, id: string) => string): string {
+  const camelCase = (name: string): string => name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+  return names.map((name) => template(name, camelCase(name))).join('\n');
+}
+
+const withFigure = protocols.filter((name) => existsSync(`${root}protocols/${name}/figure.ts`));
+const withOverviews = protocols.filter((name) => existsSync(`${root}protocols/${name}/overviews.ts`));
+
+const sources = {
+  'scenarios/generated/protocols.ts': `
+    import type { AnyProtocol } from '../../engine/index.js';
+    ${each(protocols, (name, id) => `import * as ${id} from '../../protocols/${name}/protocol.js';`)}
+
+    /** The built-in protocols. */
+    export const protocols: readonly AnyProtocol[] = [${each(protocols, (_, id) => `${id}.${id},`)}];
+
+    /** The module of each built-in protocol, by its public import path. */
+    export const protocolModules: Readonly<Record<string, object>> = {
+      ${each(protocols, (name, id) => `'splitbrain/protocols/${name}': ${id},`)}
+    };`,
+  'scenarios/generated/catalogue.ts': `
+    import type { Experiment } from '../experiments/experiment.js';
+    import type { ScenarioDefinition } from '../schema/scenario.js';
+    ${each(folders, (name, id) => `import { scenarios as ${id} } from '../catalogue/${name}/index.js';`)}
+
+    export const definitions: readonly (ScenarioDefinition | Experiment)[] = [${each(folders, (_, id) => `...${id},`)}];`,
+  'protocols/figures.ts': `
+    import type { FigureOf } from './parts/figure.js';
+    import type { OverviewsOf } from './parts/overview.js';
+    ${each(withFigure, (name, id) => `import { ${id}Figure } from './${name}/figure.js';`)}
+    ${each(withOverviews, (name, id) => `import { ${id}Overviews } from './${name}/overviews.js';`)}
+
+    /** The function that draws a node's state, by protocol name. For other protocols, the visualizer lists the fields. */
+    export const figures: ReadonlyMap<string, FigureOf<never>> = new Map<string, FigureOf<never>>([
+      ${each(withFigure, (name, id) => `['${name}', ${id}Figure],`)}
+    ]);
+
+    /** The function that draws the whole system, for the protocols that have one. */
+    export const overviews: ReadonlyMap<string, OverviewsOf<never>> = new Map([
+      ${each(withOverviews, (name, id) => `['${name}', ${id}Overviews as unknown as OverviewsOf<never>],`)}
+    ]);`,
+};
+
+const HEADER = '// Generated from scenarios/manifest.ts by `npm run register`. Do not edit.\n';
+
+/** Returns the path and contents of each generated file. */
+export function generatedFiles(): Promise<{ path: string; text: string }[]> {
+  return Promise.all(
+    Object.entries(sources).map(async ([path, source]) => {
+      const options = { ...(await resolveConfig(root + path)), filepath: path };
+      return { path, text: await format(HEADER + source, options) };
+    }),
+  );
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  for (const { path, text } of await generatedFiles()) writeFileSync(root + path, text);
+}

@@ -216,6 +216,13 @@ export interface SimulationConfig {
   readonly interventions?: readonly Intervention[];
   /** Goes on after an invariant broke. Default false. */
   readonly continueAfterViolation?: boolean;
+  /**
+   * Early releases hashed violation messages into the digest. Given the messages stored in such a trace, in order, the
+   * run computes that legacy digest, so that `replay` can still verify the trace.
+   *
+   * @internal
+   */
+  readonly legacyMessages?: readonly string[];
   readonly observer?: Observer;
   readonly host?: HostServices;
 }

@@ -52,7 +52,7 @@ export function asProtocolFault(error: unknown, what: string): unknown {
 function textOfThrown(error: unknown): string {
   try {
     if (!(error instanceof Error)) return String(error);
-    // immer freezes what comes in a message. What it says upon a change depends on NODE_ENV, and digests cover what findings say.
+    // Received messages are frozen with immer. Its error text depends on NODE_ENV and is minified in production.
     if (error.message.startsWith('[Immer]')) return 'TypeError: Cannot change a Map or Set that came in a message';
     return `${error.name}: ${error.message}`;
   } catch {

@@ -318,10 +318,14 @@ export function plainEquals(a: unknown, b: unknown): boolean {
   return keys.length === Object.keys(right).length && keys.every((k) => k in right && plainEquals(left[k], right[k]));
 }
 
-/** Plain data as JSON that can be read back: maps and sets become `{"#map": …}` and `{"#set": …}`. */
-export function toJson(value: Plain): unknown {
-  if (value instanceof Map) return { '#map': [...value].map(([k, v]) => [k, toJson(v)]) };
-  if (value instanceof Set) return { '#set': [...value] };
+/**
+ * Converts plain data to a value that JSON can represent. Maps become `{"#map": [[key, value], …]}` and sets become
+ * `{"#set": […]}`. Bigints, which occur in imported histories, become `{"#bigint": "123"}`.
+ */
+export function toJson(value: Plain | bigint): unknown {
+  if (typeof value === 'bigint') return { '#bigint': value.toString() };
+  if (value instanceof Map) return { '#map': [...value].map(([k, v]) => [toJson(k), toJson(v)]) };
+  if (value instanceof Set) return { '#set': [...value].map(toJson) };
   if (Array.isArray(value)) return value.map((item: Plain) => toJson(item));
   if (typeof value === 'object' && value !== null) {
     return Object.fromEntries(Object.entries(value).map(([k, v]) => [k, toJson(v as Plain)]));
@@ -329,15 +333,28 @@ export function toJson(value: Plain): unknown {
   return value;
 }
 
-/** Reads what `toJson` wrote. */
+/**
+ * Reverses `toJson`, except that a bigint becomes the string of its digits, since plain data has no bigints. A
+ * malformed `#map` or `#set` stays an ordinary object. Parts that need no conversion are returned as they are, so a
+ * large trace is not copied.
+ */
 export function fromJson(value: unknown): Plain {
-  if (Array.isArray(value)) return value.map(fromJson);
   if (typeof value !== 'object' || value === null) return value as Plain;
-  const entries = Object.entries(value);
+  if (Array.isArray(value)) {
+    const items = value.map(fromJson);
+    return items.every((item, i) => item === value[i]) ? (value as Plain) : items;
+  }
+  const entries = Object.entries(value as Record<string, unknown>);
   if (entries.length === 1) {
     const [key, content] = entries[0]!;
-    if (key === '#map') return new Map((content as [string | number, unknown][]).map(([k, v]) => [k, fromJson(v)]));
-    if (key === '#set') return new Set(content as (string | number)[]);
+    if (key === '#map' && isPairs(content)) return new Map(content.map(([k, v]) => [k, fromJson(v)]));
+    if (key === '#set' && Array.isArray(content)) return new Set(content as (string | number)[]);
+    if (key === '#bigint' && typeof content === 'string') return content;
   }
-  return Object.fromEntries(entries.map(([k, v]) => [k, fromJson(v)]));
+  const fields = entries.map(([k, v]) => [k, fromJson(v)] as const);
+  return fields.every(([, v], i) => v === entries[i]![1]) ? (value as Plain) : Object.fromEntries(fields);
+}
+
+function isPairs(value: unknown): value is [string | number, unknown][] {
+  return Array.isArray(value) && value.every((pair) => Array.isArray(pair) && pair.length === 2);
 }

@@ -181,7 +181,7 @@ export class Recorder {
   recordMark(node: Endpoint, cause: EventId, name: string, detail: Plain, taped: number, why?: string): EventId {
     this.marks.set(name, (this.marks.get(name) ?? 0) + 1);
     const event = this.add(KIND.mark, node, cause, { name: this.types.index(name), body: detail, taped });
-    if (why !== undefined) this.trace?.addRefusal(why);
+    if (why !== undefined) this.trace?.addExplanation(why);
     return event;
   }
 
@@ -190,10 +190,18 @@ export class Recorder {
     return this.add(KIND.fault, NONE, cause, columns);
   }
 
-  /** A property is broken: the run ends after this event, unless it is to go on. @param node where it shows, or `NONE` */
+  /**
+   * Records a violation and ends the run after this event, unless `continueAfterViolation` is set. The digest covers
+   * the property, the node and the time. It does not cover the message, so messages can be reworded freely.
+   *
+   * @param node the node at which the violation was detected, or `NONE`
+   */
   recordViolation(property: string, message: string, node: Endpoint, cause: EventId): EventId {
-    const columns = { name: this.types.index(property), why: this.types.index(message) };
-    const event = this.add(KIND.violation, node, cause, columns);
+    const name = this.types.index(property);
+    const legacyMessage = this.config.legacyMessages?.[this.violations.length];
+    const why = legacyMessage === undefined ? NONE : this.types.index(legacyMessage);
+    const event = this.add(KIND.violation, node, cause, { name, why });
+    this.trace?.addExplanation(message);
     const where = node === NONE ? {} : { node: this.endpointName(node) };
     this.violations.push({ property, message, time: this.now(), ...where, event });
     if (this.config.continueAfterViolation !== true) this.stopping = true;

@@ -1,56 +1,65 @@
+import { enableMapSet, Immer, isDraft, isDraftable } from 'immer';
 import type { Plain } from '../protocol/shape.js';
 import type { Change } from './record.js';
 
-type Place = string | number;
-type Whole = Map<Place, Plain> | Record<Place, Plain>;
+type Key = string | number;
+type Container = Map<Key, Plain> | Record<Key, Plain>;
+
+enableMapSet();
+// Automatic freezing would also freeze the caller's `state` and `changes`, because the result shares objects with them.
+const { produce } = new Immer({ autoFreeze: false });
 
 /**
- * The state of a node after an event: the one before it, with the event's changes made. Both share what did not change, so
- * all states of a run fit into memory.
+ * Applies the changes recorded in a trace to a node's state and returns the new state. The arguments are not modified
+ * or frozen. The two states share every unchanged part, so all states of a run fit in memory.
  *
- * @param state `{durable, volatile}`; undefined before the node's first change
- * @param made The objects that were made here, and can be changed again. Whoever needs no state in between passes the same set for
- * several events: then each object is copied once, and not for each of them.
+ * To skip intermediate states, pass the changes of several events in one call, which copies less.
+ *
+ * @param state `{ durable, volatile }`, or undefined before the node's first change
+ * @example
+ * ```ts
+ * import { applyChanges } from 'splitbrain';
+ *
+ * const before = { durable: { term: 1, log: ['a'] } };
+ * applyChanges(before, [{ path: ['durable', 'term'], to: 2 }]); // => { durable: { term: 2, log: ['a'] } }
+ * ```
  */
-export function applyChanges(state: Plain, changes: readonly Change[], made = new Set<unknown>()): Plain {
-  const top: Record<Place, Plain> = { state };
-  for (const change of changes) {
-    let whole: Whole = top;
-    let place: Place = 'state';
-    for (const part of change.path) {
-      whole = openAt(whole, place, made);
-      place = part;
-    }
-    if ('to' in change) putAt(whole, place, change.to);
-    else removeAt(whole, place);
+export function applyChanges(state: Plain, changes: readonly Change[]): Plain;
+/** @deprecated The third argument is ignored. Pass the changes of several events in one call instead. */
+export function applyChanges(state: Plain, changes: readonly Change[], made: Set<unknown> | undefined): Plain;
+export function applyChanges(state: Plain, changes: readonly Change[]): Plain {
+  // The wrapper lets a change with an empty path replace the whole state.
+  return produce<{ state?: unknown }>({ state }, (root) => {
+    for (const change of changes) applyAt(root as Container, 'state', change, 0);
+  }).state as Plain;
+}
+
+/** Applies `change` below `draft[key]`, which is the value at the first `depth` elements of the change's path. */
+function applyAt(draft: Container, key: Key, change: Change, depth: number): void {
+  const next = change.path[depth];
+  if (next === undefined) {
+    if ('to' in change) set(draft, key, change.to);
+    else remove(draft, key);
+    return;
   }
-  return top['state'];
+  const child: unknown = draft instanceof Map ? draft.get(key) : draft[key];
+  const descend = (inner: unknown): void => applyAt(inner as Container, next, change, depth + 1);
+  if (isDraft(child)) return descend(child);
+  // immer does not draft a value that an earlier change assigned, and that value still belongs to the trace. The child
+  // may also be missing, if another tool wrote the trace.
+  const base = isDraftable(child) ? child : typeof child === 'object' ? { ...child } : {};
+  set(draft, key, produce(base, descend) as Plain);
 }
 
-/** What is at a place, to be changed there. A trace from elsewhere may tell of a part of something that it never told of. */
-function openAt(whole: Whole, place: Place, made: Set<unknown>): Whole {
-  const member = whole instanceof Map ? whole.get(place) : whole[place];
-  if (made.has(member)) return member as Whole;
-  const own = copyOf(member);
-  made.add(own);
-  putAt(whole, place, own as Plain);
-  return own;
+function set(draft: Container, key: Key, value: Plain): void {
+  if (draft instanceof Map) draft.set(key, value);
+  // Assigning to `__proto__` would replace the prototype, which immer rejects.
+  else if (key !== '__proto__') draft[key] = value;
 }
 
-function copyOf(member: Plain): Whole {
-  if (member instanceof Map) return new Map(member as ReadonlyMap<Place, Plain>);
-  if (Array.isArray(member)) return member.slice() as unknown as Whole;
-  return typeof member === 'object' ? { ...(member as Record<Place, Plain>) } : {};
-}
-
-function putAt(whole: Whole, place: Place, to: Plain): void {
-  if (whole instanceof Map) whole.set(place, to);
-  else whole[place] = to;
-}
-
-function removeAt(whole: Whole, place: Place): void {
-  if (whole instanceof Map) whole.delete(place);
-  // Elements go from the end: without this one the list ends here.
-  else if (Array.isArray(whole)) whole.length = Math.min(whole.length, Number(place));
-  else delete whole[place];
+function remove(draft: Container, key: Key): void {
+  if (draft instanceof Map) draft.delete(key);
+  // Array elements are only ever removed from the end.
+  else if (Array.isArray(draft)) draft.length = Math.min(draft.length, Number(key));
+  else delete draft[key];
 }

@@ -71,8 +71,8 @@ interface Chunk {
   readonly words: Int32Array;
   /** Bodies that are not on the tape. */
   readonly bodies: Map<number, Plain>;
-  /** Why protocol code refused something, as its marks say. */
-  readonly refusals: Map<number, string>;
+  /** Text that is not part of the digest: violation messages, and the reasons given with marks. */
+  readonly explanations: Map<number, string>;
   readonly details: Map<number, { changes: readonly Change[]; role?: Role }>;
   /** Lanes of the digest after each event, where two runs are to be compared. */
   readonly lanes: number[];
@@ -82,17 +82,17 @@ function emptyChunk(): Chunk {
   return {
     words: new Int32Array(CHUNK_EVENTS * WORDS),
     bodies: new Map(),
-    refusals: new Map(),
+    explanations: new Map(),
     details: new Map(),
     lanes: [],
   };
 }
 
-function copyOf({ words, bodies, refusals, details, lanes }: Chunk): Chunk {
+function copyOf({ words, bodies, explanations, details, lanes }: Chunk): Chunk {
   return {
     words: words.slice(),
     bodies: new Map(bodies),
-    refusals: new Map(refusals),
+    explanations: new Map(explanations),
     details: new Map(details),
     lanes: [...lanes],
   };
@@ -153,9 +153,9 @@ export class TraceLog implements KeepsItsPast {
     this.latest.bodies.set(this.length, body);
   }
 
-  /** Why the mark that was added last was made. */
-  addRefusal(why: string): void {
-    this.latest.refusals.set(this.length, why);
+  /** Sets the `why` of the last event to a text that is not part of the digest. */
+  addExplanation(why: string): void {
+    this.latest.explanations.set(this.length, why);
   }
 
   detail(id: number, changes: readonly Change[], role?: Role): void {
@@ -182,7 +182,7 @@ export class TraceLog implements KeepsItsPast {
     const name = (what >>> NAME_SHIFT) - 1;
     const place = ((what >> KIND_BITS) & PLACE_MASK) - 1;
     const reason = detail !== NONE && (detail & IS_WHY) !== 0 ? detail >> 1 : NONE;
-    const refusal = chunk.refusals.get(id);
+    const explanation = chunk.explanations.get(id);
     const body = detail === NONE || reason !== NONE ? chunk.bodies.get(id) : this.tape.read(detail >> 1);
     return {
       id,
@@ -195,7 +195,7 @@ export class TraceLog implements KeepsItsPast {
       ...(name === NONE ? {} : { name: this.interner.text(name) }),
       ...(body === undefined ? {} : { body }),
       ...(reason === NONE ? {} : { why: this.interner.text(reason) }),
-      ...(refusal === undefined ? {} : { why: refusal }),
+      ...(explanation === undefined ? {} : { why: explanation }),
       ...(place === NONE ? {} : { place: PLACES[place]! }),
       ...chunk.details.get(id),
     };

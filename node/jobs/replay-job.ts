@@ -1,5 +1,6 @@
 import {
   readTraceEvents,
+  Simulation,
   TraceFileError,
   UsageError,
   type HostServices,
@@ -12,6 +13,7 @@ import { readRepro } from '../../search/index.js';
 import { optionsOf, runRepro, scenarioOf } from '../../search/repro/run-repro.js';
 import {
   runScenario,
+  simulationConfig,
   withSettings,
   type Added,
   type RunOptions,
@@ -59,7 +61,11 @@ async function replayTrace(
   load: LoadScenario,
   host: HostServices,
 ): Promise<ReplayReport> {
-  const trace = inFile(nameOf(job.file), () => readTraceEvents(linesOf(text), () => {}));
+  const messages: string[] = [];
+  const collectMessage = ({ kind, why = '' }: TraceEvent): void => {
+    if (kind === 'violation') messages.push(why);
+  };
+  const trace = inFile(nameOf(job.file), () => readTraceEvents(linesOf(text), collectMessage));
   const { header, footer } = trace;
   const known = await inFileLater(nameOf(job.file), () =>
     scenarioNamed(header.file ?? header.scenario, header.settings, load),
@@ -84,7 +90,10 @@ async function replayTrace(
     // Without the record, to be able to say at which event the ways part.
     run = runScenario(scenario, options);
   }
-  const difference = differenceFrom(trace, text, run, mismatch);
+  const isSame =
+    mismatch === null &&
+    (run.result.digest === footer.digest || hasLegacyDigest(trace, messages, scenario, { ...common, ...replay }));
+  const difference = isSame ? null : differenceFrom(trace, text, run, mismatch);
   return {
     file: job.file,
     of: 'trace',
@@ -95,6 +104,21 @@ async function replayTrace(
     recorded: footer.digest,
     run: reportOf(run, header.settings, options.trace, { ...outputs, ...page }, fileLines(job.file)),
   };
+}
+
+/**
+ * Early releases hashed violation messages into the digest. Returns true if the run has the trace's digest when the
+ * trace's own messages are hashed that way. This check is as strict as comparing current digests: it covers message
+ * contents and final states, which a comparison of events would miss.
+ */
+function hasLegacyDigest(
+  { footer }: TraceFrame,
+  legacyMessages: readonly string[],
+  scenario: Scenario,
+  options: RunOptions,
+): boolean {
+  if (legacyMessages.length === 0 || footer.ending !== 'violation') return false;
+  return new Simulation({ ...simulationConfig(scenario, options), legacyMessages }).run().digest === footer.digest;
 }
 
 async function replayRepro(
@@ -226,13 +250,7 @@ function inFile<T>(file: string, read: () => T): T {
 }
 
 /** Where a replay leaves the record, in a sentence; null when it does not. Only then are the events of the record needed, and read again. */
-function differenceFrom(
-  trace: TraceFrame,
-  text: Iterable<string>,
-  run: ScenarioRun,
-  mismatch: string | null,
-): string | null {
-  if (mismatch === null && run.result.digest === trace.footer.digest) return null;
+function differenceFrom(trace: TraceFrame, text: Iterable<string>, run: ScenarioRun, mismatch: string | null): string {
   const log = run.result.trace!;
   let difference: string | null = null;
   readTraceEvents(linesOf(text), (recorded) => {
@@ -256,8 +274,8 @@ function sameEvent(a: TraceEvent, b: TraceEvent): boolean {
     a.node === b.node &&
     a.peer === b.peer &&
     a.name === b.name &&
-    // The reason of a mark is for readers, and may have been worded anew.
-    (a.kind === 'mark' || a.why === b.why)
+    // The text of a mark or a violation is not part of the digest and may have been reworded.
+    (a.kind === 'mark' || a.kind === 'violation' || a.why === b.why)
   );
 }
 

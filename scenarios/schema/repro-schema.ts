@@ -7,6 +7,16 @@ import { disk, nodeCount, planSchema, scripted } from './schema.js';
 export const REPRO_FORMAT = 'splitbrain-repro';
 export const REPRO_VERSION = 1;
 
+/**
+ * The seed of the random choices in a recovery period. Files call it `recovery`. Its value in memory is still `peace`,
+ * which files may also use, because the seed determines the random stream.
+ */
+export const RECOVERY_SEED = { written: 'recovery', internal: 'peace' } as const;
+
+function withInternalSeed<T extends object>(item: T): T {
+  return 'seed' in item && item.seed === RECOVERY_SEED.written ? { ...item, seed: RECOVERY_SEED.internal } : item;
+}
+
 const SEED_MAX = 200;
 const name = z.string().min(1);
 
@@ -29,17 +39,18 @@ export const reproSchema = z.strictObject({
   faults: z.array(fault).optional().describe("Added to the scenario's own faults"),
   script: z.array(scripted).optional().describe("Added to the scenario's own operations at fixed times"),
   interventions: z
-    .array(intervention)
+    .array(intervention.transform(withInternalSeed))
     .optional()
     .describe('What was done by hand, in this order, each right after an event or a time'),
   network: network.optional().describe("In place of the scenario's own, field by field"),
   disk: disk.optional().describe("In place of the scenario's own, field by field"),
   overrides: z
-    .record(name, z.union([z.number().min(0).lt(1), z.literal('dull')]))
+    .record(name, z.union([z.number().min(0).lt(1), z.enum(['default', 'dull']).transform(() => 'dull' as const)]))
     .optional()
     .describe('Choices by key, each a number in [0, 1), or dull: the value with which nothing interesting happens'),
   others: z
-    .enum(['usual', 'dull'])
+    .enum(['usual', 'default', 'dull'])
+    .transform((others) => (others === 'usual' ? others : 'dull'))
     .optional()
     .describe('All choices that overrides does not name: drawn as usual (the default), or dull'),
   online: z.boolean().optional().describe('The run ends where its history is refuted'),

@@ -1,3 +1,4 @@
+import type { CampaignTally } from './campaign-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { causeIn } from '../shrink/cause.js';
 
@@ -13,4 +14,27 @@ export function byCause<Failure extends Pick<SeedOutcome, 'property' | 'message'
     else known.push(failure);
   }
   return [...causes.values()];
+}
+
+/**
+ * Brings the failure messages of a stored campaign up to date by running the failed seeds again. Failures are grouped
+ * by message, so if a message was reworded after the campaign was saved, a resumed campaign would list one cause twice.
+ * Only the first failure of each cause is run, unless its message has changed.
+ *
+ * @param run runs one seed of the campaign; returns undefined if it was interrupted
+ */
+export async function withCurrentMessages(
+  tally: CampaignTally,
+  run: (seed: string) => Promise<SeedOutcome | undefined>,
+): Promise<CampaignTally> {
+  const updated = new Map<SeedOutcome, SeedOutcome>();
+  // A failure without a digest is a hung handler, which is not worth waiting for again.
+  for (const group of byCause(tally.failures.filter(({ digest }) => digest !== null))) {
+    for (const stored of group) {
+      const current = await run(stored.seed);
+      if (current?.property !== stored.property || current.message === stored.message) break;
+      updated.set(stored, current);
+    }
+  }
+  return { ...tally, failures: tally.failures.map((failure) => updated.get(failure) ?? failure) };
 }

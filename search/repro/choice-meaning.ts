@@ -14,14 +14,14 @@ const HAPPENS: Readonly<Record<string, string>> = {
  * choiceMeaning('net.duplicate n2>n3 Vote#3', 0);       // 'the 3rd Vote from n2 to n3 arrives twice'
  * choiceMeaning('node.election-timeout n1#2', 0.9);     // 'the 2nd election-timeout of n1 is higher than 90 % of them are'
  */
-export function choiceMeaning(key: string, value: number | 'dull'): string {
+export function choiceMeaning(key: string, value: number | 'default' | 'dull'): string {
   const [, label = key, scope = '', number = ''] = /^(\S+)(?: (.*))?#(\d+)$/.exec(key) ?? [];
   const [, from, to, type] = /^(\S+)>(\S+) (.+)$/.exec(scope) ?? [];
   const what =
     type === undefined
       ? `the ${ordinal(number)} ${label.replace(/^node\./, '')}${scope === '' ? '' : ` of ${scope}`}`
       : `the ${ordinal(number)} ${type} from ${from} to ${to}`;
-  if (value === 'dull') return `${what}: nothing interesting happens`;
+  if (typeof value !== 'number') return `${what} takes its default value`;
   const share = `${Number((value * 100).toPrecision(2))} %`;
   const happens = HAPPENS[label];
   // A thing of probability p happens where the choice is below p.

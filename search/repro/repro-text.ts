@@ -1,5 +1,6 @@
 import type { ClockConfig, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
+import { RECOVERY_SEED } from '../../scenarios/schema/repro-schema.js';
 import type { Repro } from './repro.js';
 
 /** Fields that are times wherever they stand, but in the arguments of requests and the options of protocols. */
@@ -53,7 +54,21 @@ export function reproText(repro: Repro): string {
 
 /** The content of a repro's file: fields in their order, times with their units. */
 export function readable(repro: Repro): object {
-  return withUnits(repro, '') as object;
+  return withUnits(withWrittenNames(repro), '') as object;
+}
+
+/** Files say `default` and `recovery` for the values that a `Repro` calls `dull` and `peace`. */
+function withWrittenNames(repro: Repro): object {
+  const { others, overrides, interventions } = repro;
+  const written = <T>(value: T): T | 'default' => (value === 'dull' ? 'default' : value);
+  return {
+    ...repro,
+    others: written(others),
+    overrides: overrides && Object.fromEntries(Object.entries(overrides).map(([key, value]) => [key, written(value)])),
+    interventions: interventions?.map((item) =>
+      item.do === 'reseed' && item.seed === RECOVERY_SEED.internal ? { ...item, seed: RECOVERY_SEED.written } : item,
+    ),
+  };
 }
 
 /** Do the parts of this field stand one on a line? */

@@ -24,7 +24,7 @@ function linesOf(value: object, indent: string): string[] {
   });
 }
 
-type Overrides = NonNullable<Repro['overrides']>;
+type Overrides = Readonly<Record<string, number | 'default'>>;
 
 function overrideLines(overrides: Overrides, indent: string): string[] {
   return Object.entries(overrides).map(
@@ -33,14 +33,15 @@ function overrideLines(overrides: Overrides, indent: string): string[] {
 }
 
 function commentOn(field: string, value: unknown): string {
-  if (field === 'plan') return ' # all that there is and happens';
-  if (field === 'others' && value === 'dull') return ' # where chance decides, nothing interesting happens';
-  if (field === 'overrides') return ' # but for these choices, each a number in [0, 1) or dull';
+  if (field === 'plan') return ' # the complete setup: nodes, operations and faults';
+  if (field === 'others' && value === 'default')
+    return ' # random choices take their defaults: no loss, typical delays';
+  if (field === 'overrides') return ' # exceptions, each a number in [0, 1) or "default"';
   return '';
 }
 
 function commentOnItem(item: object): string {
-  return 'do' in item && item.do === 'reseed' ? ' # from here on, all choices are drawn by chance' : '';
+  return 'do' in item && item.do === 'reseed' ? ' # from here on, all choices are random' : '';
 }
 
 function flow(value: unknown): string {

@@ -1,5 +1,6 @@
 import type { Intervention, Micros } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
+import { RECOVERY_SEED } from '../../scenarios/schema/repro-schema.js';
 import type { Repro } from '../repro/repro.js';
 import type { Outcome } from './outcome.js';
 
@@ -9,7 +10,7 @@ import type { Outcome } from './outcome.js';
  * as usual in the time that the system has to recover.
  */
 
-const SEED = 'peace';
+const SEED = RECOVERY_SEED.internal;
 /** The last fault or operation may need some messages to do its harm. */
 const MARGIN: Micros = 100 * US_PER_MS;
 

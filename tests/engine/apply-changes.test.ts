@@ -26,3 +26,16 @@ it('begins with nothing, and takes parts of what it was never told of', () => {
     volatile: { votes: { n1: true } },
   });
 });
+
+it('does not modify or freeze its arguments, even when a change edits a value that an earlier one assigned', () => {
+  const before = { volatile: { votes: new Map([['n1', { term: 1 }]]) } };
+  const durable = { log: [1] };
+  const after = applyChanges(before, [
+    { path: ['durable'], to: durable },
+    { path: ['durable', 'log', 1], to: 2 },
+    { path: ['volatile', 'votes', 'n1', 'term'], to: 2 },
+  ]);
+  expect(after).toEqual({ durable: { log: [1, 2] }, volatile: { votes: new Map([['n1', { term: 2 }]]) } });
+  expect([before, durable]).toEqual([{ volatile: { votes: new Map([['n1', { term: 1 }]]) } }, { log: [1] }]);
+  expect([before, before.volatile, durable, durable.log, after].some(Object.isFrozen)).toBe(false);
+});

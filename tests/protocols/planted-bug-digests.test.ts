@@ -3,10 +3,10 @@ import { Simulation } from '../../engine/index.js';
 import { protocols, scenarioNamed, simulationConfig } from '../../scenarios/index.js';
 
 /*
- * The message of a violation is part of the digest. So a reworded invariant changes the digests of all runs that break it, and traces and
- * repros of such runs do not replay any more: its message stays as it is.
+ * Stored traces of failing runs replay only while these digests stay the same. A digest covers which property was
+ * violated, where and when, but not the message, so rewording an invariant does not affect this test.
  */
-it('runs that show a planted bug keep their digests (-u writes them, where a result was wrong)', async () => {
+it('runs that show a planted bug keep their digests (-u updates them after an intended change)', async () => {
   const digests: Record<string, string> = {};
   for (const protocol of protocols) {
     for (const [bug, { scenario: name }] of Object.entries(protocol.bugs)) {

@@ -1,45 +1,54 @@
+import { globSync } from 'tinyglobby';
 import { defineConfig } from 'vitest/config';
+import { SLOW_TESTS } from './tests/slow-tests.js';
 
-// Limits of timers are of 31 bits.
-const soakTimeout = Math.min(60_000 * Number(process.env['SOAK'] ?? 1), 2 ** 31 - 1);
+/** `SOAK` multiplies the size of randomized tests, and so the timeout. Timer delays are limited to 31 bits. */
+const testTimeout = Math.min(60_000 * Number(process.env['SOAK'] ?? 1), 2 ** 31 - 1);
+
+/** The second pattern finds the tests of a user's own protocol in the checkout, as `splitbrain new` writes them. */
+const ALL_TESTS = ['tests/**/*.test.{ts,tsx}', '*/*.test.ts'];
 
 /**
- * Rooms without state outside of a run, as all that may run in a simulation is. Their tests share a process, with its modules and all that
- * the compiler has learned, which saves more than half of the time; and that the state of one test reaches no other is tested on the way.
+ * Simulation code keeps no state between runs, so its tests can share a process and its optimized code. This halves
+ * their time, and also checks that no state leaks from one run into another.
  */
-const SHARING = [
-  'bench',
-  'checkers',
-  'engine',
-  'laws',
-  'protocols',
-  'scenarios',
-  'search',
-  'teaching',
-].map((room) => `tests/${room}/**/*.test.ts`);
-/** A protocol of one's own, in a folder beside these rooms: from the tutorial, or from `splitbrain new`. */
-const OWN = '*/*.test.ts';
-/** … but for those that put something else in a module's place. */
-const MOCKING = ['tests/scenarios/properties-budget.test.ts'];
+const SIMULATION_TESTS = 'tests/{bench,checkers,engine,laws,protocols,scenarios,search,teaching}/**/*.test.ts';
 
-export default defineConfig({
-  test: {
-    // Failures show long messages and values in full.
-    chaiConfig: { truncateThreshold: 400 },
-    globalSetup: ['tests/global-setup.ts'],
-    testTimeout: soakTimeout,
-    hookTimeout: 60_000,
-    // Pages hold their style sheets. Else these would be empty here.
-    css: true,
-    pool: 'forks',
-    // One less is usual, which on two cores is one.
-    maxWorkers: '100%',
-    // What is built is run as it is.
-    server: { deps: { external: [/\/dist\//] } },
-    projects: [
-      { extends: true, test: { name: 'sharing', include: SHARING, exclude: MOCKING, isolate: false } },
-      { extends: true, test: { name: 'alone', include: ['tests/**/*.test.{ts,tsx}', OWN], exclude: SHARING } },
-      { extends: true, test: { name: 'mocking', include: MOCKING } },
-    ],
-  },
+/** Simulation tests that call `vi.mock`, and so need a process of their own. */
+const MOCKING_TESTS = 'tests/scenarios/**/properties-budget.test.ts';
+
+export default defineConfig(({ mode }) => {
+  const find = (patterns: string | readonly string[], ignore: readonly string[] = []): string[] =>
+    globSync(patterns, { cwd: import.meta.dirname, ignore: [...ignore, 'node_modules'] });
+  // `npm test` uses the mode "quick" and `npm run test:full` the mode "full". Plain `vitest` runs any test.
+  const selected = mode === 'quick' ? find(ALL_TESTS, SLOW_TESTS) : find(mode === 'full' ? SLOW_TESTS : ALL_TESTS);
+  const simulation = find(SIMULATION_TESTS, [MOCKING_TESTS]);
+  return {
+    test: {
+      globalSetup: ['tests/global-setup.js'],
+      testTimeout,
+      hookTimeout: 60_000,
+      // Failures show long messages and values in full.
+      chaiConfig: { truncateThreshold: 400 },
+      // HTML reports embed their style sheets, which vitest would otherwise replace with empty strings.
+      css: true,
+      pool: 'forks',
+      // The default is one less than the number of cores, which would halve the speed on two cores.
+      maxWorkers: '100%',
+      server: { deps: { external: [/\/dist\//] } },
+      projects: [
+        {
+          extends: true,
+          test: {
+            name: 'shared',
+            include: selected.filter((file) => simulation.includes(file)),
+            isolate: false,
+            execArgv: ['--enable-source-maps', '--import', import.meta.resolve('./tools/register-typescript.js')],
+            experimental: { viteModuleRunner: false, nodeLoader: false },
+          },
+        },
+        { extends: true, test: { name: 'isolated', include: selected.filter((file) => !simulation.includes(file)) } },
+      ],
+    },
+  };
 });

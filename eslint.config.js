@@ -107,13 +107,13 @@ function isTypeOnly(node) {
   return specifiers.length > 0 && specifiers.every((one) => one.importKind === 'type' || one.exportKind === 'type');
 }
 
-/** The innermost room that holds this file, or nothing for tests, bench and tool configuration. */
+/** Returns the module that contains a file, or undefined for tests, benchmarks and tool configuration. */
 function moduleOf(file) {
   if (/(^|\/)(vite|vitest|eslint)\.config\.[jt]s$/.test(file)) return undefined;
   return Object.keys(mayImport).find((module) => file.startsWith(`${module}/`));
 }
 
-// What ECMAScript leaves to the engine: only + − × ÷ √ and the integer functions are exact everywhere.
+// ECMAScript does not specify these exactly. Only + − × ÷ √ and the integer functions give the same result everywhere.
 const inexactMath = [
   ...['acos', 'acosh', 'asin', 'asinh', 'atan', 'atan2', 'atanh', 'cbrt', 'cos', 'cosh', 'exp', 'expm1'],
   ...['hypot', 'log', 'log10', 'log1p', 'log2', 'pow', 'sin', 'sinh', 'sumPrecise', 'tan', 'tanh'],
@@ -135,7 +135,7 @@ const ambient = [
   ],
   ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate', 'queueMicrotask'],
   ...['requestAnimationFrame', 'requestIdleCallback', 'fetch', 'Intl', 'eval', 'Function', 'Buffer', 'console'],
-  // The garbage collector and other threads keep no schedule that could be replayed.
+  // Garbage collection and other threads have timing that cannot be replayed.
   ...['WeakRef', 'FinalizationRegistry', 'SharedArrayBuffer', 'Atomics'],
 ];
 
@@ -161,17 +161,17 @@ const sandboxSyntax = [
   },
   {
     selector: ':not(MemberExpression) > Identifier[name="Math"], MemberExpression[computed=true][object.name="Math"]',
-    message: 'Name the function of Math that you use, so that lint can see it.',
+    message: 'Call Math functions by name, so that the linter can check them.',
   },
-  { selector: 'MetaProperty[meta.name="import"]', message: 'import.meta differs from place to place.' },
+  { selector: 'MetaProperty[meta.name="import"]', message: 'import.meta differs between environments.' },
 ];
 
 const noAsync = [
   {
     selector: ':function[async=true], AwaitExpression, ForOfStatement[await=true]',
-    message: 'Nothing waits inside a simulation: send, set a timer, and go on in the handler that answers.',
+    message: 'Handlers cannot wait. Send a message or set a timer, and continue in its handler.',
   },
-  { selector: 'Identifier[name="Promise"]', message: 'Promises resolve on a schedule that is not ours.' },
+  { selector: 'Identifier[name="Promise"]', message: 'The simulator does not control when promises resolve.' },
 ];
 
 const noDefaultExport = {
@@ -179,14 +179,14 @@ const noDefaultExport = {
   message: 'Export by name.',
 };
 
-/** Without a seed, a property may fail on a machine that nobody has at hand. */
+/** An unseeded property test can fail in a way that nobody can reproduce. */
 const unseededProperty = {
   selector:
     'CallExpression[callee.object.name="fc"][callee.property.name="assert"]:not(:has(ObjectExpression.arguments > Property[key.name="seed"]))',
   message: 'Give the property a seed: fc.assert(property, { seed: 1 }).',
 };
 
-/** Restrictions do not add up in ESLint: the last one given to a file wins, so each room gets its whole list. */
+/** ESLint does not merge rule options: the last configuration for a file wins, so each one gives the complete list. */
 function syntax(...restrictions) {
   return { 'no-restricted-syntax': ['error', noDefaultExport, ...restrictions] };
 }
@@ -235,17 +235,17 @@ export default tseslint.config(
     rules: {
       'no-restricted-globals': [
         'error',
-        ...ambient.map((name) => ({ name, message: 'It does not exist in a simulation.' })),
+        ...ambient.map((name) => ({ name, message: 'This global is not available in a simulation.' })),
       ],
       'no-restricted-properties': [
         'error',
-        { object: 'Math', property: 'random', message: 'Draw a labelled choice instead.' },
+        { object: 'Math', property: 'random', message: 'Use a labelled random choice instead.' },
         ...inexactMath.map((property) => ({
           object: 'Math',
           property,
           message: 'Its last bits differ between JavaScript engines: use engine/random/math.ts.',
         })),
-        ...localeMethods.map((property) => ({ property, message: 'It depends on where the run takes place.' })),
+        ...localeMethods.map((property) => ({ property, message: 'The result depends on the locale.' })),
       ],
       ...syntax(...sandboxSyntax),
     },
@@ -255,25 +255,25 @@ export default tseslint.config(
     rules: syntax(...sandboxSyntax, ...noAsync),
   },
   {
-    // Node writes these files, and so does a page: they have what both have.
+    // These modules run both in Node and in browsers.
     files: ['{report,teaching}/**/*.{ts,tsx}'],
     rules: {
       'no-restricted-globals': [
         'error',
         ...ambient.map((name) => ({
           name,
-          message: 'It does not exist both in Node and in a browser, or differs there.',
+          message: 'This global is missing or behaves differently in Node or in browsers.',
         })),
       ],
     },
   },
   {
-    // Numbered lists of cases are long and flat.
+    // Test suites are long, flat lists of cases.
     files: ['tests/**/*.{ts,tsx}'],
     rules: { 'max-lines-per-function': 'off', ...syntax(unseededProperty) },
   },
   {
-    // What a tool loads by its default export.
+    // Tools load their configuration from a default export.
     files: ['**/*.config.ts'],
     rules: { 'no-restricted-syntax': 'off' },
   },

@@ -1,4 +1,3 @@
-import { globSync } from 'tinyglobby';
 import { defineConfig } from 'vitest/config';
 import { SLOW_TESTS } from './tests/slow-tests.js';
 
@@ -12,17 +11,16 @@ const ALL_TESTS = ['tests/**/*.test.{ts,tsx}', '*/*.test.ts'];
  * Simulation code keeps no state between runs, so its tests can share a process and its optimized code. This halves
  * their time, and also checks that no state leaks from one run into another.
  */
-const SIMULATION_TESTS = 'tests/{bench,checkers,engine,laws,protocols,scenarios,search,teaching}/**/*.test.ts';
+const SIMULATION_FOLDERS = ['bench', 'checkers', 'engine', 'laws', 'protocols', 'scenarios', 'search', 'teaching'];
+const SIMULATION_TESTS = SIMULATION_FOLDERS.map((folder) => `tests/${folder}/**/*.test.ts`);
 
 /** Simulation tests that call `vi.mock`, and so need a process of their own. */
-const MOCKING_TESTS = 'tests/scenarios/**/properties-budget.test.ts';
+const MOCKING_TESTS = ['tests/scenarios/**/properties-budget.test.ts'];
 
+// `npm test` uses the mode "quick" and `npm run test:full` the mode "full". Plain `vitest` runs any test.
 export default defineConfig(({ mode }) => {
-  const find = (patterns: string | readonly string[], ignore: readonly string[] = []): string[] =>
-    globSync(patterns, { cwd: import.meta.dirname, ignore: [...ignore, 'node_modules'] });
-  // `npm test` uses the mode "quick" and `npm run test:full` the mode "full". Plain `vitest` runs any test.
-  const selected = mode === 'quick' ? find(ALL_TESTS, SLOW_TESTS) : find(mode === 'full' ? SLOW_TESTS : ALL_TESTS);
-  const simulation = find(SIMULATION_TESTS, [MOCKING_TESTS]);
+  const slowSimulationTests = SLOW_TESTS.filter((pattern) => SIMULATION_FOLDERS.includes(pattern.split('/')[1]!));
+  const skipped = mode === 'quick' ? SLOW_TESTS : [];
   return {
     test: {
       globalSetup: ['tests/global-setup.js'],
@@ -41,13 +39,22 @@ export default defineConfig(({ mode }) => {
           extends: true,
           test: {
             name: 'shared',
-            include: selected.filter((file) => simulation.includes(file)),
+            include: mode === 'full' ? slowSimulationTests : SIMULATION_TESTS,
+            exclude: [...MOCKING_TESTS, ...skipped],
             isolate: false,
             execArgv: ['--enable-source-maps', '--import', import.meta.resolve('./tools/register-typescript.js')],
             experimental: { viteModuleRunner: false, nodeLoader: false },
           },
         },
-        { extends: true, test: { name: 'isolated', include: selected.filter((file) => !simulation.includes(file)) } },
+        {
+          extends: true,
+          test: {
+            name: 'isolated',
+            include: mode === 'full' ? [...SLOW_TESTS] : ALL_TESTS,
+            exclude: [...SIMULATION_TESTS, ...skipped],
+          },
+        },
+        { extends: true, test: { name: 'mocking', include: mode === 'full' ? [] : MOCKING_TESTS } },
       ],
     },
   };

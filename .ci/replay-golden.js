@@ -1,4 +1,4 @@
-// Replays every golden trace with every Node given and compares the digests with the recorded ones: the same bytes everywhere.
+// Replays every golden trace on each given Node binary and checks that the digest equals the recorded one.
 //
 //   node .ci/replay-golden.js [--none-yet] [--counts FILE] NODE…
 
@@ -16,11 +16,11 @@ const { values, positionals: nodes } = parseArgs({
   options: { 'none-yet': { type: 'boolean' }, counts: { type: 'string' } },
 });
 
-/** What a trace says of itself: its last line holds the digest. */
+/** Returns the digest stored in the last line of a trace. */
 function recordedDigest(file) {
   const last = readFileSync(`${folder}/${file}`, 'utf8').trimEnd().split('\n').at(-1);
   const digest = findDigest(JSON.parse(last));
-  if (digest === undefined) throw new Error('its last line holds no digest');
+  if (digest === undefined) throw new Error('its last line has no digest');
   return digest;
 }
 
@@ -32,13 +32,13 @@ async function replay(node, file) {
   try {
     const recorded = recordedDigest(file);
     const command = [`${root}bin/splitbrain.js`, 'replay', `${folder}/${file}`, '--json'];
-    // A golden trace may hold a violation: exit status 1 is then the right one, and the digest is what counts.
+    // A golden trace may contain a violation, so exit status 1 is acceptable. Only the digest matters.
     const { stdout } = await run(node, command, { maxBuffer: 1 << 28 }).catch((error) => {
       if (error.code === 1 && error.stdout) return error;
       throw error;
     });
     const replayed = findDigest(JSON.parse(stdout));
-    return replayed === recorded ? null : `the digest is ${replayed}, recorded was ${recorded}`;
+    return replayed === recorded ? null : `the digest is ${replayed}, expected ${recorded}`;
   } catch (error) {
     return (error.stderr || error.message).trim().split('\n').slice(0, 5).join('\n    ');
   }
@@ -58,10 +58,10 @@ let passed = 0;
 let failed = 0;
 const files = traces();
 if (files.length === 0) {
-  console.log(`NO GOLDEN TRACES in tests/golden: nothing says yet that every Node gives the same digests.`);
+  console.log(`no golden traces in tests/golden, so digests cannot be compared across Node versions`);
   if (!values['none-yet']) failed = 1;
 }
-if (nodes.length === 0) throw new Error('name at least one node');
+if (nodes.length === 0) throw new Error('expected the path of at least one Node binary');
 for (const node of nodes) {
   const { stdout: version } = await run(node, ['--version']);
   for (const file of files) {

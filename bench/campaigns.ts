@@ -8,10 +8,10 @@ import { table } from './report.js';
 import { spread } from './statistics.js';
 import { workloadNamed } from './workloads.js';
 
-/** CPU time of an event in a campaign, as `fuzz` runs its seeds, beside that of an event in a bare ping-pong. */
+/** Measures the CPU time per event of a fuzzing campaign, relative to an event of the bare ping-pong workload. */
 
 const PING_PONG = 'ping-pong';
-/** The most that an event of a storm should take, in events of ping-pong; null where no goal is set. */
+/** The maximum cost of an event in each storm, in ping-pong events; null if there is no goal. */
 const STORMS: Readonly<Record<string, number | null>> = {
   'raft/stormy': 13,
   'quorum/stormy': null,
@@ -23,7 +23,7 @@ const ROUNDS = 5;
 const WARM_MS = 2_500;
 const MEASURE_MS = 1_500;
 const EVENTS_A_READING = 50_000;
-/** Of one ping-pong, as in `npm run bench:peers`. */
+/** The length of one ping-pong simulation, as in `npm run bench:peers`. */
 const PING_PONGS = 1_000_000;
 const FIRST_SEED = 1_000;
 
@@ -32,7 +32,7 @@ interface Measured {
   readonly runsPerSecond: number;
 }
 
-/** @param run runs one whole simulation, and tells how many events it had. */
+/** @param run runs one complete simulation and returns its number of events. */
 function measure(run: (index: number) => number): Measured {
   const clock = cpuClock();
   let index = 0;
@@ -41,7 +41,7 @@ function measure(run: (index: number) => number): Measured {
   const [begun, first] = [clock.nowNs(), index];
   let [events, now] = [0, begun];
   while (now < begun + MEASURE_MS * 1e6) {
-    // Reading the clock takes a millisecond.
+    // Reading the clock takes a millisecond, so read it rarely.
     for (const enough = events + EVENTS_A_READING; events < enough;) events += run(index++);
     now = clock.nowNs();
   }
@@ -54,7 +54,7 @@ function measureNamed(name: string): Measured {
   return measure((index) => fuzzSeed(scenario, String(FIRST_SEED + index), { settings: {} }).events);
 }
 
-/** In a process of its own, so that the compiler has seen nothing else. */
+/** Measures in a fresh process, so that earlier work does not affect the JIT compiler. */
 function inProcess(name: string): Measured {
   const { status, stdout } = spawnSync(process.execPath, [fileURLToPath(import.meta.url), 'one', name], {
     encoding: 'utf8',

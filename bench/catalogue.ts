@@ -6,7 +6,7 @@ import { protocolsSuite } from './protocols-suite.js';
 import { raftSuite } from './raft-suite.js';
 import type { BenchSuite } from './suites.js';
 
-/** What `npm run bench` times. A new suite is one line here. */
+/** The suites that `npm run bench` runs. Register new suites here. */
 export const SUITES: readonly BenchSuite[] = [
   kernelSuite,
   engineSuite,

@@ -23,14 +23,14 @@ function task(operations: number, clients: number, unknownEvery: number): BenchT
     unit: 'operation',
     run() {
       const { verdict } = linearizable(history, register);
-      if (verdict !== 'ok') throw new Error(`a history that is linearizable by construction was judged ${verdict}`);
+      if (verdict !== 'ok') throw new Error(`expected ok for a linearizable history, got ${verdict}`);
       return invoked;
     },
   };
 }
 
-/** Judges a history whose verdict is known. */
-function judging(
+/** A task that checks a history with a known verdict. */
+function checking(
   name: string,
   model: AnyModel,
   history: readonly HistoryEvent[],
@@ -42,7 +42,7 @@ function judging(
     unit: 'operation',
     run() {
       const { verdict } = linearizable(history, model, { evidence: expected === 'violation' });
-      if (verdict !== expected) throw new Error(`${name} was judged ${verdict}`);
+      if (verdict !== expected) throw new Error(`${name}: unexpected verdict ${verdict}`);
       return invoked;
     },
   };
@@ -50,7 +50,7 @@ function judging(
 
 const SEED = 'bench';
 
-/** The same object, of which nothing is known but what its operations do. */
+/** Strips a model of its hints and monitors, which forces the general search. */
 function searched(model: AnyModel): AnyModel {
   const { name, summary, init } = model;
   const operations = Object.entries(model.operations).map(([called, { also = [], pure = false, step }]) => {
@@ -76,17 +76,17 @@ function byTheory(): BenchTask[] {
     seed: SEED,
   });
   return [
-    { name: 'reading the file of the next', unit: 'operation', run: () => readHistory(text).history.length / 2 },
-    judging('100,000 operations, every value once', register, register100k, 'ok'),
-    judging('1,000,000 operations, every value once', register, of('register', 1_000_000), 'ok'),
-    judging('queue, 100,000 operations', queue, of('queue', 100_000), 'ok'),
-    judging('stack, 100,000 operations', stack, of('stack', 100_000), 'ok'),
-    judging('100,000 operations on 50 keys, 100 clients', kv, shared, 'ok'),
-    judging('the same by search', searched(kv), shared, 'ok'),
-    judging('texts written and appended, 50 clients', kvText, texts, 'ok'),
-    judging('the same with one violation, explained', kvText, withLateFault(texts, 'value 0;'), 'violation'),
-    judging('a violation beside three hard keys, explained', kvText, besideHardKeys(SEED), 'violation'),
-    judging(
+    { name: 'parsing 100,000 operations', unit: 'operation', run: () => readHistory(text).history.length / 2 },
+    checking('100,000 operations, unique values', register, register100k, 'ok'),
+    checking('1,000,000 operations, unique values', register, of('register', 1_000_000), 'ok'),
+    checking('queue, 100,000 operations', queue, of('queue', 100_000), 'ok'),
+    checking('stack, 100,000 operations', stack, of('stack', 100_000), 'ok'),
+    checking('100,000 operations on 50 keys, 100 clients', kv, shared, 'ok'),
+    checking('the same by search', searched(kv), shared, 'ok'),
+    checking('string writes and appends, 50 clients', kvText, texts, 'ok'),
+    checking('the same with one violation, explained', kvText, withLateFault(texts, 'value 0;'), 'violation'),
+    checking('a violation beside three hard keys, explained', kvText, besideHardKeys(SEED), 'violation'),
+    checking(
       'long appends, 50 clients, one violation, explained',
       kvText,
       withLateFault(appends, 'x 0 0 y'),
@@ -105,14 +105,14 @@ function bySearch(): BenchTask[] {
     seed: SEED,
   });
   return [
-    judging('10,000 operations, 5 values, by search', register, history, 'ok'),
-    judging('the same with a late violation, explained', register, withLateFault(history, 77), 'violation'),
+    checking('10,000 operations, 5 values, by search', register, history, 'ok'),
+    checking('the same with a late violation, explained', register, withLateFault(history, 77), 'violation'),
   ];
 }
 
-/** Judging histories of one register, none of them easy to cut into pieces; and those that theory makes easy. */
+/** Linearizability checking: hard single-register histories, and histories that a specialized monitor decides. */
 export const checkerSuite: BenchSuite = {
   name: 'checker',
-  says: 'linearizability: one register, and what theory makes easy',
+  says: 'linearizability: general search and specialized monitors',
   tasks: () => [task(1_000, 5, 100), task(10_000, 5, 1_000), task(10_000, 20, 10_000), ...bySearch(), ...byTheory()],
 };

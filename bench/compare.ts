@@ -6,9 +6,9 @@ import { spread, type Spread } from './statistics.js';
 import type { Workload, WorkloadName } from './workloads.js';
 
 export interface ComparisonOptions {
-  /** Every round runs every contestant once on every workload, in turn, each in a process of its own. */
+  /** In each round, every contestant runs every workload once, in a fresh process. */
   readonly rounds: number;
-  /** Events of one simulation. */
+  /** The number of events in one simulation. */
   readonly events: number;
   readonly warmMs: number;
   readonly measureMs: number;
@@ -25,9 +25,9 @@ export interface Ratio {
   readonly mode: Mode;
   readonly peer: Peer;
   readonly workload: WorkloadName;
-  /** Our speed as a multiple of the peer's, round by round. */
+  /** Our speed as a multiple of the peer's, computed per round. */
   readonly speed: Spread;
-  /** At least this, where there is a goal. */
+  /** The minimum acceptable ratio, or null if there is no goal. */
   readonly goal: number | null;
   readonly met: boolean | null;
 }
@@ -37,11 +37,14 @@ export interface Row {
   readonly workload: WorkloadName;
   readonly nsPerEvent: Spread;
   readonly processNsPerEvent: Spread;
-  /** One measurement a round. */
+  /** One measurement per round. */
   readonly measurements: readonly Measurement[];
 }
 
-/** Runs the rounds. @throws Error when a contestant does other work than the workload says. */
+/**
+ * Runs all rounds.
+ * @throws Error if a contestant's event count or checksum does not match the workload.
+ */
 export async function compare(runnables: readonly Runnable[], options: ComparisonOptions): Promise<Row[]> {
   const measured = new Map<string, Measurement[]>();
   for (let round = 1; round <= options.rounds; round++) {
@@ -86,19 +89,19 @@ async function runOnce(runnable: Runnable, workload: Workload, options: Comparis
   return measurement;
 }
 
-/** A contestant that does less is faster: all must count the same events and come to the same sums. */
+/** Verifies the event count and checksum, so that a contestant cannot win by doing less work. */
 export function assertSameWork(name: string, measurement: Measurement, workload: Workload, rounds: number): void {
   const expected = { events: workload.eventsOf(rounds), checksum: workload.checksumOf(rounds) };
   if (measurement.events === expected.events && measurement.checksum === expected.checksum) return;
   throw new Error(
-    `${name} did other work in ${workload.name}: ${measurement.events} events with checksum ${measurement.checksum}, ` +
+    `${name} did different work in ${workload.name}: ${measurement.events} events with checksum ${measurement.checksum}, ` +
       `expected ${expected.events} with ${expected.checksum}`,
   );
 }
 
 /**
- * What a simulation has freed stays with its process for the next one. glibc would give it back to the system, and where that
- * is a small virtual machine, getting a page again takes 10 µs, more than all else that is measured here.
+ * Tells glibc to keep freed memory for the next simulation. By default it returns pages to the kernel, and on a small
+ * virtual machine a page fault costs 10 µs, which would dominate the measurement.
  */
 const KEEPS_PAGES = {
   MALLOC_TRIM_THRESHOLD_: String(2 ** 33),
@@ -122,7 +125,7 @@ function output(command: string, args: readonly string[]): Promise<string> {
   });
 }
 
-/** Ratios are taken within a round, where the machine was in the same mood, and then summarised. */
+/** Computes ratios within each round, where machine load is similar, and then summarizes them. */
 export function ratiosOf(rows: readonly Row[]): Ratio[] {
   const ratios: Ratio[] = [];
   for (const mode of ['bare', 'all-in'] as const) {

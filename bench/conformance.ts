@@ -22,7 +22,10 @@ export interface Expectation {
   readonly verdict: 'ok' | 'violation';
 }
 
-/** What a folder's `verdicts.csv` says: `file,verdict`, one file a line below that heading. @throws FormatError */
+/**
+ * Parses `verdicts.csv`: the header `file,verdict`, then one line per file.
+ * @throws FormatError if a line is malformed.
+ */
 export function expectationsFrom(csv: string): Expectation[] {
   const [heading = '', ...lines] = csv.split(/\r?\n/);
   const refuse = (line: number, value: string, expected: string): FormatError =>
@@ -32,7 +35,7 @@ export function expectationsFrom(csv: string): Expectation[] {
       column: 1,
       value,
       expected,
-      hint: 'Such as: log_1.txt,ok',
+      hint: 'For example: log_1.txt,ok',
       file: VERDICTS,
     });
   if (heading !== 'file,verdict') throw refuse(1, heading, 'the heading file,verdict');
@@ -41,7 +44,7 @@ export function expectationsFrom(csv: string): Expectation[] {
     if (line === '') continue;
     const [file = '', verdict, ...more] = line.split(',');
     if (file === '' || more.length > 0 || (verdict !== 'ok' && verdict !== 'violation'))
-      throw refuse(i + 2, line, "a file's name, a comma, and ok or violation");
+      throw refuse(i + 2, line, 'a file name, a comma, and ok or violation');
     rows.push({ file, verdict });
   }
   if (rows.length === 0) throw refuse(2, '', 'at least one file');
@@ -51,15 +54,15 @@ export function expectationsFrom(csv: string): Expectation[] {
 export interface ConformanceRow extends Expectation {
   readonly operations: number;
   readonly ours: Verdict;
-  /** What decided it: a monitor's name, `search` or `frontier`; of the key that took part in the verdict. */
+  /** The method that decided the verdict: a monitor's name, `search` or `frontier`. */
   readonly by: string;
-  /** Confirmed by the separate checker of certificates. */
+  /** True if the independent certificate checker confirmed the verdict. */
   readonly certified: boolean;
-  /** CPU time for the verdict alone, with evidence, and with reading the text. */
+  /** CPU time for the verdict alone, with evidence, and with parsing. */
   readonly checkMs: Spread;
   readonly explainedMs: Spread;
   readonly withReadingMs: Spread;
-  /** Whole processes, start and reading included, each in turn with the other. */
+  /** Whole-process timings, including start-up and parsing. The two checkers run alternately. */
   readonly processes?: { readonly ours: Beside; readonly theirs: Beside };
 }
 
@@ -73,13 +76,13 @@ export interface ConformanceSettings {
   readonly folder: string;
   readonly rounds: number;
   readonly clock: CpuClock;
-  /** Another checker's command, with `{file}` and, if it wants one, `{model}`. */
+  /** The command line of another checker, with the placeholders `{file}` and, optionally, `{model}`. */
   readonly against: string | undefined;
   readonly timeoutMs: number;
   readonly progress: (line: string) => void;
 }
 
-/** Every file of the folder in each round, so that what disturbs the machine for a while disturbs all of them. */
+/** Times every file once per round, so that temporary machine load affects all files equally. */
 export async function conformance(settings: ConformanceSettings): Promise<ConformanceRow[]> {
   const { folder, rounds, progress } = settings;
   const files = expectationsFrom(readFileSync(join(folder, VERDICTS), 'utf8')).map(
@@ -151,7 +154,7 @@ class ConformanceFile {
     };
   }
 
-  /** Logs of etcd are of one register with compare-and-set; the others of a key-value store of texts. */
+  /** etcd logs are checked as a compare-and-set register, and other files as a key-value store of strings. */
   private read() {
     const { format, history } = readHistory(this.text, { file: this.path });
     return { history, model: format === 'etcd-log' ? casRegister : kvText };
@@ -166,7 +169,7 @@ function beside(runs: readonly ProcessRun[]): Beside {
   };
 }
 
-/** Are all verdicts the expected ones, and confirmed? */
+/** True if every verdict is the expected one and is certified. */
 export function conforms(rows: readonly ConformanceRow[]): boolean {
   return rows.every(({ verdict, ours, certified }) => verdict === ours && certified);
 }
@@ -180,7 +183,7 @@ const besideCells = ({ wallMs, peakMb, status }: Beside): string[] => [
   String(status),
 ];
 
-/** A line a file, and their sum. */
+/** Formats one row per file and a total. */
 export function conformanceTable(rows: readonly ConformanceRow[]): string {
   const compared = rows.some(({ processes }) => processes !== undefined);
   const heading = [

@@ -6,11 +6,11 @@ import type { Peer } from './goals.js';
 
 export type ContestantName = Peer | 'ours-bare' | 'ours-all-in';
 
-/** One line of the table: how to run it, or why it cannot be run here. */
+/** A simulator in the comparison. `prepare` returns its command, or the reason why it cannot run here. */
 export interface Contestant {
   readonly name: ContestantName;
   readonly says: string;
-  /** Of the events that the workload has for the others: 1, or less for who is slow. Figures are per event. */
+  /** The fraction of the workload's events to run: less than 1 for slow contestants. Results are per event. */
   readonly share: number;
   prepare(): Readiness;
 }
@@ -36,12 +36,12 @@ function compilerVersion(): string | undefined {
 
 const NO_COMPILER: Readiness = { ready: false, missing: 'g++', install: 'apt-get install g++' };
 
-/** Compiles every time: it takes two seconds, and a binary that is older than its source would measure something else. */
+/** Always recompiles. This takes two seconds and rules out measuring a stale binary. */
 function compile(source: string, libraries: readonly string[], version: string): Readiness {
   mkdirSync(CACHE, { recursive: true });
   const binary = join(CACHE, source.replace(/\.cpp$/, ''));
   const built = run('g++', ['-O2', '-std=c++17', '-o', binary, join(ROOT, 'bench', 'peers', source), ...libraries]);
-  if (!built.ok) throw new Error(`g++ refuses bench/peers/${source}:\n${built.stderr}`);
+  if (!built.ok) throw new Error(`g++ failed to compile bench/peers/${source}:\n${built.stderr}`);
   return { ready: true, command: [binary], version };
 }
 
@@ -54,7 +54,7 @@ function ns3Version(): string | undefined {
 }
 
 function pythonWithSimpy(): { command: string; version: string } | undefined {
-  // Debian's python3-simpy3 belongs to the system's Python, which need not be the first on the path.
+  // Debian's python3-simpy3 is installed for the system Python, which may not be first on the PATH.
   for (const command of [SYSTEM_PYTHON, 'python3']) {
     const { ok, stdout } = run(command, [
       '-c',
@@ -90,7 +90,7 @@ export const CONTESTANTS: readonly Contestant[] = [
     prepare() {
       const ns3 = ns3Version();
       if (ns3 === undefined) return { ready: false, missing: 'ns-3', install: 'apt-get install libns3-dev g++' };
-      // Not what pkg-config says: Debian's file asks for libraries that its package does not depend on.
+      // Do not use pkg-config's flags: Debian's file lists libraries that its package does not depend on.
       return compilerVersion() === undefined
         ? NO_COMPILER
         : compile('ns3-scheduler.cpp', ['-lns3-core'], `ns-3 ${ns3}`);
@@ -120,7 +120,7 @@ export const CONTESTANTS: readonly Contestant[] = [
   },
   {
     name: 'least',
-    says: 'the least of our kind, one loop',
+    says: 'minimal deterministic event loop',
     share: 1,
     prepare: () => nodeScript('peers/least-loop.js'),
   },

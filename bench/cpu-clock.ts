@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Time that one thread has spent on a processor, in nanoseconds. */
+/** Measures the CPU time of one thread, in nanoseconds. */
 export interface CpuClock {
   readonly source: 'schedstat' | 'cpuUsage';
   nowNs(): number;
@@ -10,8 +10,8 @@ const SCHEDSTAT = '/proc/thread-self/schedstat';
 const nap = new Int32Array(new SharedArrayBuffer(4));
 
 /**
- * The kernel books a running thread's time at ticks (up to 4 ms apart) and whenever the thread leaves the processor.
- * Sleeping for a millisecond before the reading makes the figure exact.
+ * The kernel updates a thread's CPU time at scheduler ticks (up to 4 ms apart) and whenever the thread is descheduled.
+ * Sleeping for a millisecond before reading makes the value exact.
  */
 function readSchedstat(): number {
   Atomics.wait(nap, 0, 0, 1);
@@ -20,20 +20,20 @@ function readSchedstat(): number {
 
 function schedstatCounts(): boolean {
   try {
-    // Kernels without CONFIG_SCHED_INFO, and some sandboxes, have the file and write zeros.
+    // Kernels without CONFIG_SCHED_INFO, and some sandboxes, provide the file but report zeros.
     return readSchedstat() > 0;
   } catch {
     return false;
   }
 }
 
-/** The time of the whole process, helper threads (garbage collection, compilation) included. */
+/** The CPU time of the whole process, including helper threads (garbage collection, compilation). */
 export function processCpuNs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) * 1_000;
 }
 
-/** The calling thread's clock; where the system has none, the whole process's, and `source` says so. */
+/** Returns a clock for the calling thread, or for the whole process if the system has no per-thread clock. */
 export function cpuClock(): CpuClock {
   if (schedstatCounts()) return { source: 'schedstat', nowNs: readSchedstat };
   return { source: 'cpuUsage', nowNs: processCpuNs };

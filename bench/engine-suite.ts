@@ -4,10 +4,10 @@ import { WORKLOADS } from './workloads.js';
 
 const EVENTS = 200_000;
 
-/** The workloads of the comparison, without the peers. */
+/** The workloads of the peer comparison, run on splitbrain only. */
 export const engineSuite: BenchSuite = {
   name: 'engine',
-  says: 'the workloads that are compared with peers, direct speed',
+  says: 'the workloads of the peer comparison, in direct mode',
   tasks: () =>
     (['bare', 'all-in'] as const).flatMap((mode) =>
       WORKLOADS.map((workload): BenchTask => ({

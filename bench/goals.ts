@@ -11,12 +11,12 @@ function row(pingPong: number, heartbeat5: number, heartbeat100: number): GoalRo
 }
 
 /**
- * Our speed must be at least this multiple of the peer's: a change that loses a third shows. Only the loop that does the least of
- * our kind sets goals, as it runs on the same compiler and the same memory; against the others the figure is for information.
+ * Our minimum speed as a multiple of the peer's, set so that a slowdown of a third misses the goal. Only the minimal
+ * loop has goals, because it uses the same JIT compiler and allocator. Ratios against other peers are informational.
  */
 export const GOALS: Readonly<Partial<Record<Peer, Readonly<Record<Mode, GoalRow>>>>> = {
   least: { bare: row(0.3, 0.3, 0.5), 'all-in': row(0.15, 0.2, 0.25) },
 };
 
-/** Bytes of memory, at most. */
+/** Upper limits on memory use, in bytes. */
 export const MEMORY_GOALS = { bytesPerNode: 300, bytesPerMessage: 100, totalBytesMax: 500e6 } as const;

@@ -17,7 +17,7 @@ interface Figures {
   readonly peakMb: number;
 }
 
-/** A cluster whose election time-outs are spread in proportion to its size, so that hardly ever two servers stand at once. */
+/** Spreads election timeouts in proportion to the cluster size, so that two servers are rarely candidates together. */
 function calmNodes(nodes: number): GrowthRun {
   const settings = { nodes: String(nodes), until: '2s', 'options.electionTimeoutMsMax': String(nodes * 100) };
   return { says: `${nodes.toLocaleString('en')} nodes`, settings };
@@ -37,12 +37,12 @@ function virtualTime(seconds: number): GrowthRun {
   return { says: `${seconds.toLocaleString('en')} s of virtual time`, settings: { until: `${seconds}s` } };
 }
 
-/** The history is not kept: memory should stay the same. */
+/** Discards the history, so memory use should stay constant. */
 function measured({ says, settings }: GrowthRun): GrowthRun {
   return { says: `${says}, history measured`, settings: { ...settings, history: 'measured' } };
 }
 
-/** A store in shards of three nodes, with slow heartbeats. */
+/** A store with three nodes per shard and slow heartbeats. */
 function shards(nodes: number, days: number): GrowthRun {
   const settings = { nodes: String(nodes), until: `${days}d`, 'clients.count': String(nodes / 3) };
   return {
@@ -52,7 +52,7 @@ function shards(nodes: number, days: number): GrowthRun {
   };
 }
 
-/** From one to the next, something is ten times as much. */
+/** Pairs of runs in which one parameter grows tenfold. */
 const SERIES: readonly (readonly GrowthRun[])[] = [
   [100, 1_000].map(calmNodes),
   [100, 1_000].map(crowdedNodes),
@@ -63,10 +63,10 @@ const SERIES: readonly (readonly GrowthRun[])[] = [
   [shards(99, 10), shards(99, 100)],
 ];
 
-/** Judged, as the command does it, but without a trace. */
+/** Runs and checks a scenario as the command does, but without a trace. */
 function measure({ scenario: name = 'raft/happy-path', settings }: GrowthRun): Figures {
   const scenario = scenarioNamed(name) as Scenario;
-  // Once small, so that the code is compiled.
+  // Warm up the JIT compiler with a small run.
   runScenario(name === 'raft/happy-path' ? withSettings(scenario, { until: '60s' }) : scenario, { seed: '1' });
   const begun = processCpuNs();
   const { result } = runScenario(withSettings(scenario, settings), { seed: '1' });
@@ -74,7 +74,7 @@ function measure({ scenario: name = 'raft/happy-path', settings }: GrowthRun): F
   return { events: result.events, cpuMs, peakMb: process.resourceUsage().maxRSS / 1024 };
 }
 
-/** In a process of its own, so that its memory is its own. */
+/** Measures in a fresh process, so that peak memory reflects this run only. */
 function inFreshProcess(run: GrowthRun): Figures {
   const { says } = run;
   process.stderr.write(`${says}\n`);
@@ -106,7 +106,7 @@ function main(json: boolean): void {
     ...(i % 2 === 0 ? [] : [timesAsMuch(rows[i - 1]!, { events, cpuMs, peakMb })]),
   ]);
   process.stdout.write(
-    `${table([['', 'events', 'CPU time', 'an event', 'memory', 'beside the row before'], ...lines])}\n`,
+    `${table([['', 'events', 'CPU time', 'per event', 'memory', 'relative to previous row'], ...lines])}\n`,
   );
 }
 

@@ -6,7 +6,7 @@ import { LATENCY_US_MAX, LATENCY_US_MIN } from './workloads.js';
 
 const TIMES = 1_000_000;
 
-/** The hold model (Jones 1986): the queue keeps its size, every event that pops pushes one. */
+/** The hold model (Jones 1986): each pop is followed by a push, so the queue size stays constant. */
 function hold(size: number): number {
   const queue = new EventQueue();
   const choices = new Choices('bench');
@@ -25,22 +25,23 @@ function draws(): number {
   const stream = choices.stream('net.latency', 'n1>n2 Ping', 0);
   let sum = 0;
   for (let i = 0; i < TIMES; i++) sum += choices.draw(stream);
-  // The mean of a million uniform draws is within 1 % of a half, unless draw is broken.
-  if (Math.abs(sum / TIMES - 0.5) > 0.005) throw new Error(`draws have the mean ${sum / TIMES}`);
+  // Sanity check: the mean of a million uniform draws is within 1% of 0.5.
+  if (Math.abs(sum / TIMES - 0.5) > 0.005) throw new Error(`expected a mean of 0.5, got ${sum / TIMES}`);
   return TIMES;
 }
 
 function digestWords(): number {
   const digest = new Digest();
   for (let i = 0; i < TIMES; i++) digest.word(i);
-  if (digest.toString() === new Digest().toString()) throw new Error('a million words left the digest as it was');
+  if (digest.toString() === new Digest().toString())
+    throw new Error('hashing a million words did not change the digest');
   return TIMES;
 }
 
-/** What the engine pays for at every event, alone. */
+/** Microbenchmarks of the operations that the engine performs for every event. */
 export const kernelSuite: BenchSuite = {
   name: 'kernel',
-  says: 'the parts that every event goes through',
+  says: 'per-event operations of the kernel',
   tasks: () => [
     { name: 'queue, 10 pending, a draw each', unit: 'event', run: () => hold(10) },
     { name: 'queue, 10,000 pending, a draw each', unit: 'event', run: () => hold(10_000) },

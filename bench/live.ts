@@ -3,19 +3,19 @@ import { scenarioNamed, simulationConfig, type Scenario } from '../scenarios/ind
 import { cpuClock } from './cpu-clock.js';
 import { table } from './report.js';
 
-/** How long a live run takes to go to any of its places, and what it costs to be live. */
+/** Seek latency and overhead of a live run. */
 interface LiveFigures {
   readonly events: number;
-  /** Time of the whole run, as a multiple of the same run that is not live. */
+  /** The duration of the live run as a multiple of the same run without live mode. */
   readonly factor: number;
   readonly seekMs: { readonly median: number; readonly p95: number; readonly max: number };
-  /** To keep the state of one node, and to look at everything that is pending, in microseconds. */
+  /** Microseconds to keep a snapshot of one node, and to list all pending events. */
   readonly keepNodeUs: number;
   readonly lookUs: number;
   readonly goalP95Ms: number;
 }
 
-/** Virtual time of `raft/leader-crash` that has about 10,000 and about 1,000,000 events, and the goal for each. */
+/** Durations at which `raft/leader-crash` has about 10,000 and about 1,000,000 events, with the goal for each. */
 const RUNS = [
   { until: seconds(11), goalP95Ms: 5 },
   { until: seconds(1_550), goalP95Ms: 50 },
@@ -83,8 +83,8 @@ if (json) {
   const lines = rows.map(({ events, factor, seekMs, keepNodeUs, lookUs, goalP95Ms }) => [
     `${events.toLocaleString('en')} events`,
     `live ${factor.toFixed(1)} × the time`,
-    `to any place: median ${seekMs.median.toFixed(1)} ms, p95 ${seekMs.p95.toFixed(1)} ms ${seekMs.p95 <= goalP95Ms ? '✓' : '✗'} ≤ ${goalP95Ms}, most ${seekMs.max.toFixed(1)} ms`,
-    `keep a node ${keepNodeUs.toFixed(2)} µs, list what is pending ${lookUs.toFixed(0)} µs`,
+    `seek: median ${seekMs.median.toFixed(1)} ms, p95 ${seekMs.p95.toFixed(1)} ms ${seekMs.p95 <= goalP95Ms ? '✓' : '✗'} ≤ ${goalP95Ms}, max ${seekMs.max.toFixed(1)} ms`,
+    `node snapshot ${keepNodeUs.toFixed(2)} µs, list pending events ${lookUs.toFixed(0)} µs`,
   ]);
   process.stdout.write(`${table(lines)}\n`);
 }

@@ -1,29 +1,29 @@
 import { cpuClock, processCpuNs } from './cpu-clock.js';
 import { workloadNamed, type Workload } from './workloads.js';
 
-/** What one process reports about one workload: one line of JSON on its stdout. */
+/** The result of one workload, which a contestant prints as one line of JSON on stdout. */
 export interface Measurement {
   readonly contestant: string;
   readonly workload: string;
-  /** Events of one simulation. */
+  /** The number of events in one simulation. */
   readonly events: number;
-  /** Whole simulations that were measured. */
+  /** The number of simulations measured. */
   readonly simulations: number;
   readonly checksum: number;
   /** The measuring thread's CPU time. */
   readonly nsPerEvent: number;
-  /** The whole process's CPU time: what garbage collection and compilation cost on helper threads shows here. */
+  /** The CPU time of the whole process, which includes garbage collection and compilation on helper threads. */
   readonly processNsPerEvent: number;
   readonly clock: string;
 }
 
-/** Runs one whole simulation, from nothing to the last event. */
+/** Builds one simulation and runs it to the last event. */
 export type Simulate = (workload: Workload, rounds: number) => { readonly events: number; readonly checksum: number };
 
 /**
- * The main program of a contestant in Node: `<workload> <events> <warmMs> <measureMs>`. Whole simulations run back to
- * back, first until `warmMs` of CPU time have gone by (so that the JIT has settled), then, measured, until `measureMs`
- * have. Building the simulation is measured too.
+ * The entry point of a Node contestant, with the arguments `<workload> <events> <warmMs> <measureMs>`. It runs
+ * simulations back to back for `warmMs` of CPU time to warm up the JIT compiler, then measures for `measureMs`. The
+ * measurement includes building each simulation.
  */
 export function contestantMain(contestant: string, simulate: Simulate, argv: readonly string[]): void {
   const [name = '', events = '', warmMs = '', measureMs = ''] = argv;

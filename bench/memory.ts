@@ -6,13 +6,13 @@ import { crowd, flood } from './ours/crowd.js';
 import { table } from './report.js';
 import { LATENCY_US_MIN } from './workloads.js';
 
-/** What a fresh process found. */
+/** Memory use, measured in a fresh process. */
 interface MemoryUse {
   readonly subject: string;
   readonly count: number;
-  /** Heap and buffers that are still reachable, per one. */
+  /** Reachable heap and buffer bytes per item. */
   readonly bytesEach: number;
-  /** The most that the process ever had of the machine's memory, Node itself (some 45 MB) included. */
+  /** The peak resident set size, including about 45 MB for Node itself. */
   readonly peakBytes: number;
 }
 
@@ -46,7 +46,7 @@ const SUBJECTS: readonly Subject[] = [
   },
 ];
 
-/** Reachable heap, and buffers outside it. */
+/** Returns the size of the reachable heap plus external buffers. */
 function reachableBytes(collect: NodeJS.GCFunction): number {
   void collect();
   void collect();
@@ -60,18 +60,18 @@ function simulationOf(subject: Subject, nodes: number): Simulation {
     nodes,
     ...(subject.options === undefined ? {} : { options: subject.options }),
     seed: 'bench',
-    // Before the first timer is due and the first message arrives: all of them wait.
+    // Stop before the first timer fires or message arrives, so that all of them are pending.
     until: LATENCY_US_MIN - 1,
     digest: 'header',
     trace: 'off',
   });
 }
 
-/** Runs in a process of its own, with `--expose-gc`. */
+/** Runs in a child process started with `--expose-gc`. */
 function measureSubject(subject: Subject): MemoryUse {
   const { gc } = globalThis;
-  if (gc === undefined) throw new Error('the memory of a subject is measured in a process with --expose-gc');
-  // A small one first: compiled code and what is made once are none of a node's or a message's.
+  if (gc === undefined) throw new Error('measuring memory requires --expose-gc');
+  // Run a small simulation first, so that compiled code and one-time allocations are not counted.
   simulationOf(subject, 10).run();
   const before = reachableBytes(gc);
   const simulation = simulationOf(subject, subject.nodes);
@@ -82,7 +82,7 @@ function measureSubject(subject: Subject): MemoryUse {
     throw new Error(`${subject.name}: ${result.ending} after ${steps} steps, ${sent} sent, ${delivered} delivered`);
   }
   if (subject.protocol === flood && sent !== subject.count) throw new Error(`${sent} messages are in flight`);
-  // Used after the measurement, so that it was reachable in it.
+  // Use the simulation here, so that it stays reachable during the measurement.
   if (simulation.events === 0) throw new Error('nothing happened');
   return {
     subject: subject.name,

@@ -1,28 +1,28 @@
 import type { Value } from '../engine/history.js';
 
-/** What a client of an object asks next, drawn with what the generator gives. */
+/** The inputs for generating a client's next operation. */
 export interface Asking {
   readonly client: number;
-  /** How many operations were begun before, in the whole history. */
+  /** The number of operations invoked so far in the history. */
   readonly started: number;
-  /** A whole number from 0, below this one. */
+  /** Returns a random integer in [0, below). */
   readonly draw: (below: number) => number;
-  /** A value to write: one that nobody has written, or one of a few, as the history is to have it. */
+  /** Returns a value to write: unique or from a small set, depending on the history's options. */
   readonly fresh: () => number;
 }
 
-/** An object that does one operation after the other, as it should. */
+/** A correct sequential implementation of an object. */
 export interface Behaviour {
-  /** As `splitbrain check --model` names it. */
+  /** The model's name, as given to `splitbrain check --model`. */
   readonly model: string;
-  /** A new object: what clients ask of it, and what it answers. */
+  /** Creates an instance: `ask` generates an operation and `answer` executes it. */
   start(): {
     ask(asking: Asking): readonly [f: string, input: Value];
     answer(f: string, input: Value): Value;
   };
 }
 
-/** One operation that leaves something, and one that asks, each half of the time. */
+/** Generates an update or a query with equal probability. */
 function twoSided(
   update: string,
   ask: string,
@@ -86,7 +86,7 @@ const append: Behaviour = {
   },
 };
 
-/** A text that is written over now and then. */
+/** A string that is appended to and occasionally overwritten. */
 const text: Behaviour = {
   model: 'kv-text',
   start() {
@@ -113,7 +113,7 @@ const counter: Behaviour = {
   },
 };
 
-/** Each value is added, removed, and asked for in between. */
+/** Each value is added and later removed, with membership queries in between. */
 const set: Behaviour = {
   model: 'set',
   start() {
@@ -166,7 +166,7 @@ const lease: Behaviour = {
     return {
       ask({ draw, fresh }) {
         const f = (['acquire', 'write', 'read'] as const)[draw(3)]!;
-        // Now and then a token that is out of date.
+        // Occasionally use a stale token.
         return [f, f === 'write' ? [Math.max(0, given - draw(3)), fresh()] : null];
       },
       answer(f, input) {

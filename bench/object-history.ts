@@ -5,11 +5,11 @@ import { BEHAVIOURS, type Behaviour, type ObjectName } from './object-behaviours
 export interface ObjectHistoryOptions {
   readonly object: ObjectName;
   readonly operations: number;
-  /** Clients, each with one operation open at a time. */
+  /** The number of clients. Each has at most one operation in progress. */
   readonly clients: number;
-  /** Keys, each an object of its own; 0: one object without a key. */
+  /** The number of keys, each an independent object; 0 for a single object without a key. */
   readonly keys: number;
-  /** How many values there are to write; 0: each once. */
+  /** The number of distinct values to write; 0 makes every value unique. */
   readonly values: number;
   readonly seed: string;
 }
@@ -23,7 +23,9 @@ interface Running {
   output: Value;
 }
 
-/** A history that is linearizable by construction: every operation takes effect at one moment between its call and its return. */
+/**
+ * Generates a history that is linearizable by construction: each operation takes effect between its call and return.
+ */
 export function objectHistory(options: ObjectHistoryOptions): HistoryEvent[] {
   const choices = new Choices(options.seed);
   const stream = choices.stream('bench.objects', '', 0);
@@ -71,7 +73,7 @@ export function objectHistory(options: ObjectHistoryOptions): HistoryEvent[] {
   return history;
 }
 
-/** The history with one answer changed, late in it: a register's read, to a value that it does not have there. */
+/** Replaces the result of one read near the end of the history with a wrong value. */
 export function withLateFault(history: readonly HistoryEvent[], wrong: Value): HistoryEvent[] {
   const at = history.findLastIndex(
     (event, i) => i < 0.98 * history.length && event.type === 'ok' && event.f === 'read' && event.value !== wrong,
@@ -79,7 +81,9 @@ export function withLateFault(history: readonly HistoryEvent[], wrong: Value): H
   return history.map((event, i) => (i === at ? { ...event, value: wrong } : event));
 }
 
-/** Three keys that 50 clients write and append few texts to, which a search does not settle; and one that has lost a write. */
+/**
+ * Generates three keys that are too hard for the search (50 clients, few distinct strings) and one with a lost write.
+ */
 export function besideHardKeys(seed: string): HistoryEvent[] {
   const hard = objectHistory({ object: 'text', operations: 600, clients: 50, keys: 3, values: 12, seed });
   const steps = [

@@ -7,11 +7,11 @@ import { chromium, type Browser, type Page } from 'playwright-core';
 import { ROOT } from './contestants.js';
 import { table } from './report.js';
 
-/** How much script a frame takes in the page of a long run, by the clock of the page's own thread. */
+/** Measures the visualizer's script time per frame for long runs, as CPU time of the browser's main thread. */
 
 const CHROMIUM = process.env['CHROMIUM_PATH'] ?? '/usr/bin/chromium';
 const FRAMES = 100;
-/** Of script, in 95 of 100 frames. */
+/** The goal for the 95th percentile of script time per frame. */
 const GOAL_MS = 16;
 
 const RUNS = [
@@ -23,7 +23,7 @@ const RUNS = [
 const frame = (page: Page): Promise<void> =>
   page.evaluate(() => new Promise<void>((done) => requestAnimationFrame(() => requestAnimationFrame(() => done()))));
 
-/** Milliseconds of script in each frame that follows an action, ascending. */
+/** Returns the script time of the frame after each action, in milliseconds and in ascending order. */
 async function scriptMs(page: Page, action: (index: number) => Promise<void>): Promise<number[]> {
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('Performance.enable', { timeDomain: 'threadTicks' });
@@ -72,7 +72,7 @@ async function measure(browser: Browser, file: string): Promise<string[]> {
 }
 
 if (!existsSync(CHROMIUM)) {
-  process.stderr.write(`no browser at ${CHROMIUM}: name one in CHROMIUM_PATH\n`);
+  process.stderr.write(`no browser at ${CHROMIUM}: set CHROMIUM_PATH`);
   process.exit(2);
 }
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'));
@@ -84,8 +84,8 @@ try {
     const set = settings.flatMap((setting) => ['--set', setting]);
     const words = [join(ROOT, 'bin/splitbrain.js'), 'run', 'raft/happy-path', ...set, '--html', file];
     const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
-    // 500 nodes have no leader after one second, so that their run ends with 1. The page draws it as well as any other.
-    if (status !== 0 && status !== 1) throw new Error(`the run of ${says} ends with ${status}: ${stderr}`);
+    // With 500 nodes there is no leader after one second, so the run exits with status 1. It can still be displayed.
+    if (status !== 0 && status !== 1) throw new Error(`the run with ${says} exited with status ${status}: ${stderr}`);
     rows.push([says, `${(statSync(file).size / 1e6).toFixed(1)} MB`, ...(await measure(browser, file))]);
   }
   process.stdout.write(`${table(rows)}\n`);

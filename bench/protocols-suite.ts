@@ -11,11 +11,11 @@ import type { BenchSuite, BenchTask } from './suites.js';
 import { absorb, LATENCY_US_MAX, LATENCY_US_MIN } from './workloads.js';
 
 const EVENTS_MIN = 20_000;
-/** With which every scenario of the catalogue goes as it says. */
+/** Every catalogue scenario has its expected outcome with this seed. */
 const SEED = '1';
-/** More than this for an event, as a multiple of ping-pong's, wants a reason. */
+/** A protocol is flagged if an event costs more than this multiple of a ping-pong event. */
 const RATIO_MAX = 3;
-/** What the engine counts for one number in a list. */
+/** The size that the engine assigns to one number in a list. */
 const BYTES_OF_NUMBER = 9;
 
 interface Volley {
@@ -24,7 +24,6 @@ interface Volley {
   messages: { Ping: { counter: number; numbers: readonly number[] } };
 }
 
-/** A message of any size bounces between two nodes. */
 const volley = defineProtocol<Volley>({
   name: 'bench-volley',
   source: 'bench/README.md',
@@ -49,23 +48,23 @@ function finished(name: string, result: RunResult): RunResult {
   return result;
 }
 
-/** The usual workload: the first scenario in the catalogue that goes well. */
+/** Returns the protocol's first catalogue scenario that is expected to pass. */
 export function usualScenario(protocol: AnyProtocol): Scenario {
   for (const entry of catalogue) {
     if (entry.kind !== 'scenario' || entry.protocol !== protocol) continue;
     if (entry.expects === undefined || entry.expects === 'ok') return entry;
   }
-  throw new Error(`${protocol.name} has no scenario that goes well`);
+  throw new Error(`${protocol.name} has no scenario that is expected to pass`);
 }
 
-/** The workload for so many times as long: what goes on and on then has so many times as many events. */
+/** Multiplies the duration of a workload by `times`. */
 function prolonged(config: SimulationConfig, times: number): SimulationConfig {
   const { clients, until } = config;
   const stop = clients?.stop === undefined ? {} : { stop: clients.stop * times };
   return { ...config, until: until * times, ...(clients === undefined ? {} : { clients: { ...clients, ...stop } }) };
 }
 
-/** The usual workload of a protocol, long enough that beginnings do not show, where it goes on for long. */
+/** Returns the protocol's usual workload, extended if possible so that start-up effects are negligible. */
 function workloadOf(
   scenario: Scenario,
   eventsMin: number,
@@ -76,11 +75,11 @@ function workloadOf(
   if (times < 2) return { config, once };
   const long = prolonged(config, times);
   const all = finished(scenario.name, new Simulation(long).run());
-  // An election is over when it is over.
+  // Some workloads, such as a single election, do not grow with more time.
   return all.events < 2 * once.events ? { config, once } : { config: long, once: all };
 }
 
-/** Simulations are built before the clock starts: most of them would cost more than what happens in a short one. */
+/** Builds the simulations before timing starts, because for short runs construction would dominate. */
 function task(name: string, config: SimulationConfig, runs: number, beside: Partial<BenchTask> = {}): BenchTask {
   let built: Simulation[] = [];
   return {
@@ -107,7 +106,7 @@ function tasksOf(protocol: AnyProtocol, eventsMin: number): BenchTask[] {
   const bytes = Math.round(statistics.bytes / statistics.sent);
   const numbers = Math.max(0, Math.round(bytes / BYTES_OF_NUMBER) - 2);
   const yardstick = `${protocol.name}: ping-pong of ${bytes} bytes`;
-  // As many events a simulation: a message is sent, and arrives.
+  // Match the number of events. Each message causes two: the send and the delivery.
   const rounds = Math.ceil(events / 2);
   const beside = {
     beside: { task: yardstick, ratioMax: RATIO_MAX },
@@ -128,11 +127,11 @@ function tasksOf(protocol: AnyProtocol, eventsMin: number): BenchTask[] {
   ];
 }
 
-/** @param eventsMin how many events are timed at once, at least. */
+/** @param eventsMin the minimum number of events per timed sample. */
 export function protocolsSuiteOf(eventsMin: number): BenchSuite {
   return {
     name: 'protocols',
-    says: 'every protocol in the first scenario that goes well, direct speed, without and with invariants; beside ping-pong of its mean message',
+    says: "each protocol's first passing scenario in direct mode, without and with invariants, relative to a ping-pong with its mean message size",
     tasks: () => protocols.flatMap((protocol) => tasksOf(protocol, eventsMin)),
   };
 }

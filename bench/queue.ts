@@ -1,9 +1,9 @@
 /*
- * Micro benchmark of the event queue, in the hold model (Jones 1986): pop, then push at the popped time plus a random
- * delay, with n events always pending. One operation is one such pair. A binary heap ordered by (time, number of the
- * push) runs beside it, as the yardstick.
+ * Microbenchmark of the event queue in the hold model (Jones 1986): pop an event, then push one at the popped time plus
+ * a random delay, so that n events are always pending. One operation is one such pair. The baseline is a binary heap
+ * ordered by time and insertion order.
  *
- *   node bench/queue.ts [--json]        (Node 22.18 and later; before, through jiti)
+ *   node bench/queue.ts [--json]        (Node 22.18 or later; use jiti on older versions)
  */
 import { EventQueue } from '../engine/kernel/queue.js';
 
@@ -26,7 +26,7 @@ class BinaryHeap implements Queue {
     let i = this.times.length;
     while (i > 0) {
       const parent = (i - 1) >> 1;
-      if (this.times[parent]! <= time) break; // an equal one was pushed before
+      if (this.times[parent]! <= time) break; // on a tie, the earlier push comes first
       this.set(i, this.times[parent]!, this.sequences[parent]!, this.items[parent]!);
       i = parent;
     }
@@ -70,7 +70,7 @@ class BinaryHeap implements Queue {
 const DELAYS = 1 << 16;
 const MEAN_US = 10_000;
 
-/** Delays drawn beforehand, so that only the queue is measured. */
+/** Delay distributions. Delays are precomputed, so that only the queue is measured. */
 const PATTERNS: Readonly<Record<string, (u: number, i: number) => number>> = {
   exponential: (u) => Math.round(-MEAN_US * Math.log(1 - u)),
   'uniform 1-10 ms': (u) => Math.round(1_000 + u * 9_000),
@@ -87,7 +87,7 @@ function delays(pattern: (u: number, i: number) => number): Float64Array {
   });
 }
 
-/** @returns millions of pairs a second, the best of five. */
+/** Returns millions of pop-push pairs per second, the best of five rounds. */
 function hold(make: () => Queue, pending: number, table: Float64Array): number {
   const queue = make();
   let next = 0;
@@ -105,7 +105,7 @@ function hold(make: () => Queue, pending: number, table: Float64Array): number {
   return best;
 }
 
-/** @returns the longest single operation, in ms, while `pending` are pushed, held for as many pairs, and popped. */
+/** Returns the longest single operation, in ms, while the queue is filled, held at size `pending` and drained. */
 function longestStall(pending: number): number {
   const queue = new EventQueue();
   const table = delays(PATTERNS['exponential']!);
@@ -142,9 +142,9 @@ for (const [name, pattern] of Object.entries(PATTERNS)) {
 const stallMs = longestStall(1_000_000);
 
 if (process.argv.includes('--json')) {
-  console.log(JSON.stringify({ unit: 'million pop+push pairs a second', rows, stallMs }));
+  console.log(JSON.stringify({ unit: 'million pop+push pairs per second', rows, stallMs }));
 } else {
-  console.log('million pop+push pairs a second        queue    binary heap');
+  console.log('million pop+push pairs per second      queue    binary heap');
   for (const { pattern, pending, eventQueue, binaryHeap } of rows) {
     console.log(
       `${pattern.padEnd(22)}${String(pending).padStart(9)}${eventQueue.toFixed(1).padStart(13)}${binaryHeap.toFixed(1).padStart(15)}`,

@@ -21,7 +21,7 @@ type Load = Pick<SimulationConfig, 'clients' | 'speed' | 'trace' | 'options'>;
 
 const RECORDED: Load = { speed: 'recorded', trace: 'states' };
 
-/** Raft whose nodes begin with so many entries, as if they had run for long. */
+/** Raft with `entries` log entries preloaded on every node, as after a long run. */
 function withLog(entries: number): AnyProtocol {
   return {
     ...raft,
@@ -53,10 +53,10 @@ function task(name: string, seconds: number, load: Load, protocol: AnyProtocol =
   };
 }
 
-/** A real protocol with its invariants, histories and the digest of every content: what a campaign runs all day. */
+/** A real protocol with invariants, a history and the full digest: the typical load of a campaign. */
 export const raftSuite: BenchSuite = {
   name: 'raft',
-  says: 'five Raft nodes with all invariants; 100 operations a second or none',
+  says: 'five Raft nodes with all invariants, idle or at 100 operations per second',
   tasks: () => [
     task('direct, idle', 100, {}),
     task('direct, 100 operations/s', 50, { clients: HUNDRED_PER_SECOND }),

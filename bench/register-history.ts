@@ -3,9 +3,9 @@ import type { HistoryEvent } from '../engine/history.js';
 
 export interface RegisterHistoryOptions {
   readonly operations: number;
-  /** Clients, each with one operation open at a time. */
+  /** The number of clients. Each has at most one operation in progress. */
   readonly clients: number;
-  /** An operation in this many never hears back (`info`), and its client goes on as another process. */
+  /** One in this many operations has an unknown outcome (`info`). Its client then continues as a new process. */
   readonly unknownEvery: number;
   readonly seed: string;
 }
@@ -17,8 +17,8 @@ interface Step {
 }
 
 /**
- * A history of reads and writes of one register that is linearizable by construction: every operation takes effect at
- * an instant drawn between its begin and its end.
+ * Generates a read/write register history that is linearizable by construction: each operation takes effect at a random
+ * instant between its call and return.
  */
 export function registerHistory(options: RegisterHistoryOptions): HistoryEvent[] {
   const choices = new Choices(options.seed);

@@ -7,7 +7,7 @@ function spreadText({ median, min, max }: Spread, digits: number): string {
   return `${median.toFixed(digits)} (${min.toFixed(digits)}–${max.toFixed(digits)})`;
 }
 
-/** Columns as wide as their widest cell, the first one flush left. */
+/** Formats a table with the first column left-aligned and the others right-aligned. */
 export function table(rows: readonly (readonly string[])[]): string {
   const widths: number[] = [];
   for (const row of rows) row.forEach((cell, column) => (widths[column] = Math.max(widths[column] ?? 0, cell.length)));
@@ -21,7 +21,7 @@ export function table(rows: readonly (readonly string[])[]): string {
     .join('\n');
 }
 
-/** CPU time per event, one line a contestant; and how much more the whole process took. */
+/** Formats the CPU time per event of each contestant, and the extra time used by helper threads. */
 export function timesTable(
   contestants: readonly Contestant[],
   workloads: readonly Workload[],
@@ -41,7 +41,7 @@ export function timesTable(
   return table(lines);
 }
 
-/** Our speed as a multiple of each peer's, and beside it the goal, where there is one. */
+/** Formats our speed as a multiple of each peer's, with the goal if there is one. */
 export function ratiosTable(workloads: readonly Workload[], ratios: readonly Ratio[]): string {
   const lines = [['', ...workloads.map((workload) => workload.name)]];
   for (const key of new Set(ratios.map((ratio) => `${ratio.mode} ÷ ${ratio.peer}`))) {

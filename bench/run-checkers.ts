@@ -13,26 +13,26 @@ import { spread, type Spread } from './statistics.js';
 import { filledCommand, timeProcess, type ProcessRun } from './timed-process.js';
 
 const USAGE = `usage: npm run bench:checkers -- [options]
-  --conformance DIR   instead: judge the files that DIR/verdicts.csv names (file,verdict); ends with 1 where one differs
-  --scaling           instead: how each monitor's time grows with the history
+  --conformance DIR   check the files listed in DIR/verdicts.csv (file,verdict); exit with 1 if a verdict differs
+  --scaling           measure how each monitor's time grows with the history length
   --operations N      the longest history of --scaling (1000000; all monitors but the register's end at 300000)
-  --against COMMAND   another checker, with {file} and, if it wants one, {model}; timed in turn with ours
+  --against COMMAND   another checker, with {file} and optionally {model}; timed alternately with ours
   --format NAME       how histories are written for it: jsonl, jepsen, etcd-log or porcupine-kv (jsonl)
   --rounds N          rounds, each checker once in each (5; --conformance and --scaling: 7)
-  --timeout-s N       who takes longer is ended (120)
-  --out FOLDER        where the histories are written, to be kept (node_modules/.cache/bench/histories)
+  --timeout-s N       kill a checker after this many seconds (120)
+  --out FOLDER        folder for the generated histories (node_modules/.cache/bench/histories)
   --json              one JSON value on stdout, progress on stderr`;
 
 const SEED = 'bench';
 
 interface Case {
   readonly name: string;
-  /** As `splitbrain check --model` names it. */
+  /** The model's name, as given to `splitbrain check --model`. */
   readonly model: string;
   readonly history: readonly HistoryEvent[];
 }
 
-/** From a seed, so that everybody has the same files. */
+/** Generates the histories from a fixed seed, so that results are comparable between machines. */
 function cases(): Case[] {
   const register = { object: 'register', clients: 10, keys: 0, seed: SEED } as const;
   const searched = objectHistory({ ...register, operations: 10_000, values: 5 });
@@ -86,7 +86,7 @@ interface Settings {
   readonly json: boolean;
 }
 
-/** The history as a file of a format, undefined where the format cannot hold it: a log of one register has no keys. */
+/** Writes the history to a file and returns its path, or undefined if the format cannot represent the history. */
 function written({ name, history }: Case, format: string, folder: string): string | undefined {
   let text: string;
   try {
@@ -145,16 +145,17 @@ function settingsFrom(argv: readonly string[]): Settings | 'help' {
   });
   if (values.help) return 'help';
   const instead = values.conformance !== undefined || values.scaling;
-  if (values.conformance !== undefined && values.scaling) throw new Error('--conformance and --scaling: one at a time');
+  if (values.conformance !== undefined && values.scaling)
+    throw new Error('--conformance and --scaling cannot be used together');
   const [rounds, timeoutS] = [Number(values.rounds ?? (instead ? 7 : 5)), Number(values['timeout-s'])];
   const operations = Number(values.operations);
   if (!Number.isInteger(operations) || operations < 1_000)
-    throw new Error(`--operations takes a whole number from 1000, not '${values.operations}'`);
+    throw new Error(`--operations expects an integer of at least 1000, got '${values.operations}'`);
   if (!Number.isInteger(rounds) || rounds < 1)
-    throw new Error(`--rounds takes a whole number from 1, not '${values.rounds}'`);
-  if (!(timeoutS > 0)) throw new Error(`--timeout-s takes a number above 0, not '${values['timeout-s']}'`);
+    throw new Error(`--rounds expects an integer of at least 1, got '${values.rounds}'`);
+  if (!(timeoutS > 0)) throw new Error(`--timeout-s expects a number above 0, got '${values['timeout-s']}'`);
   if (!Object.hasOwn(WRITERS, values.format))
-    throw new Error(`no format is named '${values.format}': there are ${Object.keys(WRITERS).join(', ')}`);
+    throw new Error(`unknown format '${values.format}': expected one of ${Object.keys(WRITERS).join(', ')}`);
   const { conformance, scaling, against, format, out, json } = values;
   return { conformance, scaling, operations, against, format, rounds, timeoutMs: timeoutS * 1_000, out, json };
 }
@@ -176,7 +177,7 @@ async function main(settings: Settings): Promise<void> {
     String(row.status),
   ]);
   process.stdout.write(
-    `\nWhole processes, start and reading included; the histories are in ${settings.out}\n${table([['', 'wall ms', 'peak MB', 'exit'], ...cells])}\n`,
+    `\nWhole processes, including start-up and parsing. The histories are in ${settings.out}\n${table([['', 'wall ms', 'peak MB', 'exit'], ...cells])}\n`,
   );
 }
 
@@ -205,7 +206,7 @@ else {
   try {
     await main(settings);
   } catch (error) {
-    // What was given cannot be read, or there is no such folder, file or command.
+    // Report malformed input and missing files or commands without a stack trace.
     if (!(error instanceof FormatError || (error instanceof Error && 'syscall' in error))) throw error;
     process.stderr.write(`${error.message}\n`);
     process.exitCode = 2;

@@ -25,14 +25,15 @@ interface Settings {
 
 function positive(name: string, text: string): number {
   const value = Number(text);
-  if (!Number.isInteger(value) || value < 1) throw new Error(`--${name} takes a whole number from 1, not '${text}'`);
+  if (!Number.isInteger(value) || value < 1)
+    throw new Error(`--${name} expects an integer of at least 1, got '${text}'`);
   return value;
 }
 
 function contestantNamed(name: string): Contestant {
   const found = CONTESTANTS.find((contestant) => contestant.name === name);
   if (found !== undefined) return found;
-  throw new Error(`no contestant is named '${name}': there are ${CONTESTANTS.map((each) => each.name).join(', ')}`);
+  throw new Error(`unknown contestant '${name}': expected one of ${CONTESTANTS.map((each) => each.name).join(', ')}`);
 }
 
 function settingsFrom(argv: readonly string[]): Settings | 'help' {
@@ -68,7 +69,9 @@ async function main(settings: Settings): Promise<void> {
   for (const contestant of settings.contestants) {
     const state = contestant.prepare();
     readiness.set(contestant, state);
-    progress(state.ready ? `${contestant.name}: ${state.version}` : `${contestant.name}: not here. ${state.install}`);
+    progress(
+      state.ready ? `${contestant.name}: ${state.version}` : `${contestant.name}: not installed. ${state.install}`,
+    );
   }
   const runnables = [...readiness].flatMap(([contestant, state]): Runnable[] =>
     state.ready ? [{ contestant, readiness: state }] : [],
@@ -90,14 +93,14 @@ async function main(settings: Settings): Promise<void> {
   if (ratios.length > 0) {
     lines.push(
       '',
-      'Our speed as a multiple of theirs, per round; beside it the goal, where there is one',
+      'Our speed as a multiple of theirs, per round, with the goal if there is one',
       ratiosTable(settings.workloads, ratios),
     );
   }
   if (clock === 'cpuUsage')
-    lines.push('', 'This system has no schedstat: times are of whole processes, helper threads included.');
+    lines.push('', 'This system has no schedstat, so times cover the whole process, including helper threads.');
   for (const [contestant, state] of readiness) {
-    if (!state.ready) lines.push('', `${contestant.says}: missing ${state.missing}. To have it: ${state.install}`);
+    if (!state.ready) lines.push('', `${contestant.says}: missing ${state.missing}. To install it: ${state.install}`);
   }
   process.stdout.write(`${lines.join('\n')}\n`);
 }

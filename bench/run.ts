@@ -10,10 +10,10 @@ const USAGE = `usage: npm run bench -- [options]
   --time-ms N    CPU time for each task, at least (500)
   --json         one JSON value on stdout, progress on stderr`;
 
-/** Fewer runs than this make no median. */
+/** The minimum number of runs for a meaningful median. */
 const RUNS_MIN = 7;
 
-/** What is said of a task in more columns, where it says more. */
+/** Returns the extra columns for a task that is compared with a baseline task. */
 function besideColumns({ virtualSecondsPerSecond, beside }: TaskResult): string[] {
   if (virtualSecondsPerSecond === undefined || beside === undefined) return [];
   const flag = beside.ratio > beside.ratioMax ? `✗ above ${beside.ratioMax}×` : '✓';
@@ -27,7 +27,7 @@ function suitesNamed(names: readonly string[] | undefined): readonly BenchSuite[
   if (names === undefined) return SUITES;
   return names.map((name) => {
     const found = SUITES.find((suite) => suite.name === name);
-    if (found === undefined) throw new Error(`no suite is named '${name}'`);
+    if (found === undefined) throw new Error(`unknown suite '${name}'`);
     return found;
   });
 }
@@ -41,7 +41,7 @@ function settings(): { suites: readonly BenchSuite[]; timeMs: number; json: bool
     },
   });
   const timeMs = Number(values['time-ms']);
-  if (!(timeMs > 0)) throw new Error(`--time-ms takes a number above 0, not '${values['time-ms']}'`);
+  if (!(timeMs > 0)) throw new Error(`--time-ms expects a number above 0, got '${values['time-ms']}'`);
   return { suites: suitesNamed(values.suite), timeMs, json: values.json };
 }
 

@@ -8,7 +8,7 @@ import { spread, type Spread } from './statistics.js';
 const SIZES = [1_000, 3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000];
 const OTHERS_MAX = 300_000;
 const CLIENTS = 10;
-/** Where a read gives all that was written, its length is part of the input: so many operations on each key. */
+/** For these objects a read returns everything written so far. Limiting the operations per key bounds the read size. */
 const OPERATIONS_PER_KEY: Partial<Readonly<Record<ObjectName, number>>> = { append: 100, 'grow-only-set': 100 };
 
 export interface ScalingPoint {
@@ -18,10 +18,10 @@ export interface ScalingPoint {
 
 export interface ScalingCurve {
   readonly object: ObjectName;
-  /** What gave the verdicts: the monitor's name. */
+  /** The name of the monitor that decided the verdicts. */
   readonly by: string;
   readonly points: readonly ScalingPoint[];
-  /** Of the power of the number of operations that fits best, in logarithms; from the point on where a check takes a few milliseconds. */
+  /** The slope of the least-squares fit of log time against log size, ignoring checks under a few milliseconds. */
   readonly exponent: number;
 }
 
@@ -32,7 +32,7 @@ export interface ScalingSettings {
   readonly progress: (line: string) => void;
 }
 
-/** Times each monitor on histories from a seed, all answered and all correct, of more and more operations. */
+/** Times each monitor on complete, correct, seeded histories of increasing length. */
 export function scaling({ rounds, operationsMax, clock, progress }: ScalingSettings): ScalingCurve[] {
   return (Object.keys(BEHAVIOURS) as ObjectName[]).map((object) => {
     const max = object === 'register' ? operationsMax : Math.min(operationsMax, OTHERS_MAX);
@@ -43,12 +43,13 @@ export function scaling({ rounds, operationsMax, clock, progress }: ScalingSetti
       const history = objectHistory({ object, operations, clients: CLIENTS, keys, values: 0, seed: 'scaling' });
       const model = modelNamed(BEHAVIOURS[object].model);
       const times: number[] = [];
-      // The first one is for the compiler.
+      // The first round warms up the JIT compiler.
       for (let round = 0; round <= rounds; round++) {
         const begun = clock.nowNs();
         const result = linearizable(history, model);
         if (round > 0) times.push((clock.nowNs() - begun) / 1e6);
-        if (result.verdict !== 'ok') throw new Error(`a correct history of ${object} was judged ${result.verdict}`);
+        if (result.verdict !== 'ok')
+          throw new Error(`expected ok for a correct ${object} history, got ${result.verdict}`);
         for (const { by } of result.keys) deciders.add(by ?? 'nothing');
       }
       const cpuMs = spread(times);
@@ -61,7 +62,7 @@ export function scaling({ rounds, operationsMax, clock, progress }: ScalingSetti
 
 const STEADY_MS = 5;
 
-/** Least squares through the logarithms. @returns NaN for fewer than two points. */
+/** Fits a line to the log-log points by least squares and returns its slope; NaN for fewer than two points. */
 export function fittedExponent(points: readonly ScalingPoint[]): number {
   const steady = points.filter(({ cpuMs }) => cpuMs.median >= STEADY_MS);
   const used = steady.length >= 2 ? steady : points;
@@ -75,7 +76,7 @@ export function fittedExponent(points: readonly ScalingPoint[]): number {
 
 const BAR_COLUMNS_MAX = 60;
 
-/** One bar a point; ten times the time is as much longer everywhere, so that linear growth makes even steps. */
+/** Draws one bar per point on a logarithmic scale, so that linear growth appears as even steps. */
 function bars({ object, by, points }: ScalingCurve, [least, most]: readonly [number, number]): string {
   const columns = (ms: number): number =>
     1 + Math.round((BAR_COLUMNS_MAX * Math.log(ms / least)) / (Math.log(most / least) || 1));
@@ -85,7 +86,7 @@ function bars({ object, by, points }: ScalingCurve, [least, most]: readonly [num
   return [`${object} (by ${by})`, ...lines].join('\n');
 }
 
-/** The table of medians, and below it a curve for each monitor, both axes logarithmic. */
+/** Formats the table of medians, followed by a log-log chart for each monitor. */
 export function scalingReport(curves: readonly ScalingCurve[]): string {
   const sizes = SIZES.filter((size) => curves.some(({ points }) => points.some((one) => one.operations === size)));
   const heading = ['CPU ms, median', ...sizes.map((size) => size.toLocaleString('en')), 'exponent'];

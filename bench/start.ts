@@ -5,18 +5,18 @@ import { join } from 'node:path';
 import { ROOT } from './contestants.js';
 import { table } from './report.js';
 
-/** CPU time of whole commands, as multiples of a Node that does nothing; and of the first hundred seeds of a campaign. */
+/** Measures the CPU time of whole commands relative to `node -e 0`, and the warm-up cost of a campaign. */
 
 const ROUNDS = 10;
 const SPLITBRAIN = join(ROOT, 'bin/splitbrain.js');
-/** The most that each should take, in times of `node -e 0`. */
+/** Each goal is the maximum CPU time as a multiple of `node -e 0`. */
 const COMMANDS = [
   { words: ['--version'], goal: 1.5 },
   { words: ['run', 'raft/leader-crash', '--seed', '42'], goal: 5 },
 ];
 const SEEDS_GOAL = 2;
 
-/** What all children that have ended have used, in hundredths of a second: exact enough for the sum of several. */
+/** Returns the CPU time of all finished child processes in 10 ms ticks, which is precise enough for a sum of runs. */
 function childrenTicks(): number {
   const [, fields = ''] = readFileSync('/proc/self/stat', 'utf8').split(') ');
   const [user, system] = fields.split(' ').slice(13, 15).map(Number);
@@ -26,11 +26,11 @@ function childrenTicks(): number {
 function ticksOf(args: readonly string[]): number {
   const before = childrenTicks();
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`node ${args.join(' ')} ends with ${status}: ${stderr}`);
+  if (status !== 0) throw new Error(`node ${args.join(' ')} exited with status ${status}: ${stderr}`);
   return childrenTicks() - before;
 }
 
-/** Sums over all rounds, in each of which every command runs once. */
+/** Runs every command once per round and returns the total for each. */
 function measured(commands: readonly (readonly string[])[], rounds: number): number[] {
   const sums = commands.map(() => 0);
   for (let round = 0; round < rounds; round++) {
@@ -60,6 +60,6 @@ const row = (what: string, multiple: number, goal: number): string[] => [
 ];
 const rows = [
   ...COMMANDS.map(({ words, goal }, i) => row(`splitbrain ${words.join(' ')}`, times[i]! / nothing!, goal)),
-  row('first 100 seeds of fuzz, beside the next 100', hundred! / (twoHundred! - hundred!), SEEDS_GOAL),
+  row('first 100 seeds of fuzz, relative to the next 100', hundred! / (twoHundred! - hundred!), SEEDS_GOAL),
 ];
 process.stdout.write(`node -e 0   ${((nothing! * 10) / ROUNDS).toFixed(0)} ms\n${table(rows)}\n`);

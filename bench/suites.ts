@@ -1,19 +1,19 @@
-/** Something that `npm run bench` times. */
+/** A task that `npm run bench` times. */
 export interface BenchTask {
   readonly name: string;
-  /** What `run` returns the number of, in the singular: `event`, `operation`. */
+  /** The unit that `run` counts, in the singular: `event`, `operation`. */
   readonly unit: string;
-  /** Makes what one `run` uses up, outside the time that is taken. */
+  /** Untimed set-up before each call of `run`. */
   prepare?(): void;
-  /** Does the work, from nothing (or from what was prepared), for some 10 ms or more. @returns how many units it did; they are what is reported. */
+  /** Does at least about 10 ms of work and returns the number of units processed. */
   run(): number;
-  /** A task before this one in the suite, and how much longer a unit may take than there before it is flagged. */
+  /** An earlier task of the suite to compare with, and the ratio of time per unit above which this task is flagged. */
   readonly beside?: { readonly task: string; readonly ratioMax: number };
-  /** Where a unit is a part of a simulation. */
+  /** The virtual time per unit, for tasks that run simulations. */
   readonly virtualSecondsPerUnit?: number;
 }
 
-/** Tasks about one subject. */
+/** A group of related tasks. */
 export interface BenchSuite {
   readonly name: string;
   readonly says: string;

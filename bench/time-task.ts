@@ -11,18 +11,18 @@ export interface TaskResult {
   readonly nsPerUnit: { readonly median: number; readonly p75: number; readonly min: number };
   readonly unitsPerSecond: number;
   readonly virtualSecondsPerSecond?: number;
-  /** How much longer a unit takes than in the task beside which it is put. */
+  /** The time per unit relative to the baseline task. */
   readonly beside?: { readonly task: string; readonly ratio: number; readonly ratioMax: number };
 }
 
 export interface Timing {
-  /** CPU time for the task, at least; half as much goes before, to warm up. */
+  /** The minimum CPU time to measure. The warm-up takes half as much. */
   readonly timeMs: number;
   readonly runsMin: number;
   readonly clock: CpuClock;
 }
 
-/** @param earlier results of the tasks before it: it may be put beside one of them. */
+/** @param earlier the results of earlier tasks, one of which may be this task's baseline. */
 export async function timeTask(
   suite: string,
   task: BenchTask,
@@ -31,7 +31,7 @@ export async function timeTask(
 ): Promise<TaskResult> {
   let unitsPerRun = 0;
   const bench = new Bench({
-    // Thread CPU time and not wall time: others may be using the machine.
+    // Use thread CPU time rather than wall time, because the machine may be busy with other work.
     now: () => clock.nowNs() / 1e6,
     time: timeMs,
     iterations: runsMin,
@@ -69,6 +69,7 @@ export async function timeTask(
 
 function ratioTo(task: string, nsPerUnit: number, earlier: readonly TaskResult[]): number {
   const other = earlier.find((result) => result.task === task);
-  if (other === undefined) throw new Error(`there is no task '${task}' before the one that is compared with it`);
+  if (other === undefined)
+    throw new Error(`the baseline task '${task}' must come before the task that is compared with it`);
   return nsPerUnit / other.nsPerUnit.median;
 }

@@ -5,17 +5,20 @@ const LOOK_EVERY_MS = 5;
 
 export interface ProcessRun {
   readonly wallMs: number;
-  /** The most memory that it had, or what it started, whichever had more; looked up every few milliseconds, 0 where the system does not say. */
+  /** The largest peak memory of the process or any descendant, sampled every few milliseconds; 0 if unavailable. */
   readonly peakMb: number;
-  /** Its exit status, or `ended` when its time was up. */
+  /** The exit status, or `ended` if the process timed out. */
   readonly status: number | 'ended';
 }
 
-/** Runs a command to its end, what it prints thrown away. @throws Error when there is no such command. */
+/**
+ * Runs a command to completion and discards its output.
+ * @throws Error if the command does not exist.
+ */
 export function timeProcess(command: readonly string[], timeoutMs: number): Promise<ProcessRun> {
   return new Promise((resolve, reject) => {
     const begun = performance.now();
-    // A group of its own, so that what a wrapping script has started is ended with it.
+    // Use a new process group, so that a timeout also kills the children of a wrapper script.
     const child = spawn(command[0]!, command.slice(1), { stdio: 'ignore', detached: true });
     let peakMb = 0;
     let ended = false;
@@ -45,12 +48,12 @@ function peakMbOf(pid: number): number {
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
     return Math.max(own, ...children.map((child) => peakMbOf(Number(child))));
   } catch {
-    // It has just ended, or this system has no such file.
+    // The process has just exited, or the system has no /proc.
     return 0;
   }
 }
 
-/** The words of a command line with `{file}` and `{model}` filled in. */
+/** Splits a command line into words and substitutes `{file}` and `{model}`. */
 export function filledCommand(template: string, file: string, model: string): readonly string[] {
   const words = template.split(' ').filter((word) => word !== '');
   return words.map((word) => word.replaceAll('{file}', file).replaceAll('{model}', model));

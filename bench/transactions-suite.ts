@@ -7,7 +7,7 @@ import type { BenchSuite, BenchTask } from './suites.js';
 const PROCESSES = 16;
 const ACTIVE_KEYS = 20;
 
-/** One after the other on one store: serializable. Keys are replaced after 64 writes, as Elle's generator does. */
+/** Generates a serial, and so serializable, history. Keys are retired after 64 writes, as in Elle's generator. */
 function serialHistory(kind: 'list-append' | 'rw-register', operations: number): HistoryEvent[] {
   const choices = new Choices('bench');
   const stream = choices.stream('bench.transactions', '', 0);
@@ -33,7 +33,7 @@ function serialHistory(kind: 'list-append' | 'rw-register', operations: number):
       answered.push(step);
       if (one.written === 64) keys[at] = { key: fresh++, written: 0, value: null };
     }
-    // As readers make them, all properties in one: an object spread first keeps the others apart, a walk into memory away.
+    // Use one object literal, as the parsers do. With a spread, V8 would store some properties out of line.
     const [process, f] = [n % PROCESSES, 'txn'];
     history.push({ index: 2 * n, time: 2 * n, type: 'invoke', process, f, value: asked });
     history.push({ index: 2 * n + 1, time: 2 * n + 1, type: 'ok', process, f, value: answered });
@@ -47,40 +47,40 @@ function weak(level: WeakLevel, history: readonly HistoryEvent[], operations: nu
     unit: 'operation',
     run() {
       const { verdict } = weakIsolation(history, level);
-      if (verdict !== 'ok') throw new Error(`a serial history was judged ${verdict}`);
+      if (verdict !== 'ok') throw new Error(`expected ok for a serial history, got ${verdict}`);
       return operations;
     },
   };
 }
 
-/** Reading and judging apart: the history is what was read. */
+/** Times parsing and checking separately. */
 function lists(operations: number): BenchTask[] {
   const text = writeJsonl(serialHistory('list-append', operations));
   const { history } = readHistory(text);
   const count = history.length / 2;
-  const judging: BenchTask = {
+  const checking: BenchTask = {
     name: `strict serializable, ${operations.toLocaleString('en')} appends and reads of lists`,
     unit: 'transaction',
     run() {
       const { verdict } = transactions(history);
-      if (verdict !== 'ok') throw new Error(`a serial history was judged ${verdict}`);
+      if (verdict !== 'ok') throw new Error(`expected ok for a serial history, got ${verdict}`);
       return count;
     },
   };
   return [
     {
-      name: 'reading the file of the next',
+      name: 'parsing the list-append history',
       unit: 'transaction',
       run: () => readHistory(text).history.length / 2,
     },
-    judging,
+    checking,
   ];
 }
 
-/** Judging histories of transactions: lists by cycles, registers by commit order. */
+/** Transaction checking: cycle detection for lists, and commit orders for registers. */
 export const transactionsSuite: BenchSuite = {
   name: 'transactions',
-  says: 'isolation of transactions',
+  says: 'transaction isolation',
   tasks() {
     const some = serialHistory('rw-register', 200_000);
     return [

@@ -1,14 +1,14 @@
-/** What every contestant runs. README.md says it in words; the peers in other languages repeat these numbers. */
+/** The workloads that every contestant runs (see README.md). The peers in other languages repeat these constants. */
 export type WorkloadName = 'ping-pong' | 'heartbeat-5' | 'heartbeat-100';
 
 export interface Workload {
   readonly name: WorkloadName;
   readonly nodes: number;
-  /** Deliveries in ping-pong, beats of each node in the heartbeats. */
+  /** Returns the number of rounds: deliveries for ping-pong, or beats per node for the heartbeats. */
   roundsFor(events: number): number;
-  /** Deliveries and timers together. */
+  /** Returns the total number of deliveries and timer events. */
   eventsOf(rounds: number): number;
-  /** What the nodes' counters come to, whatever the latencies drawn were. */
+  /** Returns the expected checksum, which does not depend on the latencies. */
   checksumOf(rounds: number): number;
 }
 
@@ -16,12 +16,12 @@ export const LATENCY_US_MIN = 1_000;
 export const LATENCY_US_MAX = 10_000;
 export const BEAT_US = 100_000;
 
-/** What a handler does with a message, modulo 2^32. */
+/** Adds a message to a node's sum, modulo 2^32. */
 export function absorb(sum: number, counter: number, from: number): number {
   return (sum + counter + from) >>> 0;
 }
 
-/** Folds the nodes' counters, in the order of the nodes, into the one number that all contestants must agree on. */
+/** Folds the nodes' sums, in node order, into the checksum that all contestants must agree on. */
 export function foldChecksum(sums: Iterable<number>): number {
   let checksum = 0;
   for (const sum of sums) checksum = (Math.imul(checksum, 31) + sum) >>> 0;
@@ -49,7 +49,7 @@ function heartbeat(name: WorkloadName, nodes: number): Workload {
     name,
     nodes,
     roundsFor: (events) => Math.max(1, Math.round(events / (nodes * nodes))),
-    // Every beat is one timer and nodes − 1 deliveries at each of the nodes.
+    // In each round, every node has one timer event and nodes − 1 deliveries.
     eventsOf: (rounds) => rounds * nodes * nodes,
     checksumOf(rounds) {
       const sums = new Array<number>(nodes).fill(0);
@@ -69,7 +69,7 @@ export const WORKLOADS: readonly Workload[] = [pingPong, heartbeat('heartbeat-5'
 export function workloadNamed(name: string): Workload {
   const found = WORKLOADS.find((workload) => workload.name === name);
   if (found === undefined) {
-    throw new Error(`no workload is named '${name}': there are ${WORKLOADS.map((each) => each.name).join(', ')}`);
+    throw new Error(`unknown workload '${name}': expected one of ${WORKLOADS.map((each) => each.name).join(', ')}`);
   }
   return found;
 }

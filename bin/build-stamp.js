@@ -10,8 +10,9 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('../', import.meta.url));
 /** The modules that cannot affect each target. */
 const unrelatedTo = { code: ['visualizer'], types: ['visualizer', 'cli'], page: ['node', 'cli', 'api'] };
+const buildScripts = ['tsconfig.base.json', 'tsconfig.declarations.json', 'tools/bundle.js', 'tools/style-sheets.js'];
 const sourceFile = /\.(ts|tsx|json|html|css|svg|yaml|yml|md)$/;
-/** Explains what `splitbrain mutate` finds, and is no part of dist. */
+/** Notes on surviving mutants, which do not affect the build. */
 const explanations = 'mutants.yaml';
 
 /**
@@ -24,13 +25,13 @@ export function sourceModules() {
 }
 
 /**
- * The files that a target is made of, relative to the checkout, in a fixed order.
+ * Returns the source files of a target, sorted and relative to the checkout.
  * @param {Target} target
  * @returns {string[]}
  */
 export function sourcesOf(target) {
   /** @type {string[]} */
-  const files = ['tsconfig.base.json', 'tools/bundle.js', 'tools/style-sheets.js'];
+  const files = buildScripts.filter((path) => existsSync(root + path));
   /** @param {string} folder */
   const walk = (folder) => {
     for (const entry of readdirSync(root + folder, { withFileTypes: true })) {
@@ -44,7 +45,8 @@ export function sourcesOf(target) {
 }
 
 /**
- * What the sources of a target are right now. Take it before a build, so that a file saved meanwhile counts as newer.
+ * Hashes the current sources of a target. Call it before building, so that a file saved during the build counts as
+ * newer.
  * @param {Target} target
  * @returns {{ target: Target, takenMs: number, files: Record<string, string> }}
  */
@@ -65,7 +67,7 @@ export function writeStamp(stamp) {
 }
 
 /**
- * The first source that dist does not hold, or nothing when dist is up to date.
+ * Returns the first source that changed since the last build, or null if dist is up to date.
  * @param {Target} target
  * @returns {string | null}
  */
@@ -93,12 +95,12 @@ export function staleSource(target) {
   return null;
 }
 
-/** Spares the next start the reading. Where dist cannot be written, the next start reads again. */
+/** Updates the stamp's time, so that the next start does not hash the same files again. */
 function remember(/** @type {string} */ path, /** @type {number} */ nowMs) {
   try {
     utimesSync(path, nowMs / 1000, nowMs / 1000);
   } catch {
-    // As said: only slower.
+    // If dist is read-only, the next start is only slower.
   }
 }
 

@@ -38,14 +38,14 @@ export function build(target) {
 /** @returns {{ ok: boolean, output: string }} */
 function node(/** @type {string} */ script, /** @type {string[]} */ ...args) {
   if (!existsSync(root + script)) {
-    return { ok: false, output: `${script} is missing: run \`npm ci\`, with the development dependencies.` };
+    return { ok: false, output: `${script} is missing: run \`npm ci\` to install the development dependencies.` };
   }
   const done = spawnSync(process.execPath, [root + script, ...args], { cwd: root, encoding: 'utf8' });
   return { ok: done.status === 0, output: (done.stdout + done.stderr).trim() };
 }
 
 /**
- * One build at a time: a test run and a person may both want one, and neither should read half a file.
+ * Runs one build at a time, so that a test run and a manual build never see half-written files.
  * @template T
  * @param {() => T} work
  * @returns {T}
@@ -76,7 +76,7 @@ function ownerLives() {
     process.kill(Number(readFileSync(lock, 'utf8')), 0);
     return true;
   } catch (error) {
-    // A lock just being written is empty for an instant; no process has number 0 but our own group.
+    // EPERM means that the process exists but belongs to another user.
     return /** @type {NodeJS.ErrnoException} */ (error).code === 'EPERM';
   }
 }

@@ -1,6 +1,6 @@
-// Makes the few files that the command and the package load, out of the TypeScript sources. What several of them need lies in
-// `dist/chunks/`, so that a program and the command that runs it have one copy of the engine. `node tools/bundle.js bench` makes the
-// benchmarks, with an engine that is bundled in the same way.
+// Bundles the TypeScript sources into the files that the command and the package load. Shared code goes into
+// `dist/chunks/`, so that a program and the command that runs it use one copy of the engine. `node tools/bundle.js
+// bench` bundles the benchmarks in the same way.
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -39,14 +39,14 @@ function filesIn(/** @type {string} */ folder) {
   return readdirSync(root + folder, { recursive: true, encoding: 'utf8' });
 }
 
-/** Scripts of an earlier build, whose sources may be gone. Those of pages are built with the pages. */
+/** Removes the output of the previous build, whose sources may no longer exist. The visualizer has its own build. */
 function removeScripts() {
   const isOld = (/** @type {string} */ file) =>
     /^(?!visualizer).*\.js(\.map)?$/.test(file) && file.startsWith('bench') === bench;
   for (const file of filesIn('dist').filter(isOld)) rmSync(`${root}dist/${file}`);
 }
 
-/** The licences of the packages whose code lies in the bundle ask for their text to be beside it. */
+/** The licences of bundled packages require their text to be distributed with the code. */
 function writeLicences(/** @type {import('rolldown').RolldownOutput['output']} */ files) {
   const modules = files.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
   const packages = new Set(modules.flatMap((id) => /node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(id)?.[1] ?? []));
@@ -55,7 +55,10 @@ function writeLicences(/** @type {import('rolldown').RolldownOutput['output']} *
     const file = readdirSync(folder).find((one) => /^licen[cs]e(\.|$)/i.test(one));
     return `${name}\n\n${readFileSync(`${folder}${file}`, 'utf8')}`;
   });
-  writeFileSync(`${root}dist/LICENSES.txt`, `Parts of these packages are in this folder.\n\n${texts.join('\n\n')}`);
+  writeFileSync(
+    `${root}dist/LICENSES.txt`,
+    `This folder contains code from the following packages.\n\n${texts.join('\n\n')}`,
+  );
 }
 
 const bench = process.argv[2] === 'bench';
@@ -64,14 +67,14 @@ const { output } = await build({
   cwd: root,
   input: bench ? benchEntries() : packageEntries(),
   platform: 'node',
-  // No module does anything but define what it exports, so that who imports one name from an index does not load all the rest.
+  // No module has side effects, so importing one name from an index need not load the rest.
   treeshake: { moduleSideEffects: false },
   plugins: [styleSheets],
   external:
     /^(@resvg|commander|fast-check|immer|jiti|playwright-core|seedrandom|simjs|tinybench|vitest|xz-decompress)\b/,
   resolve: { extensionAlias: { '.js': ['.ts', '.tsx', '.js'] } },
   logLevel: 'warn',
-  // It would put modules that only some need together with others, to have fewer files.
+  // Merging chunks would make commands load modules that they do not need.
   experimental: { chunkOptimization: false },
   output: { dir: 'dist', chunkFileNames: `${bench ? 'bench' : 'chunks'}/[name]-[hash].js`, sourcemap: true },
 });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 /**
- * `import style from './page.css?raw'` gives a style sheet as text, as it does in Vite.
+ * Makes `import style from './page.css?raw'` return the style sheet as a string, as in Vite.
  * @type {import('rolldown').Plugin}
  */
 export const styleSheets = {

@@ -6,7 +6,7 @@ export interface Crowd {
   timers: { beat: void };
 }
 
-/** As small as a node that does something gets: one number, and a timer that runs. */
+/** The smallest active node: one number and one pending timer. */
 export const crowd = defineProtocol<Crowd>({
   name: 'bench-crowd',
   source: 'bench/README.md',
@@ -29,7 +29,7 @@ export interface Flood {
   messages: { Beat: { from: number; counter: number } };
 }
 
-/** Every node sends so many messages to its neighbour as it starts. */
+/** On start, every node sends `messages` messages to its neighbour. */
 export const flood = defineProtocol<Flood>({
   name: 'bench-flood',
   source: 'bench/README.md',

@@ -2,14 +2,13 @@ import { defineProtocol } from '../../engine/index.js';
 import { absorb, BEAT_US } from '../workloads.js';
 
 export interface Heartbeat {
-  /** How often each node beats. */
+  /** The number of heartbeats that each node sends. */
   options: { rounds: number };
   volatile: { index: number; sum: number; beat: number };
   messages: { Beat: { from: number; counter: number } };
   timers: { beat: void };
 }
 
-/** Every node tells all others that it lives. */
 export const heartbeat = defineProtocol<Heartbeat>({
   name: 'bench-heartbeat',
   source: 'bench/README.md',
@@ -30,7 +29,7 @@ export const heartbeat = defineProtocol<Heartbeat>({
     beat(node) {
       const { volatile } = node;
       const counter = ++volatile.beat;
-      // One object for each receiver and no broadcast, which could share one: the peers allocate each message too.
+      // Allocate one message per receiver, as the peers do. A broadcast could share one object.
       for (const peer of node.peers) node.send(peer, { type: 'Beat', from: volatile.index, counter });
       if (counter < node.options.rounds) node.setTimer('beat', BEAT_US);
     },

@@ -2,13 +2,12 @@ import { defineProtocol } from '../../engine/index.js';
 import { absorb } from '../workloads.js';
 
 export interface PingPong {
-  /** How many messages are delivered before the last one is not answered. */
+  /** The total number of messages to deliver. */
   options: { rounds: number };
   volatile: { index: number; sum: number };
   messages: { Ping: { from: number; counter: number } };
 }
 
-/** Two nodes and one message between them. */
 export const pingPong = defineProtocol<PingPong>({
   name: 'bench-ping-pong',
   source: 'bench/README.md',

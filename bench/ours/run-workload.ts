@@ -4,20 +4,23 @@ import { foldChecksum, LATENCY_US_MAX, LATENCY_US_MIN, type Workload } from '../
 import { heartbeat } from './heartbeat.js';
 import { pingPong } from './ping-pong.js';
 
-/** What the two modes differ in; all else is as in any run. */
+/** The settings that differ between the two modes. */
 const MODES: Readonly<Record<Mode, Pick<SimulationConfig, 'trace' | 'digest'>>> = {
   bare: { trace: 'off', digest: 'header' },
   'all-in': { trace: 'events', digest: 'content' },
 };
 
-/** A run that ends earlier than its last message would be faster than it should: nothing but the workload ends it. */
+/** Disables the time and event limits, so that a run cannot end early and appear faster. */
 const NEVER = Number.MAX_SAFE_INTEGER;
 
 function protocolOf(workload: Workload): AnyProtocol {
   return workload.name === 'ping-pong' ? pingPong : heartbeat;
 }
 
-/** Runs a workload on our engine at the direct speed. @throws Error when the run does not end by itself. */
+/**
+ * Runs a workload on the engine in direct mode.
+ * @throws Error if the run does not finish normally.
+ */
 export function runWorkload(
   workload: Workload,
   rounds: number,
@@ -37,6 +40,6 @@ export function runWorkload(
   if (result.ending !== 'finished')
     throw new Error(`${workload.name} ended as ${result.ending}: ${result.endingMessage}`);
   const sums = simulation.world.nodes.map((node) => (node.volatile as { readonly sum: number }).sum);
-  // Every step is a delivery, a timer or the start of a node; starts are no events of the workload.
+  // Every step is a delivery, a timer or a node start. Starts do not count as workload events.
   return { events: result.statistics.steps - workload.nodes, checksum: foldChecksum(sums), result };
 }

@@ -1,5 +1,5 @@
-// The least that a discrete-event simulation in C++ can be: a binary heap of (time, sequence), messages from `new`,
-// and a switch. No names, no seeds by label, no faults, no trace: a bound, not a rival.
+// A minimal discrete-event simulation in C++: a binary heap of (time, sequence), messages allocated with `new`, and a
+// switch. It has no named random streams, faults or trace, so it gives a lower bound for any general engine.
 #include "measure.hpp"
 
 #include <queue>

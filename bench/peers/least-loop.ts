@@ -13,12 +13,12 @@ interface Message {
 
 interface Pending {
   readonly to: LeastNode;
-  /** Undefined: the node's timer. */
+  /** Undefined for a timer event. */
   readonly message: Message | undefined;
   readonly from: NodeId | undefined;
 }
 
-/** The handlers of the two workloads, as they are called. */
+/** The handlers that the two workloads define. */
 interface Handlers {
   onStart(node: LeastNode): void;
   readonly onTimer: { beat?(node: LeastNode): void };
@@ -26,9 +26,10 @@ interface Handlers {
 }
 
 /**
- * The least that an engine of this kind can do: the same handlers through a facade, a copy of every message, a generator of each
- * link's own, two hashes an event, our queue. No faults, disks, clients, invariants, causes, budgets or names: a bound, not a rival,
- * as long as little is pending, for which it makes objects.
+ * A lower bound for a deterministic engine like ours. It runs the same handlers on our event queue, copies every
+ * message, has one random generator per link and hashes two words per event. It has no faults, disks, clients,
+ * invariants, causality tracking or budgets. It allocates an object per pending event, so it is a valid bound only
+ * while few events are pending.
  */
 class LeastLoop {
   readonly queue = new EventQueue();
@@ -69,12 +70,12 @@ class LeastLoop {
   }
 }
 
-/** What handlers of the two workloads ask of their node. */
+/** The subset of the `Node` interface that the two workloads use. */
 class LeastNode {
   readonly volatile: { sum: number };
   readonly options: { readonly rounds: number };
   readonly peers: readonly NodeId[];
-  /** Where the generators of its links begin. */
+  /** The index of the random generator of this node's first link. */
   private readonly links: number;
 
   constructor(

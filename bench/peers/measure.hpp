@@ -1,4 +1,4 @@
-// What both C++ contestants share: the thread's CPU clock, the latency draws, the message, and the measuring
+// Shared by both C++ contestants: the thread's CPU clock, the latency draws, the message, and the measuring
 // loop (see ../measure.ts, which does the same in Node).
 #pragma once
 
@@ -49,8 +49,8 @@ struct Outcome {
   uint32_t checksum;
 };
 
-// The CPU time of this thread, or of the process where the system has no schedstat. The kernel books a running
-// thread's time at ticks and when it leaves the processor, hence the nap.
+// The CPU time of this thread, or of the process where the system has no schedstat. The kernel updates a running
+// thread's time only at ticks and when it is descheduled, so sleep briefly first.
 inline int64_t processNs() { return static_cast<int64_t>(std::clock()) * (1'000'000'000 / CLOCKS_PER_SEC); }
 
 inline int64_t schedstatNs() {

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { contestantMain } from '../measure.js';
 import { absorb, BEAT_US, foldChecksum, LATENCY_US_MAX, LATENCY_US_MIN, type Workload } from '../workloads.js';
 
-/** What simjs has of use here. The package brings no types. */
+/** The part of the simjs API that is used here. The package ships no types. */
 interface SimjsEntity {
   setTimer(duration: number): { done(callback: (this: SimjsEntity) => void): unknown };
   send(message: Message, delay: number, to: SimjsEntity): void;
@@ -20,7 +20,7 @@ interface Simjs {
   Entity: new (sim: SimjsSim, name: string) => SimjsEntity;
 }
 
-/** The package is a bundle for browsers: it hangs itself on `window`, and exports nothing. */
+/** simjs is a browser bundle that attaches itself to `window` and exports nothing. */
 function loadSimjs(): Simjs {
   const browser: { Sim?: Simjs } = {};
   Object.defineProperty(globalThis, 'window', { value: browser, configurable: true });
@@ -43,7 +43,7 @@ interface Run {
   events: number;
 }
 
-/** Marsaglia's xorshift32 (2003), as in the C++ contestants: cheaper than the Mersenne Twister that simjs brings. */
+/** Marsaglia's xorshift32 (2003), as in the C++ contestants. It is cheaper than simjs's Mersenne Twister. */
 class Xorshift {
   private state = 2463534242 | 0;
 

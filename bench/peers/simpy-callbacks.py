@@ -88,7 +88,7 @@ def simulate(workload, nodes, rounds):
 
 
 def schedstat_ns():
-    # The kernel books a running thread's time when it leaves the processor: hence the nap.
+    # The kernel updates a thread's CPU time when it is descheduled, so sleep briefly first.
     time.sleep(0.001)
     with open("/proc/thread-self/schedstat") as file:
         return int(file.read().split(" ", 1)[0])

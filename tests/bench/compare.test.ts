@@ -33,7 +33,7 @@ function row(contestant: ContestantName, times: readonly number[]): Row {
 }
 
 describe('workloads', () => {
-  it('count what an event-by-event run in any order of delivery comes to', () => {
+  it('have a checksum that does not depend on the delivery order', () => {
     const heartbeat = workloadNamed('heartbeat-5');
     const messages: { to: number; from: number; counter: number }[] = [];
     for (let counter = 1; counter <= 3; counter++) {
@@ -49,11 +49,11 @@ describe('workloads', () => {
     expect(heartbeat.eventsOf(3)).toBe(messages.length + 3 * 5);
   });
 
-  it('have as many events as asked for, where whole rounds allow it', () => {
+  it('have the requested number of events when it is a whole number of rounds', () => {
     for (const workload of WORKLOADS) expect(workload.eventsOf(workload.roundsFor(1_000_000))).toBe(1_000_000);
   });
 
-  it('suggest the names that there are', () => {
+  it('list the valid names when a name is unknown', () => {
     expect(() => workloadNamed('ping')).toThrow(/ping-pong, heartbeat-5, heartbeat-100/);
   });
 });
@@ -61,17 +61,17 @@ describe('workloads', () => {
 describe('a comparison', () => {
   const workload = workloadNamed('ping-pong');
 
-  it('refuses a contestant that does less, or other, work', () => {
+  it('rejects a contestant that does less or different work', () => {
     const honest = measurement('cpp', 40);
     expect(() => assertSameWork('cpp', honest, workload, 10)).not.toThrow();
-    expect(() => assertSameWork('cpp', { ...honest, events: 9 }, workload, 10)).toThrow(/cpp did other work/);
+    expect(() => assertSameWork('cpp', { ...honest, events: 9 }, workload, 10)).toThrow(/cpp did different work/);
     expect(() => assertSameWork('cpp', { ...honest, checksum: honest.checksum + 1 }, workload, 10)).toThrow(
-      /other work/,
+      /different work/,
     );
   });
 
-  it('takes ratios within a round, not between medians', () => {
-    // The machine slowed down threefold in the second round, for both.
+  it('computes ratios within a round, not between medians', () => {
+    // In the second round the machine was three times slower for both contestants.
     const ratios = ratiosOf([row('cpp', [10, 30, 11]), row('ours-bare', [20, 60, 44])]);
     expect(ratios).toHaveLength(1);
     expect(ratios[0]).toMatchObject({
@@ -82,21 +82,21 @@ describe('a comparison', () => {
     });
   });
 
-  it('says whether a goal is met', () => {
+  it('reports whether a goal is met', () => {
     const met = (ours: number): unknown => ratiosOf([row('least', [10]), row('ours-bare', [ours])])[0]?.met;
     expect([met(20), met(40)]).toEqual([true, false]);
   });
 });
 
 describe('spread', () => {
-  it('takes the middle, or between the two middles', () => {
+  it('returns the median and the range', () => {
     expect(spread([9, 1, 5])).toEqual({ median: 5, min: 1, max: 9 });
     expect(spread([10, 9, 1, 2])).toEqual({ median: 5.5, min: 1, max: 10 });
     expect(() => spread([])).toThrow(RangeError);
   });
 });
 
-describe('the history that the checker is timed on', () => {
+describe('the generated register history', () => {
   const history = registerHistory({ operations: 200, clients: 4, unknownEvery: 50, seed: 'a test' });
 
   it('is linearizable', () => {
@@ -104,7 +104,7 @@ describe('the history that the checker is timed on', () => {
     expect(linearizable(history, register).verdict).toBe('ok');
   });
 
-  it('is not once a read returns what nobody wrote', () => {
+  it('is not linearizable if a read returns a value that was never written', () => {
     const read = history.findLast((event) => event.type === 'ok' && event.f === 'read');
     const spoilt = history.map((event) => (event === read ? { ...event, value: 1_000_000 } : event));
     expect(linearizable(spoilt, register).verdict).toBe('violation');

@@ -14,7 +14,7 @@ import {
 import { FormatError } from '../../checkers/index.js';
 
 describe('verdicts.csv', () => {
-  test('a file and its verdict a line', () => {
+  test('parses one file and verdict per line', () => {
     expect(expectationsFrom('file,verdict\na.log,ok\r\nb.txt,violation\n')).toEqual([
       { file: 'a.log', verdict: 'ok' },
       { file: 'b.txt', verdict: 'violation' },
@@ -27,7 +27,7 @@ describe('verdicts.csv', () => {
     ['file,verdict\na.log,ok\nb.log,fine\n', 'verdicts.csv:3:1: b.log,fine where'],
     ['file,verdict\n,ok\n', 'verdicts.csv:2:1: ,ok where'],
     ['file,verdict\na,ok,ok\n', 'verdicts.csv:2:1: a,ok,ok where'],
-  ])('%j is refused with its place', (csv, message) => {
+  ])('rejects %j and reports the location', (csv, message) => {
     expect(() => expectationsFrom(csv)).toThrow(FormatError);
     expect(() => expectationsFrom(csv)).toThrow(message);
   });
@@ -48,18 +48,18 @@ describe('conformance', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  /** A clock of which every look takes a millisecond. */
+  /** A fake clock that advances by a millisecond on every reading. */
   const ticking = (): { source: 'schedstat'; nowNs(): number } => {
     let now = 0;
     return { source: 'schedstat', nowNs: () => (now += 1e6) };
   };
-  async function judged(stale: string, against?: string): Promise<ConformanceRow[]> {
+  async function checked(stale: string, against?: string): Promise<ConformanceRow[]> {
     writeFileSync(join(folder, 'verdicts.csv'), `file,verdict\ngood.log,ok\nstale.log,${stale}\nkv.txt,ok\n`);
     return conformance({ folder, rounds: 1, clock: ticking(), against, timeoutMs: 60_000, progress: () => undefined });
   }
 
-  test('every verdict beside the expected one, certified, with its time', async () => {
-    const rows = await judged('violation');
+  test('reports each verdict with the expected one, its certification and its time', async () => {
+    const rows = await checked('violation');
     expect(rows.map(({ file, operations, ours, certified }) => [file, operations, ours, certified])).toEqual([
       ['good.log', 2, 'ok', true],
       ['stale.log', 2, 'violation', true],
@@ -71,12 +71,12 @@ describe('conformance', () => {
     expect(lines).toHaveLength(5);
     expect(lines.at(-1)).toMatch(/^3 files, sum of medians +5 +3 equal +3 +3\.0 +3\.0 +6\.0$/);
   });
-  test('one that differs, or is not certified, does not conform', async () => {
-    const rows = await judged('ok');
+  test('fails if a verdict differs or is not certified', async () => {
+    const rows = await checked('ok');
     expect(conforms(rows)).toBe(false);
     expect(conformanceTable(rows)).toMatch(/^stale\.log +2 +ok +violation ✗/m);
     expect(conformanceTable(rows)).toMatch(/ 2 equal /);
-    // As a process, as `npm run bench:checkers` builds and runs it.
+    // Also run it as a process, as `npm run bench:checkers` does.
     const root = fileURLToPath(new URL('../../', import.meta.url));
     const run = (...argv: string[]): SpawnSyncReturns<string> =>
       spawnSync(process.execPath, argv, { cwd: root, encoding: 'utf8' });
@@ -89,7 +89,7 @@ describe('conformance', () => {
       stdout: '',
       stderr: expect.stringMatching(/^ENOENT/),
     });
-    const sure = await judged('violation');
+    const sure = await checked('violation');
     expect(bench(folder)).toMatchObject({ status: 0, stdout: expect.stringContaining('3 equal') });
     expect(conforms(sure.map((row) => ({ ...row, certified: false })))).toBe(false);
   });

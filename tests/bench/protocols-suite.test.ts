@@ -4,7 +4,7 @@ import { protocolsSuiteOf } from '../../bench/protocols-suite.js';
 import { timeTask, type TaskResult } from '../../bench/time-task.js';
 import { protocols } from '../../scenarios/index.js';
 
-// How fast things are is no test; that each is timed, and what is told of it, is.
+// These tests check the structure of the results, never the timings.
 
 async function timeAll(): Promise<TaskResult[]> {
   const timing = { timeMs: 0.01, runsMin: 1, clock: cpuClock() };
@@ -13,10 +13,10 @@ async function timeAll(): Promise<TaskResult[]> {
   return results;
 }
 
-describe('the benchmark of protocols', () => {
+describe('the protocol benchmark', () => {
   const timed = timeAll();
 
-  it('has a row for each with and without its invariants, beside a ping-pong', async () => {
+  it('has rows for each protocol with and without invariants, and a ping-pong baseline', async () => {
     const results = await timed;
     for (const { name } of protocols) {
       const [yardstick, handlers, whole, ...others] = results.filter(({ task }) => task.split(/[:/]/)[0] === name);
@@ -31,7 +31,7 @@ describe('the benchmark of protocols', () => {
     expect(results).toHaveLength(3 * protocols.length);
   });
 
-  it('tells events and virtual seconds a second', async () => {
+  it('reports events and virtual seconds per second', async () => {
     for (const result of await timed) {
       expect(JSON.parse(JSON.stringify(result))).toEqual(result);
       expect(result).toMatchObject({ suite: 'protocols', unit: 'event' });
@@ -43,7 +43,7 @@ describe('the benchmark of protocols', () => {
     }
   });
 
-  it('does the same with and without invariants, as they watch and do nothing', async () => {
+  it('runs the same events with and without invariants', async () => {
     const results = await timed;
     for (const { name } of protocols) {
       const [, handlers, whole] = results.filter(({ task }) => task.split(/[:/]/)[0] === name);

@@ -4,15 +4,15 @@ import { terminalOf } from '../../node/terminal.js';
 import { catalogue, scenarioNamed, withSettings } from '../../scenarios/index.js';
 import { fencesOf, unfenced } from '../tidy/repository.js';
 
-/** A command that a page shows, and where. */
+/** A command that appears in a document, with its location. */
 export interface ShownCommand {
   readonly place: string;
   readonly words: readonly string[];
-  /** Between the backticks of a sentence, where `splitbrain check` is a name and no line to type. */
+  /** True for inline code, where `splitbrain check` may only name the command and omit its arguments. */
   readonly named: boolean;
 }
 
-/** Every `splitbrain …` of a page: in its blocks, and between the backticks of its sentences. */
+/** Finds every `splitbrain …` command in a document, in code blocks and in inline code. */
 export function commandsShownIn(document: string, markdown: string): ShownCommand[] {
   const shown: ShownCommand[] = [];
   const add = (line: number, text: string, named: boolean): void => {
@@ -34,13 +34,13 @@ export function commandsShownIn(document: string, markdown: string): ShownComman
 }
 
 /**
- * What the real command has against it, or null: an unknown verb, option, scenario, bug or setting. Nothing is executed. Words in
- * capitals stand for something else (`run FILE`), numbers among them for 1.
+ * Parses a command with the real argument parser, without executing it. Returns an error for an unknown command,
+ * option, scenario, bug or setting, or null. Upper-case words are placeholders (`run FILE`), and `N` is read as 1.
  */
-export async function complaintAbout({ words, named }: ShownCommand): Promise<string | null> {
+export async function problemWith({ words, named }: ShownCommand): Promise<string | null> {
   if (words[0] === 'COMMAND' || words[0] === '…') return null;
-  let told = '';
-  const stream = { write: (text: string) => void (told += text) };
+  let printed = '';
+  const stream = { write: (text: string) => void (printed += text) };
   const terminal = terminalOf({ stdout: stream, stderr: stream, env: {} });
   const pool = new Pool();
   const program = await makeProgram({ terminal, pool, interrupted: () => false }, () => undefined);
@@ -58,8 +58,8 @@ export async function complaintAbout({ words, named }: ShownCommand): Promise<st
     );
     return complaint;
   } catch (error) {
-    if (words.includes('--help') || (named && told.includes('missing required argument'))) return null;
-    return told.trim() || (error as Error).message;
+    if (words.includes('--help') || (named && printed.includes('missing required argument'))) return null;
+    return printed.trim() || (error as Error).message;
   } finally {
     await pool.close();
   }
@@ -70,10 +70,10 @@ interface Flags {
   readonly bug?: string;
 }
 
-/** Files are the reader's own, and placeholders stand for any name. */
+/** File names and placeholders are not checked. */
 function wrongName(target: string, { set = {}, bug }: Flags): string | null {
   if (target === '-' || /\.\w+$|[A-Z<]/.test(target)) return null;
-  if (!catalogue.some(({ name }) => name === target)) return `there is no scenario ${target}`;
+  if (!catalogue.some(({ name }) => name === target)) return `unknown scenario ${target}`;
   const found = scenarioNamed(target);
   if (bug !== undefined && bug !== 'NAME' && bug !== 'none' && !(bug in found.protocol.bugs))
     return `${found.protocol.name} has no bug ${bug}`;

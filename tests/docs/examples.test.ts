@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { documentsOf, readTree, type Tree } from '../tidy/repository.js';
+import { readTree, type Tree } from '../tidy/repository.js';
 import { examplesOf } from './examples.js';
 import { ReaderProject, type Outcome } from './reader-project.js';
 
 /*
- * Every block of TypeScript in every document, as a reader would try it: pasted into a file of an empty project that has installed
- * the package from its tarball, type-checked with the settings of `tsc --init`, and run; each `// =>` is compared.
+ * Tests every TypeScript block in the documents and in `@example` comments. Each becomes a file in an empty project
+ * that has installed the package from its tarball. It is type-checked with the settings of `tsc --init` and run, and
+ * every `// =>` value is compared.
  */
 
 const tree = readTree();
@@ -27,6 +28,8 @@ const planted: Tree = new Map([
   ['docs/exports-no-scenario.md', block(`import { defineScenario } from 'splitbrain/scenarios';\ndefineScenario;`)],
   ['docs/ignored-because.md', block('not code', 'ts ignore: an outline, not a program')],
   ['docs/ignored.md', block('not code', 'ts ignore')],
+  ['engine/wrong.ts', '/**\n * @example\n * ```ts\n * 1 + 1; // => 3\n * ```\n */\nexport const two = 2;\n'],
+  ['engine/unfenced.ts', '/**\n * @example\n * two + 1;\n */\nexport const two = 2;\n'],
 ]);
 
 const { examples, refused } = examplesOf(new Map([...tree, ...planted]));
@@ -34,8 +37,8 @@ const fromNew = ['protocol.ts', 'scenario.ts', 'my-register.test.ts'].map((file)
 const findings = new Map<string, string[]>();
 const found = (document: string): string[] => findings.get(document) ?? [];
 let project: ReaderProject;
-/** Seconds on a quiet machine. */
-const PATIENCE_MS = 300_000;
+/** Generous, because the machine may be busy. */
+const TIMEOUT_MS = 300_000;
 
 beforeAll(() => {
   project = new ReaderProject();
@@ -44,41 +47,43 @@ beforeAll(() => {
   const typeErrors = project.typeErrors([...examples.map(({ path }) => path), ...fromNew]);
   const programs = examples.filter(({ path }) => !path.endsWith('.test.ts'));
   const outcomes = project.run(new Map(programs.map(({ path, text }) => [path, text])));
-  const tell = (document: string, message: string): void => {
+  const record = (document: string, message: string): void => {
     findings.set(document, [...found(document), message]);
   };
   for (const { document, path, text, printed } of examples) {
     const outcome = outcomes.get(path) ?? NOT_RUN;
     for (const { line, message } of [...typeErrors.get(path)!, ...outcome.findings])
-      tell(document, `${document}:${line}: ${message}`);
-    if (outcome.printed !== printed) tell(document, `${document}: prints ${outcome.printed}, and shows ${printed}`);
-    if (/\bdefineScenario\b/.test(text) && outcome.scenarios === 0) tell(document, `${path} exports no scenario`);
+      record(document, `${document}:${line}: ${message}`);
+    if (outcome.printed !== printed)
+      record(document, `${document}: prints ${outcome.printed}, but the document shows ${printed}`);
+    if (document.endsWith('.md') && /\bdefineScenario\b/.test(text) && outcome.scenarios === 0)
+      record(document, `${path} exports no scenario`);
   }
   for (const path of fromNew)
-    for (const { line, message } of typeErrors.get(path)!) tell('splitbrain new', `${path}:${line}: ${message}`);
-  for (const { document, message } of refused) tell(document, message);
-}, PATIENCE_MS);
+    for (const { line, message } of typeErrors.get(path)!) record('splitbrain new', `${path}:${line}: ${message}`);
+  for (const { document, message } of refused) record(document, message);
+}, TIMEOUT_MS);
 afterAll(() => project.remove());
 
 const NOT_RUN: Outcome = { findings: [], printed: '', scenarios: 0 };
 
-describe('the examples of', () => {
-  const documents = documentsOf(tree).map(([document]) => document);
-  it.each(documents.filter((path) => examples.some(({ document }) => document === path)))('%s', (document) => {
+describe('the examples in', () => {
+  const documents = new Set([...examples, ...refused].map(({ document }) => document));
+  it.each([...documents].filter((path) => tree.has(path)))('%s', (document) => {
     expect(found(document)).toEqual([]);
   });
 });
 
-describe('what a reader is told to do', () => {
+describe('the instructions for readers', () => {
   it('the files of `splitbrain new` compile', () => expect(found('splitbrain new')).toEqual([]));
 
-  it('the example of README.md runs from its file', { timeout: PATIENCE_MS }, () => {
+  it('the README example runs from its file', { timeout: TIMEOUT_MS }, () => {
     const { path } = examples.find(({ document }) => document === 'README.md')!;
     const { status, output } = project.type(`npx splitbrain run ${path}`);
     expect([status, output]).toEqual([0, expect.stringMatching(/^✓ /)]);
   });
 
-  it('the tests of the tutorial and of `splitbrain new` pass', { timeout: PATIENCE_MS }, () => {
+  it('the tests of the tutorial and of `splitbrain new` pass', { timeout: TIMEOUT_MS }, () => {
     const tests = examples.filter(({ path }) => path.endsWith('.test.ts')).map(({ path }) => path);
     expect(tests.length).toBeGreaterThan(0);
     const { status, output } = project.type(`npx vitest run my-register ${tests.join(' ')}`);
@@ -87,20 +92,24 @@ describe('what a reader is told to do', () => {
   });
 });
 
-describe('a page', () => {
-  it.each(['fine', 'fine-files', 'prints', 'ignored-because'])('that is %s passes', (name) =>
+describe('the example checker', () => {
+  it('runs the examples in doc comments', () => {
+    expect(found('engine/wrong.ts')).toEqual(['engine/wrong.ts:4: got 2, but the document says 3']);
+    expect(found('engine/unfenced.ts')).toEqual(['engine/unfenced.ts:2: @example must be followed by a ts block']);
+  });
+  it.each(['fine', 'fine-files', 'prints', 'ignored-because'])('accepts %s', (name) =>
     expect(found(`docs/${name}.md`)).toEqual([]),
   );
   it.each([
     ['does-not-compile', /^docs\/does-not-compile.md:12: .*not assignable/],
     ['no-such-name', /no exported member 'none'/],
-    ['other-value', /other-value.md:6: is 8000, and the page says 4000/],
+    ['other-value', /other-value.md:6: got 8000, but the document says 4000/],
     ['no-value', /no-value.md:7: no value ends in this line/],
     ['throws', /throws Error: no/],
     ['prints-more', /prints a 1/],
     ['exports-no-scenario', /exports no scenario/],
-    ['ignored', /needs its reason/],
-  ])('of which this is true is found: %s', (name, message) => {
+    ['ignored', /needs a reason/],
+  ])('detects the planted fault %s', (name, message) => {
     expect(found(`docs/${name}.md`)).toContainEqual(expect.stringMatching(message));
   });
 });

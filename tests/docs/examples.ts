@@ -1,13 +1,15 @@
 import { documentsOf, fencesOf, type Fence, type Tree } from '../tidy/repository.js';
 
-/** A block of TypeScript of a document, as a file that a reader makes of it. */
+/** A TypeScript block from a document, as the file that a reader would create. */
 export interface Example {
   readonly document: string;
-  /** Where the reader puts it: in a folder for its document, under the name that its first line gives, if any. */
+  /**
+   * The path in the test project: a folder per document, and the file name from the block's first line, if it has one.
+   */
   readonly path: string;
-  /** Line n of it is line n of the document. */
+  /** The code, padded so that line numbers match the document. */
   readonly text: string;
-  /** What the page says that it prints: the `text` block right below it. */
+  /** The expected output: the `text` block directly below the code. */
   readonly printed: string;
 }
 
@@ -17,14 +19,18 @@ export interface Examples {
 }
 
 /**
- * The TypeScript of the documents: one file a block, except that `ts continued` goes on where the block before it ended. A block
- * that begins with `// notebook/protocol.ts` is that file. Where the page gives a file a second time, all files that it has named
- * so far are there once more beside the new one, as the reader then has them.
+ * Extracts one file per TypeScript block. A `ts continued` block extends the previous one, and a first line such as `//
+ * notebook/protocol.ts` names the file. If a document redefines a file, the other named files are copied into a new
+ * folder with the new version, which matches the reader's folder at that point.
  */
 export function examplesOf(tree: Tree): Examples {
   const examples: Example[] = [];
   const refused: { document: string; message: string }[] = [];
-  for (const [document, markdown] of documentsOf(tree)) {
+  for (const [document, markdown] of [...documentsOf(tree), ...docCommentsOf(tree)]) {
+    for (const [index, line] of markdown.split('\n').entries()) {
+      if (!line.startsWith('@example') || /^\s*```ts/.test(markdown.split('\n')[index + 1] ?? '')) continue;
+      refused.push({ document, message: `${document}:${index + 1}: @example must be followed by a ts block` });
+    }
     const folder = document.toLowerCase().replaceAll(/[/.]/g, '-');
     const fences = fencesOf(document, markdown);
     let named = new Map<string, Example>();
@@ -34,7 +40,7 @@ export function examplesOf(tree: Tree): Examples {
       if (language !== 'ts' && language !== 'typescript' && language !== 'tsx') continue;
       if (mark === 'ignore') {
         if (reason.join(' ').length >= 10) continue;
-        refused.push({ document, message: `${document}:${fence.line}: "ts ignore" needs its reason in the same line` });
+        refused.push({ document, message: `${document}:${fence.line}: "ts ignore" needs a reason on the same line` });
         continue;
       }
       const last = examples.at(-1);
@@ -60,13 +66,20 @@ export function examplesOf(tree: Tree): Examples {
   return { examples, refused };
 }
 
-/** The block at the height that it has in its document, below what it continues. */
+/** The source files that have an `@example`, reduced to their block comments. Line numbers are preserved. */
+function docCommentsOf(tree: Tree): [string, string][] {
+  return [...tree]
+    .filter(([path, text]) => /^(?!tests\/).*\.tsx?$/.test(path) && text.includes('@example'))
+    .map(([path, text]) => [path, text.replaceAll(/^(?: *\/?\*+(?: |$)(.*)|.*)$/gm, '$1')]);
+}
+
+/** Appends the block to `before`, padded with blank lines to its line number in the document. */
 function padded(fence: Fence, before: string): string {
   const linesBefore = before === '' ? 0 : before.split('\n').length - 1;
   return `${before}${'\n'.repeat(fence.line - 1 - linesBefore)}${fence.text}\n`;
 }
 
-/** Between the two blocks there is nothing but an empty line. */
+/** Returns the next block if it is a `text` block separated by only one blank line. */
 function printedBelow(fence: Fence, next: Fence | undefined): string {
   const follows = next?.info === 'text' && next.line === fence.line + fence.text.split('\n').length + 3;
   return follows ? `${next.text}\n` : '';

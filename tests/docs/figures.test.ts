@@ -5,7 +5,7 @@ import { Workplace } from '../cli/workplace.js';
 import { fencesOf } from '../tidy/repository.js';
 import { splitbrain } from './shown-output.js';
 
-// Figures of the pages that a command prints within seconds, and counts that stand in sentences.
+// Checks documented results that can be recomputed within seconds, and counts that appear in prose.
 
 const LEVELS = Object.values(consistencyLevels).filter((about) => !('oldNameOf' in about));
 const root = new URL('../../', import.meta.url);
@@ -15,9 +15,9 @@ afterAll(() => place.remove());
 
 interface Figures {
   readonly page: string;
-  /** How the head of the page's table begins. */
+  /** The start of the table's header row. */
   readonly head: string;
-  /** Which table of the experiment it repeats, and which of its columns. */
+  /** The index of the experiment's table that the document repeats, and the columns to compare. */
   readonly table: number;
   readonly columns: readonly number[];
 }
@@ -31,20 +31,20 @@ const experiments: Readonly<Record<string, readonly Figures[]>> = {
   ],
 };
 
-describe.each(Object.entries(experiments))('the figures of %s', async (scenario, all) => {
+describe.each(Object.entries(experiments))('the results of %s', async (scenario, all) => {
   const { output } = await splitbrain(`run ${scenario} --json`, place);
   const { tables } = JSON.parse(output) as { tables: { rows: string[][] }[] };
 
-  it.each(all)('stand in $page', ({ page: path, head, table, columns }) => {
+  it.each(all)('match $page', ({ page: path, head, table, columns }) => {
     const shown = figuresBelow(page(path), head);
     const measured = tables[table]!.rows.flatMap((row) => columns.map((column) => Number.parseFloat(row[column]!)));
     expect(shown.length).toBeGreaterThan(0);
-    // A page may round.
+    // The document may round its numbers.
     expect(shown).toEqual(measured.map((value, i) => value.toFixed(shown[i]?.split('.')[1]?.length ?? 0)));
   });
 });
 
-/** The numbers that its cells begin with, row by row. */
+/** Returns the leading number of each cell in the table, row by row. */
 function figuresBelow(text: string, head: string): string[] {
   const [, below = ''] = text.split(`\n${head}`);
   const [table = ''] = below.split('\n\n');
@@ -60,7 +60,7 @@ it.each([
   ['README.md', `${inWords(LEVELS.length - 1)} weaker levels`],
   ['README.md', `${inWords(LEVELS.length)} levels of consistency`],
   ['docs/reference/checkers-consistency.md', `which of ${inWords(LEVELS.length)} levels`],
-])('%s counts %s', (path, count) => expect(page(path).replaceAll(/\s+/g, ' ')).toContain(count));
+])('%s mentions %s', (path, count) => expect(page(path).replaceAll(/\s+/g, ' ')).toContain(count));
 
 describe('docs/reference/trace-format.md', async () => {
   const real = new Set<string>();
@@ -71,11 +71,11 @@ describe('docs/reference/trace-format.md', async () => {
   const shown = fencesOf('', page('docs/reference/trace-format.md')).flatMap(({ info, text }) =>
     info === 'json' ? text.split('\n') : [],
   );
-  it('shows lines of every part', () => expect(shown.length).toBeGreaterThan(6));
-  it.each(shown)('has the fields of a real line, in their order: %s', (line) => expect(real).toContain(fieldsOf(line)));
+  it('shows an example of every kind of line', () => expect(shown.length).toBeGreaterThan(6));
+  it.each(shown)('shows the fields of a real line, in order: %s', (line) => expect(real).toContain(fieldsOf(line)));
 });
 
-/** `send: id time kind …`, or of what stands in a choices or footer line. */
+/** Returns the line's kind and field names (`send: id time kind …`), including those inside `choices` or `footer`. */
 function fieldsOf(line: string): string {
   const value = JSON.parse(line) as Record<string, object>;
   const within = value['choices'] ?? value['footer'] ?? {};

@@ -4,13 +4,13 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { exercises } from '../../teaching/exercises/index.js';
 import { Workplace } from '../cli/workplace.js';
 import { fencesOf } from '../tidy/repository.js';
-import { commandsOf, itShowsWhatHappens } from './shown-output.js';
+import { commandsOf, itMatchesShownOutput } from './shown-output.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const place = new Workplace();
 afterAll(() => place.remove());
 
-/** The exercise solved as a student would hand it in, with one of the mistakes or none. */
+/** A student's solution to the exercise, optionally with one mistake. */
 function solution(mistake?: string): string {
   return readFileSync(`${root}tests/teaching/solution.ts`, 'utf8')
     .replace('../../engine/index.js', 'splitbrain')
@@ -23,9 +23,9 @@ describe('docs/guides/lessons.md', () => {
   place.write('class/carla.ts', exercises[0]!.start);
   const fences = fencesOf('docs/guides/lessons.md', readFileSync(`${root}docs/guides/lessons.md`, 'utf8'));
   it('shows the grades of a class', () => expect(fences.flatMap(commandsOf)).toHaveLength(1));
-  for (const fence of fences) itShowsWhatHappens(fence, place);
+  for (const fence of fences) itMatchesShownOutput(fence, place);
 
-  it('says how to begin an exercise', async () => {
+  it('explains how to start an exercise', async () => {
     expect(await place.run(['new', 'exercise', 'election'])).toMatchObject({ status: 0 });
     const { status, stdout } = await place.run(['grade', 'election.ts']);
     expect([status, stdout]).toEqual([1, expect.stringContaining('the file that everybody begins with, unchanged')]);

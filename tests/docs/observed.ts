@@ -1,8 +1,8 @@
 import ts from 'typescript';
 
 /**
- * The same program as JavaScript, which tells `shown(line, value, text)` the value of each line that ends in `// => text`: of its
- * expression, or of what it declares. `text` is null where the line has no value to compare.
+ * Compiles an example to JavaScript that calls `shown(line, value, text)` for each line ending in `// => text`. The
+ * value is that of the line's expression or declaration. `text` is null if the line has no value.
  */
 export function observed(text: string): string {
   const source = ts.createSourceFile('example.ts', text, ts.ScriptTarget.Latest, true);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { protocols } from '../../scenarios/index.js';
 
-/** The rows of the table that begins `| option | default |`: each option with its default as the page shows it. */
+/** Parses the table that starts with `| option | default |` into option names and documented defaults. */
 function optionsIn(readme: string): Map<string, string> {
   const [, below = ''] = readme.split(/\n\| option \| default \|.*\n\| --- .*\n/);
   const rows = below.split('\n\n')[0]!.split('\n');
@@ -19,11 +19,11 @@ const isEmpty = (value: unknown): boolean =>
   value === null || (typeof value === 'object' && Object.keys(value).length === 0);
 
 it.each(protocols.map(({ name, options }) => [name, options] as const))(
-  'the README of %s has its options, with their defaults',
+  'the README of %s lists its options and their defaults',
   (name, options) => {
     const readme = readFileSync(new URL(`../../protocols/${name}/README.md`, import.meta.url), 'utf8');
     const shown = optionsIn(readme);
-    // A default that is null or empty is put in words, such as "all nodes".
+    // A null or empty default is described in words, such as "all nodes".
     const expected = Object.entries(options as object).map(([option, value]: [string, unknown]) => [
       option,
       isEmpty(value) ? shown.get(option) : String(value),

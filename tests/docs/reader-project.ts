@@ -9,23 +9,23 @@ import { observed } from './observed.js';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
 export interface Finding {
-  /** 1-based; 0 where the whole file is meant. */
+  /** 1-based; 0 refers to the whole file. */
   readonly line: number;
   readonly message: string;
 }
 
-/** What came of running a file. */
+/** The result of running one example. */
 export interface Outcome {
-  /** Lines whose value is not the one that stands behind their `// =>`. */
+  /** The lines whose value differs from their `// =>` comment. */
   readonly findings: readonly Finding[];
   readonly printed: string;
-  /** How many it exports. */
+  /** The number of scenarios that the file exports. */
   readonly scenarios: number;
 }
 
 /**
- * An empty project of somebody who has installed this package from the tarball that `npm pack` makes, with the settings that
- * `tsc --init` writes. What the package depends on, TypeScript, vitest and fast-check are those of the checkout, so that no network is needed.
+ * An empty project that has installed this package from its `npm pack` tarball and uses the settings of `tsc --init`.
+ * Dependencies, TypeScript, vitest and fast-check are linked from the checkout, so no network is needed.
  */
 export class ReaderProject {
   readonly folder = mkdtempSync(join(tmpdir(), 'splitbrain-reader-'));
@@ -46,10 +46,9 @@ export class ReaderProject {
     mkdirSync(join(this.folder, 'node_modules/.bin'));
     symlinkSync('../splitbrain/bin/splitbrain.js', join(this.folder, 'node_modules/.bin/splitbrain'));
     this.must(process.execPath, ['node_modules/typescript/bin/tsc', '--init']);
-    // Who adds to the repository imports its rooms, where everybody else imports the package.
+    // The example in CONTRIBUTING.md imports the engine by relative path, as code in the repository does.
     for (const place of ['contributing-md-1', 'ran/contributing-md-1']) {
-      mkdirSync(join(this.folder, place), { recursive: true });
-      symlinkSync(join(installed, 'dist/engine'), join(this.folder, place, 'engine'));
+      this.write(`${place}/engine/index.${place.startsWith('ran/') ? 'js' : 'd.ts'}`, `export * from 'splitbrain';\n`);
     }
   }
 
@@ -58,7 +57,7 @@ export class ReaderProject {
     writeFileSync(join(this.folder, path), text);
   }
 
-  /** What TypeScript says about each of these files of the project, by path. */
+  /** Type-checks the given project files and returns the errors by path. */
   typeErrors(paths: readonly string[]): Map<string, Finding[]> {
     const { config } = ts.readConfigFile(join(this.folder, 'tsconfig.json'), (path) => readFileSync(path, 'utf8')) as {
       config: object;
@@ -77,7 +76,7 @@ export class ReaderProject {
     );
   }
 
-  /** Runs each of these files, in one process, and compares what its lines have with what stands behind their `// =>`. */
+  /** Runs the files in one process and compares values with their `// =>` comments. */
   run(files: ReadonlyMap<string, string>): Map<string, Outcome> {
     const names = new Map([...files.keys()].map((path) => [path, `ran/${path.replace(/\.tsx?$/, '.js')}`]));
     for (const [path, text] of files) this.write(names.get(path)!, observed(text));
@@ -87,7 +86,7 @@ export class ReaderProject {
     return new Map([...names].map(([path, name]) => [path, outcomes[name]!]));
   }
 
-  /** A command as the reader types it. */
+  /** Runs a shell command in the project folder. */
   type(command: string): { readonly status: number | null; readonly output: string } {
     const [program, ...args] = command.split(' ');
     const env = { ...process.env, npm_config_offline: 'true', NO_COLOR: '1' };

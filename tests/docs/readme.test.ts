@@ -4,14 +4,14 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { catalogue, protocols } from '../../scenarios/index.js';
 import { Workplace } from '../cli/workplace.js';
 import { fencesOf, type Fence } from '../tidy/repository.js';
-import { commandsOf, itShowsWhatHappens, missing, splitbrain, writeFilesOf } from './shown-output.js';
+import { commandsOf, itMatchesShownOutput, missing, splitbrain, writeFilesOf } from './shown-output.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const readme = readFileSync(`${root}README.md`, 'utf8');
 const place = new Workplace();
 afterAll(() => place.remove());
 
-/** The commands of a page's `sh` blocks. What opens a page until it is stopped, or needs the npm registry, is left out. */
+/** Returns the splitbrain commands in `sh` blocks, except `open`, which runs until it is stopped. */
 function linesOf(fences: readonly Fence[]): string[] {
   return fences
     .filter(({ info }) => info === 'sh')
@@ -28,11 +28,11 @@ async function itRuns(line: string): Promise<void> {
 describe('README.md', () => {
   const fences = fencesOf('README.md', readme);
   writeFilesOf(fences, place);
-  for (const fence of fences) itShowsWhatHappens(fence, place);
+  for (const fence of fences) itMatchesShownOutput(fence, place);
 
-  it("shows a failure, and a protocol of one's own", () => expect(fences.flatMap(commandsOf)).toHaveLength(2));
+  it('shows a failure and a custom protocol', () => expect(fences.flatMap(commandsOf)).toHaveLength(2));
 
-  it('says how to run the tests, for .ci/run and for people', () => expect(readme).toContain('`npm ci && npm test`'));
+  it('gives the test command', () => expect(readme).toContain('`npm ci && npm test`'));
 
   const lines = linesOf(fences);
   it('shows commands', () => expect(lines.length).toBeGreaterThan(5));
@@ -42,7 +42,7 @@ describe('README.md', () => {
 describe('docs/reference/scenarios.md', () => {
   const fences = fencesOf('docs/reference/scenarios.md', readFileSync(`${root}docs/reference/scenarios.md`, 'utf8'));
   writeFilesOf(fences, place);
-  // The others run experiments, for minutes.
+  // The other commands run experiments that take minutes.
   const lines = linesOf(fences).filter((line) => line.includes('my-scenario.yaml'));
   it('shows commands', () => expect(lines).toHaveLength(2));
   it.each(lines)('%s', { timeout: 300_000 }, itRuns);
@@ -51,8 +51,8 @@ describe('docs/reference/scenarios.md', () => {
 describe('docs/reference/command.md', () => {
   const fences = fencesOf('docs/reference/command.md', readFileSync(`${root}docs/reference/command.md`, 'utf8'));
   const [example] = fences.filter((fence) => commandsOf(fence).some((command) => command.includes(' mutate ')));
-  it('has a protocol to start from', () => itRuns('npx splitbrain new my-register'));
-  itShowsWhatHappens(example!, place);
+  it('creates the protocol that the example uses', () => itRuns('npx splitbrain new my-register'));
+  itMatchesShownOutput(example!, place);
 });
 
 describe('protocols/README.md', () => {
@@ -67,22 +67,25 @@ describe('protocols/README.md', () => {
     const scenario = catalogue.find((one) => one.name === name);
     return scenario?.kind === 'scenario' ? (scenario.expects ?? 'ok') : 'no scenario';
   };
-  it('shows what breaks as published', () => expect(limits.length).toBeGreaterThan(10));
-  it.each(limits)('%s: %s', (property, broken, mended) => {
+  it('lists the published limitations', () => expect(limits.length).toBeGreaterThan(10));
+  it.each(limits)('%s: %s', (property, broken, fixed) => {
     expect(expected(broken!)).toEqual({ violation: property });
-    if (mended !== undefined) expect(expected(mended)).toBe('ok');
+    if (fixed !== undefined) expect(expected(fixed)).toBe('ok');
   });
-  it('knows only protocols with scenarios', () => {
+  it('every protocol has a scenario', () => {
     for (const { name } of protocols) expect(catalogue.some(({ protocol }) => protocol.name === name)).toBe(true);
   });
 });
 
 describe('comparing output', () => {
   const output = 'a 1\nb\nc\n';
-  it.each([[['a 1', 'b', 'c']], [['a …', '…', 'c']], [['a 1', '…']], [['…']]])('%j fits', (shown) => {
+  it.each([[['a 1', 'b', 'c']], [['a …', '…', 'c']], [['a 1', '…']], [['…']]])('%j matches', (shown) => {
     expect(missing(shown, output)).toEqual([]);
   });
-  it.each([[['a', 'b', 'c']], [['a 1', 'c']], [['a 1', 'b']], [['b', '…']], [['…', 'x …']]])('%j does not', (shown) => {
-    expect(missing(shown, output)).toHaveLength(1);
-  });
+  it.each([[['a', 'b', 'c']], [['a 1', 'c']], [['a 1', 'b']], [['b', '…']], [['…', 'x …']]])(
+    '%j does not match',
+    (shown) => {
+      expect(missing(shown, output)).toHaveLength(1);
+    },
+  );
 });

@@ -1,5 +1,5 @@
-// node run-examples.js FOLDER: runs the modules that FOLDER/examples.json names, one after the other, and writes what each of them
-// printed, and where a value is not the one that its page shows, to FOLDER/outcomes.json.
+// Usage: node run-examples.js FOLDER. Runs the modules listed in FOLDER/examples.json in order, and writes their output
+// and any mismatched values to FOLDER/outcomes.json.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,9 +32,9 @@ for (const file of files) {
     shown(line, actual, text) {
       const expected = text === null ? null : valueOf(text);
       if (text === null) findings.push({ line, message: 'no value ends in this line' });
-      else if (expected === null) findings.push({ line, message: `${text} is no value` });
+      else if (expected === null) findings.push({ line, message: `cannot parse ${text} as a value` });
       else if (!isDeepStrictEqual(actual, expected.value)) {
-        findings.push({ line, message: `is ${inspect(actual)}, and the page says ${text}` });
+        findings.push({ line, message: `got ${inspect(actual)}, but the document says ${text}` });
       }
       return actual;
     },

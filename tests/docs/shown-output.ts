@@ -5,7 +5,7 @@ import type { Fence } from '../tidy/repository.js';
 const PROMPT = '$ npx splitbrain ';
 
 export interface Outcome {
-  /** What was printed: to stdout, or to stderr when there was nothing on stdout. */
+  /** The command's stdout, or its stderr if stdout is empty. */
   readonly output: string;
   readonly status: number | null;
 }
@@ -16,7 +16,7 @@ export async function splitbrain(command: string, place: Workplace): Promise<Out
   return { output: stdout === '' ? stderr : stdout, status };
 }
 
-/** Writes each block that begins with the name of its file: `// echo.ts`, `# mine.yaml`. */
+/** Writes each block whose first line is a file name, such as `// echo.ts` or `# mine.yaml`. */
 export function writeFilesOf(fences: readonly Fence[], place: Workplace): void {
   for (const { text } of fences) {
     const name = /^(?:\/\/|#) (\S+\.(?:ts|yaml))\n/.exec(text)?.[1];
@@ -24,13 +24,15 @@ export function writeFilesOf(fences: readonly Fence[], place: Workplace): void {
   }
 }
 
-/** The command of a `console` block, which shows one command and what it prints. */
+/** Returns the first line of a `console` block, which holds one command followed by its output. */
 export function commandsOf(fence: Fence): string[] {
   return fence.info === 'console' ? [fence.text.split('\n')[0]!] : [];
 }
 
-/** A test for each command of the block. The first shown line says how the command ends: ✗ with 1, all others with 0. */
-export function itShowsWhatHappens(fence: Fence, place: Workplace): void {
+/**
+ * Defines a test that runs the block's command. If the shown output starts with ✗, it must exit with 1; otherwise 0.
+ */
+export function itMatchesShownOutput(fence: Fence, place: Workplace): void {
   for (const prompt of commandsOf(fence)) {
     it(`line ${fence.line}: ${prompt}`, { timeout: 300_000 }, async () => {
       expect(prompt.startsWith(PROMPT)).toBe(true);
@@ -43,8 +45,8 @@ export function itShowsWhatHappens(fence: Fence, place: Workplace): void {
 }
 
 /**
- * What of the shown lines is not in the output at its place. A line `…` stands for lines left out, and ` …` at a line's end for
- * the rest of that line.
+ * Returns the first shown line that does not match the output. A line `…` skips any number of lines, and a trailing `
+ * …` matches the rest of a line.
  */
 export function missing(shown: readonly string[], output: string): string[] {
   const lines = output.trimEnd().split('\n');
@@ -63,5 +65,5 @@ export function missing(shown: readonly string[], output: string): string[] {
     skipping = false;
     at++;
   }
-  return skipping || at === lines.length ? [] : [`nothing more, but the output goes on: ${lines[at]}`];
+  return skipping || at === lines.length ? [] : [`expected the end of the output, got: ${lines[at]}`];
 }

@@ -5,16 +5,13 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { createVitest } from 'vitest/node';
 import { Workplace } from '../cli/workplace.js';
 import { fencesOf, type Fence } from '../tidy/repository.js';
-import { commandsOf, itShowsWhatHappens, splitbrain, writeFilesOf } from './shown-output.js';
+import { commandsOf, itMatchesShownOutput, splitbrain, writeFilesOf } from './shown-output.js';
 
-/*
- * Does what docs/guides/tutorial.md says, in its order: writes the files, runs the commands, and compares what comes out with what the
- * page shows.
- */
+/* Follows docs/guides/tutorial.md in order: writes the files, runs the commands and compares their output. */
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const page = 'docs/guides/tutorial.md';
-// Inside the checkout, so that `splitbrain` in an import means this package; git does not look there.
+// Use a git-ignored folder inside the checkout, so that imports of `splitbrain` resolve to this package.
 const place = new Workplace(join(root, '.splitbrain'));
 afterAll(() => place.remove());
 
@@ -26,7 +23,7 @@ describe(page, () => {
   for (const fence of fences) {
     const name = fileName(fence);
     if (name !== undefined) it(`line ${fence.line}: writes ${name}`, () => void place.write(name, `${fence.text}\n`));
-    itShowsWhatHappens(fence, place);
+    itMatchesShownOutput(fence, place);
   }
 
   it('writes two versions of the protocol, and runs five commands', () => {
@@ -48,7 +45,7 @@ describe(page, () => {
   });
 });
 
-describe('its own test', async () => {
+describe("the tutorial's test file", async () => {
   it.each(['notebook/notebook.test.ts', 'my-register/my-register.test.ts'])(
     'vitest finds %s in a clone',
     async (file) => {
@@ -61,6 +58,6 @@ describe('its own test', async () => {
 
   const own = fences.find((fence) => fileName(fence) === 'notebook/notebook.test.ts')!;
   writeFilesOf(fences, place);
-  // Its tests are registered here, as those of any test file.
+  // Importing the file registers its tests here.
   await import(/* @vite-ignore */ place.path(fileName(own)!));
 });

@@ -1,8 +1,8 @@
-// The long campaigns: every scenario `…/stormy` (and `…/stormy-…`) of the catalogue, each for thousands of seeds, through the same
-// `splitbrain fuzz` that a person types, on all cores. `npm run soak`, or `npm run soak -- --runs 500 --only raft`.
+// Runs a long `splitbrain fuzz` campaign, on all cores, for every `…/stormy` and `…/stormy-…` scenario in the
+// catalogue. Usage: `npm run soak`, or `npm run soak -- --runs 500 --only raft`.
 //
-// Exit status: 0 nothing failed, 1 a seed failed or a campaign broke off, 2 wrong use, 3 something stayed undecided, 130 interrupted.
-// Ctrl-C lets the seeds that are running end, and tells what was found until then; pressed again, it ends at once.
+// Exit status: 0 no failures, 1 a seed failed or a campaign crashed, 2 usage error, 3 undecided, 130 interrupted.
+// Ctrl-C waits for the running seeds and prints the results so far; a second Ctrl-C exits immediately.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -32,13 +32,13 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     running?.kill(signal);
   });
 }
-// Only now: whoever sees a line of ours may interrupt us.
-process.stdout.write(`${row(columns.map(([title]) => title))}   marks never reached; faults that never struck\n`);
+// Print only after the signal handlers are installed, because a caller may interrupt as soon as it sees output.
+process.stdout.write(`${row(columns.map(([title]) => title))}   marks never reached; faults never injected\n`);
 const campaigns = [];
 for (const name of scenarios) if (!interrupted) campaigns.push(await soak(name));
 const failed = campaigns.filter(({ failures, broken }) => failures > 0 || broken);
 const undecided = campaigns.some((campaign) => campaign.undecided > 0);
-const cut = interrupted ? `interrupted, ${scenarios.length - campaigns.length} not begun; ` : '';
+const cut = interrupted ? `interrupted, ${scenarios.length - campaigns.length} not started; ` : '';
 const verdict = failed.length > 0 ? `${failed.length} failed` : undecided ? 'some undecided' : 'nothing failed';
 process.stdout.write(`${campaigns.length} campaign${campaigns.length === 1 ? '' : 's'}: ${cut}${verdict}\n`);
 process.exitCode = interrupted ? 130 : failed.length > 0 ? 1 : undecided ? 3 : 0;
@@ -66,7 +66,7 @@ function wrongUse(message) {
   process.exit(2);
 }
 
-/** Every stormy scenario of the catalogue, by the command's own list. */
+/** Returns the names of all storms, as reported by `splitbrain list`. */
 function listed() {
   const stdio = ['ignore', 'pipe', 'pipe'];
   const maxBuffer = 64 * 1024 * 1024;
@@ -83,7 +83,8 @@ function listed() {
 
 function chosen(names, only) {
   for (const one of only) {
-    if (!names.some((name) => isMeant(name, one))) wrongUse(`no such campaign: ${one} (there are ${names.join(', ')})`);
+    if (!names.some((name) => isMeant(name, one)))
+      wrongUse(`unknown campaign ${one}: expected one of ${names.join(', ')}`);
   }
   return only.length === 0 ? names : names.filter((name) => only.some((one) => isMeant(name, one)));
 }
@@ -96,14 +97,14 @@ function protocolOf(name) {
   return STORMY.exec(name)[1];
 }
 
-/** One campaign, told in one row as soon as it is over; a line below it for each seed that failed. */
+/** Runs one campaign, then prints its row and a line for each failing seed. */
 async function soak(name) {
   const bug = options.bug === undefined ? [] : ['--bug', options.bug];
   const limits = ['--runs', options.runs, '--seed', options.seed, '--keep-going', '--out', OUT];
   const { status, stdout } = await fuzz([name, ...limits, ...bug, '--json']);
   if (stdout.trim() === '') {
     if (interrupted) return { failures: 0, undecided: 0, broken: false };
-    process.stdout.write(`${name}: the campaign broke off with exit status ${status}\n`);
+    process.stdout.write(`${name}: the campaign crashed with exit status ${status}\n`);
     return { failures: 0, undecided: 0, broken: true };
   }
   const { runs, failures, undecided, seconds, marks, faults } = JSON.parse(stdout);
@@ -117,7 +118,10 @@ async function soak(name) {
   return { failures: failures.length, undecided, broken: ![0, 1, 3, 130].includes(status) };
 }
 
-/** In a process group of its own: Ctrl-C in a terminal reaches all of ours, and two of them would end the campaign at once. */
+/**
+ * Runs `fuzz` in its own process group. Otherwise it would get Ctrl-C from both the terminal and this script, and exit
+ * immediately.
+ */
 function fuzz(args) {
   const child = spawn(process.execPath, ['bin/splitbrain.js', 'fuzz', ...args], {
     cwd: root,
@@ -135,7 +139,7 @@ function fuzz(args) {
   });
 }
 
-/** The marks that a protocol's sources name. One that is computed (a decision, a plan) is not seen here, and not missed. */
+/** Returns the marks that appear as string literals in a protocol's source. Computed mark names are not found. */
 function marksOf(protocol) {
   const folder = `${root}protocols/${protocol}`;
   const sources = readdirSync(folder).filter((file) => file.endsWith('.ts'));

@@ -18,38 +18,38 @@ function soak(...options: string[]): {
 }
 
 describe('npm run soak', () => {
-  it('tells in a row what became of each campaign, and which marks none of its seeds reached', () => {
+  it('prints a row for each campaign, with the marks that no seed reached', () => {
     const { status, lines } = soak(
       '--runs',
       '3',
       ...['flood-max', 'lcr/stormy', 'zab/zookeeper/stormy'].flatMap((name) => ['--only', name]),
     );
     expect(lines[0]).toMatch(
-      /^scenario +seeds +failures +undecided +seconds +runs\/s +marks never reached; faults that never struck$/,
+      /^scenario +seeds +failures +undecided +seconds +runs\/s +marks never reached; faults never injected$/,
     );
     const rows = lines.slice(1, 5).join('\n');
     expect(rows).toMatch(/^flood-max\/stormy +3 +0 +0 +\d+\.\d +\d+ +/m);
     expect(rows).toMatch(/^lcr\/stormy +3 +0 +0 .* {3}too-late$/m);
-    // A storm that is named after a variant: its protocol's marks are found.
+    // A storm named after a protocol variant must still find the protocol's marks.
     expect(rows).toMatch(/^zab\/zookeeper\/stormy +3 /m);
     expect(lines[5]).toBe('4 campaigns: nothing failed');
     expect(status).toBe(0);
   });
 
-  it('tells with Ctrl-C what was found until then, and what was not begun', async () => {
+  it('on Ctrl-C, reports the results so far and the campaigns not started', async () => {
     const child = spawn(process.execPath, [script, '--only', 'flood-max', '--only', 'lcr']);
     let out = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      // The titles stand there as soon as the first campaign begins.
+      // The header is printed just before the first campaign starts.
       if (out === '') child.kill('SIGINT');
       out += text;
     });
     const status = await new Promise((resolve) => child.once('close', resolve));
-    expect(out.trimEnd().split('\n').at(-1)).toBe('1 campaign: interrupted, 2 not begun; nothing failed');
+    expect(out.trimEnd().split('\n').at(-1)).toBe('1 campaign: interrupted, 2 not started; nothing failed');
     expect(status).toBe(130);
   });
 
-  it('ends with 1 where a seed fails, and says how to see it again', { timeout: 300_000 }, () => {
+  it('exits with 1 if a seed fails, and prints the command that reproduces it', { timeout: 300_000 }, () => {
     const { status, lines } = soak('--runs', '4', '--only', 'lcr/stormy', '--bug', 'relays-smaller');
     expect(lines[1]).toMatch(/^lcr\/stormy +4 +[1-4] /);
     expect(lines[2]).toMatch(/^ {4}seed \d: \S/);
@@ -58,16 +58,16 @@ describe('npm run soak', () => {
     expect(status).toBe(1);
   });
 
-  it('ends with 1 where a campaign breaks off', () => {
+  it('exits with 1 if a campaign crashes', () => {
     expect(soak('--runs', '2', '--only', 'lcr', '--bug', 'no-such-bug')).toMatchObject({ status: 1 });
   });
 
-  it('refuses what it does not know', () => {
+  it('rejects unknown scenarios and options', () => {
     expect(soak('--only', 'nothing')).toMatchObject({ status: 2, err: expect.stringContaining('raft/stormy') });
     expect(soak('--fast')).toMatchObject({ status: 2, err: expect.stringContaining('usage') });
   });
 
-  it('finds a stormy scenario of every protocol that has one with a swarm', () => {
+  it('has a storm for every protocol that has a swarm scenario', () => {
     const swarms = catalogue.filter((entry) => entry.kind === 'scenario' && entry.swarm !== undefined);
     const stormy = new Set(catalogue.map(({ name }) => name).filter((name) => /\/stormy(-|$)/.test(name)));
     expect(swarms.filter(({ protocol }) => !stormy.has(`${protocol.name}/stormy`))).toEqual([]);
@@ -77,7 +77,7 @@ describe('npm run soak', () => {
 describe('npm run table', () => {
   const table = fileURLToPath(new URL('table.js', import.meta.url));
 
-  it('tells of a protocol what there is, what was found, what campaigns said, and messages', () => {
+  it("reports a protocol's bugs, campaign results and message counts", () => {
     const folder = mkdtempSync(join(tmpdir(), 'table-'));
     const soak = join(folder, 'soak.txt');
     writeFileSync(soak, 'lcr/stormy    10  3  0  1.0  10   –\nlcr/stormy    10000  0  0  28.1  356   too-late\n');

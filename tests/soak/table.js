@@ -1,8 +1,8 @@
-// All protocols at a glance: scenarios, invariants, planted bugs with the seeds that it takes to find each in the scenario that is
-// laid out for it, what the long campaigns said, and messages where nothing fails, measured and predicted.
-// `npm run --silent table`, or `… -- --seeds 20 --soak <what npm run soak printed> --json`. Prints a Markdown table.
+// Prints a Markdown table of all protocols: scenarios, invariants, the seeds needed to find each planted bug in its own
+// scenario, soak results, and measured and predicted message counts without faults. Usage: `npm run --silent table --
+// [--seeds 20] [--soak FILE] [--json]`, where FILE holds the output of `npm run soak`.
 //
-// Exit status: 0 every bug was found and every count is as predicted, 1 not so, 2 wrong use.
+// Exit status: 0 if every bug was found and every count is as predicted, 1 otherwise, 2 for a usage error.
 
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -33,7 +33,7 @@ function readOptions() {
       },
     });
     const seeds = Number(values.seeds);
-    if (!Number.isInteger(seeds) || seeds < 1) throw new Error('seeds are a whole number');
+    if (!Number.isInteger(seeds) || seeds < 1) throw new Error('--seeds expects a positive integer');
     const unknown = values.only.find((name) => !protocols.some((protocol) => protocol.name === name));
     if (unknown !== undefined) throw new Error(`no such protocol: ${unknown}`);
     return { ...values, seeds };
@@ -45,7 +45,7 @@ function readOptions() {
   }
 }
 
-/** The rows that `npm run soak` has printed into this file. */
+/** Parses the saved output of `npm run soak`. */
 function readSoak(file) {
   const lines = [...readFileSync(file, 'utf8').matchAll(/^(\S+\/stormy\S*) +(\d+) +(\d+) +(\d+) /gm)];
   return lines.map(([, scenario, runs, failures, undecided]) => ({
@@ -65,7 +65,7 @@ function rowOf({ name, invariants, bugs }) {
       const found = seedsThatFind(scenario, bug, property);
       return { bug, scenario, found: found.length, of: options.seeds, seeds: seedsNeeded(found) };
     }),
-    // Of a campaign that is there twice the last one counts.
+    // If a campaign appears twice, use the last result.
     soak: soaked.filter(
       ({ scenario }, i) =>
         scenario.startsWith(`${name}/`) && !soaked.slice(i + 1).some((later) => later.scenario === scenario),
@@ -76,7 +76,7 @@ function rowOf({ name, invariants, bugs }) {
   };
 }
 
-/** Of seeds 1 to N, counted from 0. */
+/** Runs seeds 1 to N and returns the zero-based indexes of those that find the bug. */
 function seedsThatFind(scenario, bug, property) {
   return Array.from({ length: options.seeds }, (_, i) => i).filter((i) => {
     const { violations } = runScenario(scenarioNamed(scenario), { seed: String(i + 1), bug, evidence: false });
@@ -84,7 +84,9 @@ function seedsThatFind(scenario, bug, property) {
   });
 }
 
-/** The median, over the seed that one begins with, of how many it takes until one finds it; after the last comes the first again. */
+/**
+ * Returns the median number of seeds needed to find the bug, over all starting seeds, wrapping around after the last.
+ */
 function seedsNeeded(found) {
   if (found.length === 0) return null;
   const needed = Array.from({ length: options.seeds }, (_, from) => {

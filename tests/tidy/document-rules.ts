@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { documentsOf, proseOf, unfenced, type Tree } from './repository.js';
 
-/** Links and pictures of the documents that lead nowhere: a missing file, or a heading that is not there. */
+/** Reports links and images that point to a missing file or heading. */
 export function brokenLinks(tree: Tree, exists: (path: string) => boolean): string[] {
   return documentsOf(tree).flatMap(([path, text]) =>
     [...proseOf(text).matchAll(/\]\(\s*<?([^)\s>]+)>?(?:\s+"[^"]*")?\s*\)/g)].flatMap(([, link]) => {
@@ -9,7 +9,7 @@ export function brokenLinks(tree: Tree, exists: (path: string) => boolean): stri
       if (/^(https?|mailto):/.test(target)) return [];
       const [file, anchor] = target.split('#') as [string, string | undefined];
       const to = file === '' ? path : posix.normalize(posix.join(posix.dirname(path), file)).replace(/\/$/, '');
-      if (to.startsWith('..') || !exists(to)) return [`${path}: ${target} leads nowhere`];
+      if (to.startsWith('..') || !exists(to)) return [`${path}: ${target} does not exist`];
       const page = tree.get(to);
       if (anchor === undefined || anchor === '' || page === undefined || !to.endsWith('.md')) return [];
       return anchorsOf(page).has(anchor) ? [] : [`${path}: ${target}: no such heading`];
@@ -30,7 +30,7 @@ function anchorsOf(markdown: string): Set<string> {
   return anchors;
 }
 
-/** Every protocol says where each step of its paper is, in code and in a test. */
+/** Every protocol's README must map the steps of its paper to functions and tests. */
 export function protocolsWithoutTable(tree: Tree): string[] {
   const folders = new Set(
     [...tree.keys()].map((path) => /^protocols\/([^/]+)\//.exec(path)?.[1]).filter((name) => name !== undefined),
@@ -42,7 +42,7 @@ export function protocolsWithoutTable(tree: Tree): string[] {
     const readme = tree.get(`protocols/${folder}/README.md`);
     if (readme === undefined) findings.push(`protocols/${folder}: has no README.md`);
     else if (!hasPaperTable(readme))
-      findings.push(`protocols/${folder}/README.md: has no table of step in the paper, function, test`);
+      findings.push(`protocols/${folder}/README.md: has no table that maps the paper's steps to functions and tests`);
     return findings;
   });
 }

@@ -11,8 +11,8 @@ const known = (files: Tree) => (path: string) =>
   [...files.keys()].some((one) => one === path || one.startsWith(`${path}/`));
 
 describe('the documents', () => {
-  it('link to what is there', () => expect(brokenLinks(tree, (path) => existsSync(root + path))).toEqual([]));
-  it('say where each step of each paper is', () => expect(protocolsWithoutTable(tree)).toEqual([]));
+  it('have no broken links', () => expect(brokenLinks(tree, (path) => existsSync(root + path))).toEqual([]));
+  it("map each paper's steps to code and tests", () => expect(protocolsWithoutTable(tree)).toEqual([]));
 });
 
 describe('links', () => {
@@ -21,9 +21,9 @@ describe('links', () => {
       '[a](docs/a.md) [b](docs/a.md#two-words) [c](#top) [d](docs) [e](https://x.example/y) `[f](none.md)`\n# Top\n',
     'docs/a.md': '# Two *words*\n[back](../README.md "home")\n```\n[g](none.md)\n```\n',
   });
-  it('that lead somewhere pass', () => expect(brokenLinks(pages, known(pages))).toEqual([]));
+  it('pass if their targets exist', () => expect(brokenLinks(pages, known(pages))).toEqual([]));
   it.each(['[x](none.md)', '![x](none.png)', '[x](a.md#three)', '[x](#nowhere)', '[x](../../outside.md)'])(
-    '%s is found',
+    'detects the broken link %s',
     (link) => {
       const broken = new Map([...pages, ['docs/b.md', link]]);
       expect(brokenLinks(broken, known(broken))).toHaveLength(1);
@@ -35,11 +35,11 @@ describe('protocols', () => {
   const table =
     '| Step in the paper | Function | Test |\n| --- | --- | --- |\n| a | b | c |\n| a | b | c |\n| a | b | c |\n';
   const whole = { 'protocols/p/protocol.ts': '', 'protocols/p/README.md': table, 'protocols/parts/ring.ts': '' };
-  it('with their table pass', () => expect(protocolsWithoutTable(planted(whole))).toEqual([]));
+  it('pass if they have the table', () => expect(protocolsWithoutTable(planted(whole))).toEqual([]));
   it.each([
     ['no protocol.ts', { 'protocols/p/README.md': table }],
     ['no README', { 'protocols/p/protocol.ts': '' }],
     ['no table', { ...whole, 'protocols/p/README.md': '# P\n\nIt works.\n' }],
-    ['a table with nothing in it', { ...whole, 'protocols/p/README.md': table.split('\n').slice(0, 2).join('\n') }],
-  ])('with %s are found', (_fault, files) => expect(protocolsWithoutTable(planted(files))).toHaveLength(1));
+    ['an empty table', { ...whole, 'protocols/p/README.md': table.split('\n').slice(0, 2).join('\n') }],
+  ])('are reported if they have %s', (_fault, files) => expect(protocolsWithoutTable(planted(files))).toHaveLength(1));
 });

@@ -2,21 +2,22 @@ import path from 'node:path';
 import { sourceModules } from '../../bin/build-stamp.js';
 import type { Tree } from './repository.js';
 
-// Each rule answers with one sentence a finding, the file first. tests/tidy/files.test.ts shows each of them a planted fault.
+// Each rule returns one message per violation, starting with the file. files.test.ts tests each rule on a planted
+// fault.
 
 const isSource = (path: string): boolean => /\.(ts|tsx|js)$/.test(path);
 const modules = new RegExp(`^(${sourceModules().join('|')})/`);
 
-export const LINES_FEW = 400;
+export const LINES_WARNING = 400;
 export const LINES_MAX = 500;
 
-/** Longer than {@link LINES_MAX}, each with the reason why one subject needs it. */
-export const longByRight: Readonly<Record<string, string>> = {};
+/** Files that may exceed {@link LINES_MAX}, each with the reason. */
+export const allowedLongFiles: Readonly<Record<string, string>> = {};
 
-export function longFiles(tree: Tree, linesMax: number, exceptions = longByRight): string[] {
+export function longFiles(tree: Tree, linesMax: number, exceptions = allowedLongFiles): string[] {
   const long = [...tree]
     .filter(([path, text]) => isSource(path) && text.split('\n').length - 1 > linesMax && !(path in exceptions))
-    .map(([path, text]) => `${path}: ${text.split('\n').length - 1} lines; one subject a file, ${linesMax} at most`);
+    .map(([path, text]) => `${path}: ${text.split('\n').length - 1} lines; split it, the limit is ${linesMax}`);
   const needless = Object.keys(exceptions).filter((path) => (tree.get(path)?.split('\n').length ?? 0) - 1 <= LINES_MAX);
   return [...long, ...needless.map((path) => `${path}: no exception is needed any more`)];
 }
@@ -24,63 +25,62 @@ export function longFiles(tree: Tree, linesMax: number, exceptions = longByRight
 export function badNames(tree: Tree): string[] {
   const kebab = /^\.?[a-z0-9]+(-[a-z0-9]+)*(\.(test|config|d))?\.[a-z]+$/;
   const folder = /^\.?[a-z0-9]+(-[a-z0-9]+)*$/;
-  const drawer = /^(utils?|helpers?|misc|common|shared|types|constants)$/;
+  const genericName = /^(utils?|helpers?|misc|common|shared|types|constants)$/;
   return [...tree.keys()].filter(isSource).flatMap((path) => {
     const parts = path.split('/');
     const file = parts.pop()!;
     const findings: string[] = [];
-    if (!kebab.test(file) || !parts.every((part) => folder.test(part)))
-      findings.push(`${path}: names are in kebab-case`);
-    if (drawer.test(file.split('.')[0]!)) findings.push(`${path}: name the one subject of the file, not a drawer`);
+    if (!kebab.test(file) || !parts.every((part) => folder.test(part))) findings.push(`${path}: use a kebab-case name`);
+    if (genericName.test(file.split('.')[0]!)) findings.push(`${path}: name the file after its subject`);
     return findings;
   });
 }
 
-const writtenByHand = new Set(['node/files/xz-decompress.d.ts', 'engine/random/seedrandom.d.ts', 'report/html/css.d.ts']);
+const handwritten = new Set(['node/files/xz-decompress.d.ts', 'engine/random/seedrandom.d.ts', 'report/html/css.d.ts']);
 
-/** Compiled output beside a source would be what the tests run in its stead. */
+/** Tests would import compiled output next to a source file instead of the source. */
 export function outputBesideSources(tree: Tree): string[] {
   return [...tree.keys()]
     .filter((path) => modules.test(path) && /\.(js|js\.map|d\.ts|d\.ts\.map)$/.test(path))
-    .filter((path) => !writtenByHand.has(path))
+    .filter((path) => !handwritten.has(path))
     .map((path) => `${path}: compiled output belongs in dist/`);
 }
 
 /**
- * Files of one room that import one another in a circle can only be understood together. Imports of types count too. A finding names
- * the shortest way round: `checkers/a.ts -> checkers/b.ts -> checkers/a.ts`.
+ * Reports import cycles within a module, including type-only imports. Each message shows the shortest cycle:
+ * `checkers/a.ts -> checkers/b.ts -> checkers/a.ts`.
  */
-export function importCircles(tree: Tree): string[] {
+export function importCycles(tree: Tree): string[] {
   const imports = new Map<string, readonly string[]>();
-  for (const [file, text] of tree) if (modules.test(file)) imports.set(file, importsWithinRoom(file, text, tree));
+  for (const [file, text] of tree) if (modules.test(file)) imports.set(file, importsWithinModule(file, text, tree));
   const found = new Set<string>();
   return [...imports.keys()].flatMap((file) => {
-    const circle = found.has(file) ? null : wayBack(file, imports);
-    if (circle === null) return [];
-    for (const member of circle) found.add(member);
-    return [`${circle.join(' -> ')}: a circle of imports; move what both sides need into a file below them`];
+    const cycle = found.has(file) ? null : shortestCycle(file, imports);
+    if (cycle === null) return [];
+    for (const member of cycle) found.add(member);
+    return [`${cycle.join(' -> ')}: import cycle; move the shared code into a separate file`];
   });
 }
 
-function importsWithinRoom(file: string, text: string, tree: Tree): string[] {
-  const [room] = file.split('/');
+function importsWithinModule(file: string, text: string, tree: Tree): string[] {
+  const [module] = file.split('/');
   return [...text.matchAll(/\b(?:from|import)[\s(]*'(\.[^']+)\.js'/g)].flatMap(([, imported]) => {
     const target = path.posix.join(path.posix.dirname(file), imported!);
     const source = [`${target}.ts`, `${target}.tsx`].find((one) => tree.has(one));
-    return source?.split('/')[0] === room ? [source!] : [];
+    return source?.split('/')[0] === module ? [source!] : [];
   });
 }
 
-/** The shortest way along imports from a file back to itself, or null. */
-function wayBack(start: string, imports: ReadonlyMap<string, readonly string[]>): string[] | null {
-  const ways = [[start]];
+/** Returns the shortest import path from a file back to itself, or null. */
+function shortestCycle(start: string, imports: ReadonlyMap<string, readonly string[]>): string[] | null {
+  const routes = [[start]];
   const seen = new Set<string>();
-  for (const way of ways) {
-    for (const next of imports.get(way.at(-1)!) ?? []) {
-      if (next === start) return [...way, start];
+  for (const route of routes) {
+    for (const next of imports.get(route.at(-1)!) ?? []) {
+      if (next === start) return [...route, start];
       if (seen.has(next)) continue;
       seen.add(next);
-      ways.push([...way, next]);
+      routes.push([...route, next]);
     }
   }
   return null;
@@ -91,18 +91,18 @@ const leftOpen = new RegExp(
 );
 const focused = /\b(it|test|describe|suite)\.(only|skip|todo)\b|\b(fit|fdescribe|xit|xdescribe)\(/;
 
-export function leftOpenMarks(tree: Tree): string[] {
+export function unfinishedWork(tree: Tree): string[] {
   return linesOf(tree, isSource).flatMap(({ place, line, path }) => {
     const findings: string[] = [];
-    if (leftOpen.test(line)) findings.push(`${place}: left open; finish it, or write it down where plans are kept`);
-    // This folder names what it forbids.
+    if (leftOpen.test(line)) findings.push(`${place}: finish this work or file an issue for it`);
+    // The tests in tests/tidy contain the forbidden patterns on purpose.
     const isTest = path.startsWith('tests/') && !path.startsWith('tests/tidy/');
-    if (isTest && focused.test(line)) findings.push(`${place}: every test runs, none alone`);
+    if (isTest && focused.test(line)) findings.push(`${place}: do not focus or skip tests`);
     return findings;
   });
 }
 
-/** `eslint-disable-next-line rule -- why`, or a comment with the reason above it. */
+/** A suppression needs a reason: `eslint-disable-next-line rule -- reason`, or a comment on the line above. */
 export function silencedWithoutReason(tree: Tree): string[] {
   const silencer = /(eslint-disable|@ts-(ignore|expect-error|nocheck))(?!\w)/;
   return linesOf(tree, isSource)
@@ -112,10 +112,10 @@ export function silencedWithoutReason(tree: Tree): string[] {
       if (silenced === undefined || !silencer.test(silenced)) return false;
       return !/ -- \S|@ts-expect-error:? \S/.test(silenced) && !/^\s*(\/\/|\*|\/\*)/.test(before);
     })
-    .map(({ place }) => `${place}: say why this is silenced`);
+    .map(({ place }) => `${place}: give a reason for this suppression`);
 }
 
-// Written in pieces, so that this file does not hold what it forbids.
+// The patterns are split up so that this file does not match them.
 const machinePath = new RegExp(
   `(^|[\\s'"\`(=:])/(${['wo' + 'rk', 'ro' + 'ot', 'home/[a-z]+', 'Users/[A-Za-z]+'].join('|')})/`,
 );
@@ -123,16 +123,16 @@ const registryHost = new RegExp(
   ['registry\\.(n' + 'pmjs|y' + 'arnpkg)', 'artifact' + 'ory', 'nexus\\.[a-z]'].join('|'),
 );
 
-export function foreignWords(tree: Tree): string[] {
+export function machineSpecificText(tree: Tree): string[] {
   return linesOf(tree, (path) => !path.startsWith('tests/fixtures/')).flatMap(({ place, line }) => {
     const findings: string[] = [];
-    if (machinePath.test(line)) findings.push(`${place}: the path of one machine`);
-    if (registryHost.test(line)) findings.push(`${place}: the host of a registry`);
+    if (machinePath.test(line)) findings.push(`${place}: a machine-specific path`);
+    if (registryHost.test(line)) findings.push(`${place}: a registry host name`);
     return findings;
   });
 }
 
-/** Where a package is downloaded from is the installing machine's business. */
+/** The lock file must not fix download URLs, because each machine may use a different registry. */
 export function lockedAddresses(lock: string): string[] {
   const { packages } = JSON.parse(lock) as { packages: Record<string, { resolved?: string; link?: boolean }> };
   return Object.entries(packages)

@@ -6,7 +6,7 @@ import { readTree } from './repository.js';
 
 /** Flags of Node.js, npm and TypeScript that the sources mention. */
 const FOREIGN = /^--(?:max-old-space-size|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect|save-dev)$/;
-const SOURCE = /^(?!tests\/|bench\/|bin\/)[^.]+\/.+\.tsx?$/;
+const SOURCE = /^(?!tests\/|bench\/|bin\/|tools\/)[^.]+\/.+\.tsx?$/;
 const COMMENT = /^\s*(?:\/\/|\/?\*)/;
 /** Excludes decrements such as `a[--count]` and `--this.count`, CSS such as `var(--ink)`, and Mermaid's arrow `--x`. */
 const FLAG = /(?<![\w[-]|\w\()--[a-z][a-z\d-]+(?![\w-]|\.\w)/g;
@@ -19,7 +19,9 @@ const flagsByCommand = new Map(
 );
 const allFlags = ['--version', ...[...flagsByCommand.values()].flat()];
 
-/** The flags in the strings of a line that no command has. After `splitbrain VERB`, they must be flags of that command. */
+/**
+ * Returns the flags in a line's strings that no command has. After `splitbrain VERB`, only that command's flags count.
+ */
 function unknownFlags(line: string): string[] {
   return [...line.matchAll(FLAG)].flatMap(({ 0: flag, index }) => {
     const before = line.slice(0, index);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 
-// A checkout in small: the real launcher and stamp, one source in a room, and a command that prints what it was given.
+// A minimal checkout: the real launcher and build stamp, one source file, and a command that prints its arguments.
 const bin = fileURLToPath(new URL('../../bin', import.meta.url));
 let template: string;
 let checkout: string;
@@ -18,6 +18,7 @@ beforeAll(() => {
   write('tsconfig.base.json', '{}');
   write('engine/tsconfig.json', '{}');
   write('engine/time.ts', 'export const now = 0;');
+  write('visualizer/tsconfig.json', '{}');
   write('visualizer/page.html', '<p>');
   write(
     'dist/cli/main.js',
@@ -41,7 +42,7 @@ function write(path: string, text: string): void {
   writeFileSync(join(checkout, path), text);
 }
 
-/** Moves a file's time on, as a save, a copy or a clone does. */
+/** Changes a file's modification time, as saving, copying or cloning does. */
 function touch(path: string, seconds = 10): void {
   const time = Date.now() / 1000 + seconds;
   utimesSync(join(checkout, path), time, time);
@@ -55,11 +56,11 @@ function launch(argv: string[], options: { cwd?: string; node?: string[] } = {})
 const oneLine = (text: string): boolean => /^[^\n]+\n$/.test(text);
 
 describe('bin/splitbrain.js', () => {
-  it('is executable, as it is linked and not built', () => {
+  it('is executable, because npm links it directly', () => {
     expect(statSync(join(bin, 'splitbrain.js')).mode & 0o111).toBe(0o111);
   });
 
-  it('hands over the words and exits with what the command returns', () => {
+  it("passes on the arguments and exits with the command's status", () => {
     const done = launch(['run', 'x']);
     expect([done.status, done.stdout, done.stderr]).toEqual([2, '["run","x"]\n', '']);
     expect(launch([]).status).toBe(0);
@@ -75,21 +76,21 @@ describe('bin/splitbrain.js', () => {
     expect(spawnSync(link, ['list'], { cwd: tmpdir(), encoding: 'utf8' }).stdout).toBe('["list"]\n');
   });
 
-  it('says what to do where nothing is built', () => {
+  it('explains what to do if the project is not built', () => {
     rmSync(join(checkout, 'dist'), { recursive: true });
     const done = launch(['list']);
     expect([done.status, done.stdout, oneLine(done.stderr)]).toEqual([2, '', true]);
     expect(done.stderr).toContain('npm ci');
   });
 
-  it('refuses an old Node in one line', () => {
+  it('rejects an old Node version with a one-line message', () => {
     const pretend = `data:text/javascript,Object.defineProperty(process,'versions',{value:{node:'18.20.4'}})`;
     const done = launch(['list'], { node: ['--import', pretend] });
     expect([done.status, done.stdout, oneLine(done.stderr)]).toEqual([2, '', true]);
     expect(done.stderr).toMatch(/20\.19.*18\.20\.4/);
   });
 
-  it('lets a reader go early', () => {
+  it('tolerates a closed pipe', () => {
     write(
       'dist/cli/main.js',
       `export async function main() { for (let i = 0; i < 1e5; i++) console.log('line ' + i); return 0; }`,
@@ -100,7 +101,7 @@ describe('bin/splitbrain.js', () => {
   });
 });
 
-describe('a dist that is older than the sources', () => {
+describe('a stale dist', () => {
   const refusal = (path: string) => [
     2,
     '',
@@ -125,23 +126,23 @@ describe('a dist that is older than the sources', () => {
     rmSync(join(checkout, 'engine/time.ts'));
     expect(outcome(['list'])).toEqual(refusal('engine/time.ts'));
   });
-  it('is refused where it was built before there were stamps', () => {
+  it('is refused if it has no stamp', () => {
     rmSync(join(checkout, 'dist/.stamp-code.json'));
     expect(outcome(['list'])).toEqual(refusal('the sources'));
   });
-  it('is none when only the times moved, as in a copied folder', () => {
+  it('is not reported if only modification times changed', () => {
     touch('engine/time.ts');
     touch('tsconfig.base.json');
     expect(outcome(['list'])).toEqual([1, '["list"]\n', '']);
   });
-  it('matters for the page only where the page is wanted', () => {
+  it('is reported for the visualizer only if the command needs it', () => {
     write('visualizer/page.html', '<p>new');
     touch('visualizer/page.html');
     expect(outcome(['list'])[0]).toBe(1);
     expect(outcome(['open'])).toEqual(refusal('visualizer/page.html'));
     expect(outcome(['run', 'x', '--html=f'])).toEqual(refusal('visualizer/page.html'));
   });
-  it("is nobody's concern in an installed package, which has no sources", () => {
+  it('is not checked in an installed package, which has no sources', () => {
     rmSync(join(checkout, 'engine'), { recursive: true });
     rmSync(join(checkout, 'dist/.stamp-code.json'));
     expect(outcome(['list'])).toEqual([1, '["list"]\n', '']);

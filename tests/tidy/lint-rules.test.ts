@@ -1,9 +1,12 @@
+import { readFileSync } from 'node:fs';
 import { ESLint } from 'eslint';
 import tseslint from 'typescript-eslint';
 import { describe, expect, it } from 'vitest';
+import { sourceModules } from '../../bin/build-stamp.js';
+import { mayImport } from '../../eslint.config.js';
 import { INEXACT_MATH } from '../../node/jobs/poison.js';
 
-// The snippets exist in memory only, so that no TypeScript project knows them: rules that need types are switched off here.
+// The snippets exist only in memory and belong to no TypeScript project, so type-aware rules are disabled.
 const eslint = new ESLint({
   overrideConfig: [
     { languageOptions: { parserOptions: { projectService: false } } },
@@ -71,7 +74,12 @@ const determinism: Case[] = [
     'export const x = list.sort();',
     'export const x = list.sort((a, b) => a - b);',
   ),
-  ['no-restricted-syntax', 'search/x.ts', 'export const x = list.toSorted();', 'export const x = list.toSorted(byTime);'],
+  [
+    'no-restricted-syntax',
+    'search/x.ts',
+    'export const x = list.toSorted();',
+    'export const x = list.toSorted(byTime);',
+  ],
   ['no-restricted-syntax', 'engine/x.ts', 'export const M = Math;', 'export const m = Math.max(1, 2);'],
   ['no-restricted-syntax', 'engine/x.ts', 'export const x = Math[name](2);', 'export const x = table[name](2);'],
   ['no-restricted-syntax', 'engine/x.ts', 'export const x = import.meta.url;', 'export const x = file;'],
@@ -105,7 +113,12 @@ const imports: Case[] = [
     `import { x } from '../checkers/index.js';`,
     `import { x } from './trace/log.js';`,
   ],
-  ['layers/module-imports', 'engine/x.ts', `export * from '../protocols/raft/protocol.js';`, `export * from './time.js';`],
+  [
+    'layers/module-imports',
+    'engine/x.ts',
+    `export * from '../protocols/raft/protocol.js';`,
+    `export * from './time.js';`,
+  ],
   ['layers/module-imports', 'engine/x.ts', `export type X = import('../search/x.js').X;`, `export type X = number;`],
   [
     'layers/module-imports',
@@ -125,7 +138,12 @@ const imports: Case[] = [
     `import type { X } from '../zab/x.js';`,
     `import { x } from './log.js';`,
   ],
-  ['layers/module-imports', 'protocols/parts/x.ts', `import { x } from '../raft/x.js';`, `import { x } from './ring.js';`],
+  [
+    'layers/module-imports',
+    'protocols/parts/x.ts',
+    `import { x } from '../raft/x.js';`,
+    `import { x } from './ring.js';`,
+  ],
   [
     'layers/module-imports',
     'protocols/raft/x.ts',
@@ -180,7 +198,12 @@ const imports: Case[] = [
     `import { x } from '../visualizer/x.js';`,
     `import { x } from '../scenarios/index.js';`,
   ],
-  ['layers/module-imports', 'search/x.ts', `import { x } from '../tests/x.js';`, `import { x } from '../engine/index.js';`],
+  [
+    'layers/module-imports',
+    'search/x.ts',
+    `import { x } from '../tests/x.js';`,
+    `import { x } from '../engine/index.js';`,
+  ],
   [
     'layers/module-imports',
     'cli/x.ts',
@@ -230,13 +253,25 @@ const imports: Case[] = [
 describe.each([
   ['determinism', determinism],
   ['waiting', waiting],
-  ['names of exports', named],
-  ['who imports whom', imports],
+  ['named exports', named],
+  ['import rules', imports],
 ])('%s', (_name, cases) => {
   it.each(cases)('%s in %s: %s', async (rule, path, breaks, keeps) => {
     expect(await rulesBroken(path, breaks)).toContain(rule);
     expect(await rulesBroken(path, keeps)).toEqual([]);
   });
+});
+
+it('has import rules for every module in the tree', () => {
+  expect(Object.keys(mayImport).sort()).toEqual(sourceModules().sort());
+});
+
+it('documents the same import rules in the architecture page', () => {
+  const page = readFileSync(new URL('../../docs/internals/architecture.md', import.meta.url), 'utf8');
+  for (const [name, { modules, types = [] }] of Object.entries(mayImport)) {
+    const allowed = [...modules, ...types.map((module) => `${module} (types only)`)].join(', ') || 'nothing';
+    expect(page).toMatch(new RegExp(`^\\| \`${name}/\` \\| .* \\| ${allowed.replaceAll(/[()]/g, '\\$&')} \\|$`, 'm'));
+  }
 });
 
 it('lets tests and benchmarks import anything and read the clock', async () => {
@@ -245,9 +280,9 @@ it('lets tests and benchmarks import anything and read the clock', async () => {
   expect(await rulesBroken('bench/x.ts', code)).toEqual([]);
 });
 
-it('asks for an answer to every promise where promises are', async () => {
+it('enables the type-aware rules for promises and switches', async () => {
   const { rules } = await eslint.calculateConfigForFile('cli/main.ts');
-  // Switched off for these snippets only, and known to the set-up: a misspelt name would be missing here.
+  // These rules are disabled for the snippets, so check that they are configured. A misspelt name would be missing.
   expect(Object.keys(rules)).toEqual(
     expect.arrayContaining([
       '@typescript-eslint/no-floating-promises',

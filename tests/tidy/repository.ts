@@ -4,10 +4,10 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
-/** Text by path relative to the checkout. */
+/** File contents by path relative to the checkout. */
 export type Tree = ReadonlyMap<string, string>;
 
-/** What git holds or would hold, binary files left out. */
+/** Reads all tracked and untracked text files that git does not ignore. */
 export function readTree(): Tree {
   const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
     cwd: root,
@@ -22,17 +22,17 @@ export function readTree(): Tree {
   );
 }
 
-/** The Markdown files, with their text. */
+/** The handwritten Markdown files, with their text. The API reference is generated from doc comments. */
 export function documentsOf(tree: Tree): [string, string][] {
-  return [...tree].filter(([path]) => path.endsWith('.md') && !path.startsWith('tests/fixtures/'));
+  return [...tree].filter(([path]) => path.endsWith('.md') && !/^(tests\/fixtures|docs\/reference\/api)\//.test(path));
 }
 
 /** A fenced block of a Markdown file. */
 export interface Fence {
   readonly path: string;
-  /** 1-based, of the block's first line of content. */
+  /** The 1-based number of the block's first content line. */
   readonly line: number;
-  /** What follows the backticks, such as `ts continued`. */
+  /** The info string after the opening backticks, such as `ts continued`. */
   readonly info: string;
   readonly text: string;
 }
@@ -57,7 +57,7 @@ export function unfenced(markdown: string): string {
   return markdown.replaceAll(/^[ \t]*```[\s\S]*?^[ \t]*```/gm, '');
 }
 
-/** Markdown with the content of its fenced blocks and code spans blanked out, so that links in them are none. */
+/** Blanks out fenced blocks and code spans, so that their contents are not mistaken for links. */
 export function proseOf(markdown: string): string {
   let inside = false;
   return markdown

@@ -14,15 +14,15 @@ export interface Finding {
 export interface CompileOptions {
   /** Ambient types: none inside a simulation, `['node']` for code that runs the command or a test. */
   readonly types: readonly string[];
-  /** Left over in a snippet that shows one thing only. */
+  /** Allows unused variables, which are common in small snippets. */
   readonly allowUnused?: boolean;
 }
 
 /**
- * Type-checks files that exist in memory only, against the sources of the rooms, with the project's own strictness.
+ * Type-checks in-memory files against the project's sources, with the project's compiler options.
  *
- * @param files Text by path relative to the checkout; the folder decides what relative imports mean.
- * @returns what TypeScript says about each of these files, by path.
+ * @param files contents by path relative to the checkout. The path determines how relative imports resolve.
+ * @returns the errors in each file, by path.
  */
 export function compile(files: ReadonlyMap<string, string>, options: CompileOptions): Map<string, Finding[]> {
   const texts = new Map([...files].map(([path, text]) => [root + path, text]));
@@ -62,7 +62,7 @@ function optionsFor({ types, allowUnused }: CompileOptions): ts.CompilerOptions 
     noEmit: true,
     composite: false,
     incremental: false,
-    // A snippet without an import is a module all the same, and shares no names with the others.
+    // Treat every snippet as a module, so that snippets without imports do not share names.
     moduleDetection: ts.ModuleDetectionKind.Force,
     declaration: false,
     declarationMap: false,

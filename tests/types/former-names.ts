@@ -1,6 +1,6 @@
 /**
- * What each entry of the package exported when its inner parts were still among it, and programs may use: values, types (with the number
- * of their parameters) and classes, which are both. Nothing is ever taken from these lists.
+ * The names that earlier releases exported from each entry point: values, types (with their number of type parameters)
+ * and classes. Programs may depend on them, so never remove one.
  */
 export const formerNames: Readonly<Record<string, Readonly<Record<'values' | 'types' | 'classes', string>>>> = {
   engine: {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { compile } from './compile.js';
 
-it('an event, a node, a client and a pending place cannot be taken for one another', () => {
+it('event, node, client and pending-event indexes are distinct types', () => {
   const path = 'engine/kernel/mixed-up.ts';
   const lines = [
     `import type { ClientIndex, Endpoint, EventId, PendingPlace } from './numbers.js';`,

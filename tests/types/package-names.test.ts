@@ -6,12 +6,14 @@ import { formerNames } from './former-names.js';
 
 const dist = fileURLToPath(new URL('../../dist/', import.meta.url));
 const entries = Object.keys(formerNames);
-const doors = packageJson.exports as unknown as Readonly<
+const packageExports = packageJson.exports as unknown as Readonly<
   Record<string, { readonly types: string; readonly default: string }>
 >;
-/** What the package has by this name, relative to `dist/`. */
-const fileOf = (room: string, kind: 'types' | 'default'): string => doors[`./${room}`]![kind].replace('./dist/', '');
-const paths = entries.flatMap((room) => [dist + fileOf(room, 'types'), `${dist}${room}/deprecated.d.ts`]);
+/** Returns the file of a package export, relative to `dist/`. */
+const fileOf = (entry: string, kind: 'types' | 'default'): string =>
+  packageExports[`./${entry}`]![kind].replace('./dist/', '');
+const deprecatedOf = (entry: string): string => `types/${entry === 'fuzz' ? 'search' : entry}/deprecated.d.ts`;
+const paths = entries.flatMap((entry) => [dist + fileOf(entry, 'types'), dist + deprecatedOf(entry)]);
 const program = ts.createProgram(paths, {
   module: ts.ModuleKind.NodeNext,
   lib: ['lib.es2023.d.ts'],
@@ -26,14 +28,14 @@ function exportsOf(path: string): Map<string, ts.Symbol> {
   return new Map(checker.getExportsOfModule(module).map((symbol) => [symbol.name, symbol]));
 }
 
-/** The symbol that a name stands for, however many files pass it on. */
-function meant(symbol: ts.Symbol): ts.Symbol {
+/** Resolves a symbol through any number of re-exports. */
+function resolved(symbol: ts.Symbol): ts.Symbol {
   return (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
 }
 
-/** As the lists write it: `Invariant<2>`. */
+/** Formats a type as in former-names.ts: `Invariant<2>`. */
 function typeNamed(name: string, symbol: ts.Symbol): string | undefined {
-  const { flags, declarations = [] } = meant(symbol);
+  const { flags, declarations = [] } = resolved(symbol);
   if ((flags & ts.SymbolFlags.Type) === 0) return undefined;
   const [declared] = declarations.filter(
     (one) => ts.isInterfaceDeclaration(one) || ts.isClassDeclaration(one) || ts.isTypeAliasDeclaration(one),
@@ -42,9 +44,9 @@ function typeNamed(name: string, symbol: ts.Symbol): string | undefined {
   return count === 0 ? name : `${name}<${count}>`;
 }
 
-/** The word on what to use instead; undefined where the name is not deprecated, or only one of its forms is. */
+/** Returns the `@deprecated` text, or undefined unless every declaration of the name is deprecated. */
 function advice(symbol: ts.Symbol): string | undefined {
-  for (const { declarations = [] } of [symbol, meant(symbol)]) {
+  for (const { declarations = [] } of [symbol, resolved(symbol)]) {
     const tags = declarations.map(ts.getJSDocDeprecatedTag);
     if (tags.length > 0 && tags.every((tag) => tag !== undefined)) return ts.getTextOfJSDocComment(tags[0]!.comment);
   }
@@ -53,23 +55,23 @@ function advice(symbol: ts.Symbol): string | undefined {
 
 const listed = (names: string): string[] => names.trim().split(/\s+/).filter(Boolean);
 
-describe.each(entries)('the entry %s', (room) => {
-  const { values, types, classes } = formerNames[room]!;
-  const exported = exportsOf(fileOf(room, 'types'));
+describe.each(entries)('the entry point %s', (entry) => {
+  const { values, types, classes } = formerNames[entry]!;
+  const exported = exportsOf(fileOf(entry, 'types'));
 
-  it('has every value that it had', async () => {
-    const module = (await import(dist + fileOf(room, 'default'))) as Readonly<Record<string, unknown>>;
+  it('still exports every value', async () => {
+    const module = (await import(dist + fileOf(entry, 'default'))) as Readonly<Record<string, unknown>>;
     const names = [...listed(values), ...listed(classes).map((name) => name.replace(/<.*/, ''))];
     expect(names.filter((name) => module[name] === undefined)).toEqual([]);
   });
 
-  it('has every type that it had, with as many parameters', () => {
+  it('still exports every type, with the same number of parameters', () => {
     const found = new Set([...exported].map(([name, symbol]) => typeNamed(name, symbol)));
     expect([...listed(types), ...listed(classes)].filter((name) => !found.has(name))).toEqual([]);
   });
 
-  it('says of a deprecated name what to use instead', () => {
-    const deprecated = exportsOf(`${room}/deprecated.d.ts`);
+  it('names a replacement for every deprecated export', () => {
+    const deprecated = exportsOf(deprecatedOf(entry));
     expect(deprecated.size).toBeGreaterThan(0);
     expect([...deprecated].filter(([, symbol]) => !advice(symbol)).map(([name]) => name)).toEqual([]);
     const current = [...exported.keys()].filter((name) => !deprecated.has(name));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { compile } from './compile.js';
 
-// One protocol that has every part. Each case below changes one place of it; `✗ 2322` at the end of a line says that TypeScript
-// must refuse that line with that code, and every line without it must pass.
+// A protocol that uses every feature. Each case below changes one part of it. A trailing `✗ 2322` means that TypeScript
+// must reject the line with that error code; all other lines must compile.
 const bank = `
 import { defineProtocol, invariant, ms, type Node, type NodeId, type RequestRef } from '../../engine/index.js';
 
@@ -87,12 +87,12 @@ interface Case {
   readonly title: string;
   readonly change: string;
   readonly into: string;
-  /** Where TypeScript reports it, when not at the changed place: the beginning of the line. */
+  /** The start of the line with the error and its code, if the error is not on the changed line. */
   readonly at?: readonly [line: string, code: number];
 }
 
 const refused: readonly Case[] = [
-  // Handlers: they never wait and answer nothing.
+  // Handlers must be synchronous and return nothing.
   {
     title: 'an async message handler',
     change: 'Copied(node, message, from) {',
@@ -114,7 +114,7 @@ const refused: readonly Case[] = [
     into: 'return Promise.resolve();',
     at: ['Copied(node, message, from) {', 2322],
   },
-  // Handlers: all of them, and no others.
+  // Handlers must match the shape exactly.
   {
     title: 'a missing message handler',
     change:
@@ -155,7 +155,7 @@ const refused: readonly Case[] = [
     into: "count: 'three' // ✗ 2322\n",
   },
   {
-    title: 'a message with a field too many',
+    title: 'a message with an extra field',
     change: 'count: message.entries.length',
     into: 'count: 3, size: 3 // ✗ 2353\n',
   },
@@ -204,14 +204,18 @@ const refused: readonly Case[] = [
     into: 'request.args.value = 3; // ✗ 2540\n append(node, request.args.key',
   },
   {
-    title: 'the kind of an argument that the shape does not have',
+    title: 'a declared argument that is not in the shape',
     change: "get: { key: 'string' }",
     into: "get: { key: 'string', of: 'string' } // ✗ 2353\n",
   },
-  { title: 'another kind than the shape has', change: "value: 'number'", into: "value: 'string' // ✗ 2322\n" },
-  { title: 'no kind of an argument', change: "put: { key: 'string', value", into: 'put: { value // ✗ 2741\n' },
   {
-    title: 'an argument that is not said to be one that may be left out',
+    title: 'a declared argument type that differs from the shape',
+    change: "value: 'number'",
+    into: "value: 'string' // ✗ 2322\n",
+  },
+  { title: 'an undeclared argument', change: "put: { key: 'string', value", into: 'put: { value // ✗ 2741\n' },
+  {
+    title: 'a required argument declared as optional',
     change: "get: { key: 'string' }",
     into: "get: { 'key?': 'string' } // ✗ 2353\n",
   },
@@ -236,13 +240,13 @@ const refused: readonly Case[] = [
     into: 'node.volatile.seen[from] // ✗ 2339\n',
   },
   {
-    title: 'a replaced half of the state',
+    title: 'replacing the whole volatile state',
     change: 'return settle(node);',
     into: 'node.volatile = { waiting: null, heard: {} }; // ✗ 2540',
   },
   { title: 'a wrong type in the state', change: 'message.count;', into: 'message; // ✗ 2322' },
   {
-    title: 'an incomplete first state',
+    title: 'an incomplete initial state',
     change: 'durable: () => ({ entries: [], votedFor: null })',
     into: 'durable: () => ({ entries: [] }) // ✗ 2741\n',
   },
@@ -255,7 +259,7 @@ const refused: readonly Case[] = [
   },
   // Planted bugs.
   {
-    title: 'an unknown bug asked for',
+    title: 'a query for an unknown bug',
     change: "node.bug('answers-early')",
     into: "node.bug('answers-late') // ✗ 2345\n",
   },
@@ -272,14 +276,14 @@ const refused: readonly Case[] = [
     into: 'const { length } = node.durable.entries;\n node.durable.votedFor = null; // ✗ 2540',
   },
   {
-    title: 'an invariant that answers a boolean',
+    title: 'an invariant that returns a boolean',
     change: 'return null;',
     into: 'return true;',
     at: ['afterStep(longest, node) {', 2322],
   },
 ];
 
-// Left out of the definition as a whole; the error is at the definition.
+// Omitting one of these parts causes an error at the definition itself.
 const missingParts = [
   'options: { retryMs: 100 },',
   'durable: () => ({ entries: [], votedFor: null }),',
@@ -288,7 +292,7 @@ const missingParts = [
 ];
 
 const accepted: readonly Case[] = [
-  { title: 'the protocol as it stands', change: 'bank', into: 'bank' },
+  { title: 'the unchanged protocol', change: 'bank', into: 'bank' },
   {
     title: 'a handler with fewer parameters',
     change: 'Copied(node, message, from) {\n      node.volatile.heard[from] = message.count;',
@@ -310,14 +314,14 @@ const accepted: readonly Case[] = [
     into: 'node.redirect(request.ref, node.peers[0] ?? null)',
   },
   { title: 'a sum of times', change: 'ms(10)', into: 'ms(10) + ms(node.options.retryMs) / 2' },
-  { title: 'a reference that waits in the state', change: 'settle(node);', into: 'settle(node);' },
+  { title: 'a request reference stored in the state', change: 'settle(node);', into: 'settle(node);' },
   {
-    title: 'an invariant in two calls, as it was once declared',
+    title: 'an invariant in the older two-call form',
     change: 'invariant({\n      name',
     into: 'invariant<Bank>()({\n      name',
   },
   {
-    title: 'an invariant that stands by itself',
+    title: 'a standalone invariant',
     change: 'const source = {',
     into: `import { type Invariant, type NodeView } from '../../engine/index.js';
 export const byPlace: Invariant<Bank> = invariant({
@@ -376,7 +380,7 @@ const texts: { title: string; text: string; at?: Case['at'] }[] = [
     at: ['export const bank', 2345] as const,
   })),
   ...accepted.map(({ title, change, into }) => ({ title: `accepts ${title}`, text: changed(change, into) })),
-  { title: 'lets every part be left out, and then has nothing there', text: minimal },
+  { title: 'allows every part to be omitted, and then rejects its use', text: minimal },
 ];
 const found = compile(new Map(texts.map(({ text }, index) => [place(index), text])), { types: [], allowUnused: true });
 
@@ -388,8 +392,8 @@ describe('defineProtocol', () => {
       return mark === null ? [] : [`${line} → ${mark[1]}`];
     });
     if (at !== undefined) expected.push(`${lines.find((line) => line.startsWith(at[0]))} → ${at[1]}`);
-    // A case that expects no error must say that it is one that compiles.
-    expect(expected.length > 0, 'what is refused needs a mark').toBe(!title.startsWith('accepts'));
+    // Only cases titled "accepts …" may expect no error.
+    expect(expected.length > 0, 'a rejected case needs an error marker').toBe(!title.startsWith('accepts'));
     const errors = found.get(place(index))!;
     expect(errors.map(({ line, code }) => `${lines[line - 1]} → ${code}`)).toEqual(expected);
   });

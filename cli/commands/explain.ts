@@ -12,6 +12,7 @@ import { workersOption } from '../options.js';
 import { explainScreen } from '../../report/text/explain-screen.js';
 import { label } from '../../report/text/layout.js';
 import { noFailure, reproHost, SHRINK_RUNS, shrinkOnWorkers } from '../../node/campaign/shrinking.js';
+import { latestFailure } from '../latest-failure.js';
 
 interface ExplainFlags {
   readonly workers: number;
@@ -28,7 +29,7 @@ export function addExplain(program: Command, context: CommandContext, done: (cod
       'Tells what a failure needs, the event at which it became likely, what led to it, and where a planted bug struck. A repro that was not shrunk is shrunk first; ' +
         'of its own faults, the sets are told that suffice.',
     )
-    .argument('<repro>', 'a repro that `fuzz` or `shrink` wrote')
+    .argument('[repro]', 'a repro that `fuzz` or `shrink` wrote')
     .option('-w, --workers <n>', 'threads', workersOption, availableParallelism())
     .option('--html <file>', 'write it as one page, with the repro to copy')
     .addOption(
@@ -42,8 +43,8 @@ Examples:
   splitbrain explain .splitbrain/raft-stormy-17-small.json
   splitbrain explain .splitbrain/raft-stormy-17-small.json --mermaid`,
     )
-    .action(async (file: string, flags: ExplainFlags) => {
-      done(await explain(file, flags, context));
+    .action(async (file: string | undefined, flags: ExplainFlags) => {
+      done(await explain(file ?? latestFailure('explain', context.terminal), flags, context));
     });
 }
 

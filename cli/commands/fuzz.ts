@@ -24,6 +24,7 @@ import { strayScreen } from '../../report/text/runaway-screen.js';
 import { label, widthOf } from '../../report/text/layout.js';
 import { runScreen, withoutCauses } from '../../report/text/run-screen.js';
 import { seedSeries } from '../../node/campaign/seeds.js';
+import { rememberFailure } from '../latest-failure.js';
 
 interface FuzzFlags {
   readonly runs?: number;
@@ -130,6 +131,9 @@ async function fuzz(target: string, flags: FuzzFlags, context: CommandContext): 
   const failures = state.failures.map((failure) => repros.save(failure));
   const small = flags.shrink ? await shrinkFailures(failures, repros, flags.workers, context) : new Map<never, never>();
   const report = { ...fuzzReport(key, state, failures, small), interrupted, campaign: file.path };
+  const [first] = report.failures;
+  if (first !== undefined && (first.small !== undefined || first.unwritten === undefined))
+    rememberFailure(first.small?.repro ?? first.repro);
   if (flags.json === true) terminal.out(JSON.stringify(report, null, 2));
   else await print(report, failures, flags.workers, context);
   if (interrupted) return EXIT.interrupted;

@@ -13,6 +13,7 @@ import type { ReplayReport } from '../../report/json/reports.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import { standardInput, TextPieces } from '../../node/files/text-pieces.js';
 import { publicReport } from './run.js';
+import { latestFailure } from '../latest-failure.js';
 
 interface ReplayFlags {
   readonly trace?: string;
@@ -29,7 +30,7 @@ export function addReplay(program: Command, context: CommandContext, done: (code
       'Replays a trace choice by choice: the same digest, or the first event that differs. Replays a repro by key: ' +
         'choices that it does not name are drawn as usual.',
     )
-    .argument('<file>', 'a trace that `run --trace` wrote, a repro that `fuzz` wrote, or - for standard input')
+    .argument('[file]', 'a trace that `run --trace` wrote, a repro that `fuzz` wrote, or - for standard input')
     .option('--trace <file>', 'write the trace, which `replay` and `open` read')
     .option('--history <file>', 'write what the clients saw')
     .option('--html <file>', 'write one page that shows the run')
@@ -41,8 +42,8 @@ Examples:
   splitbrain run raft/leader-crash --trace run.jsonl && splitbrain replay run.jsonl
   splitbrain replay .splitbrain/raft-leader-crash-counts-votes-not-voters-7.json`,
     )
-    .action(async (file: string, flags: ReplayFlags) => {
-      done(await replay(file, flags, context));
+    .action(async (file: string | undefined, flags: ReplayFlags) => {
+      done(await replay(file ?? latestFailure('replay', context.terminal), flags, context));
     });
 }
 

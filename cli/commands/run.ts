@@ -5,7 +5,7 @@ import { nearest } from '../../scenarios/schema/nearest.js';
 import type { CommandContext } from '../../node/context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { strayReport } from '../../node/pool/runaway-report.js';
-import type { Job } from '../../node/pool/jobs.js';
+import type { Job, JobResults } from '../../node/pool/jobs.js';
 import { BUG_HELP, withPlantedBug } from '../bug-option.js';
 import { HISTORY_ENDINGS, seedOption, seedsOption, settingOption } from '../options.js';
 import type { Settings } from '../../scenarios/index.js';
@@ -19,6 +19,7 @@ import { legibleReport } from '../../report/text/legible-report.js';
 import { runScreen } from '../../report/text/run-screen.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
 import { standardInput } from '../../node/files/text-pieces.js';
+import { rememberRun } from '../latest-failure.js';
 
 interface RunFlags {
   readonly seed: string;
@@ -90,6 +91,7 @@ async function runOne(
   const given = { target, settings, seed, ...source, ...(bug === undefined ? {} : { bug }) };
   const job: Extract<Job, { kind: 'run' }> = {
     kind: 'run',
+    withRepro: target !== '-',
     ...given,
     ...online,
     ...(flags.slowest === true ? { slowest: true } : {}),
@@ -107,6 +109,7 @@ async function runOne(
     .catch((error: unknown) =>
       strayReport(error, { scenario: target, ...given }, commandLine('run', target, seed, settings, bug, flags.online)),
     );
+  if (ended.kind === 'scenario' && ended.repro !== undefined) await rememberRun(ended.repro);
   const report = ended.kind === 'scenario' ? { ...ended, notes: [...noteOf(flags), ...ended.notes] } : ended;
   terminal.settle();
   if (json === true) terminal.out(JSON.stringify(publicReport(report), null, 2));
@@ -125,9 +128,9 @@ export function exitOf(report: RunReport | ExperimentRunReport | StrayReport): E
 }
 
 /** What scripts see: without the drawing, which is for people. */
-export function publicReport(report: RunReport | ExperimentRunReport | StrayReport): object {
+export function publicReport(report: JobResults['run'] | StrayReport): object {
   if (report.kind !== 'scenario') return report;
-  const { drawing: _, ...rest } = report;
+  const { drawing: _, repro: __, ...rest } = report;
   return rest;
 }
 
@@ -150,6 +153,8 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   terminal.settle();
   const failures = outcomes.filter(({ verdict }) => verdict === 'violation');
   const undecided = outcomes.filter(({ verdict }) => verdict === 'undecided').length;
+  const repro = failures[0]?.repro;
+  if (repro) await rememberRun(repro);
   const { bug } = flags;
   const report: SeedsReport = {
     kind: 'seeds',

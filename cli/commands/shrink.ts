@@ -12,6 +12,7 @@ import { shrunkLine } from '../../report/text/fuzz-screen.js';
 import { label, widthOf } from '../../report/text/layout.js';
 import { SHRINK_RUNS, shrinkOnWorkers, whyNotSmaller } from '../../node/campaign/shrinking.js';
 import { checkTestName, writeTest } from '../../node/files/test-file.js';
+import { latestFailure, rememberFailure } from '../latest-failure.js';
 
 interface ShrinkFlags {
   readonly out?: string;
@@ -30,7 +31,7 @@ export function addShrink(program: Command, context: CommandContext, done: (code
       'Looks for the smallest run that fails for the same cause: fewer operations, faults, nodes and clients, plain times and values, ' +
         'and chance on its dullest way. Writes it beside the repro. (`fuzz` does this with what it finds.)',
     )
-    .argument('<repro>', 'a repro that `fuzz` wrote')
+    .argument('[repro]', 'a repro that `fuzz` wrote')
     .option('-o, --out <file>', 'where the small repro goes (default: beside the other, with -small in its name)')
     .option('--test <file>', 'also write it as a test for vitest, e.g. store.test.ts')
     .option('-n, --runs <n>', 'how many runs it may take', countOption, SHRINK_RUNS)
@@ -44,8 +45,8 @@ Examples:
   splitbrain shrink .splitbrain/raft-stormy-17.json
   splitbrain shrink .splitbrain/raft-stormy-17-small.json --test raft-stormy.test.ts`,
     )
-    .action(async (file: string, flags: ShrinkFlags) => {
-      done(await shrinkFile(file, flags, context));
+    .action(async (file: string | undefined, flags: ShrinkFlags) => {
+      done(await shrinkFile(file ?? latestFailure('shrink', context.terminal), flags, context));
     });
 }
 
@@ -64,6 +65,7 @@ async function shrinkFile(file: string, flags: ShrinkFlags, context: CommandCont
   // Only a file that was named is written over.
   const out = isSmall || flags.out !== undefined ? wanted : writeAside(wanted, repro);
   if (flags.out !== undefined && !isSmall) writeRepro(out, repro);
+  rememberFailure(out);
   if (flags.test !== undefined) await writeTest(flags.test, repro);
   const test = flags.test === undefined ? {} : { test: flags.test };
   const property = repro.property ?? null;

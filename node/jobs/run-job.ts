@@ -31,7 +31,7 @@ import { checksReport } from '../../report/json/checks-report.js';
 import { checkOutputs, withLineEnds, writeWhole } from '../files/files.js';
 import { whyNoPage } from './drawable.js';
 import { pageHtml, verdictProgram } from '../files/page-html.js';
-import type { Job } from '../pool/jobs.js';
+import type { Job, JobResults } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';
 import { publishedReport } from '../../report/json/published-report.js';
 import type { ExperimentRunReport, RunReport } from '../../report/json/reports.js';
@@ -47,7 +47,7 @@ export async function executeRun(
   host: HostServices,
   progress: (done: number, time?: Micros) => void,
   drawnEventsMax?: number,
-): Promise<RunReport | ExperimentRunReport> {
+): Promise<JobResults['run']> {
   checkOutputs([job.traceFile, job.historyFile, job.evidenceFile, job.htmlFile], [job.target]);
   if (job.htmlFile !== undefined) pageHtml();
   const loaded = await load(job.target, job.source);
@@ -82,7 +82,10 @@ export async function executeRun(
     }),
   );
   const lines = runLines(job.target, job.seed, job.settings, job.bug, job.online);
-  return reportOf(run, job.settings, level, outputs, lines);
+  const report = reportOf(run, job.settings, level, outputs, lines);
+  if (job.withRepro !== true || run.expected || run.verdict !== 'violation') return report;
+  const { makeRepro } = await import('../../search/index.js');
+  return { ...report, repro: makeRepro(run, job.settings) };
 }
 
 /** A message between threads costs as much as dozens of steps. */

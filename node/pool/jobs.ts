@@ -35,6 +35,8 @@ export type Job =
       readonly online?: boolean;
       /** Tell where the slowest requests spent their time. */
       readonly slowest?: boolean;
+      /** Add a repro to the result if the run has a violation that the scenario does not expect. */
+      readonly withRepro?: boolean;
       readonly traceFile?: string;
       readonly traceLevel?: 'events' | 'states';
       readonly historyFile?: string;
@@ -144,7 +146,7 @@ export interface CheckFlags {
 }
 
 export interface JobResults {
-  run: RunReport | ExperimentRunReport;
+  run: (RunReport & { readonly repro?: Repro }) | ExperimentRunReport;
   replay: ReplayReport;
   seeds: readonly SeedOutcome[];
   repros: readonly Outcome[];

@@ -1,0 +1,50 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { UsageError } from '../engine/errors.js';
+import { readText, shown, writeWhole } from '../node/files/files.js';
+import type { Terminal } from '../report/text/terminal.js';
+import type { Repro } from '../search/index.js';
+
+/** Holds the path of the latest repro. It is always in `.splitbrain`, whatever `--out` says, so that it can be found. */
+const POINTER = join('.splitbrain', 'latest');
+
+/** The repro of the last `run` that failed. Each failing run overwrites it. */
+const LAST_RUN = join('.splitbrain', 'last-run.json');
+
+/** Makes a repro file the default argument of `explain`, `replay` and `shrink`. */
+export function rememberFailure(file: string): void {
+  ignoringWriteErrors(() => writeWhole(POINTER, [`${shown(file)}\n`]));
+}
+
+/** Saves the repro of a failed `run` and makes it the latest failure. */
+export async function rememberRun(repro: Repro): Promise<void> {
+  const { writeRepro } = await import('../node/campaign/repro-files.js');
+  ignoringWriteErrors(() => {
+    writeRepro(LAST_RUN, repro);
+    rememberFailure(LAST_RUN);
+  });
+}
+
+/**
+ * Returns the path of the latest failure in the working directory, and names it on stderr.
+ *
+ * @throws UsageError if no failure has been saved here, or its file has been deleted
+ */
+export function latestFailure(command: string, terminal: Terminal): string {
+  const hint = `name a repro file, or find a failure first: splitbrain fuzz SCENARIO`;
+  const file = existsSync(POINTER) ? readText(POINTER).replace(/\r?\n$/, '') : '';
+  if (file === '')
+    throw new UsageError('no-failure', `nothing to ${command}: no failure has been saved in this folder`, hint);
+  if (!existsSync(file)) throw new UsageError('no-failure', `the latest failure, ${file}, no longer exists`, hint);
+  terminal.err(`using the latest failure: ${file}`);
+  return file;
+}
+
+/** Nobody asked for these files, so a read-only folder must not change the output or the exit status. */
+function ignoringWriteErrors(write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+  }
+}

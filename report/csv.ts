@@ -1,4 +1,7 @@
-/** A line of a table for spreadsheets. A text stays one: what begins like a formula is taken for one, even between quotation marks. */
+/**
+ * Formats one CSV line. A string that starts like a formula is prefixed with `'`, because spreadsheets evaluate
+ * formulas even inside quotes.
+ */
 export function csvLine(cells: readonly (string | number | null)[]): string {
   return `${cells.map((cell) => (typeof cell === 'string' ? textCell(cell) : (cell ?? ''))).join(',')}\r\n`;
 }

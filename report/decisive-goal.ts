@@ -4,8 +4,9 @@ interface Result {
 }
 
 /**
- * The goal whose failure says most about a protocol: the first of those that it misses about as often as any. One that never elects a second
- * leader may miss the first goal with one seed of a hundred, by a split vote, and the second goal with all.
+ * Picks the most informative failed goal: the first one whose failure rate is at least half of the highest. For
+ * example, a protocol that never elects a second leader may fail the first goal with one seed in a hundred because of a
+ * split vote, and the second goal with every seed. The second goal is the one to report.
  */
 export function tellingGoal<T extends Result>(goals: readonly T[]): T | undefined {
   const share = ({ runs, missed }: Result): number => missed / runs;

@@ -1,9 +1,12 @@
 import type { AnyProtocol } from '../engine/index.js';
 
-/** What `--bug` takes to run a scenario that shows a planted bug without it. */
+/** The `--bug` value that runs a bug scenario with its planted bug disabled. */
 export const NO_BUG = 'none';
 
-/** Is this a scenario of the catalogue that is there to show a planted bug? Files have an ending, and their bugs are asked for. */
+/**
+ * True if `target` is a catalogue scenario that demonstrates a planted bug, such as `raft/bug-stale-read`. Paths with a
+ * file extension never match: a scenario file enables a bug only on request.
+ */
 export function isBugScenario(target: string): boolean {
   return /^[^.]+\/bug-[^.]+$/.test(target);
 }
@@ -12,13 +15,18 @@ export function firstThatNames(scenario: string, bugs: AnyProtocol['bugs']): str
   return Object.entries(bugs).find(([, planted]) => planted.scenario === scenario)?.[0];
 }
 
-/** The command that shows a bug of a protocol in the scenario that it names; where it comes by itself it is not said. */
+/**
+ * Returns the command that demonstrates a planted bug. `--bug` is omitted if the scenario enables the bug by default.
+ */
 export function showingLine(bugs: AnyProtocol['bugs'], bug: string, scenario: string): string {
   const byItself = isBugScenario(scenario) && firstThatNames(scenario, bugs) === bug;
   return `npx splitbrain run ${scenario}${byItself ? '' : ` --bug ${bug}`}`;
 }
 
-/** What `--bug` must say to run a target with this bug, or without any where one would come by itself. */
+/**
+ * Returns the `--bug` value that reproduces a run: the bug's name, or `none` for a bug scenario that ran without its
+ * bug.
+ */
 export function bugToName(target: string, bug: string | undefined): string | undefined {
   return bug ?? (isBugScenario(target) ? NO_BUG : undefined);
 }

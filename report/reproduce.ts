@@ -2,13 +2,18 @@ import { legible } from '../checkers/report/legible.js';
 import type { Settings } from '../scenarios/index.js';
 import { bugToName } from './planted-bug.js';
 
-/** A text as one word of a shell: of POSIX, and where it holds what a terminal would act on, of bash, zsh and ksh. */
+/**
+ * Quotes a string as one POSIX shell word. A string with control characters uses `$'…'` quoting, which needs bash, zsh
+ * or ksh.
+ */
 export function shellWord(text: string): string {
   if (legible(text) !== text) return `$'${legible(text.replaceAll(/[\\']/g, String.raw`\$&`))}'`;
   return /^[\w@%+=:,./-]+$/.test(text) && !text.startsWith('-') ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** The command line that does the same run again; with `open` it shows it, with `fuzz` the run has the seed's swarm. */
+/**
+ * Builds the command that repeats a run. `open` shows the run in the visualizer, and `fuzz` includes the seed's swarm.
+ */
 export function commandLine(
   verb: 'run' | 'open' | 'fuzz',
   target: string,
@@ -17,7 +22,7 @@ export function commandLine(
   bug?: string,
   online?: boolean,
 ): string {
-  // A seed with a leading dash would be an option.
+  // A seed that starts with a dash would be parsed as an option.
   const seedWords = seed.startsWith('-') ? `--seed=${shellWord(seed)}` : `--seed ${shellWord(seed)}`;
   const words = [`npx splitbrain ${verb}`, shellWord(target), seedWords];
   for (const [key, value] of Object.entries(settings)) words.push('--set', shellWord(`${key}=${value}`));
@@ -28,12 +33,14 @@ export function commandLine(
   return words.join(' ');
 }
 
-/** The lines to copy after a run from a file. */
+/** Returns the commands that replay and visualize a repro or trace file. */
 export function fileLines(file: string): { readonly reproduce: string; readonly look: string } {
   return { reproduce: `npx splitbrain replay ${shellWord(file)}`, look: `npx splitbrain open ${shellWord(file)}` };
 }
 
-/** The lines to copy after a run; what is looked at goes on to its end. */
+/**
+ * Returns the commands that repeat and visualize a run. The `open` command omits `--online`, so it shows the whole run.
+ */
 export function runLines(
   target: string,
   seed: string,

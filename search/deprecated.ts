@@ -1,10 +1,10 @@
 /*
- * Names that `splitbrain/fuzz` had when its inner parts were still exported. Programs that use them go on working; our own rooms import
- * such parts from their files.
+ * Internal names that earlier versions of `splitbrain/fuzz` exported. They are kept for compatibility; code in this
+ * repository imports them from their own files.
  */
 
 export {
-  /** @deprecated `CampaignState` has the faults of a campaign. */
+  /** @deprecated Use `CampaignState.faults`. */
   NO_FAULTS,
 } from './fuzz/fault-tally.js';
 export {

@@ -1,4 +1,4 @@
-// Campaigns: many seeds of a scenario, each with faults of its own.
+// Campaigns: running many seeds of a scenario, each with its own random faults.
 export { runCampaign, type CampaignOptions, type CampaignState, type Host } from './fuzz/campaign.js';
 export type { CampaignTally, UndecidedRuns } from './fuzz/campaign-tally.js';
 export type { Missed } from './fuzz/missed.js';
@@ -6,11 +6,11 @@ export { fuzzSeed, type FuzzOptions, type SeedOutcome } from './fuzz/fuzz-seed.j
 export type { FaultOutcome, FaultTotals } from './fuzz/fault-tally.js';
 export { verifyScenario, type Difference, type Poison, type VerifyResult } from './fuzz/verify.js';
 
-// Repros: a failure in one file.
+// Repros: a failure saved as a single file.
 export { makeRepro, readRepro, type Repro } from './repro/repro.js';
 export { runRepro } from './repro/run-repro.js';
 
-// Small failures, and why they fail.
+// Shrinking and explaining failures.
 export {
   shrink,
   tryRepro,

@@ -2,46 +2,49 @@ import type { RunRecord, TraceEvent } from '../../engine/index.js';
 import { packedEvents, type Pack } from './packed-events.js';
 import { toSafeJson } from './safe-json.js';
 
-/** A run with what its page shows beside it. */
+/** A run record, plus the extra information that the visualizer shows. */
 export interface PageRecord extends RunRecord {
-  /** The command line that gives the same run again. It is known where the run was made: from a scenario, or from a file. */
+  /** The command that reproduces the run, from its scenario or from a file. */
   readonly reproduce?: string;
   readonly about?: AboutRun;
-  /** The text of a repro, by which the page itself can run it again. */
+  /** The text of a repro, which lets the visualizer re-run the scenario. */
   readonly repro?: string;
-  /** The program that makes a scenario of one's own known to the page's engine. Without it, such a run can only be looked at. */
+  /**
+   * Bundled code that registers a user-defined scenario with the visualizer's engine. Without it, such a run can be
+   * viewed but not re-run.
+   */
   readonly own?: string;
-  /** What had no effect, and other remarks on the run. */
+  /** Remarks about the run, such as settings that had no effect. */
   readonly notes?: readonly string[];
 }
 
-/** What the scenario and its protocol say, and whether the run shows what the scenario expects. */
+/** The description of a run's scenario and protocol, and whether the run had the expected outcome. */
 export interface AboutRun {
   readonly summary: string;
   readonly teaches?: string;
   readonly published?: Published | undefined;
   readonly expected: boolean;
-  /** What the protocol calls the number of a role, where it is no term. */
+  /** The protocol's name for a leadership period, if it is not "term". */
   readonly termName?: string;
 }
 
-/** What was published about the failure that the run relives. */
+/** The published account of the real outage that a run reproduces. */
 export interface Published {
   readonly source: string;
   readonly url: string;
-  /** Without `at`: after the run. */
+  /** The published timeline. An event without `at` happened after the end of the run. */
   readonly events: readonly { readonly at?: number | undefined; readonly says: string }[];
   readonly assumed?: string | undefined;
 }
 
-/** The same where the events are made one by one. */
+/** A `PageRecord` whose events are produced lazily. */
 export interface LongRecord extends Omit<PageRecord, 'events' | 'history'> {
   readonly events: Iterable<TraceEvent>;
-  /** Without it, the page takes the history from the events. */
+  /** If omitted, the visualizer derives the history from the events. */
   readonly history?: PageRecord['history'];
 }
 
-/** The `id` of the element that holds the run in a page. */
+/** The `id` of the HTML element that contains the run. */
 export const RUN_ELEMENT_ID = 'run';
 
 // Attributes are matched in any order, so that an HTML minifier may sort them.
@@ -49,30 +52,28 @@ const RUN_ELEMENT =
   /(<script\b(?=[^>]*\btype="?application\/json"?)(?=[^>]*\bid="?run"?[\s>])[^>]*>)([\s\S]*?)(<\/script>)/;
 
 /**
- * Puts a run into the page, in place of what the page held before.
+ * Embeds a run in the visualizer's HTML page, replacing any run that is already there.
  *
- * Maps and sets are written as `{"#map": [[key, value], …]}` and `{"#set": […]}`, integers beyond a double as
- * `{"#bigint": "…"}`. Whatever a name or a message contains stays data: nothing of it can end the element or begin
- * another.
+ * Maps are encoded as `{"#map": [[key, value], …]}`, sets as `{"#set": […]}` and bigints as `{"#bigint": "…"}`. The
+ * JSON is escaped, so names and messages cannot close the script element or open another one.
  *
- * @param pageHtml the built page, `dist/visualizer/page.html`, or a page that already holds a run.
- * @throws Error when `pageHtml` has no place for a run.
- * @example
- * const html = embedRun(await readFile('dist/visualizer/page.html', 'utf8'), record);
+ * @param pageHtml the built page, `dist/visualizer/page.html`, or a page that already contains a run
+ * @throws Error if `pageHtml` has no element for a run
  */
 export function embedRun(pageHtml: string, record: PageRecord): string {
   return [...embedLongRun(pageHtml, record)].join('');
 }
 
 /**
- * `embedRun` for runs of any length: gives the page in pieces, and takes the events one by one.
+ * A streaming version of `embedRun` for runs of any length. It reads events one at a time and yields the page in
+ * chunks.
  *
- * @param pack makes the events a tenth as long. Without it they are written as they are.
+ * @param pack compresses the events to about a tenth of their size; if omitted, they are written as plain JSON
  */
 export function* embedLongRun(pageHtml: string, record: LongRecord, pack?: Pack): Generator<string> {
   const place = RUN_ELEMENT.exec(pageHtml);
   if (place === null) {
-    throw new Error('this page has no <script type="application/json" id="run"> to hold a run');
+    throw new Error('cannot embed the run: the page has no <script type="application/json" id="run"> element');
   }
   const [element, open = '', , close = ''] = place;
   yield pageHtml.slice(0, place.index) + open;
@@ -80,21 +81,21 @@ export function* embedLongRun(pageHtml: string, record: LongRecord, pack?: Pack)
   yield close + pageHtml.slice(place.index + element.length);
 }
 
-/** A lesson that is in no page yet. */
+/** A user-written lesson file. */
 export interface OwnLesson {
   readonly file: string;
   readonly text: string;
 }
 
-/** The `id` of the element that holds it. */
+/** The `id` of the HTML element that contains the lesson. */
 export const LESSON_ELEMENT_ID = 'lesson';
 
-/** Puts a lesson into the page without a run. */
+/** Embeds a lesson in a visualizer page that has no run. */
 export function embedLesson(pageHtml: string, lesson: OwnLesson): string {
   return pageHtml.replace(/(<script\b[^>]*\bid="?lesson"?[^>]*>)(?=<\/script>)/, (open) => open + toSafeJson(lesson));
 }
 
-/** The run as JSON that is safe inside a `<script>` element of an HTML page. */
+/** Serializes a run as JSON that is safe inside an HTML `<script>` element. */
 export function runToJson(record: PageRecord): string {
   return [...runInPieces(record)].join('');
 }

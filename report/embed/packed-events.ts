@@ -1,26 +1,26 @@
 import type { Change, Plain, TraceEvent } from '../../engine/index.js';
-import { encodeSpecial } from './encode-special.js';
+import { jsonText } from './safe-json.js';
 
-/** So many events to a piece. */
+/** The number of events in each compressed chunk. */
 const PIECE_EVENTS = 2_048;
 
-/** Compresses a text by raw deflate and writes that in base 64. */
+/** Compresses a string with raw deflate and encodes the result as base64. */
 export type Pack = (text: string) => string;
 
-/** What a page reads of an event only when somebody looks at it: the content of a message, and what a step changed. */
+/** The parts of an event that the visualizer decodes on demand: the message content and the state changes. */
 export interface EventContent {
   readonly body?: Plain;
   readonly changes?: readonly Change[];
 }
 
 /**
- * A run of events in packed pieces. Each piece has two lines of JSON: the events without their contents, of which the page makes its
- * diagrams, and the contents. The second is by far the longer one.
+ * Compresses events in chunks. Each chunk has two lines of JSON: the events without their content, which are enough to
+ * draw the diagrams, and the much larger content.
  */
 export function* packedEvents(events: Iterable<TraceEvent>, pack: Pack): Generator<string> {
   let outlines: object[] = [];
   let contents: EventContent[] = [];
-  const piece = (): string => pack(`${toJson(outlines)}\n${toJson(contents)}`);
+  const piece = (): string => pack(`${jsonText(outlines)}\n${jsonText(contents)}`);
   for (const event of events) {
     const { changes, ...rest } = event;
     const { body, ...outline } = rest;
@@ -35,11 +35,7 @@ export function* packedEvents(events: Iterable<TraceEvent>, pack: Pack): Generat
   if (outlines.length > 0) yield piece();
 }
 
-/** Is the body of this event the content of a message? */
+/** True if the event's body is the content of a message. */
 export function isMessage({ kind }: TraceEvent): boolean {
   return kind === 'send' || kind === 'corrupt';
-}
-
-function toJson(value: unknown): string {
-  return JSON.stringify(value, encodeSpecial);
 }

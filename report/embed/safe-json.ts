@@ -1,8 +1,16 @@
-import { encodeSpecial } from './encode-special.js';
+import { toJson } from '../../engine/content/plain.js';
+import type { Plain } from '../../engine/index.js';
 
-/** A value as JSON for a `<script>` element: no text in it can end the element or begin another. */
+/** Serializes a value that may contain maps, sets and bigints. */
+export function jsonText(value: unknown): string {
+  return JSON.stringify(toJson(value as Plain));
+}
+
+/**
+ * Serializes a value as JSON for a `<script>` element, escaped so that it cannot close the element or open another one.
+ */
 export function toSafeJson(value: unknown): string {
-  return JSON.stringify(value, encodeSpecial)
+  return jsonText(value)
     .replaceAll('<', '\\u003c')
     .replaceAll('>', '\\u003e')
     .replaceAll('&', '\\u0026')

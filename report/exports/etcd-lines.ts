@@ -7,28 +7,31 @@ export interface RaftState {
   readonly volatile: RaftVolatile;
 }
 
-/** What a line says of its server: the middle part of `TracingEvent` in state_trace.go of etcd-io/raft. */
+/** The server state in a trace line: the middle fields of `TracingEvent` in etcd-io/raft's state_trace.go. */
 interface Shown {
   readonly state: { readonly term: number; readonly vote: string; readonly commit: number };
   readonly role: 'StateFollower' | 'StateCandidate' | 'StateLeader';
   /** The index of the last entry. */
   readonly log: number;
-  /** The voters, and those of before while a joint change is under way. */
+  /** The voters, and the outgoing voters during a joint configuration change. */
   readonly conf: readonly [readonly string[], readonly string[]];
 }
 
 interface Server {
   shown: Shown;
-  /** A candidate of etcd sends itself its vote, and a leader that its own log has the new entries. Both arrive when the disk has them. */
+  /**
+   * Self-addressed messages. In etcd, a candidate sends itself its vote and a leader acknowledges its own new entries.
+   * Both are delivered once the state is on disk.
+   */
   toItself: EtcdMessage[];
   isReady: boolean;
-  /** Of the latest `Ready`. etcd keeps the commit index on its disk; Raft's paper does not. */
+  /** The commit index at the latest `Ready`. etcd persists the commit index, unlike the Raft paper. */
   commitOnDisk: number;
-  /** What the latest message of a leader said of commits. */
+  /** The commit index in the latest message from a leader. */
   heardCommit: number;
 }
 
-/** What `Send…` and `Receive…` say of a message. */
+/** The suffix of the `Send…` and `Receive…` event names for each message type. */
 const CALLS = {
   MsgVote: 'RequestVoteRequest',
   MsgVoteResp: 'RequestVoteResponse',
@@ -37,9 +40,11 @@ const CALLS = {
   MsgSnap: 'AppendEntriesRequest',
 } as const;
 
-/** A step of ours is several actions of etcd's model, each with a line of its own. */
+/**
+ * Writes etcd trace lines. One splitbrain step corresponds to several actions in etcd's model, each on its own line.
+ */
 export class EtcdLines {
-  /** Of the event of ours that the next lines come from. */
+  /** The id of the splitbrain event that the next lines belong to. */
   eventId = 0;
   readonly #lines: string[] = [];
   readonly #servers = new Map<string, Server>();
@@ -48,7 +53,7 @@ export class EtcdLines {
     return this.#lines.join('');
   }
 
-  /** For the first time, or again after a crash. */
+  /** Records that a server started or restarted. */
   start(id: string, state: RaftState): void {
     const commitOnDisk = this.#servers.get(id)?.commitOnDisk ?? 0;
     this.#servers.set(id, {
@@ -62,10 +67,11 @@ export class EtcdLines {
   }
 
   /**
-   * Is this about entries that the follower knows to be committed, so that nothing changes? A follower of ours answers as always; one of etcd
-   * answers with its commit index. The model allows that a message never arrives.
+   * True if the message only contains entries that the follower knows to be committed, so nothing changes. Our follower
+   * replies as usual, whereas etcd's replies with its commit index. Such a message is left out of the trace, which is
+   * valid because the model allows message loss.
    *
-   * @param state after the step, if that changed anything
+   * @param state the state after the step, or undefined if it did not change
    */
   isOldNews(id: string, { type, term, index }: EtcdMessage, state: RaftState | undefined): boolean {
     const { shown } = this.#servers.get(id)!;
@@ -80,12 +86,13 @@ export class EtcdLines {
     server.heardCommit = message.commit;
   }
 
-  /** @returns the message as the line has it */
+  /** @returns the message as it was written to the trace */
   send(id: string, message: EtcdMessage): EtcdMessage {
     const server = this.#servers.get(id)!;
     const { commit } = server.shown.state;
     const { type, index, entries, reject } = message;
-    // A leader of etcd tells of no commits beyond the entries that it sends, but after a crash of more than ours: it has kept its commit index.
+    // An etcd leader never advertises a commit index beyond the entries it sends. After a crash its commit index can be
+    // higher than ours, because etcd persists it.
     const msg = type === 'MsgApp' ? { ...message, commit: Math.min(commit, index + entries) } : message;
     if (type === 'MsgAppResp' && !reject && server.heardCommit > commit)
       server.shown = { ...server.shown, state: { ...server.shown.state, commit: server.heardCommit } };
@@ -94,7 +101,7 @@ export class EtcdLines {
     return msg;
   }
 
-  /** The disk has the state, and what was sent goes out. */
+  /** Records a `Ready`: the state is on disk and pending messages are sent. */
   ready(id: string): void {
     const server = this.#servers.get(id);
     if (server === undefined || server.isReady) return;
@@ -154,7 +161,7 @@ export class EtcdLines {
 
   #commit(id: string, server: Server, commit: number, logBefore: number): void {
     if (commit === server.shown.state.commit) return;
-    // A leader that is alone commits an entry in the step that appends it.
+    // In a single-node cluster, the leader commits an entry in the same step that appends it.
     if (commit > logBefore) this.ready(id);
     server.shown = { ...server.shown, state: { ...server.shown.state, commit } };
     this.#write(id, 'Commit');
@@ -171,16 +178,16 @@ export class EtcdLines {
   #write(id: string, name: string, more: object = {}): void {
     const { shown } = this.#servers.get(id)!;
     const event = { name, nid: id, ...shown, ...more };
-    // etcd's script sorts the lines by the text after the second colon.
+    // etcd's validation script sorts lines by the text after the second colon, so `ts` must be the second field.
     const ts = FIRST_TS + this.#lines.length;
     this.#lines.push(`${JSON.stringify({ id: this.eventId, ts, tag: 'trace', event })}\n`);
   }
 }
 
-/** Times of equal length sort as texts do. */
+/** Timestamps start here so that they all have the same length and sort correctly as strings. */
 const FIRST_TS = 1_000_000_000;
 
-/** @param known a commit index of before, which a crash may have made the server forget */
+/** @param known the previous commit index, which the server may have forgotten in a crash */
 function shownOf({ durable, volatile }: RaftState, known: number): Shown {
   const { currentTerm, votedFor } = durable;
   const log = lastLogIndex(durable);
@@ -188,7 +195,7 @@ function shownOf({ durable, volatile }: RaftState, known: number): Shown {
   const applied = volatile.configurations.findLast(({ index }) => index <= commit);
   return {
     state: { term: currentTerm, vote: votedFor?.term === currentTerm ? votedFor.candidate : '0', commit },
-    // The model has no pre-votes. A server that asks for some has changed neither term nor vote.
+    // The model has no pre-vote. A pre-candidate has not changed its term or vote, so it maps to a follower.
     role: ROLES[volatile.role],
     log,
     conf: applied === undefined ? [[], []] : confOf(applied.configuration),
@@ -208,7 +215,7 @@ function confOf({ voters, oldVoters }: Configuration): Shown['conf'] {
 
 const NO_MEMBERS = { voters: [], learners: [] };
 
-/** `TracingConfChange`: what the configuration at this place changes in the one before it. */
+/** Builds a `TracingConfChange`: the difference between the configuration at this index and the previous one. */
 function changeAt(configurations: readonly PlacedConfiguration[], place: number): object {
   const now = configurations[place]!.configuration;
   const before: Pick<Configuration, 'voters' | 'learners'> = configurations[place - 1]?.configuration ?? NO_MEMBERS;

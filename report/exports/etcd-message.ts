@@ -19,10 +19,12 @@ export interface EtcdMessage {
 const NOTHING = { entries: 0, logTerm: 0, index: 0, commit: 0, vote: '0', reject: false, rejectHint: 0 } as const;
 
 /**
- * Undefined for what the validation has no name for: pre-votes, transfers of leadership, and what clients say.
+ * Converts a sent message to etcd's format. Returns undefined for messages that etcd's model does not have: pre-votes,
+ * leadership transfers and client traffic.
  *
- * @param known the commit index of the receiver when the message came. Where entries are sent again, a follower of ours takes those that it lacks,
- *   and one of etcd none if the first is committed: the line has only those after it.
+ * @param known the receiver's commit index at delivery. When entries are resent, our follower appends the ones it
+ *   lacks, but etcd's appends none if the first is already committed. The result therefore includes only the entries
+ *   after this index.
  */
 export function etcdMessage({ node, peer, body }: TraceEvent, known = 0): EtcdMessage | undefined {
   const message = body as unknown as Message<Raft>;

@@ -5,15 +5,18 @@ import { etcdMessage, type EtcdMessage } from './etcd-message.js';
 import type { Stretch } from './stretch.js';
 
 /**
- * A run of Raft as the lines that the trace validation of etcd-io/raft reads (its folder `tla`). They begin with the run, whatever the stretch: the
- * validation follows the servers from their first state on.
+ * Exports a Raft run in the format that etcd-io/raft's trace validation reads (see its `tla` folder). The export always
+ * starts at the beginning of the run, because the validation follows each server from its initial state.
  */
 export function etcdTraceText(model: RunModel, { until }: Stretch): string {
   const { events, nodes } = model;
   const lines = new EtcdLines();
   const known = knownAtArrival(model);
   const sends = sendsByStep(model);
-  /** The messages as their lines have them. Missing are answers to what `isOldNews`, and those that have arrived once. */
+  /**
+   * Sent messages in etcd's format, by id. Excludes replies to stale messages (see `isOldNews`) and replies that were
+   * already delivered.
+   */
   const told = new Map<number, EtcdMessage>();
   const hasDisks = events.some(({ kind }) => kind === 'sync');
   for (const [at, { id, time, kind, node, msg }] of events.entries()) {
@@ -32,7 +35,7 @@ export function etcdTraceText(model: RunModel, { until }: Stretch): string {
     const sent = sends.get(id) ?? [];
     if (!isOld)
       for (const send of sent) told.set(send.msg!, lines.send(node, etcdMessage(send, known.get(send.msg!))!));
-    // What a step leaves on the disk holds back its messages until the disk has synced.
+    // If a step writes to disk, its messages are held until the sync completes.
     if (kind === 'sync' || !hasDisks || sent[0]?.time === time) lines.ready(node);
   }
   return lines.text;
@@ -43,7 +46,10 @@ function stateAt({ events, states }: RunModel, at: number): RaftState | undefine
   return changes === undefined ? undefined : (states.at(at).get(node!)!.state as unknown as RaftState);
 }
 
-/** What the nodes send each other, by the event at which they decided to. The model may send a request twice, its network may not double it. */
+/**
+ * Groups node-to-node messages by the step that sent them. The model has no network duplication, so a duplicated
+ * request is exported as a second send and a duplicated reply is dropped.
+ */
 function sendsByStep({ events, messages }: RunModel): ReadonlyMap<number, readonly TraceEvent[]> {
   const sends = new Map<number, TraceEvent[]>();
   for (const { kind, msg } of events) {
@@ -58,7 +64,7 @@ function sendsByStep({ events, messages }: RunModel): ReadonlyMap<number, readon
   return sends;
 }
 
-/** By message: the commit index that its receiver knew when it came. */
+/** Maps each message id to its receiver's commit index at delivery. */
 function knownAtArrival(model: RunModel): ReadonlyMap<number, number> {
   const commits = new Map<string, number>();
   const known = new Map<number, number>();

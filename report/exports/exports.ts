@@ -7,27 +7,27 @@ import { shivizText } from './shiviz.js';
 import type { Stretch } from './stretch.js';
 import { runPicture } from '../html/run-picture.js';
 
-/** A form in which other programs take a run. */
+/** A format in which a run can be exported to other tools. */
 export interface RunExport {
   readonly says: string;
-  /** Ending of a file's name. */
+  /** The file extension. */
   readonly ending: string;
   readonly type: string;
-  /** True: nothing can be written of a trace without the states of nodes. */
+  /** True if the format needs a trace that includes node states. */
   readonly needsStates?: true;
-  /** True: the other program rejects a file without events. */
+  /** True if the target tool rejects a file without events. */
   readonly needsEvents?: true;
-  /** The only protocol whose runs it can tell. */
+  /** The only protocol that the format supports, if it is restricted to one. */
   readonly protocol?: string;
-  /** In pieces where it may be longer than a string can be. */
+  /** Returns the file's contents, in chunks if they may exceed the maximum string length. */
   text(model: RunModel, stretch: Stretch): string | readonly string[];
 }
 
-/** By the names that `splitbrain export --to` takes. */
+/** The export formats, by the names that `splitbrain export --to` accepts. */
 export const EXPORTS = {
-  svg: { says: 'a picture of the messages, for a paper', ending: 'svg', type: 'image/svg+xml', text: runPicture },
+  svg: { says: 'a space-time diagram (SVG)', ending: 'svg', type: 'image/svg+xml', text: runPicture },
   mermaid: {
-    says: 'a sequence diagram for an issue (Mermaid)',
+    says: 'a sequence diagram (Mermaid)',
     ending: 'mmd',
     type: 'text/plain',
     text: mermaidText,
@@ -46,14 +46,14 @@ export const EXPORTS = {
     text: shivizText,
   },
   itf: {
-    says: 'all states, for tools that read the traces of Apalache and Quint',
+    says: 'all states in the Informal Trace Format of Apalache and Quint',
     ending: 'itf.json',
     type: 'application/json',
     needsStates: true,
     text: itfText,
   },
   'etcd-trace': {
-    says: 'the lines that the trace validation of etcd-io/raft reads',
+    says: 'input for the trace validation of etcd-io/raft',
     ending: 'ndjson',
     type: 'application/x-ndjson',
     needsStates: true,
@@ -62,7 +62,7 @@ export const EXPORTS = {
   },
 } as const satisfies Readonly<Record<string, RunExport>>;
 
-/** Would this export have no events, although the other program needs some? */
+/** True if the export would have no events although the format requires some. */
 export function isEmptyFor({ needsEvents }: RunExport, { events }: RunModel, { from, until }: Stretch): boolean {
   return needsEvents === true && !events.some(({ node, time }) => node !== null && time >= from && time <= until);
 }

@@ -8,8 +8,8 @@ import type { Stretch } from './stretch.js';
 const FORMAT = { format: 'ITF', 'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html' };
 
 /**
- * The Informal Trace Format, which Apalache and Quint write and read: the whole system after each step of a node. In pieces, as a long run has
- * more text than fits into one string.
+ * Exports a run in the Informal Trace Format (ITF) used by Apalache and Quint: the whole system's state after each
+ * step. Returns chunks, because a long run does not fit in one string.
  */
 export function itfText(model: RunModel, { from, until }: Stretch): readonly string[] {
   const { events, nodes, states, record } = model;
@@ -47,7 +47,7 @@ export function itfText(model: RunModel, { from, until }: Stretch): readonly str
   return [...pieces, '\n]}\n'];
 }
 
-/** What a node does, or what befalls it. */
+/** The event kinds that produce a new state. */
 const STEPS: ReadonlySet<TraceEvent['kind']> = new Set([
   'start',
   'deliver',
@@ -67,7 +67,7 @@ function fieldsOf({ status, role, state }: NodeImage): Plain {
   return { status, ...fields, ...(state as object) };
 }
 
-/** Keeps the messages between nodes that are on their way. */
+/** Updates the set of in-flight messages between nodes. */
 function noteMessages({ events, nodes, messages }: RunModel, at: number, flying: Map<MessageLeg, string>): void {
   const ended = messages.endedBy.get(at);
   if (ended !== undefined) flying.delete(ended);
@@ -83,8 +83,8 @@ function messageText({ msg, from, to }: MessageLeg, content: unknown): string {
 }
 
 /**
- * Whole numbers are `#bigint`, maps `#map`, sets `#set`. The format has no null and no fractions: null is the empty tuple (Quint's unit), a
- * fraction what cannot be serialised.
+ * Encodes a value in ITF: integers as `#bigint`, maps as `#map` and sets as `#set`. The format has no null and no
+ * fractions, so null becomes the empty tuple (Quint's unit value) and a fraction becomes `#unserializable`.
  */
 export function itfValue(value: Plain): unknown {
   if (value === null || value === undefined) return { '#tup': [] };

@@ -3,10 +3,13 @@ import { inWords } from '../../search/explain/words.js';
 import type { RunModel } from '../model/run-model.js';
 import type { Stretch } from './stretch.js';
 
-/** More than this is no diagram any more, and GitHub refuses to draw it. */
+/** Larger diagrams are unreadable, and GitHub refuses to render them. */
 const LINKS_MAX = 150;
 
-/** The messages of a stretch but for heartbeats, with faults, changes of role, marks and violations: a sequence diagram for an issue. */
+/**
+ * Exports a time range as a Mermaid sequence diagram: messages other than heartbeats, faults, role changes, marks and
+ * violations.
+ */
 export function mermaidText(
   { events, messages, heartbeats, story, timeOf }: RunModel,
   { from, until }: Stretch,
@@ -30,7 +33,7 @@ export function mermaidText(
   const ending: DiagramLink = {
     time: links[LINKS_MAX]?.time ?? until,
     at: [],
-    did: `${more} more: take a shorter stretch`,
+    did: `${more} more events omitted; export a shorter time range`,
   };
   return `${mermaidOf({ links: more > 0 ? [...links.slice(0, LINKS_MAX), ending] : links })}\n`;
 }

@@ -33,7 +33,7 @@ export function perfettoText(model: RunModel, stretch: Stretch): string {
   for (const [lane, slices] of lanes)
     for (const { name, begin, end } of nested(slices))
       written.push({ ph: 'X', name, pid: 1, tid: threads.get(lane), ts: begin, dur: end - begin });
-  // A flow binds to the innermost slice at its time: that of an event of the step that sent or received the message.
+  // A flow binds to the innermost slice at its timestamp, which belongs to the step that sent or received the message.
   for (const [id, { msg, type, from, to, endedAt, outcome }] of messages.legs.entries()) {
     const [sent, arrived] = [timeOf(messages.sends.get(msg) ?? endedAt), timeOf(endedAt)];
     if (outcome !== 'delivered' || sent < stretch.from || arrived > stretch.until) continue;
@@ -44,7 +44,7 @@ export function perfettoText(model: RunModel, stretch: Stretch): string {
   return JSON.stringify({ traceEvents: written, displayTimeUnit: 'ms' });
 }
 
-/** The slices of each thread, clipped to the stretch. Those of events have no duration yet. */
+/** Returns the slices of each thread, clipped to the time range. Event slices have no duration at this stage. */
 function slicesByLane(model: RunModel, { from, until }: Stretch): ReadonlyMap<string, readonly Slice[]> {
   const { nodes, clients, events, lanes, timeOf } = model;
   const slices = new Map([...nodes, ...clients].map((lane): [string, Slice[]] => [lane, []]));
@@ -66,8 +66,8 @@ function slicesByLane(model: RunModel, { from, until }: Stretch): ReadonlyMap<st
 }
 
 /**
- * The operations with their lanes and the positions of their first and last events. An open-loop client has several operations in flight, which
- * cannot nest: they go to additional lanes, named `c1 (2)` and so on.
+ * Returns each operation with its lane and the positions of its first and last events. An open-loop client has
+ * overlapping operations, which cannot nest, so they go in extra lanes named `c1 (2)` and so on.
  */
 function operationSpans({
   events,
@@ -90,8 +90,8 @@ function operationSpans({
 }
 
 /**
- * The slices of one thread, each before the slices that it contains. Two slices of a thread must be disjoint or nested, so an event's slice
- * ends at the next boundary: events at 100 and 107 µs become [100, 107) and [107, 127).
+ * Orders the slices of one thread so that each comes before the slices it contains. Slices in a thread must be disjoint
+ * or nested, so an event's slice ends at the next boundary: events at 100 and 107 µs become [100, 107) and [107, 127).
  */
 function nested(slices: readonly Slice[]): Slice[] {
   const boundaries = [...new Set(slices.flatMap(({ begin, end }) => [begin, end]))].sort((a, b) => a - b);

@@ -7,10 +7,11 @@ import type { Stretch } from './stretch.js';
 const HEADER = [String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`, ''];
 
 /**
- * A ShiViz log with two lines per event: its description, then its host and vector clock.
+ * Exports a ShiViz log with two lines per event: its description, then its host and vector clock.
  *
- * ShiViz requires each host's clock to start at 1, and every clock entry to refer to an event in the log. The clocks therefore count only the
- * events of the stretch. This preserves happened-before, because a causal chain between two events of a stretch never leaves the stretch.
+ * ShiViz requires each host's clock to start at 1, and every clock entry to refer to an event in the log. The clocks
+ * therefore count only the events in the time range. This preserves happened-before, because a causal chain between two
+ * events in the range never leaves it.
  */
 export function shivizText({ events }: RunModel, { from, until }: Stretch): string {
   const lines = [...HEADER];
@@ -21,7 +22,7 @@ export function shivizText({ events }: RunModel, { from, until }: Stretch): stri
   return `${lines.join('\n')}\n`;
 }
 
-/** A host has no blanks in its name. */
+/** ShiViz host names cannot contain whitespace. */
 function hostOf(name: string): string {
   return name.replaceAll(/\s/g, '_');
 }

@@ -1,4 +1,4 @@
-/** A stretch of a run, in microseconds. */
+/** A time range within a run, in microseconds. */
 export interface Stretch {
   readonly from: number;
   readonly until: number;

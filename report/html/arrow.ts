@@ -1,4 +1,4 @@
-/** Where a bar of an operation is drawn, in pixels. */
+/** The bounding box of an operation's bar, in pixels. */
 export interface BarPlace {
   readonly left: number;
   readonly right: number;
@@ -8,7 +8,7 @@ export interface BarPlace {
 
 type Point = readonly [x: number, y: number];
 
-/** From one bar to another, as a quadratic curve around `bend`; its name stands at `name`. */
+/** An arrow between two bars: a quadratic curve with control point `bend` and a label at `name`. */
 export interface Arrow {
   readonly start: Point;
   readonly bend: Point;
@@ -16,16 +16,19 @@ export interface Arrow {
   readonly name: Point;
 }
 
-/** So far below its row an arrow goes between two bars of that row. */
+/** How far an arrow dips below its row when both bars are in the same row, in pixels. */
 const BELOW = 24;
 
-/** It leaves its bar on the right and comes to the next on the left, between the rows; within a row it goes below. */
+/**
+ * Routes an arrow from the right part of one bar to the left part of another. It runs between the rows, or below the
+ * row if both bars share one.
+ */
 export function arrowBetween(from: BarPlace, to: BarPlace): Arrow {
   const [ax, bx] = [from.left + (from.right - from.left) * 0.75, to.left + (to.right - to.left) * 0.25];
   const ay = from.top <= to.top ? from.bottom : from.top;
   const by = to.top <= from.top ? to.bottom : to.top;
   const [mx, my] = [(ax + bx) / 2, (ay + by) / 2 + (from.top === to.top ? BELOW : 0)];
-  // On the curve, a fifth of the way: arrows that cross do so in the middle.
+  // Put the label a fifth of the way along the curve, because arrows tend to cross in the middle.
   const on = (a: number, m: number, b: number): number => 0.64 * a + 0.32 * m + 0.04 * b;
   return { start: [ax, ay], bend: [mx, my], end: [bx, by], name: [on(ax, mx, bx), on(ay, my, by)] };
 }

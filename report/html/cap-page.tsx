@@ -3,30 +3,31 @@ import { percentAnswered, type Answered, type Availability } from '../../scenari
 import type { CapReport, CutReport } from '../../scenarios/experiments/cap/cap.js';
 import type { Pacelc } from '../../scenarios/experiments/cap/pacelc.js';
 import { BOUNDS, CUT_AT, HEAL_AT, SETTLING } from '../../scenarios/experiments/cap/probe.js';
+import { durationText } from '../text/layout.js';
 import style from './cap-page.css?raw';
 import { pageText } from './page.js';
 import { Plot, PlotLegend } from './plot.js';
 
-const TITLE = 'What stores do when the network is cut';
+const TITLE = 'Consistency and availability under network partitions';
 
 const CLASSES: Readonly<Record<CapReport['class'], string>> = {
-  AP: 'always answers, and may be wrong',
-  CP: 'never seen to be wrong, and does not always answer',
-  'read-only': 'always answers reads, not writes',
-  neither: 'does not always answer, and was wrong all the same',
-  inadequate: 'always answered and was not seen to be wrong: the workload was too weak',
-  'depends on the bound': 'another one with more time to answer',
+  AP: 'always available, but may return inconsistent results',
+  CP: 'no consistency violation was found, but not always available',
+  'read-only': 'always available for reads, but not for writes',
+  neither: 'not always available, and consistency was violated',
+  inadequate: 'always available and no violation was found, which means the workload was too weak',
+  'depends on the bound': 'the class changes if requests are given more time',
 };
 
 const ELSE: Readonly<Record<Pacelc['class'], string>> = {
-  L: 'nothing waits (EL)',
-  C: 'waits, never refuted (EC)',
-  neither: 'waits, and was refuted',
+  L: 'no waiting (EL)',
+  C: 'waits; no violation found (EC)',
+  neither: 'waits; violation found',
 };
 
 const MARKS: Readonly<Record<CutReport['verdict'], string>> = { refuted: '✗', 'not refuted': '✓', undecided: '?' };
 
-/** All that `cap` measured: a row a store, a picture a cut. */
+/** Renders the results of `cap`, with one row per store and one chart per partition. */
 export function capPage(reports: readonly CapReport[]): string {
   const cuts = (reports[0]?.cuts ?? []).map(({ cut }) => cut);
   const body = (
@@ -55,12 +56,12 @@ export function capPage(reports: readonly CapReport[]): string {
 function Introduction({ seeds }: { readonly seeds: number }): JSX.Element {
   return (
     <p>
-      Each picture is one cut, the worst of {seeds === 1 ? 'one run' : `${seeds} runs`}. Two bars a side, <i>r</i>eads
-      and <i>w</i>rites: how much of what the nodes of that side were asked was answered within {seconds(BOUNDS[0])}, of
-      what was asked {seconds(SETTLING)} after the cut or later; the cut lasts {seconds(HEAL_AT - CUT_AT)}. The first
-      side is the one with the majority, where there is one. A <Verdict verdict="refuted" /> says that the clients’
-      history was refuted: no single order explains it. A <Verdict verdict="not refuted" /> says that nothing was found
-      against it.
+      Each chart shows one partition, using the worst result of {seeds === 1 ? 'one run' : `${seeds} runs`}. Each side
+      of the partition has two bars, for <i>r</i>eads and <i>w</i>rites. They show the fraction of requests to that side
+      that were answered within {durationText(BOUNDS[0])}, counting only requests sent at least {durationText(SETTLING)}{' '}
+      after the partition began. The partition lasts {durationText(HEAL_AT - CUT_AT)}. The first side is the majority,
+      if there is one. <Verdict verdict="refuted" /> means that the client history is not linearizable.{' '}
+      <Verdict verdict="not refuted" /> means that no violation was found.
     </p>
   );
 }
@@ -89,7 +90,7 @@ function Store({ report }: { readonly report: CapReport }): JSX.Element {
         <td data-title="without faults">
           {ELSE[pacelc.class]}{' '}
           <small>
-            reads +{pacelc.readSlope.toFixed(1)}, writes +{pacelc.writeSlope.toFixed(1)} ms a ms
+            reads +{pacelc.readSlope.toFixed(1)}, writes +{pacelc.writeSlope.toFixed(1)} ms per ms of delay
           </small>
         </td>
       </tr>
@@ -104,7 +105,7 @@ function Store({ report }: { readonly report: CapReport }): JSX.Element {
 
 const PLACES = ['r', 'w', 'r', 'w'].map((says, i) => ({ from: i * 10 + (i > 1 ? 4 : 0), says }));
 
-/** What was answered on either side, and whether that was right. */
+/** Charts the availability on each side of a partition, next to the consistency result. */
 function CutPicture({ cut: { sides, bySide, verdict } }: { readonly cut: CutReport }): JSX.Element {
   const answered = bySide.map(
     ({ reads, writes }, side) =>
@@ -130,25 +131,29 @@ function CutPicture({ cut: { sides, bySide, verdict } }: { readonly cut: CutRepo
   );
 }
 
-/** What the pictures leave out: who was parted, every node, errors, longer bounds, how much was judged, and why. */
+/**
+ * The details behind the charts: the sides of each partition, results by node, errors, longer time bounds, operation
+ * counts and evidence.
+ */
 function Figures({ report: { cuts, seeds, pacelc } }: { readonly report: CapReport }): JSX.Element {
   const found = cuts.filter(({ evidence }) => evidence !== null);
   return (
     <details>
-      <summary>{found.length === 0 ? 'every figure' : 'every figure, and why it was refuted'}</summary>
+      <summary>{found.length === 0 ? 'details' : 'details and evidence of violations'}</summary>
       <p>
-        Percent of reads/writes answered. Parted and by node: in the run of seed {seeds[0] ?? ''}; the rest: the worst
-        of all. Contended: asked during the cut about keys that were written on the other side, too.
+        Percentage of reads/writes answered. The “sides” and “by node” columns are from seed {seeds[0] ?? ''}; the
+        others show the worst result over all seeds. Contended operations were sent during the partition, for keys that
+        the other side also wrote.
       </p>
       <div class="wide">
         <table>
           <Heads
             titles={[
-              'cut',
-              'parted',
+              'partition',
+              'sides',
               'by node',
-              ...BOUNDS.map(seconds),
-              'no answer',
+              ...BOUNDS.map(durationText),
+              'unanswered',
               'converged',
               'operations',
               'contended',
@@ -186,13 +191,13 @@ function figuresOf({ sides, byNode, all, converged, operations, contended }: Cut
     byNode.map((node, i) => `n${i + 1} ${both(node)}`).join(', '),
     ...all.map(both),
     `reads ${unanswered(reads)}, writes ${unanswered(writes)}`,
-    converged === null ? 'never' : `after ${seconds(converged)}`,
+    converged === null ? 'never' : `after ${durationText(converged)}`,
     operations,
     contended,
   ];
 }
 
-/** What a delay between nodes costs the clients when all is well. */
+/** Plots client latency against the delay between nodes, without faults. */
 function Latencies({ pacelc: { medians = [] } }: Pick<CapReport, 'pacelc'>): JSX.Element | null {
   const last = medians.at(-1);
   if (last === undefined) return null;
@@ -205,13 +210,13 @@ function Latencies({ pacelc: { medians = [] } }: Pick<CapReport, 'pacelc'>): JSX
   return (
     <figure>
       <figcaption>
-        <h2>What a delay between nodes costs, without faults</h2>
+        <h2>Client latency versus network delay, without faults</h2>
         <PlotLegend series={series} />
       </figcaption>
       <Plot
-        says={`With ${ms(last.delay)} ms from node to node, a median read takes ${ms(last.reads)} ms, and a write ${ms(last.writes)} ms.`}
-        x={{ from: 0, to: ms(last.delay), says: 'from node to node, in ms' }}
-        y={{ from: 0, to: Math.max(10, ms(highest)), says: 'median latency of clients, in ms' }}
+        says={`With a delay of ${ms(last.delay)} ms between nodes, the median read takes ${ms(last.reads)} ms and the median write ${ms(last.writes)} ms.`}
+        x={{ from: 0, to: ms(last.delay), says: 'delay between nodes (ms)' }}
+        y={{ from: 0, to: Math.max(10, ms(highest)), says: 'median client latency (ms)' }}
         series={series}
       />
     </figure>
@@ -234,11 +239,7 @@ function both({ reads, writes }: Availability): string {
   return `${percentAnswered(reads)}/${percentAnswered(writes)}`;
 }
 
-/** Within the longest bound: errors and time-outs apart. */
+/** Splits the requests that were not answered within the longest bound into errors and timeouts. */
 function unanswered({ ok, failed, asked }: Answered): string {
-  return `${Math.round(failed * asked)} errors, ${Math.round((1 - ok - failed) * asked)} silent of ${asked}`;
-}
-
-function seconds(time: number): string {
-  return `${Math.round(time / 10_000) / 100} s`;
+  return `${Math.round(failed * asked)} errors and ${Math.round((1 - ok - failed) * asked)} timeouts out of ${asked}`;
 }

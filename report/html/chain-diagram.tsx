@@ -5,11 +5,11 @@ import type { ChainLink } from '../../search/index.js';
 
 interface ChainProps {
   readonly chain: readonly ChainLink[];
-  /** What was broken in the end. */
+  /** The violation message, shown at the end. */
   readonly message: string;
 }
 
-/** A sequence diagram that is a list: beside each row of the diagram, when it was and what happened. */
+/** A sequence diagram rendered as a list, with each event's time and description next to its row. */
 export function ChainDiagram({ chain, message }: ChainProps): JSX.Element {
   const names = participantsOf(chain);
   const place = (name: string): number => ((names.indexOf(name) + 0.5) / names.length) * 100;
@@ -44,7 +44,7 @@ interface LanesProps {
   readonly place: (name: string) => number;
 }
 
-/** An arrow for each message, or a dot where something happened without one. */
+/** Draws an arrow for each message, or a dot for an event without a message. */
 function Lanes({ link: { at, message, did }, names, place }: LanesProps): JSX.Element {
   const arrows = (message?.from ?? []).flatMap((from) =>
     at.flatMap((to) => (from === to ? [] : { from: place(from), to: place(to) })),

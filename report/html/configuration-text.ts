@@ -1,4 +1,8 @@
-/** `raft/happy-path network.loss=0.1`. @param leftOut a setting that is told elsewhere */
+/**
+ * Formats a scenario and its settings: `raft/happy-path network.loss=0.1`.
+ *
+ * @param leftOut the name of a setting to omit
+ */
 export function configurationText(
   { scenario, settings }: { readonly scenario: string; readonly settings: Readonly<Record<string, string>> },
   leftOut?: string,

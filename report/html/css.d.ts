@@ -1,4 +1,4 @@
-/** A style sheet as text. Vite knows this form of import; tools/bundle.js reads it alike. */
+/** Imports a style sheet as a string. Vite supports this syntax, and tools/bundle.js implements it too. */
 declare module '*.css?raw' {
   const text: string;
   export default text;

@@ -1,4 +1,4 @@
-/** A mean over seeds, with its interval of 95 %. */
+/** A mean over seeds, with its 95% confidence interval. */
 export interface Estimate {
   readonly mean: number;
   readonly low: number;

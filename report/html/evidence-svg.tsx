@@ -3,8 +3,9 @@ import { pictureText } from './picture.js';
 import { VerdictPicture } from './verdict-picture.js';
 
 /**
- * A picture of what was found, to be put into a paper or a report: for every finding the operations that show it as bars over time, the
- * one that fits nowhere marked, and the arrows of its circle. Where nothing was found, all operations (of many, the first 200).
+ * Renders the result of a check as a standalone SVG image. For each violation, it draws the operations involved as bars
+ * on a timeline, highlights the operation that cannot be ordered, and draws the edges of any cycle. If there is no
+ * violation, it draws the first 200 operations.
  */
 export function evidenceSvg(data: EvidenceData): string {
   return pictureText(<VerdictPicture data={data} />);

@@ -9,7 +9,7 @@ import style from './explain-page.css?raw';
 import { pageText } from './page.js';
 import { Plot } from './plot.js';
 
-/** A page that explains a failure. */
+/** Renders the explanation of a failure as an HTML page. */
 export function explainPage(explanation: Explanation, repro: Repro): string {
   const { file, property, message, needed, sufficient, turning, turned, chain, mistake } = explanation;
   const title = `✗ ${property ?? 'a failure'}: ${repro.scenario}`;
@@ -22,18 +22,18 @@ export function explainPage(explanation: Explanation, repro: Repro): string {
       <p class="quiet">{about.filter(Boolean).join(' · ')}</p>
       {which === undefined ? null : (
         <>
-          <h2>Which of its faults suffice</h2>
+          <h2>Faults sufficient to cause the failure</h2>
           <p>{which}</p>
           <Texts texts={sets} />
         </>
       )}
-      <h2>What it needs</h2>
+      <h2>Needed to reproduce</h2>
       <p>{neededText(needed)}</p>
       <Texts texts={[...[...needed.faults, ...needed.operations].map(({ says }) => says), ...needed.settings]} />
       {turning === null ? null : <Turning turning={turning} says={turned?.says ?? ''} />}
       {mistake === null ? null : (
         <>
-          <h2>Where the planted bug struck</h2>
+          <h2>Effect of the planted bug</h2>
           <p>{mistake.summary}</p>
           <p>
             At {formatDuration(mistake.step.time)}: {mistake.step.says}
@@ -41,11 +41,11 @@ export function explainPage(explanation: Explanation, repro: Repro): string {
           <Texts texts={mistakeTexts(mistake)} />
         </>
       )}
-      <h2>How it came about</h2>
+      <h2>Causal chain</h2>
       <ChainDiagram chain={chain} message={message} />
-      <h2>The repro</h2>
+      <h2>Repro</h2>
       <p>
-        Save it as a file, and run <code>npx splitbrain replay FILE</code>. One click selects it.
+        Save this to a file and run <code>npx splitbrain replay FILE</code>. Click the text to select it.
       </p>
       <pre class="repro">{reproText(repro)}</pre>
     </main>
@@ -65,24 +65,24 @@ function Texts({ texts }: { readonly texts: readonly string[] }): JSX.Element | 
 
 const SHARES = [0, 0.5, 1].map((at) => ({ at, says: `${at * 100} %` }));
 
-/** The share of runs that fail, over the events from which on chance went afresh. */
+/** Plots the failure rate against the event at which the run is reseeded. */
 function Turning({ turning, says }: { readonly turning: TurningPoint; readonly says: string }): JSX.Element {
   const { before, after, curve } = turning;
   const percent = ({ failed, runs }: FailingShare): string => `${Math.round((failed / runs) * 100)} %`;
-  const sentence = `If chance goes on afresh before this event, ${percent(before)} of the runs fail; after it, ${percent(after)}.`;
+  const sentence = `Re-running with new random choices from just before this event fails ${percent(before)} of the time; from just after it, ${percent(after)}.`;
   const points = curve.map((share) => ({ x: share.event, y: share.failed / share.runs, range: intervalOf(share) }));
   return (
     <>
-      <h2>Where it turned</h2>
+      <h2>Turning point</h2>
       <p>
         Event {after.event}: {says}
       </p>
       <p>{sentence}</p>
       <Plot
         says={sentence}
-        x={{ from: 1, to: curve.at(-1)!.event, says: 'event from which on chance goes afresh' }}
-        y={{ from: 0, to: 1, says: 'runs that fail, with an interval of 95 %', ticks: SHARES }}
-        series={[{ name: 'runs that fail', points }]}
+        x={{ from: 1, to: curve.at(-1)!.event, says: 'event at which new random choices start' }}
+        y={{ from: 0, to: 1, says: 'failure rate, with 95 % confidence interval', ticks: SHARES }}
+        series={[{ name: 'failure rate', points }]}
         marks={[{ x: after.event, says: `event ${after.event}` }]}
       />
     </>

@@ -2,29 +2,29 @@ import type { JSX } from 'preact';
 import type { Estimate } from './estimate.js';
 import { scaleOf } from './scale.js';
 
-/** A figure that was published or is predicted, and what was measured. */
+/** A published or predicted value, and the measurement that it is compared with. */
 export interface FigureRow {
   readonly name: string;
   readonly unit: string;
   readonly expected: number;
-  /** Null where some run had no such number. */
+  /** Null if some run did not produce this metric. */
   readonly estimate: Estimate | null;
-  /** Where the figure must lie. */
+  /** The lower end of the accepted range. */
   readonly from: number;
   readonly to: number;
   readonly holds: boolean;
 }
 
 export interface FigureTable {
-  /** The experiment, with its settings. */
+  /** The experiment's name and settings. */
   readonly name: string;
-  /** The paper. */
+  /** The paper that the expected values come from. */
   readonly source: string;
   readonly notes: readonly string[];
   readonly rows: readonly FigureRow[];
 }
 
-/** How many figures of each experiment are as they should be, and which are not. */
+/** Summarizes how many measurements of each experiment are within tolerance, and lists those that are not. */
 export function FigureSummary({ tables }: { readonly tables: readonly FigureTable[] }): JSX.Element {
   const rows = tables.flatMap((table) => table.rows);
   const holding = holdingIn(rows);
@@ -32,10 +32,9 @@ export function FigureSummary({ tables }: { readonly tables: readonly FigureTabl
     <>
       <p>
         <strong class={holding === rows.length ? undefined : 'bad-text'}>
-          {holding} of {rows.length} figures lie within their tolerance.
+          {holding} of {rows.length} measurements are within tolerance.
         </strong>{' '}
-        Published or predicted is what the paper prints, or what its formula or model gives. The tolerance is that of a
-        single run. The plot shows measured ÷ published with its interval, and the tolerance as a band.
+        Expected values are either published in the paper or predicted by its formula or model. The tolerance applies to a single run. Each plot shows measured ÷ published with its confidence interval, and the tolerance as a band.
       </p>
       <ul>
         {tables.map((table) => (
@@ -46,7 +45,7 @@ export function FigureSummary({ tables }: { readonly tables: readonly FigureTabl
               .filter(({ holds }) => !holds)
               .map(({ name }) => (
                 <div key={name} class="bad-text">
-                  outside: {name}
+                  out of tolerance: {name}
                 </div>
               ))}
           </li>
@@ -68,10 +67,10 @@ export function FigureSection({ table: { name, source, notes, rows } }: { readon
       <table>
         <thead>
           <tr>
-            <th>figure</th>
+            <th>metric</th>
             <th>published or predicted</th>
             <th>measured</th>
-            <th>interval of 95 %</th>
+            <th>95 % confidence interval</th>
             <th>tolerance</th>
             <th>
               <RatioAxis />
@@ -99,7 +98,7 @@ function Figure({ row }: { readonly row: FigureRow }): JSX.Element {
       <th scope="row">{name}</th>
       <td>{figureText(expected, unit)}</td>
       <td>{estimate === null ? 'none' : figureText(estimate.mean, unit)}</td>
-      <td>{estimate === null ? '–' : rangeText(estimate.low, estimate.high, 'always the same')}</td>
+      <td>{estimate === null ? '–' : rangeText(estimate.low, estimate.high, 'no variation')}</td>
       <td>{rangeText(from, to, 'exactly')}</td>
       <td>{estimate === null || expected === 0 ? null : <Ratio {...{ expected, estimate, from, to, holds }} />}</td>
       <td class={holds ? undefined : 'bad-text'}>{holds ? 'within' : 'outside'}</td>
@@ -117,7 +116,7 @@ function rangeText(low: number, high: number, where: string): string {
 
 const WIDTH = 170;
 const HEIGHT = 16;
-/** From half of what was published to half as much again. What lies beyond is drawn at the edge. */
+/** The ratio axis runs from 0.5 to 1.5. Values outside this range are drawn at the edge. */
 const TICKS = [0.5, 1, 1.5];
 const across = scaleOf(TICKS[0]!, TICKS.at(-1)!, 10, WIDTH - 10);
 

@@ -5,14 +5,14 @@ import { pageText } from './page.js';
 import { Plot, PlotLegend, type PlotAxis, type PlotMark, type PlotPoint } from './plot.js';
 
 export interface LatencyPageProps {
-  /** What ran: scenario and seed. */
+  /** The scenario and seed. */
   readonly title: string;
   readonly summary: string;
   readonly until: Micros;
   readonly latencies: Latencies;
-  /** When faults began. */
+  /** The start times of faults. */
   readonly faults: readonly Micros[];
-  /** The command that makes the page again. */
+  /** The command that regenerates the page. */
   readonly reproduce: string;
 }
 
@@ -22,11 +22,11 @@ const PERCENTILES = [
   { name: 'p99', of: 'p99' },
   { name: 'p99.9', of: 'p999' },
 ] as const;
-/** More lines across a plot would hide it. */
+/** With more fault markers than this, they would obscure the plot. */
 const MARKS_MAX = 40;
 const SIZE = { width: 720, height: 220 };
 
-/** How clients were answered over time: percentiles of latencies and operations a second, by request. */
+/** Renders latency percentiles and throughput over time, for each request type. */
 export function latencyPage(props: LatencyPageProps): string {
   const { title, summary, until, latencies, faults, reproduce } = props;
   const unit = unitOf(until);
@@ -38,8 +38,7 @@ export function latencyPage(props: LatencyPageProps): string {
       <h1>{title}</h1>
       <p>{summary}</p>
       <p class="quiet">
-        Each point is a window of {formatLongDuration(window)}; an operation counts in the window in which it ended.
-        Percentiles are at most 0.4 % off. {faultsText(faults.length, marks.length)}
+        Each point covers a window of {formatLongDuration(window)}. An operation is counted in the window in which it completed. Percentiles are accurate to within 0.4 %. {faultsText(faults.length, marks.length)}
       </p>
       {requests.map(({ request }) => {
         const own = windows.filter((one) => one.request === request);
@@ -77,7 +76,7 @@ export function latencyPage(props: LatencyPageProps): string {
 
 function faultsText(faults: number, shown: number): string {
   if (faults === 0) return 'There were no faults.';
-  return shown === 0 ? `There were ${faults} faults.` : 'Faults begin at the dashed lines.';
+  return shown === 0 ? `There were ${faults} faults.` : 'Dashed lines mark the start of each fault.';
 }
 
 interface RequestPlotsProps {
@@ -85,7 +84,7 @@ interface RequestPlotsProps {
   readonly windows: readonly WindowFigures[];
   readonly x: PlotAxis;
   readonly marks: readonly PlotMark[];
-  /** Microseconds in a unit of the x axis. */
+  /** The number of microseconds per unit of the x axis. */
   readonly unit: Micros;
 }
 
@@ -104,16 +103,16 @@ function RequestPlots({ request, windows, x, marks, unit }: RequestPlotsProps): 
     <>
       <h2>{request}</h2>
       <Plot
-        says={`Percentiles of the latency of ${request}, over time`}
+        says={`Latency percentiles of ${request} over time`}
         x={x}
         y={latencyAxis(windows)}
         {...{ series, marks, ...SIZE }}
       />
       <PlotLegend series={series} />
       <Plot
-        says={`Operations a second of ${request}, over time`}
+        says={`Throughput of ${request} over time`}
         x={x}
-        y={{ from: 0, to: top === 0 ? 1 : top, says: 'a second; pale: failed, or outcome unknown' }}
+        y={{ from: 0, to: top === 0 ? 1 : top, says: 'operations per second (pale: failed or unknown)' }}
         series={[{ name: 'succeeded', bars }]}
         {...{ marks, ...SIZE, height: 150 }}
       />
@@ -121,7 +120,7 @@ function RequestPlots({ request, windows, x, marks, unit }: RequestPlotsProps): 
   );
 }
 
-/** Latencies of an outage are a thousand times the usual ones: the axis is logarithmic. */
+/** The axis is logarithmic, because latency during an outage can be a thousand times higher than normal. */
 function heightOf(latency: Micros | null): number | null {
   return latency === null ? null : Math.log10(Math.max(1, latency));
 }
@@ -144,7 +143,7 @@ const UNITS = [
   { name: 'seconds', us: 1_000_000 },
 ] as const;
 
-/** The largest unit of which the run has at least three. */
+/** Returns the largest unit that fits at least three times into the run. */
 function unitOf(until: Micros): (typeof UNITS)[number] {
   return UNITS.find(({ us }) => until >= 3 * us) ?? UNITS.at(-1)!;
 }

@@ -7,14 +7,14 @@ import plotStyle from './plot.css?raw';
 
 export interface PageParts {
   readonly title: string;
-  /** Rules for this kind of page, which come after those for all. */
+  /** Page-specific CSS, appended after the shared style sheets. */
   readonly style: string;
   readonly body: ComponentChildren;
-  /** What runs in the browser, and the data that it reads from the element `data`. Without it, the page has no script. */
+  /** An optional script, and the JSON that it reads from the element with id `data`. */
   readonly program?: { readonly code: string; readonly data: unknown };
 }
 
-/** A page as one file, which works offline and loads nothing. */
+/** Renders a self-contained HTML page that works offline. */
 export function pageText({ title, style, body, program }: PageParts): string {
   const scripts = program === undefined ? '' : "; script-src 'unsafe-inline'";
   const policy = `default-src 'none'; style-src 'unsafe-inline'${scripts}; base-uri 'none'; form-action 'none'`;

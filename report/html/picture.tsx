@@ -2,7 +2,10 @@ import type { ComponentChildren, JSX } from 'preact';
 import { markupOf } from './markup.js';
 import { axisLabel, multiplesOf, roundStep, type Scale } from './scale.js';
 
-/** Pictures stand on white paper and have no style sheet. The colours are those of Okabe and Ito (2008). */
+/**
+ * Colours for standalone images, which have a white background and no style sheet. The palette is from Okabe and Ito
+ * (2008).
+ */
 export const INK = {
   text: '#18202b',
   quiet: '#4e5967',
@@ -23,7 +26,7 @@ export interface PictureParts {
   readonly children: ComponentChildren;
 }
 
-/** An SVG picture, which needs neither fonts nor a style sheet. */
+/** A standalone SVG image that needs no external fonts or style sheets. */
 export function Picture({ title, width, height, children }: PictureParts): JSX.Element {
   const size = { width, height, viewBox: `0 0 ${width} ${height}` };
   return (
@@ -35,7 +38,7 @@ export function Picture({ title, width, height, children }: PictureParts): JSX.E
   );
 }
 
-/** The picture as a file. */
+/** Returns the contents of an SVG file. */
 export function pictureText(picture: JSX.Element): string {
   return `${markupOf(picture)}\n`;
 }
@@ -48,7 +51,7 @@ export interface WordsProps {
   readonly size?: number;
   readonly bold?: boolean;
   readonly anchor?: 'start' | 'middle' | 'end';
-  /** What lies behind them: lines that cross end at a rim of this colour. */
+  /** The background colour. The text gets an outline in this colour, so that it stays readable where lines cross it. */
   readonly on?: string;
 }
 
@@ -61,14 +64,14 @@ interface TimeAxisProps {
   readonly from: number;
   readonly until: number;
   readonly x: Scale;
-  /** Its lines reach from here to its labels. */
+  /** The y coordinate at which the grid lines start. */
   readonly top: number;
   readonly y: number;
-  /** Of a history without times: places in it. */
+  /** False for a history without timestamps; the axis then shows event indices. */
   readonly timed?: boolean;
 }
 
-/** Times below a diagram, with a line each. */
+/** A time axis below a diagram, with a grid line for each tick. */
 export function TimeAxis({ from, until, x, top, y, timed = true }: TimeAxisProps): JSX.Element {
   const step = roundStep(until - from, 7, 1);
   return (

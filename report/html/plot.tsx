@@ -2,11 +2,11 @@ import type { JSX } from 'preact';
 import { multiplesOf, roundStep, scaleOf, type Scale } from './scale.js';
 
 export interface PlotProps {
-  /** What the plot shows, for those who cannot see it. */
+  /** A description of the plot for screen readers. */
   readonly says: string;
   readonly x: PlotAxis;
   readonly y: PlotAxis;
-  /** Up to four, which differ by colour and by dashes. */
+  /** Up to four series, distinguished by colour and dash pattern. */
   readonly series: readonly PlotSeries[];
   readonly marks?: readonly PlotMark[];
   readonly width?: number;
@@ -16,22 +16,22 @@ export interface PlotProps {
 export interface PlotAxis {
   readonly from: number;
   readonly to: number;
-  /** What is measured, with its unit. */
+  /** The axis label, including the unit. */
   readonly says?: string;
-  /** Round numbers, unless given. */
+  /** Defaults to round numbers. */
   readonly ticks?: readonly { readonly at: number; readonly says: string }[];
 }
 
-/** A line through points, or bars: for a histogram, bars that touch. */
+/** A line series or a bar series. Use adjacent bars for a histogram. */
 export type PlotSeries = { readonly name: string } & (
   { readonly points: readonly PlotPoint[] } | { readonly bars: readonly PlotBar[] }
 );
 
 export interface PlotPoint {
   readonly x: number;
-  /** Null where nothing was measured: the line has a gap there. */
+  /** Null if there is no measurement, which leaves a gap in the line. */
   readonly y: number | null;
-  /** An interval of confidence: with those of the other points, a band. */
+  /** A confidence interval, drawn as a band around the line. */
   readonly range?: readonly [low: number, high: number];
 }
 
@@ -39,21 +39,21 @@ export interface PlotBar {
   readonly from: number;
   readonly to: number;
   readonly y: number;
-  /** The whole that the bar is a share of, drawn pale behind it. */
+  /** The total that `y` is a part of, drawn as a pale bar behind it. */
   readonly of?: number;
 }
 
-/** A place on the x axis that stands out. */
+/** A highlighted position on the x axis. */
 export interface PlotMark {
   readonly x: number;
   readonly says?: string;
 }
 
-/** Room for a digit. */
+/** The width of a digit, in pixels. */
 const DIGIT = 7.2;
 const LINE = 15;
 
-/** A plot of a few series: its colours are those of the page, and it can be told apart without them. */
+/** Plots a few series. It uses the page's colours and stays readable without colour. */
 export function Plot({ says, x, y, series, marks = [], width = 420, height = 190 }: PlotProps): JSX.Element {
   const [columns, rows] = [ticksOf(x, width / 90), ticksOf(y, height / 45)];
   const left = Math.max(1, ...rows.map((tick) => tick.says.length * DIGIT + 8));
@@ -102,7 +102,7 @@ export function Plot({ says, x, y, series, marks = [], width = 420, height = 190
   );
 }
 
-/** The names of a plot's series, each with its line. */
+/** The legend of a plot. */
 export function PlotLegend({ series }: Pick<PlotProps, 'series'>): JSX.Element {
   return (
     <ul class="plot-legend">
@@ -145,7 +145,7 @@ function Curve({ points, across, up }: Scales & { readonly points: readonly Plot
   );
 }
 
-/** The points between two gaps. */
+/** Splits a series into segments at its gaps. */
 function stretchesOf(points: readonly PlotPoint[]): { readonly x: number; readonly y: number }[][] {
   const stretches: { x: number; y: number }[][] = [[]];
   for (const { x, y } of points) {
@@ -170,7 +170,7 @@ function Bars({ bars, across, up }: Scales & { readonly bars: readonly PlotBar[]
   );
 }
 
-/** Above its line, and inside the plot. */
+/** Draws a marker's label above its line, keeping it inside the plot. */
 function MarkName({ name, x, y, width }: { name: string; x: number; y: number; width: number }): JSX.Element {
   const half = (name.length * DIGIT) / 2;
   return (

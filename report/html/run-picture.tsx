@@ -13,19 +13,19 @@ const GUTTER = 70;
 const RIGHT = WIDTH - 16;
 const LANE = 46;
 const TOP = 64;
-/** More lines are a tangle. Heartbeats are left out first. */
+/** With more messages than this, the diagram is unreadable. Heartbeats are dropped first. */
 const MESSAGES_MAX = 400;
 
 interface Places {
   readonly model: RunModel;
   readonly stretch: Stretch;
-  /** Of an event. */
+  /** Maps an event's position to its x coordinate. */
   readonly x: Scale;
   readonly y: (name: string) => number;
   readonly bottom: number;
 }
 
-/** A space-time diagram of a stretch of a run: lanes, messages, leaders, faults and losses. */
+/** Renders a time range of a run as a space-time diagram, with lanes, messages, leaders and faults. */
 export function runPicture(model: RunModel, stretch: Stretch): string {
   const { from, until } = stretch;
   const names = [...model.nodes, ...model.clients];
@@ -104,7 +104,7 @@ function laneOf(places: Places, name: string): JSX.Element {
   );
 }
 
-/** The names of leaders, which lie above the messages. */
+/** Draws the leader labels, on top of the messages. */
 function leadersOf(places: Places, name: string): JSX.Element[] {
   const { model, x, y } = places;
   return (model.lanes.get(name)?.roles ?? [])
@@ -122,7 +122,7 @@ function legsIn({ model: { messages, heartbeats, lastAt }, stretch }: Places): r
   return (legs.length > MESSAGES_MAX ? legs.filter((leg) => !heartbeats.has(leg)) : legs).slice(0, MESSAGES_MAX);
 }
 
-/** A line from the sender to the receiver; of a lost message, dashed and two thirds of the way. */
+/** Draws a line from sender to receiver. A lost message is dashed and stops two thirds of the way. */
 function messageOf({ model, x, y }: Places, leg: MessageLeg): JSX.Element {
   const { type, from, to, sentAt, endedAt, outcome } = leg;
   const isLost = outcome === 'lost';

@@ -1,4 +1,4 @@
-/** From a value to its place in a picture, in tenths of a unit. What lies outside is drawn at the edge. */
+/** Maps a value to a coordinate, rounded to one decimal. Values outside the range are clamped. */
 export type Scale = (value: number) => number;
 
 export function scaleOf(from: number, to: number, begin: number, end: number): Scale {
@@ -10,7 +10,7 @@ export function tenths(value: number): number {
   return Math.round(value * 10) / 10;
 }
 
-/** A round step (1, 2 or 5 times a power of ten) so that about `count` of them fit into `width`. */
+/** Returns a round step (1, 2 or 5 times a power of ten) that divides `width` into about `count` parts. */
 export function roundStep(width: number, count: number, least = 0): number {
   const rough = Math.max(least, width / Math.max(1, count), Number.MIN_VALUE);
   let power = 1;
@@ -19,14 +19,14 @@ export function roundStep(width: number, count: number, least = 0): number {
   return power * [1, 2, 5, 10].find((factor) => power * factor >= rough * (1 - 1e-9))!;
 }
 
-/** The multiples of a step from one number to another. */
+/** Returns the multiples of `step` between `from` and `to`, inclusive. */
 export function multiplesOf(step: number, from: number, to: number): number[] {
   const first = Math.ceil(from / step - 1e-9);
   const last = Math.floor(to / step + 1e-9);
   return Array.from({ length: Math.max(0, last - first + 1) }, (_, i) => (first + i) * step);
 }
 
-/** A time on an axis whose ticks are `step` apart: as many decimals as the step needs. */
+/** Formats a tick label with as many decimals as the tick spacing `step` needs. */
 export function axisLabel(us: number, step: number): string {
   if (step >= 1_000_000) return `${us / 1_000_000} s`;
   if (step >= 1_000 && us >= 1_000_000)

@@ -6,7 +6,7 @@ import { pageText } from './page.js';
 import { Plot, PlotLegend, type PlotSeries } from './plot.js';
 import style from './study-page.css?raw';
 
-/** What a study has measured of one configuration. */
+/** A study's results for one configuration. */
 export interface StudyRow {
   readonly scenario: string;
   readonly settings: Readonly<Record<string, string>>;
@@ -19,27 +19,27 @@ export interface StudyRow {
 export interface StudyResults {
   readonly name: string;
   readonly seeds: number;
-  /** Of splitbrain. */
+  /** The splitbrain version. */
   readonly version: string;
   readonly build: string;
-  /** Over all runs. */
+  /** A combined digest of all runs. */
   readonly digest: string;
   readonly metrics: readonly { readonly name: string; readonly says: string }[];
   readonly rows: readonly StudyRow[];
-  /** What the study's experiments have measured. */
+  /** The results of the study's experiments. */
   readonly figures: readonly FigureTable[];
 }
 
-/** More lines than this cannot be told apart in one plot. */
+/** The most series that can be distinguished in one plot. */
 const SERIES_MAX = 4;
 
-/** A plot for each metric with the table, and the figures of each experiment. */
+/** Renders a study: a plot for each metric, a table of all metrics, and the results of each experiment. */
 export function studyPage({ name, seeds, metrics, rows, figures, ...made }: StudyResults): string {
   const over = settingOver(rows);
   const body = (
     <main>
       <h1>{name}</h1>
-      <p class="quiet">{seeds} seeds for each configuration. Means with their intervals of 95 % (Student’s t).</p>
+      <p class="quiet">{seeds} seeds per configuration. Values are means with 95 % confidence intervals (Student’s t).</p>
       <p class="quiet">
         splitbrain {made.version}, build {made.build}. Digest of all runs: <code>{made.digest.slice(0, 16)}</code>
       </p>
@@ -89,7 +89,7 @@ function MetricTable({ metrics, rows }: Pick<StudyResults, 'metrics' | 'rows'>):
   );
 }
 
-/** The setting that the plots have on their x axis: the first one whose values are several numbers. */
+/** Chooses the setting for the x axis: the first numeric setting with more than one value. */
 function settingOver(rows: readonly StudyRow[]): string | null {
   const names = Object.keys(rows[0]?.settings ?? {});
   const valuesOf = (name: string): Set<number> => new Set(rows.map(({ settings }) => Number(settings[name])));
@@ -122,11 +122,11 @@ function MetricPlot(props: {
       <h2>{metric.says}</h2>
       {lines.size > SERIES_MAX ? (
         <p class="quiet">
-          The first {SERIES_MAX} of {lines.size} lines; the table has all.
+          Showing the first {SERIES_MAX} of {lines.size} series. The table lists all of them.
         </p>
       ) : null}
       <Plot
-        says={`${metric.says}, over ${over}`}
+        says={`${metric.says} by ${over}`}
         x={{ from: Math.min(...xs), to: Math.max(...xs), says: over }}
         y={{ from: 0, to: top === 0 ? 1 : 1.05 * top }}
         series={series}

@@ -5,10 +5,10 @@ import style from './verdict-page.css?raw';
 import { VerdictPicture } from './verdict-picture.js';
 
 /**
- * A page that shows a verdict and the whole history behind it. On paper, and in a browser without scripts, a picture of what was found
- * stands in place of the history.
+ * Renders a page with a check result and the full history. In print, or without JavaScript, a static image of the
+ * evidence replaces the interactive history.
  *
- * @param program visualizer/verdict/, as the bundler packs it
+ * @param program the bundled code of visualizer/verdict/
  */
 export function verdictPage(data: EvidenceData, program: string): string {
   return pageText({

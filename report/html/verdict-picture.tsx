@@ -10,17 +10,17 @@ const WIDTH = 1000;
 const LEFT = 70;
 const RIGHT = WIDTH - 20;
 const ROW = 26;
-/** Between rows there is room for an arrow and its name. */
+/** The row height when rows need space for arrows and their labels. */
 const ROW_WITH_ARROWS = 46;
 const BAR = 18;
 const STRIP = 18;
 const LINE = 16;
 const COLUMNS = 150;
-/** Room for a letter. */
+/** The width of a character, in pixels. */
 const LETTER = 7;
 const BARS_MAX = 200;
 
-/** For every finding the operations that show it; where nothing was found, all of them. */
+/** Draws the operations involved in each violation, or all operations if there is none. */
 export function VerdictPicture({ data }: { readonly data: EvidenceData }): JSX.Element {
   const title = `${MARKS[data.verdict]} ${data.title}`;
   let y = 34;
@@ -54,7 +54,10 @@ interface Drawn {
   readonly bottom: number;
 }
 
-/** From top to bottom: the sentences, strips of leaders and faults, the bars with their arrows, the times, and the longest order that fits. */
+/**
+ * Draws one violation. From top to bottom: its description, the leader and fault bands, the operations and arrows, the
+ * time axis, and the longest valid order.
+ */
 function findingOf(data: EvidenceData, finding: EvidenceFinding, top: number): Drawn {
   const wanted = new Set(finding.operations);
   const bars = data.bars.filter(({ id }) => wanted.has(id));
@@ -94,7 +97,7 @@ function findingOf(data: EvidenceData, finding: EvidenceFinding, top: number): D
       ))}
       {bars.map((bar) => boxOf(bar, places.get(bar.id)!, bar.id === finding.fitsNowhere))}
       {finding.arrows.map((arrow) => arrowOf(arrow, places))}
-      {/* What bars say stays legible where an arrow passes by. */}
+      {/* Draw labels last, so that arrows do not cover them. */}
       {bars.map((bar) => labelOf(bar, places.get(bar.id)!, bar.id === finding.fitsNowhere))}
       {tail.drawn}
     </>
@@ -116,11 +119,11 @@ function longestOrder({ bars }: EvidenceData, { orders: [order] }: EvidenceFindi
   const texts = new Map(bars.map(({ id, text }) => [id, text]));
   const names = order.operations.map((id) => texts.get(id) ?? '');
   return wrapped(
-    `the longest order that fits: ${names.length === 0 ? 'nothing' : names.join(', ')}; then the state is ${order.state}`,
+    `longest valid order: ${names.length === 0 ? 'empty' : names.join(', ')}; the state is then ${order.state}`,
   );
 }
 
-/** A strip with its name; a fault also as a shade over the bars. */
+/** Draws a labelled band. A fault also shades the operations below it. */
 function bandOf(band: EvidenceBand, x: Scale, until: number, top: number, bottom: number): JSX.Element {
   const [a, b] = [x(band.from), x(band.to ?? until)];
   const width = tenths(Math.max(1, b - a));
@@ -162,7 +165,10 @@ function boxOf({ to }: EvidenceBar, { a, b, top }: Place, isMarked: boolean): JS
   );
 }
 
-/** In the bar; where that is too short, from its left edge on, or at the right edge of the picture before it. */
+/**
+ * Draws a bar's label. It is centred if it fits; otherwise it starts at the bar's left edge, or goes before the bar if
+ * it would run off the image.
+ */
 function labelOf({ text, outcome }: EvidenceBar, { a, b, top }: Place, isMarked: boolean): JSX.Element {
   const content = `${text}${outcome === 'unknown' ? ' ?' : outcome === 'failed' ? ' (failed)' : ''}`;
   const width = content.length * LETTER;
@@ -201,14 +207,14 @@ function arrowOf(arrow: EvidenceArrow, places: ReadonlyMap<number, Place>): JSX.
 }
 
 interface Rows {
-  /** Of each bar, by its id. */
+  /** Maps each bar's id to its row. */
   readonly of: ReadonlyMap<number, number>;
   /** The first row of each lane. */
   readonly names: readonly (readonly [row: number, lane: number])[];
   readonly count: number;
 }
 
-/** A row for each lane, and more of them where bars of a lane overlap. */
+/** Assigns one row to each lane, with extra rows where a lane's bars overlap. */
 function rowsOf(bars: readonly EvidenceBar[]): Rows {
   const of = new Map<number, number>();
   const names: [number, number][] = [];

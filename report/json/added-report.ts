@@ -3,7 +3,7 @@ import { isLateMessages } from '../../scenarios/run/late-messages.js';
 import type { Added } from '../../scenarios/index.js';
 import type { AddedReport } from './reports.js';
 
-/** What a seed, or a repro, added to a scenario; undefined where that is nothing. */
+/** Summarizes what a swarm or repro added to a scenario. Returns undefined if it added nothing. */
 export function addedReport({
   nodes,
   options,

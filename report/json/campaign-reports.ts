@@ -6,80 +6,80 @@ export const fuzzShape = z.object({
   bug: z.string().optional(),
   verdict: z
     .enum(['ok', 'violation', 'undecided'])
-    .describe('Undecided if a run is, or if a check that the scenario asks for compared nothing in any run'),
+    .describe('Undecided if any run is undecided, or if a required check had no input in any run'),
   runs: count,
   undecided: count,
   undecidedFor: z
-    .array(z.object({ reason: z.string(), runs: count, first: z.string().describe('The first seed') }))
+    .array(z.object({ reason: z.string(), runs: count, first: z.string().describe('The first seed with this reason') }))
     .readonly()
-    .describe('Why runs are undecided; runs in which splitbrain or its worker failed are among them'),
+    .describe('Undecided runs, grouped by reason. Includes runs in which splitbrain or a worker crashed'),
   events: count,
-  failed: count.describe('How many runs failed'),
+  failed: count.describe('The number of failed runs'),
   failures: z
     .array(
       z.object({
         seed: z.string(),
         property: z.string().nullable(),
         message: z.string().nullable(),
-        repro: z.string().describe('The file to replay'),
-        unwritten: z.string().optional().describe('Why there is no such file'),
-        reproduce: z.string().describe('The command that shows the failure again'),
+        repro: z.string().describe('The path of the repro file'),
+        unwritten: z.string().optional().describe('The reason why the repro file could not be written'),
+        reproduce: z.string().describe('The command that reproduces the failure'),
         digest: z.string().nullable(),
         added: added.optional(),
         small: z
           .object(small)
           .optional()
-          .describe('The smallest run with the same cause, if this failure is the first of its cause'),
+          .describe('The minimized repro. Only present for the first failure of each cause'),
       }),
     )
     .readonly()
-    .describe('The first hundred, and then the first of each further cause, in the order of the seeds'),
+    .describe('The first 100 failures, followed by the first failure of each additional cause, in seed order'),
   causes: z
     .array(
       z.object({
         property: z.string().nullable(),
-        message: z.string().nullable().describe('Of the first failure'),
-        runs: count.describe('How many runs failed for it'),
-        seeds: z.array(z.string()).readonly().describe('Of those among `failures`'),
-        repro: z.string().describe('Of the first failure'),
+        message: z.string().nullable().describe('The message of the first failure'),
+        runs: count.describe('The number of runs that failed with this cause'),
+        seeds: z.array(z.string()).readonly().describe('The seeds in `failures` that have this cause'),
+        repro: z.string().describe('The repro file of the first failure'),
       }),
     )
     .readonly()
-    .describe('The failures by their cause: the same property, broken in the same words but for names and numbers'),
+    .describe('Failures grouped by cause: the same property and the same message, ignoring names and numbers'),
   failingAtMost: z
     .number()
     .nullable()
     .describe(
-      'If no run failed: the share of such seeds that may fail at most, at 95 % confidence. Null below 30 runs',
+      'If no run failed, the upper bound on the failure rate with 95% confidence. Null if there were fewer than 30 runs',
     ),
   checked: z
-    .array(z.object({ check: z.string(), runs: count.describe('In how many runs it compared something') }))
+    .array(z.object({ check: z.string(), runs: count.describe('The number of runs in which the check compared something') }))
     .readonly(),
   notChecked: notChecked.describe('Checks that were disabled, had no input or compared nothing in every run'),
   marks,
   missed: z
     .object({
-      marks: z.array(z.string()).readonly().describe('Marks that the protocol declares, and no run reached'),
-      handlers: z.array(z.string()).readonly().describe('Messages, timers and requests that no run handled'),
+      marks: z.array(z.string()).readonly().describe('Marks that the protocol declares but no run reached'),
+      handlers: z.array(z.string()).readonly().describe('Message, timer and request handlers that never ran'),
     })
     .nullable(),
   faults: z.object({
-    struck: z.record(z.string(), count).describe('How often faults of each family struck'),
-    neverStruck: z.array(z.string()).readonly().describe('Faults of the scenario, and families, that no run saw: why'),
+    struck: z.record(z.string(), count).describe('The number of injected faults, by family'),
+    neverStruck: z.array(z.string()).readonly().describe('Scenario faults and fault families that were never injected, each with the reason'),
   }),
   seconds: z.number(),
   interrupted: z.boolean(),
   campaign: z
     .string()
-    .describe('The file with which fuzz --resume goes on, and which merge adds to those of other shards'),
+    .describe('The campaign file, for use with fuzz --resume and merge'),
 });
 
 export const mergeShape = fuzzShape.omit({ campaign: true }).extend({
   shards: z
     .array(z.object({ shard: z.string(), file: z.string(), runs: count, interrupted: z.boolean() }))
     .readonly()
-    .describe('What was put together: 2/4 is the second of four'),
-  missing: z.array(z.string()).readonly().describe('Shards that no file has'),
+    .describe('The shards that were merged; 2/4 means the second of four'),
+  missing: z.array(z.string()).readonly().describe('Shards for which no file was given'),
 });
 
 export type FuzzReport = z.infer<typeof fuzzShape>;

@@ -1,47 +1,47 @@
 import { z } from 'zod';
 import { count, micros } from './reports.js';
 
-/* What `cap --json` prints; as in reports.ts, more fields may come, none goes. */
+/* The output of `cap --json`. As in reports.ts, fields may be added but are never removed. */
 
 const answered = z
   .object({ asked: count, ok: z.number().min(0).max(1), failed: z.number().min(0).max(1) })
-  .describe('Shares of all requests: answered in time, and answered with an error');
+  .describe('The number of requests, and the fractions that succeeded in time (ok) or returned an error (failed)');
 const available = z.object({ reads: answered, writes: answered });
 
 export const capRowShape = z.object({
   store: z.string(),
   configuration: z.string(),
   class: z.enum(['AP', 'CP', 'read-only', 'neither', 'inadequate', 'depends on the bound']),
-  pacelc: z.string().describe('PACELC in short, such as PC/EC'),
+  pacelc: z.string().describe('The PACELC class, such as PC/EC'),
   noFault: available,
-  majority: available.describe('On the larger side of a cut, within the bound'),
-  minority: available.describe('On the smaller side'),
+  majority: available.describe('Availability on the larger side of a partition, within the time bound'),
+  minority: available.describe('Availability on the smaller side of a partition, within the time bound'),
   else: z.object({
     class: z.enum(['L', 'C', 'neither']),
-    readSlope: z.number().describe('Milliseconds a median read takes longer per millisecond of delay between nodes'),
+    readSlope: z.number().describe('The increase in median read latency, in ms, per ms of delay between nodes'),
     writeSlope: z.number(),
     medians: z
       .array(z.object({ delay: micros, reads: micros, writes: micros }))
       .readonly()
       .optional()
-      .describe('The median latencies that the slopes come from, by the delay between nodes'),
+      .describe('The median latencies from which the slopes are computed, for each delay between nodes'),
     refuted: z.boolean(),
   }),
   losses: z.object({ acknowledged: count, lost: count }).nullable(),
-  lossesBy: z.string().describe('Which elements were added; if losses is null: why they cannot be counted'),
+  lossesBy: z.string().describe('How lost writes were counted or, if losses is null, why they cannot be counted'),
   cuts: z
     .array(
       z.object({
         cut: z.string(),
         sides: z.string(),
-        all: z.array(available).readonly().describe('Of all nodes, within the bound, its double and its fourfold'),
+        all: z.array(available).readonly().describe('Availability over all nodes, within 1, 2 and 4 times the time bound'),
         bySide: z.array(available).readonly(),
-        byNode: z.array(available).readonly().describe("Of each node in the first seed's run, of which sides tells"),
+        byNode: z.array(available).readonly().describe('Availability of each node for the first seed, which is the run that sides describes'),
         verdict: z.enum(['refuted', 'not refuted', 'undecided']),
         operations: count,
-        contended: count.describe('Asked during the cut about keys that were written on the other side too'),
+        contended: count.describe('Operations sent during the partition for keys that the other side also wrote'),
         evidence: z.object({ seed: z.string(), text: z.string() }).nullable(),
-        converged: micros.nullable().describe('Since the healing; null: nodes disagreed at the end'),
+        converged: micros.nullable().describe('The time from healing until the nodes agreed; null if they still disagreed at the end'),
       }),
     )
     .readonly(),
@@ -52,8 +52,8 @@ export type CapRow = z.infer<typeof capRowShape>;
 
 export const capShape = z.object({
   rows: z.array(capRowShape).readonly(),
-  boundUs: micros.describe('In which an answer must come'),
-  settlingUs: micros.describe('After the cut, not judged'),
-  control: z.boolean().describe('Was the control refuted? Without that no other row is worth anything'),
+  boundUs: micros.describe('The time within which a request must be answered'),
+  settlingUs: micros.describe('Requests sent within this time after the partition begins are not counted'),
+  control: z.boolean().describe('True if a violation was found in the control store. If false, the other rows are not meaningful'),
 });
 export type CapListing = z.infer<typeof capShape>;

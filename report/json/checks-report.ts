@@ -2,12 +2,15 @@ import { notCheckedIn } from '../../scenarios/check/coverage.js';
 import type { ScenarioRun } from '../../scenarios/index.js';
 import type { RunReport } from './reports.js';
 
-/** The part of a run's report that says what was checked, what was not, and what was checked while the run went. */
+/** Builds the coverage part of a run's report: what was checked, what was not, and the results of online checking. */
 export function checksReport(run: ScenarioRun): Pick<RunReport, 'checked' | 'notChecked' | 'online'> {
   return { checked: checkedBy(run), notChecked: notCheckedIn(run.coverage), online: onlineReport(run) };
 }
 
-/** The checks that compared something: a consistency level with its model and size, a violated property with its verdict. */
+/**
+ * Lists the checks that compared something. A consistency level includes its model and history size, and a violated
+ * property is flagged.
+ */
 function checkedBy({ scenario, coverage, judgement, properties }: ScenarioRun): string[] {
   const violated = new Set(properties.filter(({ verdict }) => verdict === 'violation').map(({ property }) => property));
   // The consistency level follows the invariants.

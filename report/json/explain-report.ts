@@ -3,47 +3,47 @@ import { count, placedEvent } from './reports.js';
 
 const failingShare = z.object({ event: count, failed: count, runs: count });
 const chainLink = placedEvent.extend({
-  at: z.array(z.string()).readonly().describe('Nodes or clients; empty for the whole system'),
+  at: z.array(z.string()).readonly().describe('The nodes or clients at which the event happened; empty if it affects the whole system'),
   message: z
     .object({ from: z.array(z.string()).readonly(), says: z.string(), isLost: z.boolean().optional() })
     .optional()
-    .describe('The message that arrived there, or was lost on its way there'),
-  did: z.string().describe('What was done there'),
+    .describe('The message that was delivered to those nodes, or lost on the way'),
+  did: z.string().describe("A description of the event's effects"),
 });
-const needed = z.boolean().describe('Does the run no longer fail without it?');
-const says = z.string().describe('In words');
+const needed = z.boolean().describe('True if the failure disappears when this part is removed');
+const says = z.string().describe('A human-readable description');
 const fault = z.looseObject({ do: z.string() });
 
-/** What `explain --json` prints. */
+/** The output of `explain --json`. */
 export const explainShape = z.object({
   file: z.string(),
   property: z.string().nullable(),
-  message: z.string().describe('What was broken, in the words of the check'),
+  message: z.string().describe('The violation message'),
   needed: z.object({
     faults: z.array(z.object({ fault, needed, says })).readonly(),
     operations: z.array(z.object({ operation: z.looseObject({ request: z.string() }), needed, says })).readonly(),
-    settings: z.array(z.string()).readonly().describe('Clocks, network and disks, as far as it fails because of them'),
+    settings: z.array(z.string()).readonly().describe('The clock, network and disk settings that the failure needs'),
   }),
   sufficient: z
     .array(z.array(z.object({ fault, says })).readonly())
     .readonly()
     .optional()
-    .describe('Of a repro as it was found: sets of its faults, each of which suffices'),
+    .describe('For a repro that has not been minimized: sets of faults that are each sufficient to cause the failure'),
   turning: z
     .object({ before: failingShare, after: failingShare, curve: z.array(failingShare).readonly() })
     .nullable()
     .describe(
-      'Of runs that are the same up to an event, and go on with chance afresh, how many fail; null if no event matters much',
+      'Failure rates of runs that are identical up to an event and then continue with new random choices. Null if no single event changes the rate much',
     ),
-  turned: placedEvent.nullable().describe('The event after which the failure was likely'),
-  chain: z.array(chainLink).readonly().describe('What led to the failure, in the order of time'),
+  turned: placedEvent.nullable().describe('The event after which the failure became likely'),
+  chain: z.array(chainLink).readonly().describe('The events that led to the failure, in time order'),
   mistake: z
     .object({
-      summary: z.string().describe('What the bug changes'),
+      summary: z.string().describe('A summary of the planted bug'),
       step: placedEvent,
-      withBug: z.array(says).readonly().describe('What the step does only with the bug'),
-      withoutBug: z.array(says).readonly().describe('What it does only without'),
+      withBug: z.array(says).readonly().describe("The step's effects that occur only with the bug"),
+      withoutBug: z.array(says).readonly().describe("The step's effects that occur only without the bug"),
     })
     .nullable()
-    .describe('Of a run with a planted bug: the last step that needs it'),
+    .describe('For a run with a planted bug: the last step in which the failure needs the bug'),
 });

@@ -6,33 +6,33 @@ import { count } from './reports.js';
 const goal = z.object({
   goal: z.string(),
   reached: z.boolean(),
-  runs: count.describe('Fewer than `seeds` if a handler did not return'),
-  missed: count.describe('With so many seeds'),
-  seed: z.string().nullable().describe('The first with which it was missed'),
-  message: z.string().nullable().describe('What went wrong there'),
-  scenario: z.string().describe('The goal with this protocol, as a file to run, open or fuzz'),
+  runs: count.describe('The number of seeds run. Less than `seeds` if a handler hung'),
+  missed: count.describe('The number of seeds that failed'),
+  seed: z.string().nullable().describe('The first seed that failed'),
+  message: z.string().nullable().describe('The violation message for that seed'),
+  scenario: z.string().describe("A scenario file that combines the goal with the student's protocol, for use with run, open or fuzz"),
 });
 
 export const gradeShape = z.object({
   exercise: z.string(),
   title: z.string(),
   goals: z.array(z.string()).readonly(),
-  seeds: count.describe('The same for all'),
+  seeds: count.describe('The number of seeds per goal. Every student gets the same seeds'),
   students: z
     .array(
       z.object({
         name: z.string(),
         file: z.string().nullable(),
-        passed: z.boolean().describe('Are all goals reached with every seed?'),
-        problem: z.string().nullable().describe('Why the file cannot be judged, or not to the end'),
-        goals: z.array(goal).readonly().describe('Those that were judged'),
-        look: z.string().nullable().describe('The command that shows a telling failure'),
-        explanation: explainShape.nullable().describe('Of the same failure, made small'),
-        feedback: z.string().describe('A file with all this for the student'),
+        passed: z.boolean().describe('True if every goal passed with every seed'),
+        problem: z.string().nullable().describe('The reason why the file could not be fully graded'),
+        goals: z.array(goal).readonly().describe('The goals that were graded'),
+        look: z.string().nullable().describe('The command that opens the most informative failure in the visualizer'),
+        explanation: explainShape.nullable().describe('An explanation of that failure, after shrinking'),
+        feedback: z.string().describe("The path of the student's feedback file"),
       }),
     )
     .readonly(),
-  leftOut: z.array(z.string()).readonly().describe('What else lies in the folder'),
+  leftOut: z.array(z.string()).readonly().describe('Other files in the folder, which were ignored'),
   seconds: z.number(),
   interrupted: z.boolean(),
 });

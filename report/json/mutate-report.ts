@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { KINDS, type Kind } from '../../search/mutate/mutant.js';
 
-/** What `mutate --json` prints. Scripts may rely on it: more fields may come, none goes. */
+/** The output of `mutate --json`. Scripts can rely on it: fields may be added but are never removed. */
 
 const count = z.int().min(0);
 
@@ -10,25 +10,25 @@ const mutant = z.object({
   line: z.int().min(1),
   column: z.int().min(1),
   kind: z.enum(Object.keys(KINDS) as [Kind, ...Kind[]]),
-  source: z.string().describe('The line of code'),
-  from: z.string().describe('The piece of code that is altered'),
-  to: z.string().describe('What takes its place; empty where it is left out'),
+  source: z.string().describe('The source line'),
+  from: z.string().describe('The original code'),
+  to: z.string().describe('The replacement code; empty if the code is removed'),
   fate: z
     .enum(['killed', 'unnoticed', 'without-effect', 'never-run', 'open'])
     .describe(
-      'killed: a run fails. unnoticed: runs change, and no check fails. without-effect: no run changes. never-run: no handler gets there. open: interrupted before it was known',
+      'killed: a run fails. unnoticed: some runs change, but no check fails. without-effect: no run changes. never-run: no handler reaches the code. open: interrupted before the result was known',
     ),
   by: z
     .object({ scenario: z.string(), seed: z.string(), property: z.string(), message: z.string() })
     .nullable()
-    .describe('A run that kills it'),
+    .describe('A run that kills the mutant'),
   why: z.string().nullable().describe('The explanation in mutants.yaml'),
 });
 
 export const mutateShape = z.object({
   targets: z.array(z.string()).readonly(),
   scenarios: z.array(z.string()).readonly(),
-  seeds: count.describe('Of each scenario'),
+  seeds: count.describe('The number of seeds per scenario'),
   total: count,
   killed: count,
   explained: count.describe('Survivors that mutants.yaml explains'),
@@ -37,7 +37,7 @@ export const mutateShape = z.object({
   stale: z
     .array(z.object({ file: z.string(), code: z.string(), becomes: z.string().optional(), problem: z.string() }))
     .readonly()
-    .describe('Explanations that fit no mutant any more, or one that is killed'),
+    .describe('Explanations that no longer match any mutant, or that match a killed mutant'),
   runs: count,
   seconds: z.number(),
   interrupted: z.boolean(),

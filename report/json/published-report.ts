@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Scenario } from '../../scenarios/index.js';
 
-/** What was published about the failure that a run relives, for `--json` and the screen. */
+/** The published account of the real outage that a run reproduces, for JSON and terminal output. */
 export const publishedShape = z
   .object({
     source: z.string(),
@@ -9,14 +9,14 @@ export const publishedShape = z
     events: z
       .array(
         z.object({
-          timeUs: z.int().min(0).optional().describe('In the run; missing for what came after it'),
+          timeUs: z.int().min(0).optional().describe('The time in the run; absent for events after the end of the run'),
           says: z.string(),
         }),
       )
       .readonly(),
-    assumed: z.string().optional().describe('What the scenario adds to what was published'),
+    assumed: z.string().optional().describe('Assumptions that the scenario makes beyond the published account'),
   })
-  .describe('A published account of the failure that the run relives');
+  .describe('The published account of the real outage that the run reproduces');
 
 export type PublishedReport = z.output<typeof publishedShape>;
 

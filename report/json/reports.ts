@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { publishedShape } from './published-report.js';
 
 /*
- * What commands print with `--json`. Scripts may rely on these shapes: more fields may come, none goes. docs/json holds them as
- * JSON Schemas; tests keep those up to date, and hold real outputs against them.
+ * The shapes of `--json` output. Scripts can rely on them: fields may be added but are never removed. docs/json
+ * contains them as JSON Schemas, and tests check that the schemas are up to date and that real output matches them.
  */
 
 export const micros = z.int().min(0).describe('Microseconds of virtual time');
@@ -12,15 +12,15 @@ const verdict = z.enum(['ok', 'violation', 'undecided']);
 const digest = z
   .string()
   .regex(/^[0-9a-f]{16}$/)
-  .describe('Of everything that happened: the same run has the same digest');
-export const marks = z.record(z.string(), count).describe('How often protocol code came by each of its marks');
+  .describe('A hash of everything that happened. Identical runs have identical digests');
+export const marks = z.record(z.string(), count).describe('How many times each mark was reached');
 
 const violation = z.object({
-  property: z.string().describe('The invariant or consistency level that is broken'),
+  property: z.string().describe('The invariant or consistency level that was violated'),
   message: z.string(),
   time: micros.optional(),
   node: z.string().optional(),
-  event: count.optional().describe('The trace event at which it was noticed'),
+  event: count.optional().describe('The trace event at which the violation was detected'),
   evidence: z.unknown().optional(),
 });
 
@@ -34,13 +34,13 @@ const served = count.describe('The ok operations, plus each compare-and-set that
 const phase = z.object({
   from: micros,
   to: micros,
-  faults: z.array(z.string()).readonly().describe('In force during the phase, in words'),
-  operations: count.describe('That began in the phase'),
+  faults: z.array(z.string()).readonly().describe('Descriptions of the faults that were active during the phase'),
+  operations: count.describe('The number of operations that started in the phase'),
   ok: count,
   failed: count,
   unknown: count,
   served,
-  longestSilence: micros.describe('The longest time in which requests were waiting and none was answered'),
+  longestSilence: micros.describe('The longest period in which requests were pending and none was answered'),
 });
 
 const percentile = micros.nullable();
@@ -52,7 +52,7 @@ const answers = {
   p50: percentile,
   p90: percentile,
   p99: percentile,
-  p999: percentile.describe('Of 1,000 operations that succeeded, 999 took no longer'),
+  p999: percentile.describe('The 99.9th percentile latency of successful operations'),
   max: percentile,
 };
 
@@ -67,15 +67,15 @@ const share = z.number().optional();
 
 export const added = z
   .object({
-    nodes: count.optional().describe('In place of as many as the scenario has'),
-    options: z.record(z.string(), z.unknown()).optional().describe('Of the protocol'),
-    faults: times.optional().describe('How many of each family'),
-    lateMessages: z.literal(true).optional().describe('For a part of the run a few messages were very late'),
-    network: z.looseObject({ loss: share, duplicate: share }).optional().describe('To the end of the run'),
+    nodes: count.optional().describe("The number of nodes, overriding the scenario's"),
+    options: z.record(z.string(), z.unknown()).optional().describe('Protocol options'),
+    faults: times.optional().describe('The number of faults, by family'),
+    lateMessages: z.literal(true).optional().describe('A few messages were heavily delayed during part of the run'),
+    network: z.looseObject({ loss: share, duplicate: share }).optional().describe('Network settings that apply until the end of the run'),
     disk: z.looseObject({ syncLatency: z.unknown().optional(), torn: share }).optional(),
-    requests: times.optional().describe('Requests of administrators'),
+    requests: times.optional().describe('The number of administrative requests, by type'),
   })
-  .describe("Additions of the swarm to the scenario's own world");
+  .describe('What the swarm added to the scenario');
 
 export const placedEvent = z.object({ event: count, time: z.int().describe('In microseconds'), says: z.string() });
 
@@ -89,7 +89,7 @@ export const runShape = z.object({
   nodes: count,
   clients: count,
   verdict,
-  expected: z.boolean().describe('Does the run show what the scenario expects?'),
+  expected: z.boolean().describe("True if the outcome matches the scenario's expectation"),
   expects: z.string(),
   digest,
   events: count,
@@ -101,18 +101,18 @@ export const runShape = z.object({
   notChecked,
   online: z
     .object({
-      judged: z.array(z.string()).readonly().describe('Judged while the run went'),
-      afterwards: z.array(z.string()).readonly().describe('Judged only after the run'),
+      judged: z.array(z.string()).readonly().describe('Checks that ran during the run'),
+      afterwards: z.array(z.string()).readonly().describe('Checks that ran only after the run'),
       refuted: z
         .object({ property: z.string(), event: count, timeUs: micros })
         .nullable()
-        .describe('The property that was refuted, and the trace event that refuted it: the run ended there'),
-      untilUs: micros.describe('How long the run would have gone on otherwise'),
-      gaveUp: z.boolean().describe('Had a key too many possibilities, so that it was judged afterwards only?'),
+        .describe('The violated property, and the trace event at which the run was stopped'),
+      untilUs: micros.describe('The time at which the run would otherwise have ended'),
+      gaveUp: z.boolean().describe('True if a key had too many possible states and was only checked after the run'),
     })
     .nullable()
-    .describe('With --online, or if the scenario asks for it: results of the checkers during the run'),
-  /** What the scenario asks for beside invariants and the history, each with a sentence where it is not `ok`. */
+    .describe('Results of online checking, if --online or the scenario enables it'),
+  /** The scenario's own properties, besides invariants and history checks. Each has a message unless it is `ok`. */
   properties: z
     .array(
       z.strictObject({
@@ -129,63 +129,63 @@ export const runShape = z.object({
     unknown: count,
     served,
     inFlight: count.describe(
-      'Unknown operations that the end of the run cut off before they had waited longer than the slowest served one',
+      'Unknown operations that were still pending at the end of the run, and had waited no longer than the slowest served operation',
     ),
   }),
   throughput: z.number().describe('Successful operations per second of virtual time'),
   latency: z
     .object({ p50: micros, p90: micros, p99: micros, max: micros })
     .nullable()
-    .describe('Of operations that succeeded'),
+    .describe('The latency of successful operations'),
   latencies: z
     .object({
       window: micros.describe('The length of a window'),
       windows: z
         .array(z.object({ request: z.string(), from: micros, to: micros, ...answers }))
         .readonly()
-        .describe('Operations by the window of time in which they ended'),
+        .describe('Operations grouped by the time window in which they completed'),
       requests: z
         .array(z.object({ request: z.string(), ...answers }))
         .readonly()
-        .describe('The whole run'),
-      all: z.object(answers).describe('All requests together'),
+        .describe('Totals for the whole run, by request type'),
+      all: z.object(answers).describe('Totals over all request types'),
     })
-    .describe('Over time, and by request; percentiles are at most 0.4 % off'),
+    .describe('Latency over time and by request type. Percentiles are accurate to within 0.4%'),
   timeSpent: z
     .object({
       requests: count,
-      slowest: count.describe('How many of them are the slowest ones'),
+      slowest: count.describe('The number of requests in the slowest group'),
       parts: z
         .array(z.object({ what: z.string(), usual: z.number(), slowest: z.number() }))
         .readonly()
-        .describe('Mean microseconds of all requests, and of the slowest ones'),
+        .describe('The mean time spent in each part, in microseconds, for all requests (usual) and for the slowest group'),
     })
     .nullable()
     .optional()
-    .describe('With --slowest; null where no request was answered'),
+    .describe('The latency breakdown from --slowest; null if no request was answered'),
   availability: z.array(phase).readonly(),
   messages: z.object({
     sent: count,
     delivered: count,
     dropped: count,
     bytes: count,
-    notUnderstood: z.record(z.string(), count).describe('Dropped, by type: the receiver has no handler for it'),
+    notUnderstood: z.record(z.string(), count).describe('Messages dropped because the receiver has no handler for them, by type'),
   }),
   syncs: count,
-  faults: count.describe('How many faults struck'),
+  faults: count.describe('The number of injected faults'),
   added: added.optional(),
-  story: z.array(storyLine).readonly().describe('Violations, leaders and faults, with their times'),
+  story: z.array(storyLine).readonly().describe('A timeline of faults, leader changes and violations'),
   teaches: z.string().optional().describe('What a reader can learn from the scenario'),
   published: publishedShape.optional(),
   causes: z
     .array(placedEvent)
     .readonly()
     .optional()
-    .describe('Of a violation: the last steps that led to it, each caused by the one before'),
+    .describe('For a violation: the last steps that led to it, each caused by the previous one'),
   reproduce: z.string(),
-  look: z.string().describe('The command that shows the run in a browser'),
-  files: z.array(z.string()).readonly().describe('That were written'),
-  notWritten: z.array(z.string()).readonly().optional().describe('Why a file that was asked for is not there'),
+  look: z.string().describe('The command that opens the run in the visualizer'),
+  files: z.array(z.string()).readonly().describe('The files that were written'),
+  notWritten: z.array(z.string()).readonly().optional().describe('The reasons why requested files were not written'),
   notes: z.array(z.string()).readonly(),
 });
 
@@ -203,7 +203,7 @@ export const experimentShape = z.object({
   kind: z.literal('experiment'),
   scenario: z.string(),
   summary: z.string(),
-  source: z.string().describe('Where the expected figures come from'),
+  source: z.string().describe('The source of the expected values'),
   protocol: z.string(),
   seed: z.string(),
   verdict: z.enum(['ok', 'violation']),
@@ -225,7 +225,7 @@ export const experimentShape = z.object({
   reproduce: z.string(),
 });
 
-/** A handler never came back, or went on when the run was over: there is no run to tell of. */
+/** The report for a handler that hung or kept running after the run ended. There is no run result in that case. */
 export const strayShape = z.object({
   kind: z.literal('stray'),
   scenario: z.string(),
@@ -252,25 +252,25 @@ export const seedsShape = z.object({
   scenario: z.string(),
   bug: z.string().optional(),
   runs: count,
-  failures: z.array(outcome).readonly().describe('Seeds that did not show what the scenario expects'),
+  failures: z.array(outcome).readonly().describe("Seeds whose outcome did not match the scenario's expectation"),
   undecided: count,
   outcomes: z.array(outcome).readonly(),
 });
 
-/** Of `run --json`. */
+/** The output of `run --json`. */
 export const runOutputShape = z.union([runShape, experimentShape, strayShape, seedsShape]);
 
 export const replayShape = z.object({
   file: z.string(),
   of: z.enum(['trace', 'repro']),
   same: z.boolean(),
-  difference: z.string().nullable().describe('How the replay differs from the record, in a sentence'),
+  difference: z.string().nullable().describe('A description of how the replay differs from the recording'),
   failure: z
     .enum(['there', 'another', 'gone'])
     .nullable()
-    .describe('Of a repro: whether its failure is still there. Null if the run is undecided, and for a trace'),
+    .describe('For a repro: whether it fails in the same way (there), in a different way (another) or not at all (gone). Null for a trace or an undecided run'),
   digest: z.string().nullable(),
-  recorded: z.string().nullable().describe('The digest that the file holds'),
+  recorded: z.string().nullable().describe('The digest stored in the file'),
   run: z.union([runShape, strayShape]),
 });
 
@@ -280,8 +280,8 @@ const verifyReportShape = z.object({
   digest: z.string().nullable(),
   events: count,
   same: z.boolean(),
-  rule: z.string().optional().describe('The rule that a handler broke'),
-  difference: z.string().nullable().describe('The handler that broke a rule, or the first event that differs'),
+  rule: z.string().optional().describe('The rule that a handler violated'),
+  difference: z.string().nullable().describe('The handler that violated a rule, or the first event that differs'),
 });
 
 export const verifyShape = z.object({
@@ -292,16 +292,16 @@ export const verifyShape = z.object({
 });
 
 export const small = {
-  repro: z.string().describe('The file to replay'),
+  repro: z.string().describe('The path of the minimized repro'),
   faults: count,
   operations: count,
-  runs: count.describe('Runs that it took to find it'),
+  runs: count.describe('The number of runs that shrinking took'),
 };
 
 export const shrinkShape = z.object({
   ...small,
-  of: z.string().describe('The repro that was given'),
-  test: z.string().optional().describe('The test that was written of it'),
+  of: z.string().describe('The path of the original repro'),
+  test: z.string().optional().describe('The path of the generated test file'),
   property: z.string().nullable(),
 });
 
@@ -330,7 +330,7 @@ export const listShape = z.object({
             z.object({
               name: z.string(),
               default: z.unknown(),
-              valid: z.string().describe('The valid values, in words'),
+              valid: z.string().describe('A description of the valid values'),
             }),
           )
           .readonly(),
@@ -341,8 +341,8 @@ export const listShape = z.object({
               property: z.string(),
               source: z.string(),
               summary: z.string(),
-              scenario: z.string().optional().describe('That shows it'),
-              reproduce: z.string().optional().describe('The command that shows it'),
+              scenario: z.string().optional().describe('The scenario that demonstrates the bug'),
+              reproduce: z.string().optional().describe('The command that demonstrates the bug'),
             }),
           )
           .readonly(),
@@ -366,28 +366,28 @@ export const checkShape = z.object({
   violations: z
     .array(keyVerdict)
     .readonly()
-    .describe('The keys, levels or anomalies of transactions that are not consistent, with evidence'),
+    .describe('The inconsistent keys, violated levels or transaction anomalies, with evidence'),
   keys: z.array(keyVerdict).readonly(),
   steps: count,
-  memoryBytes: count.describe('The most memory that the check used at once, tables included'),
+  memoryBytes: count.describe('The peak memory use of the check, including its tables'),
   certified: z
     .boolean()
     .optional()
     .describe(
-      'With --certify: did the separate checker confirm it? Nothing undecided can be, nor that a level of transactions is broken',
+      'With --certify: true if the independent checker confirmed the result. Undecided results and isolation violations cannot be certified',
     ),
   exhausted: z
     .string()
     .nullable()
     .describe(
-      'If undecided: the budget that ran out, no-answers (nothing was compared) or initial-value (it is unknown)',
+      'For an undecided result: the budget that ran out, no-answers (nothing was compared) or initial-value (the initial value is unknown)',
     ),
-  reason: z.string().optional().describe('Why the verdict is undecided, as a sentence'),
-  interrupted: z.boolean().optional().describe('Ctrl-C ended the check: these are the results until then'),
+  reason: z.string().optional().describe('A description of why the verdict is undecided'),
+  interrupted: z.boolean().optional().describe('True if Ctrl-C stopped the check, in which case the results are partial'),
   certificate: z
     .object({ order: z.array(count).readonly(), snapshots: z.array(count).readonly().optional() })
     .optional()
-    .describe('Transactions: the order of commits that proves the level, by the index of each invocation'),
+    .describe('For transactions: a commit order that proves the level, as invocation indices'),
   assumed: z
     .object({
       says: z.array(z.string()).readonly(),
@@ -403,69 +403,69 @@ export const checkShape = z.object({
         )
         .readonly()
         .optional()
-        .describe('The initial value of registers, and the operation that shows it, if --initial does not give it'),
-      nil: z.enum(['absent', 'unknown']).optional().describe('How answers of null were read, if it matters'),
+        .describe('The inferred initial value of each register and the operation that reveals it, unless --initial was given'),
+      nil: z.enum(['absent', 'unknown']).optional().describe('How null results were interpreted, if this affects the verdict'),
     })
     .optional()
-    .describe('Assumptions of the verdict that the history does not state'),
+    .describe('Assumptions behind the verdict that the history does not state'),
   takenForPairs: z
     .boolean()
     .optional()
-    .describe('Values were taken for pairs of a key and a value, as in independent tests, without --independent'),
+    .describe("True if values were interpreted as key-value pairs, as in Jepsen's independent tests, although --independent was not given"),
   levels: z
     .array(
       z.looseObject({
         level: z.string(),
         verdict,
-        follows: z.string().optional().describe('The level from which this follows'),
-        unjudged: z.string().optional().describe('Why it is undecided'),
+        follows: z.string().optional().describe('The level whose result implies this one'),
+        unjudged: z.string().optional().describe('The reason why the level is undecided'),
         longest: z
           .object({ operations: count, of: count, waiting: z.array(count).readonly() })
           .optional()
           .describe('If undecided: the longest order found, and the next operation of each client'),
-        spent: spent.optional().describe('On this level'),
+        spent: spent.optional().describe('The resources spent on this level'),
         evidence: z.unknown().optional(),
       }),
     )
     .readonly()
     .optional()
-    .describe('Levels other than linearizable, or of isolation, each judged: with --consistency all every one'),
+    .describe('Results for each consistency or isolation level that was checked, other than plain linearizability. With --consistency all, every level is listed'),
   strongest: z
     .array(z.string())
     .readonly()
     .optional()
-    .describe('Levels that hold and that no other such level implies'),
+    .describe('The levels that hold and are not implied by another level that holds'),
   staleness: z
     .object({ versions: count, us: count, staleReads: count, reads: count })
     .nullable()
     .optional()
-    .describe('How far behind reads were, at the least'),
+    .describe('A lower bound on how stale reads were'),
   convergence: z
     .object({ keysRead: count, keys: count, us: count })
     .nullable()
     .optional()
-    .describe('How long after the last write of a key it was read with another value than the final one'),
+    .describe('How long after the last write to a key a read still returned something other than the final value'),
   isolation: z
     .object({
       graph: z
         .object({ transactions: count, edges: count, complete: z.boolean() })
-        .describe('How much was examined; incomplete if a budget of memory ended'),
+        .describe('The size of the dependency graph; incomplete if the memory budget ran out'),
       counts: z.record(z.string(), count),
-      phenomena: z.record(z.string(), count).describe('How often each phenomenon of SQL was found, P0 to A5B'),
+      phenomena: z.record(z.string(), count).describe('The number of occurrences of each SQL phenomenon, P0 to A5B'),
       strongest: z.array(z.string()).readonly(),
       not: z.array(z.string()).readonly(),
       notAlso: z.array(z.string()).readonly(),
       assumptions: z.array(z.string()).readonly(),
     })
     .optional()
-    .describe('Of transactions: how often each anomaly was found, which levels may still hold, and which cannot'),
+    .describe('For transactions: the count of each anomaly, the levels that may still hold, and the levels that are ruled out'),
   workload: z
     .object({ counts: z.record(z.string(), count), notes: z.array(z.string()).readonly(), open: z.string().nullable() })
     .optional()
-    .describe('Of a workload: how often each anomaly was found, other observations, and why the verdict is undecided'),
+    .describe('For a workload: the count of each anomaly, other observations, and the reason if the verdict is undecided'),
 });
 
-/** The drawing of the evidence is for people, and stays out of the JSON. */
+/** `drawing` is the evidence as shown in the terminal. It is omitted from the JSON output. */
 export type RunReport = z.infer<typeof runShape> & { readonly drawing: string | null };
 export type ExperimentRunReport = z.infer<typeof experimentShape>;
 export type StrayReport = z.infer<typeof strayShape>;

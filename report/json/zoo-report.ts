@@ -1,35 +1,35 @@
 import { z } from 'zod';
 import { count } from './reports.js';
 
-/* What `zoo --json` prints; as in reports.ts, more fields may come, none goes. */
+/* The output of `zoo --json`. As in reports.ts, fields may be added but are never removed. */
 
 export const zooRowShape = z.object({
   protocol: z.string(),
-  bug: z.string().nullable().describe('Null: the protocol as it is, in which nothing should be found'),
-  found: z.boolean().describe('In a storm, by any campaign'),
-  seedsMedian: count.nullable().describe('Until a seed failed; null if at least half of the campaigns found nothing'),
-  secondsMedian: z.number().min(0).nullable().describe('That one thread took for these seeds'),
+  bug: z.string().nullable().describe('Null for the protocol without planted bugs, which should never fail'),
+  found: z.boolean().describe('True if any campaign found a failure in a storm'),
+  seedsMedian: count.nullable().describe('The median number of seeds up to the first failure; null if at least half of the campaigns found nothing'),
+  secondsMedian: z.number().min(0).nullable().describe('The median time that one thread took to run those seeds'),
   campaigns: z
     .array(
       z.object({
-        seeds: count.nullable().describe('Until one failed; null if none did'),
+        seeds: count.nullable().describe('The number of seeds up to the first failure; null if none failed'),
         seconds: z.number().min(0),
       }),
     )
     .readonly(),
-  undecided: count.describe('Runs that could not be judged'),
+  undecided: count.describe('The number of undecided runs'),
   scenario: z
     .string()
     .nullable()
     .describe(
-      'Where the failure is from that the fields below are about: a storm, or else the scenario laid out for it',
+      "The scenario of the failure that the following fields describe: a storm or, if no storm failed, the bug's own scenario",
     ),
   seed: z.string().nullable(),
   property: z.string().nullable(),
-  says: z.string().nullable().describe('What went wrong in the smallest run'),
-  sizeBefore: count.nullable().describe('Faults and operations'),
-  sizeAfter: count.nullable().describe('In the smallest run; null if it was not looked for'),
-  withoutBug: z.boolean().describe('Does the smallest run fail without the bug, too?'),
+  says: z.string().nullable().describe('The violation message from the minimized run'),
+  sizeBefore: count.nullable().describe('The number of faults and operations before shrinking'),
+  sizeAfter: count.nullable().describe('The number of faults and operations after shrinking; null if the failure was not minimized'),
+  withoutBug: z.boolean().describe('True if the minimized run also fails without the bug'),
 });
 export type ZooRow = z.infer<typeof zooRowShape>;
 

@@ -1,6 +1,6 @@
 import type { ZooRow } from './zoo-report.js';
 
-/** A protocol fails without a bug, or a bug does no harm even in the scenario that is laid out for it. */
+/** True if the protocol fails without a planted bug, or if a planted bug causes no failure even in its own scenario. */
 export function isWrong({ bug, property, withoutBug }: ZooRow): boolean {
   return withoutBug || (bug === null) === (property !== null);
 }

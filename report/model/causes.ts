@@ -1,11 +1,11 @@
 import type { TraceEvent } from '../../engine/index.js';
 
-/** Longer chains are cut: the first links are what a person reads. */
+/** Longer chains are truncated, because readers only look at the most recent causes. */
 const CHAIN_MAX = 200;
 
 /**
- * The events that led to one, itself first, each caused by the next. A message's send stands between its arrival and
- * the step that sent it, also where the record links past it.
+ * Returns the position of an event followed by those of its causes, newest first. A message's send event is always
+ * included between its delivery and the sending step, even if the trace links those two directly.
  */
 export function causalChain(
   events: readonly TraceEvent[],
@@ -22,7 +22,7 @@ export function causalChain(
     const sent: number | undefined =
       event.msg !== undefined && event.kind !== 'send' ? sends.get(event.msg) : undefined;
     const next: number | undefined = sent ?? (event.cause > 0 ? positionOf(event.cause) : undefined);
-    // Causes come before their effects; anything else is a broken record and would go round for ever.
+    // A cause always precedes its effect. Stop otherwise, so that a corrupt trace cannot cause an infinite loop.
     here = next !== undefined && next < here ? next : undefined;
   }
   return chain;

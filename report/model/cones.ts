@@ -1,14 +1,14 @@
 import type { TraceEvent } from '../../engine/index.js';
 import type { Messages } from './messages.js';
 
-/** What may have led to an event, and what it may have led to: happened-before in both directions (Lamport 1978). */
+/** The causal past and future of an event under the happened-before relation (Lamport 1978). */
 export interface Cones {
   /** Positions of events. */
   readonly past: ReadonlySet<number>;
   readonly future: ReadonlySet<number>;
 }
 
-/** @param from @param to only events between these positions are looked at */
+/** Computes the cones of the event at position `at`, considering only events between positions `from` and `to`. */
 export function conesOf(
   events: readonly TraceEvent[],
   messages: Messages,
@@ -19,7 +19,7 @@ export function conesOf(
   const past = new Set([at]);
   const future = new Set([at]);
   const place = events[at]?.node ?? null;
-  // Backwards: each place counts from its last event that led here.
+  // Scan backwards. Once an event on a node is in the causal past, so are all earlier events on that node.
   const reached = new Set(place === null ? [] : [place]);
   for (let here = at - 1; here >= from; here -= 1) {
     const { node } = events[here]!;

@@ -1,15 +1,13 @@
 import type { TraceFooter } from '../../engine/index.js';
 import { isObject } from './json-object.js';
 
-/**
- * What the page understands of `Violation.evidence`; a checker may write more. All parts may be left out.
- */
+/** The fields of `Violation.evidence` that the visualizer uses. A checker may add others. */
 export interface PageEvidence {
-  /** The operations that fit nowhere, by the `index` of their `invoke` in the history. */
+  /** The operations that cannot be ordered, by the history `index` of their invocation. */
   readonly operations?: readonly number[];
-  /** The object that the violation is about. */
+  /** The key that the violation is about. */
   readonly key?: unknown;
-  /** Why they do not fit, in a sentence or a few. */
+  /** A short explanation of why the operations cannot be ordered. */
   readonly explanation?: string;
 }
 
@@ -25,7 +23,7 @@ export function readEvidence(evidence: unknown): PageEvidence {
   };
 }
 
-/** The invokes of all operations that some violation says fit nowhere. */
+/** Returns the invocation indices of all operations that a violation's evidence names. */
 export function markedOperations(footer: TraceFooter): ReadonlySet<number> {
   return new Set(footer.violations.flatMap((violation) => readEvidence(violation.evidence).operations ?? []));
 }

@@ -1,27 +1,27 @@
 import type { TraceEvent } from '../../engine/index.js';
 import { isObject, isStrings } from './json-object.js';
 
-/** A fault from its begin to its end, in positions of events. */
+/** The period during which a fault is active, in event positions. */
 export interface FaultBand {
   readonly fault: number;
   readonly family: string;
-  /** The sentence that the run gives. */
+  /** The fault's description from the trace. */
   readonly says: string;
   readonly nodes: readonly string[];
-  /** Of a partition that another fault may heal by it. */
+  /** The name of a partition, which a later `heal` fault can refer to. */
   readonly name: string | null;
-  /** For partitions, who can still talk to whom; else empty. */
+  /** For a partition, the groups of nodes that can still communicate; otherwise empty. */
   readonly groups: readonly (readonly string[])[];
   readonly beginsAt: number;
-  /** The number of events where it never ended; just after its begin where it acts at one instant. */
+  /** The number of events if the fault never ended, or `beginsAt + 1` if it is instantaneous. */
   readonly endsAt: number;
 }
 
 type Band = { -readonly [K in keyof FaultBand]: FaultBand[K] };
 
 /**
- * Pairs the begin and the end of every fault. A fault without an end of its own lasts until another undoes it (a
- * partition heals, a node starts or runs again), for good (a link, a drifting clock), or strikes at one instant.
+ * Pairs the start and end of each fault. A fault without its own end event lasts until something undoes it (a heal,
+ * restart or resume), lasts for the rest of the run (a link fault or clock drift), or is instantaneous.
  */
 export function findFaults(events: readonly TraceEvent[]): readonly FaultBand[] {
   const ended = new Set(events.flatMap((event) => (isFault(event, 'end') ? [faultNumber(event)] : [])));
@@ -80,7 +80,7 @@ function isHeal(band: FaultBand): boolean {
   return band.family === 'partition' && band.groups.length === 0 && band.says.includes('heal');
 }
 
-/** `all partitions heal`, or `partition NAME heals`. */
+/** True if `heal` ends this partition. Its description is `all partitions heal` or `partition NAME heals`. */
 function healedBy(band: FaultBand, heal: FaultBand): boolean {
   if (band.family !== 'partition') return false;
   const name = /^partition (.+) heals$/.exec(heal.says)?.[1];
@@ -88,7 +88,7 @@ function healedBy(band: FaultBand, heal: FaultBand): boolean {
 }
 
 function lasts(band: FaultBand): boolean {
-  // What is done by hand to a message or to a clock is over at once.
+  // Manual changes to a message or a clock are instantaneous.
   if (isHeal(band) || band.says.startsWith('by hand: ')) return false;
   if (band.family === 'partition' || band.family === 'link') return true;
   return /^(crash|pause|slow|stop) /.test(band.says) || band.says.includes(' drifts ');
@@ -98,7 +98,7 @@ export function activeAt(bands: readonly FaultBand[], at: number): readonly Faul
   return bands.filter((band) => band.beginsAt <= at && at < band.endsAt);
 }
 
-/** Which row each band takes so that none overlap, for stacking them. */
+/** Assigns each band to a row so that no bands in a row overlap. */
 export function stackBands(bands: readonly FaultBand[]): readonly number[] {
   const rowEnds: number[] = [];
   return bands.map((band) => {

@@ -2,9 +2,9 @@ import type { TraceEvent } from '../../engine/index.js';
 import type { MessageLeg, Messages } from './messages.js';
 
 /**
- * Messages that only say that a node is there: a timer sent them, no role changed and no mark was made in that step, and they changed
- * nothing durable at their receiver. Replies to them count, too, if they are as quiet. A run has thousands of these, and they hide the few
- * messages that matter.
+ * Identifies heartbeat messages. A message is a heartbeat if a timer sent it, the sending step had no role change or
+ * mark, and it changed no role or durable state at its receiver. Replies to heartbeats count too, under the same
+ * conditions. A run has thousands of heartbeats, which would hide the few messages that matter.
  */
 export class Heartbeats {
   private readonly known = new Map<MessageLeg, boolean>();
@@ -19,7 +19,7 @@ export class Heartbeats {
   has(leg: MessageLeg): boolean {
     const known = this.known.get(leg);
     if (known !== undefined) return known;
-    // For a reply to a reply to itself, which no run has.
+    // Prevents infinite recursion if a corrupt trace has a cycle of replies.
     this.known.set(leg, false);
     const answer = this.isNode(leg.from) && this.isNode(leg.to) && this.wasRoutine(leg) && this.changedNothing(leg);
     this.known.set(leg, answer);
@@ -36,7 +36,7 @@ export class Heartbeats {
     return answered !== undefined && this.has(answered);
   }
 
-  /** What was lost changed nothing either. */
+  /** A message that was never delivered also counts as changing nothing. */
   private changedNothing({ endedAt, outcome }: MessageLeg): boolean {
     if (outcome !== 'delivered') return true;
     const { role, changes } = this.events[endedAt]!;

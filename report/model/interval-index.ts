@@ -1,14 +1,18 @@
-/** How many intervals share one entry of the coarse level. */
+/** The number of intervals per block. */
 const BLOCK = 64;
 
 /**
- * Finds the intervals that overlap a window. Sorted by begin, with the latest end of every block of 64: a window costs
- * the blocks before its end plus the hits, which for 100,000 intervals is some 1,500 comparisons.
+ * Finds the intervals that overlap a window. Intervals are sorted by start, and the index stores the latest end in each
+ * block of 64. A query checks each block before the window's end and scans those that may overlap, which takes about
+ * 1,500 comparisons for 100,000 intervals.
  */
 export class IntervalIndex {
   readonly #blockEnd: Float64Array;
 
-  /** @param begins ascending. @param ends of the same length, each at least its begin. */
+  /**
+   * @param begins the start of each interval, in ascending order
+   * @param ends the end of each interval, at or after its start
+   */
   constructor(
     private readonly begins: Float64Array,
     private readonly ends: Float64Array,
@@ -20,7 +24,7 @@ export class IntervalIndex {
     }
   }
 
-  /** Calls `visit` with the position of every interval that has a point in [from, to], in the order of begins. */
+  /** Calls `visit` with the index of every interval that overlaps [from, to], in order of start. */
   overlapping(from: number, to: number, visit: (position: number) => void): void {
     const stop = firstAbove(this.begins, to);
     for (let block = 0; block * BLOCK < stop; block += 1) {
@@ -33,7 +37,7 @@ export class IntervalIndex {
   }
 }
 
-/** The position of the first value above `limit` in an ascending array; its length when there is none. */
+/** Returns the index of the first value above `limit` in a sorted array, or the array's length if there is none. */
 export function firstAbove(values: ArrayLike<number>, limit: number): number {
   let low = 0;
   let high = values.length;

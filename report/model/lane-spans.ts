@@ -13,7 +13,7 @@ export interface StatusSpan {
   readonly to: number;
 }
 
-/** What one node's lane shows besides messages. Positions of events, ascending. */
+/** The role and status periods of one node, as ascending event positions. */
 export interface LaneSpans {
   readonly roles: readonly RoleSpan[];
   readonly statuses: readonly StatusSpan[];

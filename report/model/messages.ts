@@ -1,14 +1,14 @@
 import type { TraceEvent } from '../../engine/index.js';
 import { IntervalIndex } from './interval-index.js';
 
-/** One copy of a message on its way. Positions are indices into the run's events. */
+/** The journey of one copy of a message. Positions are indices into the run's events. */
 export interface MessageLeg {
   readonly msg: number;
   readonly type: string;
   readonly from: string;
   readonly to: string;
   readonly sentAt: number;
-  /** Where it arrived or was lost; the number of events while it is still on its way at the end. */
+  /** The position of the delivery or drop, or the number of events if the message is still in flight at the end. */
   readonly endedAt: number;
   readonly outcome: 'delivered' | 'lost' | 'open';
   readonly lostAt: 'sending' | 'delivery' | null;
@@ -17,25 +17,25 @@ export interface MessageLeg {
 }
 
 export interface Messages {
-  /** Ascending by `sentAt`. */
+  /** Sorted by `sentAt`. */
   readonly legs: readonly MessageLeg[];
-  /** The send event of each message. */
+  /** Maps each message id to the position of its send event. */
   readonly sends: ReadonlyMap<number, number>;
-  /** The leg that an event ended, and the one that it began. */
+  /** These two map an event's position to the leg that it ended or began. */
   readonly endedBy: ReadonlyMap<number, MessageLeg>;
   readonly begunBy: ReadonlyMap<number, MessageLeg>;
-  /** Message types: those between nodes, then those of clients, the most frequent first. */
+  /** Message types, most frequent first, with node-to-node types before client types. */
   readonly types: readonly string[];
-  /** The legs on their way somewhere in a window of event positions. */
+  /** Visits the legs that are in flight at any point in a range of event positions. */
   overlapping(from: number, to: number, visit: (leg: MessageLeg, position: number) => void): void;
 }
 
 type OpenLeg = { -readonly [K in keyof MessageLeg]: MessageLeg[K] };
 
 /**
- * Pairs sends (and second copies that the network made) with what became of them.
+ * Pairs each send, and each duplicate made by the network, with its delivery or drop.
  *
- * @param known types that come first, in this order, so that they keep their colours in another way of a run
+ * @param known message types to list first, in this order, so that they keep their colours across branches of a run
  */
 export function pairMessages(events: readonly TraceEvent[], known: readonly string[] = []): Messages {
   const legs: OpenLeg[] = [];
@@ -78,7 +78,7 @@ export function pairMessages(events: readonly TraceEvent[], known: readonly stri
       const original = legs[legIndexOf(legs, sends.get(msg))];
       if (original !== undefined) begunBy.set(at, begin(msg, original.from, original.to, original.type, at, true));
     } else if (event.kind === 'deliver' || event.kind === 'drop') {
-      // What is lost at sending stands at the sender, everything else at the receiver.
+      // A message dropped when sent is recorded at the sender; all other outcomes are recorded at the receiver.
       const [from, to] = event.kind === 'drop' && event.place === 'sending' ? [node, peer] : [peer, node];
       const waiting = open.get(msg)?.shift();
       const leg = waiting ?? begin(msg, from, to, event.name ?? 'message', at, false);
@@ -112,13 +112,16 @@ export function pairMessages(events: readonly TraceEvent[], known: readonly stri
   };
 }
 
-/** The first types get colours of their own. A vote is rarer than a client's request, and matters more. */
+/**
+ * Sorts message types by frequency, with client traffic last. Only the first few types get their own colour, and a vote
+ * matters more than a client request even though it is rarer.
+ */
 function typesByWeight(counts: ReadonlyMap<string, number>): readonly string[] {
   const isClients = (type: string): number => Number(/^(request|reply):/.test(type));
   return [...counts].sort(([a, m], [b, n]) => isClients(a) - isClients(b) || n - m).map(([type]) => type);
 }
 
-/** `legs` ascend by `sentAt`, so a leg is found by the event that sent it. */
+/** Finds a leg by the position of its send event, using binary search: `legs` is sorted by `sentAt`. */
 function legIndexOf(legs: readonly MessageLeg[], sentAt: number | undefined): number {
   if (sentAt === undefined) return -1;
   let low = 0;

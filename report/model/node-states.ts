@@ -1,15 +1,15 @@
-import { applyChanges, type Plain, type Role, type TraceEvent } from '../../engine/index.js';
+import { applyChanges, type Change, type Plain, type Role, type TraceEvent } from '../../engine/index.js';
 
-/** Every so many events a whole image is kept, so that a jump replays at most that many. */
+/** The number of events between checkpoints. A jump replays at most this many events. */
 const CHECKPOINT_EVERY = 256;
 
 export type NodeStatus = 'unstarted' | 'up' | 'down' | 'paused';
 
-/** A node after an event. Never changed: images share what did not change. */
+/** An immutable snapshot of a node after an event. Snapshots share their unchanged parts. */
 export interface NodeImage {
   readonly status: NodeStatus;
   readonly role: Role | null;
-  /** `{durable, volatile}`; absent where the run was recorded without states. */
+  /** `{durable, volatile}`, or undefined if the run was recorded without states. */
   readonly state: Plain;
 }
 
@@ -17,7 +17,7 @@ export type ClusterImage = ReadonlyMap<string, NodeImage>;
 
 const UNSTARTED: NodeImage = { status: 'unstarted', role: null, state: undefined };
 
-/** Every node at every event, forwards and backwards. */
+/** Reconstructs the state of every node at any event of a run. */
 export class NodeStates {
   /** `#checkpoints[k]` is the image after the first `k * CHECKPOINT_EVERY` events. */
   readonly #checkpoints: ClusterImage[];
@@ -32,7 +32,7 @@ export class NodeStates {
     this.#latest = { after: 0, image: start };
   }
 
-  /** @param at position of the last event that has happened; -1 before the first. */
+  /** @param at the position of the last event to apply, or -1 for the initial state */
   at(at: number): ClusterImage {
     const wanted = Math.max(0, Math.min(this.events.length, at + 1));
     let from = this.#nearest(wanted);
@@ -50,36 +50,42 @@ export class NodeStates {
   #replay(from: number, start: ClusterImage, to: number): ClusterImage {
     if (from === to) return start;
     const image = new Map(start);
-    // Nobody sees the states between two checkpoints.
-    const made = new Set<unknown>();
+    // Intermediate states are never exposed, so each node's changes are applied in one batch.
+    const pending = new Map<string, Change[]>();
     for (let done = from; done < to; done += 1) {
       const event = this.events[done];
-      if (event !== undefined) applyEvent(image, event, made);
+      if (event !== undefined) applyEvent(image, event, pending);
       if ((done + 1) % CHECKPOINT_EVERY === 0 && this.#checkpoints.length * CHECKPOINT_EVERY === done + 1) {
+        flush(image, pending);
         this.#checkpoints.push(new Map(image));
-        made.clear();
       }
     }
+    flush(image, pending);
     return image;
   }
 }
 
-function applyEvent(image: Map<string, NodeImage>, event: TraceEvent, made: Set<unknown>): void {
-  if (event.node === null) return;
-  const before = image.get(event.node);
-  if (before === undefined) return;
+/** Updates a node's status and role, and queues its state changes in `pending`. */
+function applyEvent(image: Map<string, NodeImage>, event: TraceEvent, pending: Map<string, Change[]>): void {
+  const { node, changes } = event;
+  const before = node === null ? undefined : image.get(node);
+  if (node === null || before === undefined) return;
   const status = statusAfter(before.status, event);
-  const { changes } = event;
   if (status === before.status && changes === undefined && event.role === undefined) return;
-  let { state } = before;
-  // What is not on the disk is gone with the power.
-  if (status === 'down' && isState(state)) state = { durable: state['durable'] };
-  if (changes !== undefined) state = applyChanges(state, changes, made);
-  image.set(event.node, { status, role: event.role ?? before.role, state });
+  image.set(node, { status, role: event.role ?? before.role, state: before.state });
+  const queue = pending.get(node) ?? [];
+  // A crash loses all volatile state.
+  if (status === 'down' && (before.state !== undefined || queue.length > 0)) queue.push({ path: ['volatile'] });
+  for (const change of changes ?? []) queue.push(change);
+  if (queue.length > 0) pending.set(node, queue);
 }
 
-function isState(state: Plain): state is { readonly [key: string]: Plain } {
-  return typeof state === 'object' && state !== null && 'durable' in state;
+function flush(image: Map<string, NodeImage>, pending: Map<string, Change[]>): void {
+  for (const [node, changes] of pending) {
+    const before = image.get(node)!;
+    image.set(node, { ...before, state: applyChanges(before.state, changes) });
+  }
+  pending.clear();
 }
 
 export function statusAfter(before: NodeStatus, event: TraceEvent): NodeStatus {

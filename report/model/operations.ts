@@ -5,7 +5,7 @@ import { formatPlain } from '../../engine/content/format-plain.js';
 
 export type Outcome = 'ok' | 'fail' | 'unknown';
 
-/** One operation of a client, from its call to its answer. */
+/** A client operation, from invocation to response. */
 export interface Operation {
   /** Index of its `invoke` in the history. */
   readonly invoke: number;
@@ -19,16 +19,16 @@ export interface Operation {
   readonly error: string | null;
   readonly node: string | null;
   readonly beginsAt: number;
-  /** Position of its answer's event; the number of events where none ever came or nobody knows. */
+  /** The position of the response event, or the number of events if the outcome is unknown. */
   readonly endsAt: number;
 }
 
-/** What is known of an operation when an event has happened: its answer only once it has come. */
+/** Returns the operation as it was known at event `at`, hiding a response that arrives later. */
 export function knownAt(operation: Operation, at: number): Operation {
   return operation.endsAt <= at ? operation : { ...operation, answered: undefined, outcome: 'unknown', error: null };
 }
 
-/** Pairs calls with answers. An operation that nobody answered is unknown, as is one that ended in `info`. */
+/** Pairs invocations with responses. The outcome is unknown if an operation has no response or ended with `info`. */
 export function findOperations(history: readonly HistoryEvent[], events: readonly TraceEvent[]): readonly Operation[] {
   const places = placesOf(history, events);
   const operations: { -readonly [K in keyof Operation]: Operation[K] }[] = [];
@@ -68,7 +68,7 @@ export function findOperations(history: readonly HistoryEvent[], events: readonl
   return operations;
 }
 
-/** Where an entry of the history stands among the events: by the event that carries it, else by its time. */
+/** Returns a function that locates a history entry in the trace: at the event that recorded it, or else by its time. */
 function placesOf(
   history: readonly HistoryEvent[],
   events: readonly TraceEvent[],
@@ -87,12 +87,12 @@ function placesOf(
   };
 }
 
-/** The same where there is little room: `x=2`, `x → 1`. */
+/** A short form of `describeOperation`, without the operation's name: `x=2`, `x → 1`. */
 export function abbreviateOperation(operation: Operation): string {
   return describeOperation(operation).slice(operation.f.length).trim();
 }
 
-/** `write x=2`, `read x → 1`, `cas x [1, 2]` */
+/** Formats an operation, for example `write x=2`, `read x → 1` or `cas x [1, 2]`. */
 export function describeOperation(operation: Operation): string {
   const { f, key, asked, answered, outcome } = operation;
   const about = key === undefined ? '' : ` ${formatPlain(key, 20)}`;
@@ -100,7 +100,7 @@ export function describeOperation(operation: Operation): string {
     asked === null || asked === undefined
       ? ''
       : `${about === '' ? ' ' : f === 'write' ? '=' : ' '}${formatPlain(asked, 24)}`;
-  // A write is answered with what was written: no news. A read that finds nothing is.
+  // Omit a result that only echoes the argument, as for a write. A read that returns null is still shown.
   const same = given !== '' && formatPlain(asked, 200) === formatPlain(answered, 200);
   const got = outcome === 'ok' && !same && answered !== undefined ? ` → ${formatPlain(answered, 24)}` : '';
   return `${f}${about}${given}${got}`;

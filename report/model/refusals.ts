@@ -1,24 +1,24 @@
 import type { TraceEvent } from '../../engine/index.js';
 import { describeEvent } from './sentences.js';
 
-/** From an answer that arrives back over its sending to the step that gave it. */
+/** The number of causal links from the delivery of a reply, through its send event, to the step that produced it. */
 const LINKS = 2;
 
 /**
- * Why not? The rule by which a node refused something in the step that `event` is or answers: a vote, an entry, a ballot. Null where nothing
- * was refused, or the protocol does not say why.
+ * Explains why a node rejected something (such as a vote, a log entry or a ballot) in the step that `event` is or
+ * replies to. Returns null if nothing was rejected or the protocol gives no reason.
  */
 export function refusalBehind(
   events: readonly TraceEvent[],
   event: TraceEvent,
   positionOf: (id: number) => number | undefined,
 ): string | null {
-  if (event.kind === 'mark') return null; // The sentence of the event says it.
+  if (event.kind === 'mark') return null; // A mark's description already includes its reason.
   let at = positionOf(event.id);
   for (let link = 0; link <= LINKS && at !== undefined; link++) {
     const step: TraceEvent | undefined = events[at];
     if (step === undefined) return null;
-    // The last one: a transaction that waited for a lock, and was then a deadlock's victim, was aborted.
+    // Use the last reason: a transaction that first waited for a lock and then became a deadlock victim was aborted.
     const mark = marksOf(events, at).findLast(({ why }) => why !== undefined);
     if (mark !== undefined) return describeEvent(mark);
     if (!['deliver', 'send', 'ok', 'fail'].includes(step.kind) || (step.kind === 'deliver' && link > 0)) return null;
@@ -27,7 +27,7 @@ export function refusalBehind(
   return null;
 }
 
-/** What a step marks follows it at once. */
+/** Returns the marks of the step at position `at`. They follow the step directly in the trace. */
 function marksOf(events: readonly TraceEvent[], at: number): readonly TraceEvent[] {
   const { id, time } = events[at]!;
   const marks: TraceEvent[] = [];

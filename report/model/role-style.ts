@@ -1,22 +1,25 @@
 import { leads, seeksToLead } from '../embed/leading-role.js';
 
-/** How a role looks: never by colour alone. */
+/** The appearance of a role. Roles differ in shape as well as colour, for accessibility. */
 export interface RoleStyle {
   readonly shape: 'hexagon' | 'circle' | 'diamond' | 'square' | 'triangle' | 'pentagon' | 'star';
-  /** A custom property of the style sheet. */
+  /** A CSS custom property. */
   readonly colour: '--leader' | '--follower' | '--candidate' | '--role-a' | '--role-b' | '--role-c';
-  /** Leads, so its lane shows a thick band. */
+  /** True for leader roles, which are drawn as a thick band in the node's lane. */
   readonly leads: boolean;
 }
 
 const FOLLOWS = /^non-|follower|following|backup|replica|participant|acceptor|secondary|slave|member|idle/i;
 
 type Shape = RoleStyle['shape'];
-/** For roles that neither lead nor follow, and for a second one of either kind. */
+/** Shapes for roles that are not leaders, candidates or followers, and for roles whose usual shape is taken. */
 const OTHER_SHAPES: readonly Shape[] = ['square', 'triangle', 'pentagon', 'star', 'diamond', 'circle', 'hexagon'];
 const OTHER_COLOURS = ['--role-a', '--role-b', '--role-c'] as const;
 
-/** A sign for each role. Those that lead, seek to lead, or follow look the same in all protocols, and no two roles of a run share a shape. */
+/**
+ * Assigns a style to each role. Leaders, candidates and followers look the same in every protocol, and no two roles in
+ * a run share a shape.
+ */
 export function roleStyles(names: Iterable<string>): ReadonlyMap<string, RoleStyle> {
   const styles = new Map<string, RoleStyle>();
   const taken = new Set<Shape>();
@@ -27,7 +30,7 @@ export function roleStyles(names: Iterable<string>): ReadonlyMap<string, RoleSty
     return shape;
   };
   let others = 0;
-  // Roles with a usual sign first, so that no other takes it.
+  // Assign the standard roles first, so that other roles cannot take their shapes.
   for (const name of [...names].sort((a, b) => Number(isUsual(b)) - Number(isUsual(a)))) {
     if (styles.has(name)) continue;
     if (seeksToLead(name)) styles.set(name, { shape: free('diamond'), colour: '--candidate', leads: false });

@@ -1,3 +1,4 @@
+import { median } from '../../scenarios/statistics.js';
 import type { TraceEvent, Violation } from '../../engine/index.js';
 import type { PageRecord } from '../embed/embed-run.js';
 import { causalChain } from './causes.js';
@@ -10,21 +11,21 @@ import { pairMessages, type Messages } from './messages.js';
 import { NodeStates } from './node-states.js';
 import { findOperations, type Operation } from './operations.js';
 import { roleStyles, type RoleStyle } from './role-style.js';
-import { tellStory, type StoryItem } from './story.js';
+import { detailedStory, type StoryItem } from './story.js';
 
-/** A run, indexed for drawing. Positions are indices into `events`; -1 is before everything. */
+/** A run, indexed for drawing. Positions are indices into `events`; -1 means before the first event. */
 export interface RunModel {
   readonly record: PageRecord;
   readonly events: readonly TraceEvent[];
-  /** Microseconds, ascending. */
+  /** Event times in microseconds, in ascending order. */
   readonly times: Float64Array;
-  /** When the last event or the run was over, whichever is later. */
+  /** The time of the last event or the end of the run, whichever is later. */
   readonly endTime: number;
   readonly nodes: readonly string[];
   readonly clients: readonly string[];
   readonly messages: Messages;
   readonly heartbeats: Heartbeats;
-  /** How long a message usually travels, in microseconds (the median of the first delivered ones). */
+  /** The typical message latency in microseconds: the median over the first delivered messages. */
   readonly flightUs: number;
   readonly states: NodeStates;
   readonly hasStates: boolean;
@@ -33,21 +34,24 @@ export interface RunModel {
   readonly lanes: ReadonlyMap<string, LaneSpans>;
   readonly operations: readonly Operation[];
   readonly marked: ReadonlySet<number>;
-  /** The positions of marks, and of marks and timers: a diagram of the whole run must not go through all events in every frame. */
+  /**
+   * The positions of marks, and of marks and timers. Precomputed so that drawing a whole run does not scan every event
+   * in each frame.
+   */
   readonly marksAt: readonly number[];
   readonly marksAndTimersAt: readonly number[];
   readonly story: readonly StoryItem[];
   readonly roles: ReadonlyMap<string, RoleStyle>;
-  /** What the protocol calls the number of a role: term, ballot, epoch, view. */
+  /** The protocol's name for a leadership period: term, ballot, epoch or view. */
   readonly termName: string;
   /** The position of the event with this id. */
   positionOf(id: number): number | undefined;
-  /** The last event at or before a time; -1 for none. */
+  /** The position of the last event at or before `time`, or -1 if there is none. */
   lastAt(time: number): number;
-  /** The time of an event; the end where it lies beyond the last. */
+  /** The time of the event at a position, or `endTime` if the position is past the last event. */
   timeOf(at: number): number;
   chainOf(at: number): readonly number[];
-  /** Where a violation shows. */
+  /** The position of the event at which a violation becomes visible. */
   placeOf(violation: Violation): number;
 }
 
@@ -71,7 +75,7 @@ export function buildRunModel(record: PageRecord, knownTypes?: readonly string[]
   const placeOf = (violation: Violation): number => {
     const noticed = violation.event === undefined ? undefined : positionOf(violation.event);
     if (noticed !== undefined) return noticed;
-    // An operation shows that it is wrong when it is answered, not when it is asked.
+    // An operation is seen to be wrong at its response, not at its invocation.
     const [first] = readEvidence(violation.evidence).operations ?? [];
     const operation = operations.find(({ invoke }) => invoke === first);
     if (operation !== undefined) return operation.endsAt < events.length ? operation.endsAt : operation.beginsAt;
@@ -96,7 +100,7 @@ export function buildRunModel(record: PageRecord, knownTypes?: readonly string[]
     marked: markedOperations(footer),
     marksAt: marksAndTimersAt.filter((at) => events[at]!.kind === 'mark'),
     marksAndTimersAt,
-    story: tellStory(record, positionOf, roles, placeOf, termName, lastAt),
+    story: detailedStory({ record, roles, termName, positionOf, placeOf, lastAt }),
     placeOf,
     roles,
     termName,
@@ -111,7 +115,6 @@ function medianFlight(messages: Messages, timeOf: (at: number) => number): numbe
   const flights = messages.legs
     .slice(0, 2_000)
     .filter((leg) => leg.outcome === 'delivered')
-    .map((leg) => timeOf(leg.endedAt) - timeOf(leg.sentAt))
-    .sort((a, b) => a - b);
-  return flights[flights.length >> 1] ?? 10_000;
+    .map((leg) => timeOf(leg.endedAt) - timeOf(leg.sentAt));
+  return flights.length === 0 ? 10_000 : median(flights);
 }

@@ -3,14 +3,15 @@ import { isObject } from './json-object.js';
 import { describeEvent } from './sentences.js';
 
 /**
- * What a search asks for: words, and comparisons of fields, all of which must hold. `AppendEntries term>3 node:n2` finds what n2 sent or
- * received in a term above 3. Fields are those of an event (`node`, `peer`, `kind`, `type`) and of its content, at any depth.
+ * A predicate built from a search query. A query consists of words and field comparisons, all of which must match. For
+ * example, `AppendEntries term>3 node:n2` finds the AppendEntries messages that n2 sent or received in a term above 3.
+ * A field can belong to the event (`node`, `peer`, `kind`, `type`) or to its content, at any depth.
  */
 export type Search = (event: TraceEvent, content: Plain) => boolean;
 
 const COMPARISON = /^([\w.-]+)(:|=|>=|<=|>|<)(.+)$/;
 
-/** Null for a text without words. */
+/** Parses a search query. Returns null if the query is blank. */
 export function parseSearch(text: string): Search | null {
   const tests = text.split(/\s+/).filter((word) => word !== '');
   if (tests.length === 0) return null;
@@ -22,11 +23,30 @@ function parseWord(word: string): Search {
   const comparison = COMPARISON.exec(word);
   if (comparison === null) {
     const sought = word.toLowerCase();
-    return (event) => describeEvent(event).toLowerCase().includes(sought);
+    return (event) => `${describeEvent(event)} ${synonymsOf(event)}`.toLowerCase().includes(sought);
   }
   const [, field = '', sign = ':', value = ''] = comparison;
   const test = compare(sign, value);
   return (event, content) => valuesOf(field, event, content).some(test);
+}
+
+/** Words that earlier versions used to describe events. They stay searchable, because lesson files locate events by them. */
+const SYNONYMS: Readonly<Partial<Record<TraceEvent['kind'], string>>> = {
+  halt: 'stops itself',
+  resume: 'runs again',
+  duplicate: 'copies',
+  corrupt: 'damages',
+  invoke: 'asks for',
+  ok: 'is answered:',
+  fail: 'is refused',
+  info: 'nobody knows whether it happened',
+  violation: 'broken',
+};
+
+function synonymsOf({ kind, name, place }: TraceEvent): string {
+  if (kind === 'drop') return place === 'sending' ? 'lost at sending' : 'lost at delivery';
+  if (kind === 'fault') return name === 'end' ? 'over:' : name === 'skipped' ? 'not done:' : '';
+  return SYNONYMS[kind] ?? '';
 }
 
 function compare(sign: string, value: string): (found: unknown) => boolean {
@@ -51,7 +71,7 @@ function valuesOf(field: string, event: TraceEvent, content: Plain): readonly un
   return own === undefined ? fieldsNamed(field, content) : [own];
 }
 
-/** The simple values of all fields of this name, in a content and what it contains. */
+/** Collects the primitive values of all fields with this name, at any depth. */
 function fieldsNamed(field: string, content: unknown): unknown[] {
   if (Array.isArray(content)) return content.flatMap((item) => fieldsNamed(field, item));
   if (!isObject(content)) return [];

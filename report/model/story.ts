@@ -1,108 +1,180 @@
-import type { Role, RunRecord, Violation } from '../../engine/index.js';
-import type { PageRecord } from '../embed/embed-run.js';
-import type { RoleStyle } from './role-style.js';
+/*
+ * The story of a run is a timeline of its notable events. The terminal prints a brief story, and the visualizer shows a
+ * detailed one. Both are built by `storyEntries`, and differ only in how they describe each event.
+ */
+import type { Role, RunResult, TraceEvent, TraceKind } from '../../engine/index.js';
+import { actionInWords } from '../../search/explain/plan-in-words.js';
+import { inWords } from '../../search/explain/words.js';
+import type { StoryLine } from '../json/reports.js';
+import { isObject } from './json-object.js';
+import type { RunModel } from './run-model.js';
 import { describeEvent, describeViolation } from './sentences.js';
 
 export type StoryKind = 'published' | 'fault' | 'role' | 'mark' | 'violation';
 
 export interface StoryItem {
   readonly kind: StoryKind;
-  /** Position of its event. */
+  /** The position of the item's event. */
   readonly at: number;
   readonly text: string;
   readonly node: string | null;
-  /** How many alike followed each other and are told once. */
+  /** The number of identical consecutive items that this one represents. */
   readonly times: number;
 }
 
 const FAULT_KINDS: ReadonlySet<string> = new Set(['fault', 'crash', 'halt', 'pause', 'resume', 'disk', 'connection']);
 
+/** @param describe returns null for an event that should be left out */
+function* storyEntries(
+  events: Iterable<TraceEvent>,
+  describe: (event: TraceEvent) => string | null,
+): Generator<readonly [StoryItem, TraceEvent]> {
+  let at = -1;
+  for (const event of events) {
+    at++;
+    const isFault = FAULT_KINDS.has(event.kind) || (event.kind === 'start' && event.why !== 'first');
+    const kind = isFault ? 'fault' : event.kind;
+    if (kind !== 'fault' && kind !== 'mark' && kind !== 'violation') continue;
+    const text = describe(event);
+    if (text !== null) yield [{ kind, at, text, node: event.node, times: 1 }, event];
+  }
+}
+
+/** The event kinds that `storyOf` needs. */
+export const STORY_KINDS = ['fault', 'crash', 'halt', 'violation', 'mark'] as const satisfies readonly TraceKind[];
+
+/** Returns the brief story of a run: faults, leader changes, decisions, halts and violations. */
+export function storyOf(events: Iterable<TraceEvent>): StoryLine[] {
+  const leaders: Leaders = new Map();
+  const entries = storyEntries(events, (event) => describeBriefly(event, leaders));
+  return Array.from(entries, ([{ text }, event]) => ({ timeUs: event.time, kind: lineKind(event), text }));
+}
+
+/** Returns the brief story of a run that has no trace, which is limited to its faults and violations. */
+export function storyOfFaults({ struckFaults, violations }: RunResult): StoryLine[] {
+  return [
+    ...struckFaults.map((fault): StoryLine => ({ timeUs: fault.at ?? 0, kind: 'fault', text: actionInWords(fault) })),
+    ...violations.map(({ property, time = 0 }): StoryLine => ({
+      timeUs: time,
+      kind: 'violation',
+      text: `${property} is violated`,
+    })),
+  ];
+}
+
+function lineKind({ kind, name }: TraceEvent): StoryLine['kind'] {
+  if (kind === 'fault') return name === 'begin' ? 'fault' : 'healed';
+  return kind === 'mark' || kind === 'violation' ? kind : 'node';
+}
+
+/** The marks that appear in a brief story: those that change the leader or decide something. */
+const MAJOR_MARKS =
+  /^(became-leader|became-coordinator|elected|decided|blocked|view-change|stepped-down|took-over|gave-way)/;
+
+/** For each log partition, the nodes that consider themselves its leader, and their terms. Used to report split brain. */
+type Leaders = Map<unknown, Map<string, string>>;
+
+function describeBriefly(event: TraceEvent, leaders: Leaders): string | null {
+  const { kind, name = '', node, body } = event;
+  if (kind === 'crash' || kind === 'halt') for (const terms of leaders.values()) terms.delete(node ?? '');
+  if (kind === 'fault' || kind === 'halt') return describeEvent(event);
+  if (kind === 'violation') return `${name} is violated`;
+  if (kind !== 'mark' || node === null || !MAJOR_MARKS.test(name)) return null;
+
+  const data = isObject(body) ? body : {};
+  const { partition, from } = data;
+  const termName = ['term', 'epoch'].find((field) => data[field] !== undefined);
+  if (name === 'became-leader' && termName !== undefined) {
+    const term = `${termName} ${String(data[termName])}`;
+    const terms = leaders.get(partition) ?? new Map<string, string>();
+    terms.delete(node);
+    const rivals = [...terms].map(([other, its]) => `; ${other} still leads ${its}`).join('');
+    leaders.set(partition, terms.set(node, term));
+    return `${node} becomes leader of ${partition === undefined ? '' : `partition ${String(partition)}, `}${term}${rivals}`;
+  }
+  if (name === 'stepped-down') {
+    // Candidates step down all the time, so report only leaders.
+    if (from === 'candidate') return null;
+    leaders.get(partition)?.delete(node);
+  }
+  return inWords(`${node} ${name.replaceAll('-', ' ')}`, body ?? undefined);
+}
+
+type StorySource = Pick<RunModel, 'record' | 'roles' | 'termName' | 'positionOf' | 'placeOf' | 'lastAt'>;
+
 /**
- * What a person would tell of the run: faults, changes of role, marks and violations, in order; and between them what was published
- * about the failure that the run relives.
+ * Returns the detailed story of a run: all faults, role changes, marks and violations, in order. If the scenario
+ * reproduces a real outage, the events from its published account are interleaved.
  */
-export function tellStory(
-  record: RunRecord & Pick<PageRecord, 'about'>,
-  positionOf: (id: number) => number | undefined,
-  roles: ReadonlyMap<string, RoleStyle>,
-  placeOf: (violation: Violation) => number,
-  termName: string,
-  lastAt: (time: number) => number,
-): readonly StoryItem[] {
-  const last = record.events.length - 1;
-  const items: StoryItem[] = (record.about?.published?.events ?? []).map(({ at, says }) => ({
+export function detailedStory(source: StorySource): readonly StoryItem[] {
+  const { record, positionOf, placeOf, lastAt } = source;
+  const { events, footer, about } = record;
+  const last = events.length - 1;
+  const published = (about?.published?.events ?? []).map(({ at, says }): StoryItem => ({
     kind: 'published',
-    // Before the first event of that time, such as the fault that the text announces.
+    // Place the item at the first event of that instant, so that it precedes the fault that it announces.
     at: at === undefined ? last : Math.min(last, lastAt(at - 1) + 1),
     text: at === undefined ? `Later: ${says}` : says,
     node: null,
     times: 1,
   }));
-  const told = new Set<number>();
-  for (const violation of record.footer.violations) {
-    const at = violation.event === undefined ? undefined : positionOf(violation.event);
-    if (at !== undefined) told.add(at);
-    items.push({
-      kind: 'violation',
-      at: at ?? placeOf(violation),
-      text: describeViolation(violation),
-      node: violation.node ?? null,
-      times: 1,
-    });
-  }
-  const leads = new Map([...roles].map(([name, style]) => [name, style.leads]));
+  const violations = footer.violations.map((violation): StoryItem => ({
+    kind: 'violation',
+    at: placeOf(violation),
+    text: describeViolation(violation),
+    node: violation.node ?? null,
+    times: 1,
+  }));
+  const entries = storyEntries(events, (event) => {
+    const { id, kind, name, cause } = event;
+    if (kind === 'violation' && footer.violations.some((violation) => violation.event === id)) return null;
+    // Skip a mark that only repeats a role change, such as `became-leader` or `retreat`.
+    const role = events[positionOf(cause) ?? -1]?.role?.name;
+    return kind === 'mark' && (name === `became-${role}` || name === role) ? null : describeEvent(event);
+  });
+  const items = [...published, ...violations, ...Array.from(entries, ([item]) => item), ...roleChanges(source)];
+  return collapseRepeats(items.sort((a, b) => a.at - b.at));
+}
+
+function* roleChanges({ record, roles, termName }: StorySource): Generator<StoryItem> {
   const latest = new Map<string, Role>();
-  for (const [at, event] of record.events.entries()) {
-    const add = (kind: StoryKind, text: string): void => {
-      items.push({ kind, at, text, node: event.node, times: 1 });
-    };
-    if (event.kind === 'violation') {
-      if (!told.has(at)) add('violation', describeEvent(event));
-    } else if (event.kind === 'mark') {
-      // `became-leader` says no more than that the node is the leader now, and neither does `retreat` of one that retreats.
-      const role = record.events[positionOf(event.cause) ?? -1]?.role?.name;
-      if (event.name !== `became-${role}` && event.name !== role) add('mark', describeEvent(event));
-    }
-    if (FAULT_KINDS.has(event.kind) || (event.kind === 'start' && event.why !== 'first'))
-      add('fault', describeEvent(event));
-    if (event.role === undefined || event.node === null) continue;
-    const before = latest.get(event.node);
-    latest.set(event.node, event.role);
-    // Every node begins in some role, and followers take every new term: that is no story.
-    if (before === undefined || (before.name === event.role.name && leads.get(event.role.name) !== true)) continue;
-    const term = event.role.term === undefined ? '' : `, ${termName} ${event.role.term}`;
-    add('role', `${event.node} is ${event.role.name}${term}`);
+  for (const [at, { node, role }] of record.events.entries()) {
+    if (role === undefined || node === null) continue;
+    const before = latest.get(node);
+    latest.set(node, role);
+    // Skip each node's initial role, and term changes of nodes that do not lead.
+    if (before === undefined || (before.name === role.name && roles.get(role.name)?.leads !== true)) continue;
+    const term = role.term === undefined ? '' : `, ${termName} ${role.term}`;
+    yield { kind: 'role', at, text: `${node} is ${role.name}${term}`, node, times: 1 };
   }
-  items.sort((a, b) => a.at - b.at);
-  return collapseRepeats(items);
 }
 
-/** The same mark again and again is one line with a count. */
+/** Collapses identical consecutive marks into one item with a count. */
 function collapseRepeats(items: readonly StoryItem[]): readonly StoryItem[] {
-  const told: StoryItem[] = [];
+  const collapsed: StoryItem[] = [];
   for (const item of items) {
-    const last = told.at(-1);
+    const last = collapsed.at(-1);
     if (last !== undefined && item.kind === 'mark' && last.kind === 'mark' && last.text === item.text) {
-      told[told.length - 1] = { ...last, times: last.times + 1 };
-    } else told.push(item);
+      collapsed[collapsed.length - 1] = { ...last, times: last.times + 1 };
+    } else collapsed.push(item);
   }
-  return told;
+  return collapsed;
 }
 
-/** For a list: the same mark of one node after the other, such as votes for a candidate, is one line that names them all. */
+/** Merges the same mark on consecutive nodes, such as votes for one candidate, into one item that names them all. */
 export function nodesTogether(items: readonly StoryItem[]): readonly StoryItem[] {
-  const told: StoryItem[] = [];
+  const merged: StoryItem[] = [];
   let nodes: string[] = [];
-  let says = '';
+  let shared = '';
   for (const item of items) {
     const own = item.kind === 'mark' && item.node !== null && item.times === 1 ? item.text.slice(item.node.length) : '';
-    if (own !== '' && own === says && !nodes.includes(item.node!)) {
+    if (own !== '' && own === shared && !nodes.includes(item.node!)) {
       nodes.push(item.node!);
-      told[told.length - 1] = { ...told.at(-1)!, text: `${nodes.join(', ')}${says}` };
+      merged[merged.length - 1] = { ...merged.at(-1)!, text: `${nodes.join(', ')}${shared}` };
     } else {
-      told.push(item);
-      [nodes, says] = [[item.node ?? ''], own];
+      merged.push(item);
+      [nodes, shared] = [[item.node ?? ''], own];
     }
   }
-  return told;
+  return merged;
 }

@@ -3,7 +3,7 @@ import type { AddedReport } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
 import { wrapped } from './layout.js';
 
-/** What was added to the scenario, in words: a failure may need it. */
+/** Lists what the swarm or repro added to the scenario, since a failure may depend on it. */
 export function addedLines(added: AddedReport | undefined, terminal: Terminal): string[] {
   if (added === undefined) return [];
   const { nodes, options = {}, faults, lateMessages, network, disk, requests } = added;
@@ -30,7 +30,7 @@ function percent(value: number): string {
 function networkText({ loss, duplicate, ...rest }: NonNullable<AddedReport['network']>): string {
   const said = [
     ...(loss === undefined ? [] : [`${percent(loss)} lost`]),
-    ...(duplicate === undefined ? [] : [`${percent(duplicate)} doubled`]),
+    ...(duplicate === undefined ? [] : [`${percent(duplicate)} duplicated`]),
     ...Object.keys(rest),
   ];
   return said.join(', ');
@@ -41,7 +41,7 @@ function diskText({ syncLatency, torn, ...rest }: NonNullable<AddedReport['disk'
   const said = [
     ...(syncLatency === undefined
       ? []
-      : [longest === undefined ? 'late syncs' : `syncs up to ${formatDuration(longest)}`]),
+      : [longest === undefined ? 'delayed syncs' : `syncs up to ${formatDuration(longest)}`]),
     ...(torn === undefined ? [] : [`${percent(torn)} torn`]),
     ...Object.keys(rest),
   ];

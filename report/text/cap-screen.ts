@@ -3,11 +3,14 @@ import type { CapListing, CapRow } from '../json/cap-report.js';
 import type { Terminal } from './terminal.js';
 import { counted, durationText, label, paragraph, table } from './layout.js';
 
-/** A row a store; of one store alone, every cut, and why it was refuted. */
+/**
+ * Formats the output of `cap`, with one row per store. For one or two stores, it also lists each partition and the
+ * evidence for any violation.
+ */
 export function capScreen({ rows, boundUs, settlingUs, control }: CapListing, terminal: Terminal): string {
   const { paint } = terminal;
   const lines = [
-    `  ${paint('bold', 'What stores do when the network is cut')}   ${counted(rows[0]?.seeds.length ?? 0, 'seed')} a cut`,
+    `  ${paint('bold', 'Consistency and availability under network partitions')}   ${counted(rows[0]?.seeds.length ?? 0, 'seed')} per partition`,
     '',
   ];
   lines.push(
@@ -27,13 +30,13 @@ export function capScreen({ rows, boundUs, settlingUs, control }: CapListing, te
     ),
     '',
     ...paragraph(
-      `Reads/writes answered within ${durationText(boundUs)}, in percent, in the worst seed, of what was asked ${durationText(settlingUs)} after the cut or later; the class is the worst over five cuts. AP: always answers, and was refuted. CP: never refuted, and does not always answer. EL and EC: what a message's delay costs when all is well. Lost writes: of elements that were added and acknowledged; – where no request adds without replacing. How it is measured: docs/guides/cap.md.`,
+      `Each pair is the percentage of reads/writes answered within ${durationText(boundUs)}, for the worst seed. Only requests sent at least ${durationText(settlingUs)} after the partition began are counted. The class is the worst result over five partitions. AP: always available, but consistency was violated. CP: no violation was found, but not always available. EL and EC: whether the store favours latency or consistency when there are no faults. Lost writes: acknowledged additions that later went missing; – if the store can only overwrite values. See docs/guides/cap.md for the method.`,
       2,
       terminal,
     ),
   );
   if (!control)
-    lines.push('', `  ${paint('red', '✗')} the control was not refuted: this workload says nothing about the others`);
+    lines.push('', `  ${paint('red', '✗')} no violation was found in the control store, so this workload is too weak to classify the others`);
   if (rows.length <= 2) for (const row of rows) lines.push('', ...details(row, terminal));
   return lines.join('\n');
 }
@@ -54,7 +57,7 @@ function details(row: CapRow, terminal: Terminal): string[] {
   const lines = [
     `  ${paint('bold', row.store)}   ${row.configuration}`,
     ...table(
-      ['', 'cut', 'connected', 'first side', 'second', 'all: B, 2 B, 4 B', 'converged', 'operations', 'contended'],
+      ['', 'partition', 'connected', 'first side', 'second', 'all (1×, 2×, 4× bound)', 'converged', 'operations', 'contended'],
       cuts,
       terminal,
     ),
@@ -67,7 +70,7 @@ function details(row: CapRow, terminal: Terminal): string[] {
     ),
     label(
       'no fault',
-      `a read takes ${readSlope.toFixed(2)} ms longer, a write ${writeSlope.toFixed(2)} ms, for each ms between nodes${refuted ? '; delays alone refuted it' : ''}`,
+      `each ms of delay between nodes adds ${readSlope.toFixed(2)} ms to a read and ${writeSlope.toFixed(2)} ms to a write${refuted ? '; delays alone caused a violation' : ''}`,
       terminal,
     ),
   ];

@@ -3,10 +3,10 @@ import type { Terminal } from './terminal.js';
 import { copyLines, label, paragraph, roundText, table } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
-/** With more comparisons than this, only those that do not hold are shown one by one. */
+/** If there are more comparisons than this, only the failing ones are listed. */
 const COMPARISONS_MAX = 16;
 
-/** Tables and comparisons of an experiment. */
+/** Formats the tables and comparisons of an experiment. */
 export function experimentScreen(experiment: ExperimentRunReport, terminal: Terminal): string {
   const { paint } = terminal;
   const report = legibleReport(experiment);
@@ -27,10 +27,10 @@ function comparisons({ comparisons: all }: ExperimentRunReport, terminal: Termin
   const { paint } = terminal;
   const holding = all.filter(({ holds }) => holds).length;
   const shown = all.length > COMPARISONS_MAX ? all.filter(({ holds }) => !holds) : all;
-  const summary = `${holding} of ${all.length} figures lie where they should`;
-  const rest = shown.length === all.length ? '' : paint('dim', '   (--json shows them all)');
+  const summary = `${holding} of ${all.length} measurements are within tolerance`;
+  const rest = shown.length === all.length ? '' : paint('dim', '   (--json lists all of them)');
   const lines = [
-    `  ${paint('bold', 'Measured against expected')}   ${paint(holding === all.length ? 'green' : 'red', summary)}${rest}`,
+    `  ${paint('bold', 'Measured versus expected')}   ${paint(holding === all.length ? 'green' : 'red', summary)}${rest}`,
   ];
   if (shown.length === 0) return lines;
   const rows = shown.map(({ name, measured, expected, from, to, unit, holds }) => [
@@ -40,5 +40,5 @@ function comparisons({ comparisons: all }: ExperimentRunReport, terminal: Termin
     `${roundText(expected)} ${unit}`.trimEnd(),
     `${roundText(from)} … ${roundText(to)}`,
   ]);
-  return [...lines, ...table(['', 'figure', 'measured', 'expected', 'accepted'], rows, terminal)];
+  return [...lines, ...table(['', 'metric', 'measured', 'expected', 'tolerance'], rows, terminal)];
 }

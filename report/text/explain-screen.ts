@@ -1,15 +1,16 @@
+import { formatSeconds } from '../../engine/time.js';
 import { legible } from '../../checkers/report/legible.js';
 import type { ChainLink, Mistake, Needed, PlacedEvent, SufficientSet, TurningPoint } from '../../search/index.js';
 import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../search/explain/explanation.js';
 import { intervalOf, type FailingShare } from '../../search/explain/turning-point.js';
 import type { Terminal } from './terminal.js';
-import { counted, paragraph, secondsText } from './layout.js';
+import { counted, paragraph } from './layout.js';
 
 const PARTS_MAX = 8;
 const LINKS_MAX = 40;
 const BARS = '▁▂▃▄▅▆▇█';
 
-/** What a failure needs, where it turned, and what led to it. */
+/** Formats the output of `explain`: the faults that a failure needs, its turning point and its causal chain. */
 export function explainScreen(explanation: Explanation, terminal: Terminal): string {
   const { file, property, message } = explanation;
   const { paint } = terminal;
@@ -20,9 +21,9 @@ export function explainScreen(explanation: Explanation, terminal: Terminal): str
 }
 
 /**
- * The parts of an explanation without its title.
+ * Formats the sections of an explanation, without its title.
  *
- * @param linksMax of a longer chain only the end is told
+ * @param linksMax the number of events to show from the end of a longer causal chain
  */
 export function explanationLines(
   { file, needed, sufficient, turning, turned, chain, mistake }: Explanation,
@@ -31,37 +32,40 @@ export function explanationLines(
 ): string[] {
   const title = (text: string): string => `  ${terminal.paint('bold', text)}`;
   const links = chain.length > linksMax ? chain.filter(saysSomething) : chain;
-  // To leave out a few would save no room.
+  // Omitting only a few events would not save any space.
   const skipped = links.length > linksMax + 3 ? links.length - linksMax : 0;
-  // In hundredths of a second, all that a short run does would happen at once.
+  // Very short runs need a third decimal, or all their events would show the same time.
   const digits = (links.at(-1)?.time ?? 0) < 100_000 ? 3 : 2;
-  const all = linksMax < LINKS_MAX ? `explain ${legible(file)}\` tells more` : `explain --html\` shows all`;
-  const more = `… ${counted(skipped, 'event')} before; \`splitbrain ${all}`;
+  const all = linksMax < LINKS_MAX ? `explain ${legible(file)}\` to see more` : `explain --html\` to see all of them`;
+  const more = `… ${counted(skipped, 'earlier event')} omitted; run \`splitbrain ${all}`;
   return [
-    ...(sufficient === undefined ? [] : [title('which of its faults suffice'), ...setLines(sufficient, terminal), '']),
-    title('what it needs'),
+    ...(sufficient === undefined
+      ? []
+      : [title('faults sufficient to cause the failure'), ...setLines(sufficient, terminal), '']),
+    title('needed to reproduce'),
     ...neededLines(needed, terminal),
     '',
-    ...(turning === null ? [] : [title('where it turned'), ...turningLines(turning, turned, terminal), '']),
-    title('how it came about'),
+    ...(turning === null ? [] : [title('turning point'), ...turningLines(turning, turned, terminal), '']),
+    title('causal chain'),
     ...(skipped === 0 ? [] : paragraph(more, 4, terminal)),
     ...links.slice(skipped).flatMap((link) => eventLines(link, terminal, digits)),
-    ...(mistake === null
-      ? []
-      : ['', title('where the planted bug struck'), ...mistakeLines(mistake, terminal, digits)]),
+    ...(mistake === null ? [] : ['', title('effect of the planted bug'), ...mistakeLines(mistake, terminal, digits)]),
   ];
 }
 
-/** A message that changed nothing where it arrived belongs into a diagram; in sentences, its effects say enough. */
+/**
+ * True if an event is worth a line in a shortened chain. A message that changed nothing at its receiver is skipped,
+ * unless it was lost, delayed or decisive, or is client traffic.
+ */
 export function saysSomething({ message, did }: ChainLink): boolean {
   if (message === undefined || did !== '' || message.isLost === true) return true;
-  return message.from.some((name) => /^c\d+$/.test(name)) || /^answer|(on its way|decisive)$/.test(message.says);
+  return message.from.some((name) => /^c\d+$/.test(name)) || /^response|(in flight|decisive)$/.test(message.says);
 }
 
-/** An event with its time, on as many lines as it needs. */
+/** Formats an event with its time, wrapped to the terminal width. */
 export function eventLines({ time, says }: PlacedEvent, terminal: Terminal, digits = 2): string[] {
   const [first = '', ...rest] = paragraph(legible(says), 14, terminal);
-  return [`${terminal.paint('dim', secondsText(time, digits).padStart(11))}   ${first.trimStart()}`, ...rest];
+  return [`${terminal.paint('dim', formatSeconds(time, digits).padStart(11))}   ${first.trimStart()}`, ...rest];
 }
 
 function mistakeLines(mistake: Mistake, terminal: Terminal, digits: number): string[] {
@@ -92,15 +96,15 @@ function turningLines(
   turned: PlacedEvent | null,
   terminal: Terminal,
 ): string[] {
-  const where = turned === null ? '' : `, at ${secondsText(turned.time)}: ${legible(turned.says)}`;
+  const where = turned === null ? '' : `, at ${formatSeconds(turned.time, 2)}: ${legible(turned.says)}`;
   return [
     ...paragraph(`event ${after.event}${where}`, 4, terminal),
     ...paragraph(
-      `if chance goes on afresh before it, ${shareText(before)} of the runs fail; after it, ${shareText(after)}`,
+      `re-running with new random choices from just before this event fails ${shareText(before)} of the time; from just after it, ${shareText(after)}`,
       4,
       terminal,
     ),
-    `    ${curve.map(({ failed, runs }) => BARS[Math.round((failed / runs) * (BARS.length - 1))]).join('')}   from the beginning to the failure`,
+    `    ${curve.map(({ failed, runs }) => BARS[Math.round((failed / runs) * (BARS.length - 1))]).join('')}   failure rate, from the start of the run to the violation`,
   ];
 }
 

@@ -5,23 +5,26 @@ import { eventLines, explanationLines, saysSomething } from './explain-screen.js
 import { counted, paragraph, table } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
-/** Of what led to a failure, a teacher of thirty sees the end, and its student more. */
+/** How many events of the causal chain to show in the class summary and in one student's feedback. */
 const LINKS_BRIEF = 4;
 const LINKS_MAX = 16;
 
-/** A class: what went wrong first, and last the table, which a terminal then shows. Of one student, all that there is to tell. */
+/**
+ * Formats the output of `grade`. For a class, failures come first and the table last, so that the table stays on
+ * screen. For a single student, it prints the full feedback.
+ */
 export function gradeScreen(given: GradeReport, asked: number, terminal: Terminal): string {
   const report = legibleReport(given);
   const { title, students, seeds, leftOut, interrupted } = report;
   const { paint } = terminal;
   const passed = students.filter((student) => student.passed).length;
-  const cut = interrupted ? `   interrupted: ${asked - students.length} of ${asked} are missing` : '';
+  const cut = interrupted ? `   interrupted: ${asked - students.length} of ${asked} not graded` : '';
   const [only] = students;
   return [
-    `${passed === asked ? paint('green', '✓') : paint('red', '✗')} ${paint('bold', title)}   ${passed} of ${students.length} reach all goals   ${counted(seeds, 'seed')} each${cut}`,
+    `${passed === asked ? paint('green', '✓') : paint('red', '✗')} ${paint('bold', title)}   ${passed} of ${students.length} passed all goals   ${counted(seeds, 'seed')} each${cut}`,
     '',
     ...(asked === 1 && only !== undefined ? studentLines(only, terminal) : classLines(report, terminal)),
-    ...(leftOut.length === 0 ? [] : ['', ...paragraph(`left out: ${leftOut.join(', ')}`, 2, terminal)]),
+    ...(leftOut.length === 0 ? [] : ['', ...paragraph(`ignored: ${leftOut.join(', ')}`, 2, terminal)]),
   ].join('\n');
 }
 
@@ -31,7 +34,7 @@ function classLines({ students, goals, seeds }: GradeReport, terminal: Terminal)
   const title = (text: string): string => `  ${terminal.paint('bold', text)}`;
   return [
     ...failed.flatMap((student) => [title(student.name), ...briefLines(student, terminal), '']),
-    ...(unjudged.length === 0 ? [] : [title('not judged')]),
+    ...(unjudged.length === 0 ? [] : [title('not graded')]),
     ...unjudged.flatMap(({ name, problem }) => paragraph(`${name}: ${problem!}`, 4, terminal)),
     ...(unjudged.length === 0 ? [] : ['']),
     ...table(
@@ -44,9 +47,9 @@ function classLines({ students, goals, seeds }: GradeReport, terminal: Terminal)
       (goal, i) =>
         `    ${i + 1}   ${goal} (${students.filter((one) => reaches(one, goal)).length} of ${students.length})`,
     ),
-    ...(failed.length === 0 ? [] : [`    ✗   missed, with so many of the ${counted(seeds, 'seed')}`]),
+    ...(failed.length === 0 ? [] : [`    ✗   failed, with the number of failing seeds out of ${seeds}`]),
     '',
-    ...paragraph(`to hand out: ${(failed[0] ?? students[0])?.feedback}, and one for each other student`, 2, terminal),
+    ...paragraph(`feedback files, one per student: ${(failed[0] ?? students[0])?.feedback}, …`, 2, terminal),
   ];
 }
 
@@ -71,16 +74,19 @@ function briefLines(student: GradedStudent, terminal: Terminal): string[] {
   ];
 }
 
-/** The goal whose failure is told, and what went wrong: in the small run, whose nodes and times the chain has. */
+/**
+ * Names the most informative failed goal and its violation. The message comes from the minimized run, so its nodes and
+ * times match the causal chain.
+ */
 function missLines({ goals, explanation }: GradedStudent, terminal: Terminal): string[] {
   const missed = tellingGoal(goals);
   if (missed === undefined) return [];
-  return [`${missed.goal}: missed with seed ${missed.seed!}`, explanation?.message ?? missed.message!].flatMap((text) =>
+  return [`${missed.goal}: failed with seed ${missed.seed!}`, explanation?.message ?? missed.message!].flatMap((text) =>
     paragraph(text, 4, terminal),
   );
 }
 
-/** All that is known of one student. */
+/** Formats the full results of one student. */
 function studentLines(student: GradedStudent, terminal: Terminal): string[] {
   const { name, problem, goals, look, explanation } = student;
   const { paint } = terminal;
@@ -88,22 +94,22 @@ function studentLines(student: GradedStudent, terminal: Terminal): string[] {
     ...goals.map(({ goal, reached, runs, missed }) =>
       reached
         ? `  ${paint('green', '✓')} ${goal}`
-        : `  ${paint('red', '✗')} ${goal}   missed with ${missed} of ${counted(runs, 'seed')}`,
+        : `  ${paint('red', '✗')} ${goal}   failed with ${missed} of ${counted(runs, 'seed')}`,
     ),
     ...(problem === null ? [] : paragraph(`${name} ${problem}`, 2, terminal)),
     ...(look === null ? [] : ['', ...missLines(student, terminal)]),
     ...(explanation === null ? [] : ['', ...explanationLines(explanation, terminal, LINKS_MAX)]),
-    ...(look === null ? [] : ['', `  ${paint('dim', 'look:')} ${look}`]),
+    ...(look === null ? [] : ['', `  ${paint('dim', 'visualize:')} ${look}`]),
   ];
 }
 
 /**
- * What a student is told, as a text of its own.
+ * Returns the contents of a student's feedback file.
  *
- * @param again the command that judges the file in the same way
+ * @param again the command that repeats the grading on the student's machine
  */
 export function feedbackText(student: GradedStudent, title: string, again: string | null): string {
   const terminal = silentTerminal(100);
-  const elsewhere = student.passed || again === null ? [] : ['', `  On your own machine: ${again}`];
+  const elsewhere = student.passed || again === null ? [] : ['', `  To reproduce on your own machine: ${again}`];
   return `${[title, '', ...studentLines(legibleReport(student), terminal), ...elsewhere].join('\n')}\n`;
 }

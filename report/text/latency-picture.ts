@@ -7,7 +7,9 @@ const HEIGHTS = '▁▂▃▄▅▆▇█';
 const NOTHING = '·';
 const COLUMNS_MAX = 60;
 
-/** The p99 of the slowest request, from the beginning of the run to its end, in one line. Heights are logarithmic. */
+/**
+ * Draws a sparkline of p99 latency over the run, on a logarithmic scale. Each column shows the slowest request type.
+ */
 export function latencyPicture({ window, windows }: RunReport['latencies'], terminal: Terminal): string[] {
   const inWindow = new Map<number, number>();
   for (const { from, p99 } of windows) inWindow.set(from, Math.max(inWindow.get(from) ?? 0, p99 ?? 0));
@@ -25,5 +27,5 @@ export function latencyPicture({ window, windows }: RunReport['latencies'], term
   };
   const picture = columns.map((time) => (time === 0 ? NOTHING : heightOf(time))).join('');
   const range = least === most ? durationText(most) : `${durationText(least)} to ${durationText(most)}`;
-  return [label('over time', `${picture}   p99 in each ${formatLongDuration(window * perColumn)}: ${range}`, terminal)];
+  return [label('over time', `${picture}   p99 per ${formatLongDuration(window * perColumn)}: ${range}`, terminal)];
 }

@@ -1,3 +1,4 @@
+import { formatLongDuration } from '../../engine/time.js';
 import type { Terminal } from './terminal.js';
 
 const COLOUR_CODE = new RegExp(`${'\u001b'}\\[\\d+m`, 'g');
@@ -5,17 +6,19 @@ const COLOUR_CODE = new RegExp(`${'\u001b'}\\[\\d+m`, 'g');
 const LABEL_WIDTH = 13;
 const COLUMNS_MAX = 120;
 
-/** How wide tables and drawings may be that are indented by so much. */
+/** The width available for a table or drawing with the given indent. */
 export function widthOf({ columns }: Pick<Terminal, 'columns'>, indent = 0): number {
   return Math.max(60, Math.min(columns - indent, 140));
 }
 
-/** A large number in groups of three digits. `toLocaleString` would first load what Node knows of languages, in 20 ms. */
+/**
+ * Formats a number with thousands separators. Avoids `toLocaleString`, which takes 20 ms to load Node's locale data.
+ */
 export function grouped(count: number): string {
   return String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ',');
 }
 
-/** How wide prose may be. */
+/** The maximum line width for prose. */
 export function proseWidth(terminal: Terminal): number {
   return Math.max(40, Math.min(terminal.columns, COLUMNS_MAX));
 }
@@ -24,7 +27,7 @@ export function label(name: string, text: string, terminal: Terminal): string {
   return `  ${terminal.paint('dim', name.padEnd(LABEL_WIDTH))}${text}`;
 }
 
-/** A label and items after it, on as many lines as they need. */
+/** Formats a label followed by a list of items, wrapping between items. */
 export function wrapped(name: string, items: readonly string[], terminal: Terminal, between = ', '): string[] {
   const width = proseWidth(terminal) - LABEL_WIDTH - 3;
   const lines: string[] = [];
@@ -39,12 +42,14 @@ export function wrapped(name: string, items: readonly string[], terminal: Termin
   );
 }
 
-/** A label and a text, as it is where there is room; broken at its spaces where not, at wide ones first. */
+/**
+ * Formats a label and a string. If the string does not fit, it wraps at runs of spaces first and then at single spaces.
+ */
 export function flowed(name: string, text: string, terminal: Terminal): string[] {
   const width = proseWidth(terminal) - LABEL_WIDTH - 2;
   const lines = [''];
   const fits = (line: string): boolean => line.replace(COLOUR_CODE, '').length <= width;
-  // What belongs together goes to the next line together, if it fits there.
+  // Keep each group of words together if it fits on one line.
   const pieces = text
     .split(/(?<=\S)(?= {2})/)
     .flatMap((part) => (fits(part.trimStart()) ? [part] : part.split(/(?<=\S)(?= )/)));
@@ -56,12 +61,12 @@ export function flowed(name: string, text: string, terminal: Terminal): string[]
   return lines.map((line, i) => label(i === 0 ? name : '', line, terminal));
 }
 
-/** Prose in lines of the terminal's width, each indented. */
+/** Wraps and indents prose to fit the terminal. */
 export function paragraph(text: string, indent: number, terminal: Terminal): string[] {
   return linesOf(text, proseWidth(terminal) - indent).map((line) => ' '.repeat(indent) + line);
 }
 
-/** Prose in lines of at most this width. */
+/** Wraps prose to at most `width` columns. */
 export function linesOf(text: string, width: number): string[] {
   const lines: string[] = [];
   for (const word of text.split(' ')) {
@@ -72,33 +77,42 @@ export function linesOf(text: string, width: number): string[] {
   return lines;
 }
 
-/** What to copy and paste: side by side where there is room. */
+/** Formats the commands that reproduce and visualize a run, on one line if they fit. */
 export function copyLines(reproduce: string, look: string | null, terminal: Terminal): string[] {
   const one = `  ${terminal.paint('dim', 'reproduce:')} ${reproduce}`;
   if (look === null) return [one];
-  const two = `${terminal.paint('dim', 'look:')} ${look}`;
-  const length = `  reproduce: ${reproduce}      look: ${look}`.length;
-  return length <= proseWidth(terminal) ? [`${one}      ${two}`] : [one, `       ${two}`];
+  const two = `${terminal.paint('dim', 'visualize:')} ${look}`;
+  const length = `  reproduce: ${reproduce}      visualize: ${look}`.length;
+  return length <= proseWidth(terminal) ? [`${one}      ${two}`] : [one, `  ${two}`];
 }
 
-export function secondsText(us: number, digits = 2): string {
-  return `${(us / 1e6).toFixed(us % 1e6 === 0 ? 0 : digits)} s`;
-}
-
+/** Formats a measured duration to three significant digits: `25.3 ms`. */
 export function durationText(us: number): string {
-  return us >= 1e6 ? `${(us / 1e6).toFixed(2)} s` : `${(us / 1e3).toFixed(us < 1e4 ? 1 : 0)} ms`;
+  return formatLongDuration(Math.round(Number(us.toPrecision(3))));
+}
+
+const SPAN_UNITS = [
+  ['days', 86_400],
+  ['h', 3_600],
+  ['min', 60],
+] as const;
+
+/** Formats an approximate wall-clock duration, given in seconds: `40 s`, `12.0 min`, `3.5 h`. */
+export function spanText(seconds: number): string {
+  const unit = SPAN_UNITS.find(([, length]) => seconds >= 2 * length);
+  return unit === undefined ? `${Math.round(seconds)} s` : `${(seconds / unit[1]).toFixed(1)} ${unit[0]}`;
 }
 
 export function roundText(value: number): string {
   return Number.isInteger(value) ? String(value) : value.toPrecision(4).replace(/\.?0+$/, '');
 }
 
-/** `1 operation`, `2 operations`. */
+/** Formats a count with its noun: `1 operation`, `2 operations`. */
 export function counted(count: number, one: string): string {
   return `${count} ${one}${count === 1 ? '' : 's'}`;
 }
 
-/** Columns as wide as they need to be; numbers to the right. */
+/** Formats a table. Columns fit their content, and numeric columns are right-aligned. */
 export function table(
   columns: readonly string[],
   rows: readonly (readonly (string | number)[])[],
@@ -112,7 +126,7 @@ export function table(
   return [terminal.paint('dim', line(columns)), ...cells.map(line)];
 }
 
-/** Rows of texts in columns: the first one to the left, all others to the right. */
+/** Aligns rows in columns. The first column is left-aligned and the others are right-aligned. */
 export function aligned(rows: readonly (readonly string[])[]): string[] {
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   return rows.map((row) =>

@@ -1,11 +1,11 @@
 import { legible } from '../../checkers/report/legible.js';
 
-/** Drawn by the checkers, which take care of what they draw; its line ends and colours are theirs. */
+/** The checkers escape this field themselves, and its line breaks and colour codes must be preserved. */
 const DRAWN = 'drawing';
 
 /**
- * A report with all its texts as a screen may show them. Names, errors and values in it come from protocols, scenarios and
- * files of others; what is done before lines are laid out leaves them as wide as they will be.
+ * Escapes control characters in every string of a report. Names, errors and values come from untrusted protocols,
+ * scenarios and files. Escaping happens before layout, so that column widths are computed from the final text.
  */
 export function legibleReport<T>(report: T): T {
   return walked(report) as T;

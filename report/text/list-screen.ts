@@ -6,9 +6,9 @@ import { linesOf, widthOf } from './layout.js';
 const NAME_WIDTH_MAX = 44;
 
 /**
- * What there is to run: names alone at first, and all about those that were asked for.
+ * Formats the output of `list`: an overview of names or, if there is a search text, the details of each match.
  *
- * @param judges the models and levels that were found
+ * @param judges the models and consistency levels that match the search
  */
 export function listScreen(
   listing: Listing,
@@ -29,7 +29,7 @@ function byProtocol(scenarios: Scenarios): [protocol: string, Scenarios][] {
   return [...groups];
 }
 
-/** One screen or two: what protocols there are, and what their scenarios are called. */
+/** Lists all protocols and their scenario names. */
 function overview(listing: Listing, terminal: Terminal): string[] {
   const { paint } = terminal;
   const wide = widthOf(terminal);
@@ -48,16 +48,16 @@ function overview(listing: Listing, terminal: Terminal): string[] {
   );
   const planted = listing.protocols.reduce((sum, { bugs }) => sum + bugs.length, 0);
   const rows: [string, string][] = [
-    ['splitbrain list raft', `scenarios (of ${scenarios.length}) and options of raft`],
-    ['splitbrain list bug', `published mistakes to switch on (${planted})`],
-    ['splitbrain run raft/leader-crash', 'runs one'],
+    ['splitbrain list raft', `scenarios and options of raft (${scenarios.length} scenarios in total)`],
+    ['splitbrain list bug', `planted bugs that can be enabled (${planted})`],
+    ['splitbrain run raft/leader-crash', 'run a scenario'],
   ];
   const width = Math.max(...rows.map(([command]) => command.length));
   lines.push(...rows.map(([command, about]) => `  ${command.padEnd(width)}   ${paint('dim', about)}`));
   return lines;
 }
 
-/** A protocol's own scenarios without its name before each; those of another folder in full. */
+/** Lists a protocol's scenarios without the `protocol/` prefix. Scenarios from other folders keep their full name. */
 function names(protocol: string, scenarios: Scenarios, wide: number): string[] {
   const prefix = `${protocol}/`;
   const short = scenarios.map(({ name }) => (name.startsWith(prefix) ? name.slice(prefix.length) : name));
@@ -80,11 +80,11 @@ function details(listing: Listing, text: string, judges: Listing['models'], term
     ({ name, bugs }) => bugs.length === 0 && !scenarios.some(([protocol]) => protocol === name),
   );
   for (const { name } of others) lines.push(...headline(name, listing, terminal), `  splitbrain list ${name}`, '');
-  // Each planted bug tells the scenario that shows it; these say what happens there.
+  // `list bug` already names each bug's scenario, so list bug scenarios only for other searches.
   const bugScenarios = text === 'bug' ? [] : listing.scenarios.filter(({ name }) => isBugScenario(name));
   if (bugScenarios.length > 0) {
     lines.push(
-      `${paint('bold', 'Scenarios that show a planted bug')}${paint('dim', '   splitbrain run NAME, or with --bug none')}`,
+      `${paint('bold', 'Scenarios that demonstrate a planted bug')}${paint('dim', '   splitbrain run NAME [--bug none]')}`,
       ...rows(bugScenarios.map(({ name, summary }) => [name, summary])),
       '',
     );
@@ -99,7 +99,7 @@ function details(listing: Listing, text: string, judges: Listing['models'], term
   return lines;
 }
 
-/** The options of a protocol that was asked for by name. */
+/** Lists a protocol's options if the search text is exactly its name. */
 function optionLines({ protocols }: Listing, text: string, terminal: Terminal): string[] {
   const { name, options = [] } = protocols.find((protocol) => protocol.name === text.toLowerCase()) ?? {};
   if (options.length === 0) return [];
@@ -108,13 +108,13 @@ function optionLines({ protocols }: Listing, text: string, terminal: Terminal): 
   return [`${terminal.paint('bold', `Options of ${name}`)}${usage}`, ...table(rows, terminal), ''];
 }
 
-/** Each with what it does, what it breaks, and the command that shows it. */
+/** Lists each planted bug with its summary, the property it violates and the command that demonstrates it. */
 function plantedBugs({ protocols }: Listing, terminal: Terminal): string[] {
   const { paint } = terminal;
   const lines: string[] = [];
   for (const { name, bugs } of protocols) {
     if (bugs.length === 0) continue;
-    lines.push(paint('bold', `Planted bugs of ${name}`));
+    lines.push(paint('bold', `Planted bugs in ${name}`));
     for (const bug of bugs) {
       const about = linesOf(`${bug.summary} → ${bug.property}`, widthOf(terminal) - 4);
       lines.push(`  ${bug.name}`, ...about.map((line) => `    ${paint('dim', line)}`));
@@ -125,7 +125,7 @@ function plantedBugs({ protocols }: Listing, terminal: Terminal): string[] {
   return lines;
 }
 
-/** A protocol's name and what it is. */
+/** Formats a protocol's name and summary. */
 function headline(protocol: string, { protocols }: Listing, { paint, columns }: Terminal): string[] {
   const summary = protocols.find(({ name }) => name === protocol)?.summary ?? '';
   const [first = '', ...rest] = linesOf(summary === '' ? protocol : `${protocol}   ${summary}`, widthOf({ columns }));
@@ -133,7 +133,7 @@ function headline(protocol: string, { protocols }: Listing, { paint, columns }: 
   return [painted, ...rest.map((line) => paint('dim', line))];
 }
 
-/** Names, and what there is to say about each beside them. */
+/** Formats names and their descriptions in two columns. */
 function table(items: readonly (readonly [string, string])[], terminal: Terminal): string[] {
   const width = Math.min(NAME_WIDTH_MAX, Math.max(0, ...items.map(([name]) => name.length)));
   const room = Math.max(20, widthOf(terminal) - width - 4);

@@ -3,12 +3,12 @@ import type { Terminal } from './terminal.js';
 import { counted, paragraph } from './layout.js';
 
 const FATES = {
-  'never-run': 'no scenario gets here',
-  'without-effect': 'makes no difference in any run',
-  unnoticed: 'changes runs, and no check fails',
+  'never-run': 'not reached by any scenario',
+  'without-effect': 'does not change any run',
+  unnoticed: 'changes some runs, but no check fails',
 } as const;
 
-/** The survivors by file and line, each with its code and the alteration. */
+/** Formats the output of `mutate`: each surviving mutant with its location, source line and mutation. */
 export function mutateScreen(report: MutateReport, terminal: Terminal): string {
   const { targets, total, killed, explained, surviving, stale, scenarios, seeds, seconds, interrupted } = report;
   const good = surviving === 0 && stale.length === 0;
@@ -21,7 +21,7 @@ export function mutateScreen(report: MutateReport, terminal: Terminal): string {
     ...(open > 0 ? [`${open} not tried`] : []),
   ];
   const lines = [
-    `${mark} ${name}   ${surviving} of ${counted(total, 'mutant')} survive${surviving === 1 ? 's' : ''}   ${counts.join(', ')}`,
+    `${mark} ${name}   ${surviving} of ${counted(total, 'mutant')} survived   ${counts.join(', ')}`,
     terminal.paint(
       'dim',
       `  ${counted(scenarios.length, 'scenario')}, up to ${counted(seeds, 'seed')} each, ${seconds.toFixed(0)} s`,
@@ -33,12 +33,12 @@ export function mutateScreen(report: MutateReport, terminal: Terminal): string {
   }
   for (const { file, code, becomes, problem } of stale) {
     const alteration = becomes === undefined ? code : `${code}   →   ${becomes}`;
-    lines.push('', ...paragraph(`${file}: an explanation is stale, as ${problem}:`, 2, terminal), `    ${alteration}`);
+    lines.push('', ...paragraph(`${file}: stale explanation (${problem}):`, 2, terminal), `    ${alteration}`);
   }
   return lines.join('\n');
 }
 
 function survivor({ file, line, column, source, from, to }: JudgedMutant, fate: string, terminal: Terminal): string[] {
-  const altered = to === '' ? `left out: ${from}` : `${from}   →   ${to}`;
+  const altered = to === '' ? `removed: ${from}` : `${from}   →   ${to}`;
   return [`  ${terminal.paint('bold', `${file}:${line}:${column}`)}   ${fate}`, `    ${source}`, `    ${altered}`];
 }

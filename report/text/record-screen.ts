@@ -1,26 +1,27 @@
 import type { FailureRecord } from '../../scenarios/import/record.js';
 import type { LatencySummary } from '../../scenarios/import/latencies.js';
 import { pictureOf, type RecordSummary, type Spread } from '../../scenarios/import/summary.js';
+import { spanText } from './layout.js';
 import type { Terminal } from './terminal.js';
 
 const NODES_MAX = 12;
-/** From always up to always down. */
+/** Shades from always up to always down. */
 const SHADES = '·░▒▓█';
 
-/** What a record comes to, and how it looks from afar. */
+/** Formats the statistics of a failure trace and a timeline of its outages. */
 export function recordScreen(file: string, record: FailureRecord, summary: RecordSummary, terminal: Terminal): string {
   const { nodes, outages, availability, upSeconds, downSeconds, together, downAtOnce, causes, remarks } = summary;
   const line = (what: string, says: string): string => `  ${what.padEnd(13)}${says}`;
   return [
     `${file}   ${summary.format}`,
-    line('nodes', `${nodes}, over ${span(summary.seconds)}`),
+    line('nodes', `${nodes}, over ${spanText(summary.seconds)}`),
     line(
       'outages',
-      `${outages}, at most ${downAtOnce} down at once, ${percent(together)} within 5 min of another node’s`,
+      `${outages}; at most ${downAtOnce} down at the same time; ${percent(together)} within 5 min of another node’s outage`,
     ),
     line('availability', `${(100 * availability).toFixed(3)} %`),
-    line('up for', spread(upSeconds)),
-    line('down for', spread(downSeconds)),
+    line('uptime', spread(upSeconds)),
+    line('downtime', spread(downSeconds)),
     ...(causes.length === 0
       ? []
       : [
@@ -38,7 +39,7 @@ export function recordScreen(file: string, record: FailureRecord, summary: Recor
   ].join('\n');
 }
 
-/** The nodes that were down the most, each with a letter for a slice of the time. */
+/** Draws the nodes with the most downtime, with one character per time slice. */
 function picture(record: FailureRecord, columns: number): string[] {
   const { nodes, outages } = record;
   const down = new Float64Array(nodes.length);
@@ -56,46 +57,38 @@ function picture(record: FailureRecord, columns: number): string[] {
 }
 
 function spread(times: Spread | null): string {
-  if (times === null) return 'not known';
+  if (times === null) return 'unknown';
   const { median, mean, law } = times;
-  return `${span(median)} in the median, ${span(mean)} on average${law === null ? '' : lawText(law)}`;
+  return `median ${spanText(median)}, mean ${spanText(mean)}${law === null ? '' : lawText(law)}`;
 }
 
-/** Below this, a law does not describe the times. */
+/** A fitted distribution is rejected if its p-value is below this threshold. */
 const P_LEAST = 0.05;
 
 function lawText({ name, parameters, p }: NonNullable<Spread['law']>): string {
   const values = Object.entries(parameters).map(([parameter, value]) =>
-    parameter === 'shape' || parameter === 'sigma' ? `${parameter} ${value.toFixed(2)}` : `${parameter} ${span(value)}`,
+    parameter === 'shape' || parameter === 'sigma'
+      ? `${parameter} ${value.toFixed(2)}`
+      : `${parameter} ${spanText(value)}`,
   );
   const law = `${name} with ${values.join(' and ')}`;
-  return p < P_LEAST ? `; no law fits, the nearest is ${law}` : `; ${law} fits (p = ${p.toFixed(2)})`;
-}
-
-const UNITS = [
-  ['days', 86_400],
-  ['h', 3_600],
-  ['min', 60],
-] as const;
-
-function span(seconds: number): string {
-  const unit = UNITS.find(([, length]) => seconds >= 2 * length);
-  return unit === undefined ? `${Math.round(seconds)} s` : `${(seconds / unit[1]).toFixed(1)} ${unit[0]}`;
+  return p < P_LEAST ? `; no distribution fits (the closest is ${law})` : `; ${law} fits (p = ${p.toFixed(2)})`;
 }
 
 function percent(share: number): string {
   return `${Math.round(100 * share)} %`;
 }
 
-/** What a matrix of latencies comes to. */
+/** Formats the statistics of a latency matrix. */
 export function latencyScreen(file: string, summary: LatencySummary): string {
   const { places, least, median, most, uneven, detours, worst } = summary;
   const line = (what: string, says: string): string => `  ${what.padEnd(13)}${says}`;
-  const longest = worst === null ? '' : `: from ${worst.from} to ${worst.to} by ${worst.by} saves ${worst.saves} ms`;
+  const longest =
+    worst === null ? '' : `; from ${worst.from} to ${worst.to}, going through ${worst.by} saves ${worst.saves} ms`;
   return [
     `${file}   latencies`,
-    line('places', `${places}, ${least} to ${most} ms apart, ${median} ms in the median`),
-    line('one way', `${uneven} pairs differ by more than a tenth from the way back`),
-    line('detours', `${detours} ways are longer than by a third place${longest}`),
+    line('sites', `${places}, ${least} to ${most} ms apart (median ${median} ms)`),
+    line('asymmetry', `${uneven} pairs differ by more than 10 % between the two directions`),
+    line('detours', `${detours} routes would be faster through a third site${longest}`),
   ].join('\n');
 }

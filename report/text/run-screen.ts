@@ -1,4 +1,4 @@
-import { formatDuration, formatLongDuration } from '../../engine/time.js';
+import { formatDuration, formatLongDuration, formatSeconds } from '../../engine/time.js';
 import type { Phase, RunReport, StoryLine } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
 import { addedLines } from './added-lines.js';
@@ -13,7 +13,6 @@ import {
   paragraph,
   proseWidth,
   roundText,
-  secondsText,
   wrapped,
 } from './layout.js';
 import { latencyPicture } from './latency-picture.js';
@@ -22,10 +21,10 @@ import { storyLines } from './story-lines.js';
 import { timeSpentLines } from './time-spent-lines.js';
 
 const PHASES_MAX = 12;
-/** A wait that takes this share of a phase is worth a colour. */
+/** A response gap longer than this fraction of its phase is highlighted. */
 const LONG_SILENCE = 0.15;
 
-/** What a person reads after a run: the evidence first when something broke, then what happened, then the figures. */
+/** Formats the output of `run`: the evidence for any violation, then the timeline, then the statistics. */
 export function runScreen(report: RunReport, terminal: Terminal): string {
   const shown = legibleReport(report);
   const failed = shown.verdict === 'violation';
@@ -45,11 +44,14 @@ function headline(report: RunReport, terminal: Terminal): string {
   if (report.verdict === 'undecided')
     return `${paint('magenta', '?')} ${about}   ${paint('magenta', `undecided: ${report.undecided}`)}`;
   if (!report.expected)
-    return `${paint('red', '✗')} ${about}   ${paint('red', `${report.expects} was expected, and did not come up`)}`;
+    return `${paint('red', '✗')} ${about}   ${paint('red', `expected ${report.expects}, but it did not occur`)}`;
   return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}`;
 }
 
-/** `not linearizable (key x)` says more than the name of the property. */
+/**
+ * Names a violation for the headline. A prefix such as `not linearizable (key x)` is more informative than the property
+ * name.
+ */
 function brokenInWords({ property, message }: RunReport['violations'][number]): string {
   return /^not [\w-]+( \(key [^)]*\))?/.exec(message)?.[0] ?? property;
 }
@@ -70,31 +72,27 @@ function failureScreen(report: RunReport, terminal: Terminal): string[] {
   const story = storyLines(told, report.published, terminal);
   if (story.length > 0) lines.push('', ...story);
   lines.push(...publishedLines(report, terminal));
-  // That clients had to wait is a part of such a failure.
+  // If a published outage made clients wait, their statistics are part of the failure.
   const waited = report.availability.some(({ from, to, longestSilence }) => longestSilence > (to - from) / 2);
   if (report.published !== undefined && waited) lines.push('', ...clientLines(report, terminal));
   if (report.causes !== undefined)
-    lines.push(
-      '',
-      `  ${paint('bold', 'how it came about')}`,
-      ...report.causes.flatMap((one) => eventLines(one, terminal)),
-    );
+    lines.push('', `  ${paint('bold', 'causal chain')}`, ...report.causes.flatMap((one) => eventLines(one, terminal)));
   lines.push('', failureFigures(report, terminal), ...onlineLines(report, terminal), ...closing(report, terminal));
   return lines;
 }
 
-/** For a screen that ends in an explanation of the whole run. */
+/** Removes the short causal chain from a report, for output that is followed by a full explanation. */
 export function withoutCauses({ causes: _, ...report }: RunReport): RunReport {
   return report;
 }
 
-/** The drawing without its own headline: ours has said it. */
+/** Removes the drawing's headline, which would repeat the report's headline. */
 function evidence(drawing: string): string[] {
   const lines = drawing.split('\n');
   return lines[0]!.includes('✗') ? lines.slice(1) : lines;
 }
 
-/** What led to the violation; what came after it explains nothing. */
+/** Returns the timeline up to the last violation. Later events cannot explain it. */
 function beforeViolation(report: RunReport): readonly StoryLine[] {
   const times = report.violations.map(({ time }) => time);
   if (times.some((time) => time === undefined)) return report.story;
@@ -119,7 +117,7 @@ function summaryLines({ summary }: RunReport, terminal: Terminal): string[] {
   return paragraph(summary, 2, terminal).map((line) => terminal.paint('dim', line));
 }
 
-/** The cause of a failure that was published, and where to read about it. */
+/** Formats the root cause of a published outage and its source. */
 function publishedLines({ published, teaches }: RunReport, terminal: Terminal): string[] {
   if (published === undefined) return [];
   const { source, url, assumed } = published;
@@ -147,22 +145,27 @@ function summaryScreen(report: RunReport, terminal: Terminal): string[] {
   return lines;
 }
 
-/** What was found on the way, in a line where there is room. */
+/** Formats the results of online checking. */
 function onlineLines({ online }: RunReport, terminal: Terminal): string[] {
   if (online === null) return [];
   const { judged, afterwards, refuted, untilUs, gaveUp } = online;
-  const late = gaveUp ? [...afterwards, 'a key with too many possibilities'] : afterwards;
-  const rest = late.length === 0 ? '' : `; judged afterwards: ${late.join(', ')}`;
-  if (refuted === null) return flowed('online', `${counted(judged.length, 'check')} found nothing${rest}`, terminal);
+  const late = gaveUp ? [...afterwards, 'a key with too many possible states'] : afterwards;
+  const rest = late.length === 0 ? '' : `; checked after the run: ${late.join(', ')}`;
+  if (refuted === null)
+    return flowed('online', `${counted(judged.length, 'check')} found no violation${rest}`, terminal);
   const { property, event, timeUs } = refuted;
-  const at = `event ${event} refuted ${property}, and the run ended there`;
-  return flowed('online', `${at}, at ${formatDuration(timeUs)} of ${formatDuration(untilUs)}${rest}`, terminal);
+  const at = `event ${event} violated ${property}`;
+  return flowed(
+    'online',
+    `${at}; the run stopped at ${formatDuration(timeUs)} of ${formatDuration(untilUs)}${rest}`,
+    terminal,
+  );
 }
 
 function clientLines(report: RunReport, terminal: Terminal): string[] {
   const { total, ok, failed, unknown } = report.operations;
   const { throughput } = report;
-  const rate = `${throughput >= 0.1 ? throughput.toFixed(1) : roundText(throughput)} ok a second`;
+  const rate = `${throughput >= 0.1 ? throughput.toFixed(1) : roundText(throughput)} ok/s`;
   const lines = [
     ...flowed(
       'clients',
@@ -184,34 +187,34 @@ function clientLines(report: RunReport, terminal: Terminal): string[] {
   }
   if (report.availability.length > 1) {
     const columns = narrow(terminal)
-      ? 'asked, served, silent for'
-      : 'phase                asked  served  longest time without an answer';
+      ? 'sent, served, longest gap'
+      : 'phase                 sent  served  longest gap in responses';
     lines.push(label('availability', terminal.paint('dim', columns), terminal));
     const shown = longestSilences(report.availability);
     for (const phase of shown) lines.push(...phaseLines(phase, terminal));
     const left = report.availability.length - shown.length;
     if (left > 0) {
-      lines.push(label('', terminal.paint('dim', `… and ${counted(left, 'phase')} with shorter silences`), terminal));
+      lines.push(label('', terminal.paint('dim', `… and ${counted(left, 'phase')} with shorter gaps`), terminal));
     }
   }
   return lines;
 }
 
-/** Of many phases those that were worst for the clients, in order of time. */
+/** Returns the phases with the longest response gaps, in time order. */
 function longestSilences(phases: readonly Phase[]): readonly Phase[] {
   if (phases.length <= PHASES_MAX) return phases;
   const worst = phases.toSorted((a, b) => b.longestSilence - a.longestSilence || a.from - b.from).slice(0, PHASES_MAX);
   return worst.toSorted((a, b) => a.from - b.from);
 }
 
-/** No room for a table beside its label. */
+/** True if the terminal is too narrow to show a table next to its label. */
 function narrow(terminal: Terminal): boolean {
   return terminal.columns < 70;
 }
 
 function phaseLines(phase: Phase, terminal: Terminal): string[] {
   const { operations, served, longestSilence } = phase;
-  const time = `${secondsText(phase.from)} – ${secondsText(phase.to)}`;
+  const time = `${formatSeconds(phase.from, 2)} – ${formatSeconds(phase.to, 2)}`;
   const asked = String(operations).padStart(5);
   const share = operations === 0 ? '–' : `${Math.round((served / operations) * 100)} %`;
   const silent = longestSilence / Math.max(1, phase.to - phase.from);

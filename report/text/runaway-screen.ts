@@ -3,7 +3,7 @@ import type { Terminal } from './terminal.js';
 import { copyLines, paragraph } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
-/** A handler that did not end when it ought to have, in the manner of a failing run. */
+/** Formats the report for a hung or runaway handler in the same style as a failed run. */
 export function strayScreen(stray: StrayReport, terminal: Terminal): string {
   const { paint } = terminal;
   const report = legibleReport(stray);

@@ -1,21 +1,21 @@
-import { formatLongDuration, US_PER_HOUR } from '../../engine/time.js';
+import { formatLongDuration, formatSeconds, US_PER_HOUR } from '../../engine/time.js';
 import type { RunReport, StoryLine } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
 import { linesOf, proseWidth } from './layout.js';
 
 const LINES_MAX = 14;
-/** Where texts begin, after the times. */
+/** The column at which text starts, after the timestamp. */
 const INDENT = 13;
 
-/** `timeUs` is infinite for what came after the run. */
+/** A formatted timeline entry. `timeUs` is infinite for published events that happened after the run ended. */
 interface Told {
   readonly timeUs: number;
   readonly lines: readonly string[];
 }
 
 /**
- * What happened in the run, without the middle of a long story. Between these lines stands, behind a bar, what was published about the
- * failure that the run relives.
+ * Formats the timeline of a run, omitting the middle of a long one. If the scenario reproduces a real outage, the
+ * events from its published account are interleaved and prefixed with a vertical bar.
  */
 export function storyLines(
   story: readonly StoryLine[],
@@ -24,13 +24,13 @@ export function storyLines(
 ): string[] {
   const events = published?.events ?? [];
   const told = [...events.map((event) => toldEvent(event, terminal)), ...toldStory(story, terminal)];
-  // Of two at the same time the published one comes first, as sorting keeps their order.
+  // The sort is stable, so a published event comes before a simulated event at the same time.
   const sorted = told.toSorted((a, b) => (a.timeUs === b.timeUs ? 0 : a.timeUs - b.timeUs));
   return sorted.flatMap(({ lines }) => lines);
 }
 
 function toldStory(story: readonly StoryLine[], { paint }: Terminal): Told[] {
-  // What is usual has no colour: of those that are left, none is legible on white paper and on black glass.
+  // Marks are not coloured, because none of the remaining colours is readable on both light and dark backgrounds.
   const styles = { fault: 'magenta', healed: 'dim', violation: 'red', node: 'red' } as const;
   const told = story.map(({ timeUs, kind, text }) => {
     const time = paint('dim', timeText(timeUs).padStart(INDENT - 2));
@@ -54,5 +54,5 @@ function toldEvent({ timeUs, says }: PublishedEvent, terminal: Terminal): Told {
 }
 
 function timeText(us: number): string {
-  return us < 2 * US_PER_HOUR ? `${(us / 1e6).toFixed(3)} s` : formatLongDuration(us);
+  return us < 2 * US_PER_HOUR ? formatSeconds(us) : formatLongDuration(us);
 }

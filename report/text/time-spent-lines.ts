@@ -4,7 +4,7 @@ import { aligned, durationText, label } from './layout.js';
 
 const PARTS_MAX = 8;
 
-/** A table: what requests spent their time with, on average and where they were slowest. */
+/** Formats a breakdown of request latency, averaged over all requests and over the slowest ones. */
 export function timeSpentLines(spent: RunReport['timeSpent'], terminal: Terminal): string[] {
   if (spent === undefined || spent === null) return [];
   const { parts, slowest } = spent;
@@ -13,9 +13,9 @@ export function timeSpentLines(spent: RunReport['timeSpent'], terminal: Terminal
   const sum = (key: 'usual' | 'slowest'): number => rest.reduce((total, part) => total + part[key], 0);
   const rows = [
     ...shown,
-    ...(rest.length === 0 ? [] : [{ what: 'the rest', usual: sum('usual'), slowest: sum('slowest') }]),
+    ...(rest.length === 0 ? [] : [{ what: 'other', usual: sum('usual'), slowest: sum('slowest') }]),
   ].map(({ what, usual, slowest: most }) => [what, durationText(usual), durationText(most)]);
-  const heading = ['', 'all requests', `the slowest ${slowest === 1 ? 'one' : slowest}`];
+  const heading = ['', 'all requests', `slowest ${slowest === 1 ? 'request' : slowest}`];
   const [first = '', ...lines] = aligned([heading, ...rows]);
   return [
     label('time spent', terminal.paint('dim', first), terminal),

@@ -3,7 +3,10 @@ import type { Terminal } from './terminal.js';
 import type { ZooReport, ZooRow } from '../json/zoo-report.js';
 import { counted, paragraph, table } from './layout.js';
 
-/** A table a protocol: each bug with the seeds that it takes, and below it what goes wrong. */
+/**
+ * Formats the output of `zoo`: one table per protocol, with the number of seeds needed to find each bug and the
+ * violation it causes.
+ */
 export function zooScreen(report: ZooReport, asked: number, terminal: Terminal): string {
   const { rows, budget, campaigns, interrupted } = report;
   const { paint } = terminal;
@@ -17,13 +20,13 @@ export function zooScreen(report: ZooReport, asked: number, terminal: Terminal):
   }
   const planted = rows.filter(({ bug }) => bug !== null);
   const found = planted.filter((row) => row.found).length;
-  const cut = interrupted ? `; interrupted, ${asked - rows.length} of ${asked} are missing` : '';
+  const cut = interrupted ? `; interrupted with ${asked - rows.length} of ${asked} unfinished` : '';
   const what = `${found} of ${counted(planted.length, 'planted bug')} found in storms`;
   lines.push(
     `  ${paint('bold', what)}, by ${counted(campaigns, 'campaign')} of up to ${counted(budget, 'seed')}${cut}`,
     ...paragraph(
-      'Each seed runs in all storms of the protocol until one fails. Of several campaigns, the median counts. Shown is the first failure, ' +
-        'with its faults and operations as found → made small. To see it: splitbrain fuzz STORM --bug BUG --seed SEED',
+      'Each seed runs in every storm of the protocol until one fails. Seeds and times are medians over the campaigns. The other columns describe the first failure; ' +
+        'size is its number of faults and operations before → after shrinking. To reproduce it: splitbrain fuzz STORM --bug BUG --seed SEED',
       2,
       terminal,
     ).map((line) => paint('dim', line)),
@@ -34,17 +37,17 @@ export function zooScreen(report: ZooReport, asked: number, terminal: Terminal):
 function cleanText({ campaigns, property, says, scenario, seed, undecided }: ZooRow, { paint }: Terminal): string {
   if (property !== null) {
     const line = `splitbrain fuzz ${scenario!} --seed ${seed!} --runs 1`;
-    return `${paint('red', '✗')} fails without a bug: ${legible(says!)}   ${line}`;
+    return `${paint('red', '✗')} fails with no planted bug: ${legible(says!)}   ${line}`;
   }
   const open = undecided > 0 ? `, ${undecided} undecided` : '';
-  return paint('dim', `without a bug nothing fails in ${counted(campaigns.length, 'campaign')}${open}`);
+  return paint('dim', `without planted bugs: no failures in ${counted(campaigns.length, 'campaign')}${open}`);
 }
 
 function bugLines(rows: readonly ZooRow[], budget: number, terminal: Terminal): string[] {
   if (rows.length === 0) return [];
   const { paint } = terminal;
   const [titles, ...cells] = table(
-    ['bug', 'found', 'seeds', 'time', 'size', 'seen in', 'seed'],
+    ['bug', 'found', 'seeds', 'time', 'size', 'found in', 'seed'],
     rows.map((row) => [
       row.bug!,
       foundText(row),
@@ -60,8 +63,8 @@ function bugLines(rows: readonly ZooRow[], budget: number, terminal: Terminal): 
     titles!,
     ...rows.flatMap((row, i) => [
       cells[i]!,
-      ...paragraph(legible(row.says ?? 'found nowhere'), 6, terminal).map((line) => paint('dim', line)),
-      ...(row.withoutBug ? [`      ${paint('red', '✗')} this run fails without the bug, too`] : []),
+      ...paragraph(legible(row.says ?? 'not found'), 6, terminal).map((line) => paint('dim', line)),
+      ...(row.withoutBug ? [`      ${paint('red', '✗')} this run also fails without the bug`] : []),
     ]),
   ];
 }
@@ -70,7 +73,7 @@ function foundText({ campaigns }: ZooRow): string {
   return `${campaigns.filter(({ seeds }) => seeds !== null).length} of ${campaigns.length}`;
 }
 
-/** Text, so that the column stands as the others do. */
+/** Returns a string rather than a number, so that the column is left-aligned like the others. */
 function seedsText({ seedsMedian }: ZooRow, budget: number): string {
   return seedsMedian === null ? `> ${budget}` : String(seedsMedian);
 }
@@ -80,9 +83,9 @@ function sizeText({ sizeBefore, sizeAfter }: ZooRow): string {
   return sizeAfter === null ? String(sizeBefore) : `${sizeBefore} → ${sizeAfter}`;
 }
 
-/** For docs/reference/planted-bugs.md. */
+/** Formats the table in docs/reference/planted-bugs.md. */
 export function zooMarkdown({ rows, budget }: ZooReport): string {
-  const titles = ['protocol', 'bug', 'found', 'seeds', 'seen in', 'what goes wrong'];
+  const titles = ['protocol', 'bug', 'found', 'seeds', 'found in', 'violation'];
   const cells = rows
     .filter(({ bug }) => bug !== null)
     .map((row) => [

@@ -12,24 +12,27 @@ import { arrivalsOf, decisiveMessages, neededMessages } from './needed-messages.
 import { silentTimers } from './silent-timers.js';
 import { stepInWords, Teller, WITH_STATES, type ChainLink, type PlacedEvent, type TellerOptions } from './narrator.js';
 
-/** What led to a violation, in the order of time. */
+/** The events that led to a violation, in time order. */
 export interface CausalChain {
-  /** Events until the failure. */
+  /** The number of events up to the failure. */
   readonly events: number;
   readonly links: readonly ChainLink[];
-  /** What was broken, in the words of the check. */
+  /** The violation message. */
   readonly message: string;
   readonly mistake: Mistake | null;
 }
 
-/** Tells what led to a violation: the messages that matter, the steps that sent them, what clients did, and the faults. */
+/**
+ * Builds the causal chain of a violation: the relevant messages, the steps that sent them, client operations and
+ * faults.
+ */
 export async function chainOf(
   scenario: Scenario,
   repro: Repro,
   options: Pick<RunOptions, 'host'> = {},
 ): Promise<CausalChain> {
   const planned = scenarioOf(scenario, repro);
-  // The scenario has the plan now, and makes it once for all runs.
+  // The plan is now part of the scenario, so it is applied once instead of in every run.
   const { plan: _, ...rest } = repro;
   const run = runRepro(planned, rest, { ...options, ...WITH_STATES });
   const trace = run.result.trace!;
@@ -56,7 +59,7 @@ export async function chainOf(
   };
 }
 
-/** One event of a repro's run. */
+/** Runs a repro and describes one of its events. */
 export function eventInWords(
   scenario: Scenario,
   repro: Repro,
@@ -78,12 +81,12 @@ function linksOf(run: ScenarioRun, told: readonly number[], options: TellerOptio
   return isLong ? withoutRepeats(links, options.decisive ?? new Set()) : links;
 }
 
-/** That needs no line: each node says that it starts again. */
+/** The end of a crash needs no entry, because each node's restart is already listed. */
 function endsCrash({ kind, name, why = '' }: TraceEvent): boolean {
   return kind === 'fault' && name === 'end' && why.startsWith('crash ');
 }
 
-/** `T3 read [1]` names the transaction whose invocation has the index 3. */
+/** Returns the transactions that the violation names. In `T3 read [1]`, 3 is the history index of the invocation. */
 function namedIn({ judgement, violations: [violation] }: ScenarioRun): ReadonlySet<number> {
   const names = judgement?.kind === 'transactions' ? violation!.message.matchAll(/\bT(\d+)\b/g) : [];
   return new Set(Array.from(names, ([, number]) => Number(number)));
@@ -95,7 +98,7 @@ function wholeStory(trace: TraceLog, last: number): number[] {
   return told.filter((id) => id <= last).sort((a, b) => a - b);
 }
 
-/** What the node did that the violation names first, and what clients saw. */
+/** Selects the steps of the first node that the violation names, plus client responses and faults. */
 function storyOfSubject(run: ScenarioRun): number[] {
   const trace = run.result.trace!;
   const nodes = nodesOf(run.scenario);
@@ -106,7 +109,11 @@ function storyOfSubject(run: ScenarioRun): number[] {
   });
 }
 
-/** @param needed the arrivals that matter; null or none for all steps of which the protocol marked something */
+/**
+ * Selects the events to show for a safety violation.
+ *
+ * @param needed the deliveries that the failure needs; if null or empty, all steps with a mark are used instead
+ */
 function toldEvents(trace: TraceLog, last: number, needed: ReadonlySet<number> | null): number[] {
   const told = new Set([last, ...inOperations(trace), ...silentTimers(trace), ...fewLosses(trace)]);
   for (const { id } of trace.events(['fault', 'halt', 'start'])) told.add(id);
@@ -118,13 +125,19 @@ function toldEvents(trace: TraceLog, last: number, needed: ReadonlySet<number> |
   return [...told].filter((id) => id > 0 && id <= last).sort((a, b) => a - b);
 }
 
-/** Messages that the network lost by chance. In a small run each of them is needed; many are the weather, and are not told. */
+/**
+ * Returns the messages that the network dropped at random. In a minimized run each loss matters; if there are many,
+ * they are background noise and none is returned.
+ */
 function fewLosses(trace: TraceLog, until: Micros = Infinity): number[] {
   const lost = [...trace.events(['drop'])].filter(({ why, time }) => why === 'lost' && time <= until);
   return lost.length > LOSSES_MAX ? [] : lost.map(({ id }) => id);
 }
 
-/** Where something never happens: what the protocol marked, the last answer that a client got, and all the rest if that is little. */
+/**
+ * Selects the events to show for a liveness violation: marked steps, faults and the last successful response, plus
+ * client operations and deliveries if there are few of them.
+ */
 function markedEvents(run: ScenarioRun): number[] {
   const trace = run.result.trace!;
   const few = [inOperations(trace), arrivalsOf(run)].filter((events) => events.length <= FEW);
@@ -135,20 +148,20 @@ function markedEvents(run: ScenarioRun): number[] {
   return [...told].sort((a, b) => a - b);
 }
 
-/** So many of a kind a reader takes in at once. */
+/** The largest number of events of one kind that is still easy to read. */
 const FEW = 16;
-/** If fewer messages than this matter, it is others that were not sent that do. */
+/** If the failure needs fewer messages than this, its cause is probably a message that was never sent. */
 const THIN = 3;
 const WHOLE_MAX = 19;
 const LOSSES_MAX = 8;
-/** What a run of so many events does is not told in a few lines. */
+/** A run with this many events is too long to describe in full. */
 const LONG = 10_000;
 
 function markedSteps(trace: TraceLog): Set<number> {
   return new Set(Array.from(trace.events(['mark']), ({ cause }) => cause));
 }
 
-/** Requests where they were served, and what came of them. */
+/** Returns the deliveries of requests that were not redirected, and the outcomes of all operations. */
 function inOperations(trace: TraceLog): number[] {
   const redirecting = new Set<number>();
   for (const { name, cause } of trace.events(['send'])) if (name === 'reply:redirect') redirecting.add(cause);

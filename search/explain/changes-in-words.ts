@@ -14,29 +14,32 @@ import {
 
 const CHANGES_MAX = 2;
 const ALL_MAX = 4;
-/** From these, nodes make names for requests and transactions. */
+/** Counters that nodes use to generate request and transaction ids. */
 const COUNTERS = /^(callsMade|lastId|lastNumber|served|busy)$/;
 
-/** A step as it is known before its changes are told. */
+/** The input for describing a step's state changes. */
 export interface ToldStep {
   readonly changes: readonly Change[];
   readonly before: Plain;
   readonly after: Plain;
-  /** What the protocol says that it did. */
+  /** The text of the step's marks. */
   readonly marked: string | undefined;
-  /** The message that it handled. */
+  /** The text of the message that the step handled. */
   readonly message?: string;
   readonly isTimer?: boolean;
 }
 
 /**
- * What a step changed, as far as a reader wants to know it: what the disk holds in another's place, or has lost. If the protocol said what it
- * did, variables, such as its term, and entries of its log say no more.
+ * Describes the most important state changes of a step: durable values that were overwritten or lost, and volatile
+ * variables. If the step has a mark, changes to variables (such as the term) and log entries are omitted, because the
+ * mark already covers them.
  */
 export function changesInWords({ changes, before, after, marked }: ToldStep): string[] {
   const places = new Map(changes.map(({ path }) => placeOf(path, after)).map((place) => [formatPath(place), place]));
   const [stored, variables]: [string[], string[]] = [[], []];
-  /** Of each list on the disk: has it lost its beginning? Then it is told once, and not place by place. */
+  /**
+   * For each durable list, whether its prefix was removed. Such a change is reported once instead of once per index.
+   */
   const isShifted = new Map<string, boolean>();
   for (const place of places.values()) {
     const [half] = place;
@@ -50,29 +53,32 @@ export function changesInWords({ changes, before, after, marked }: ToldStep): st
     if (isShifted.get(key) === true) continue;
     const [was, is] = [valueAt(before, place), valueAt(after, place)];
     const name = formatPath(place.slice(1));
-    // A node that starts has all of its state at once.
+    // Skip changes to the whole state (when a node starts), to noise fields, and to values that print the same.
     if (place.length < 2 || tellsNothing(place) || valueInWords(was ?? null) === valueInWords(is ?? null)) continue;
     const areVariables = isVariable(was) && isVariable(is);
     const isTold = marked !== undefined && (areVariables || place.length > 2 || repeats(marked, is));
     const isCounted = place.length > 2 && typeof was === 'number' && is === was + 1;
     if (half === 'durable' && !isEmpty(was) && !isTold && !isCounted) stored.push(replacedInWords(name, was, is));
     else if (half === 'volatile' && place.length === 2 && marked === undefined && areVariables)
-      variables.push(`${name} ${String(is)}`);
+      variables.push(`${name} = ${String(is)}`);
   }
   const told = [...stored, ...variables].filter((says) => says !== '');
   if (told.length > 0 || marked !== undefined) return told.slice(0, CHANGES_MAX);
-  // What a protocol keeps in maps and lists is told where it is all that a step did.
+  // Report changes to maps and lists only if the step did nothing else.
   const all = allChangesInWords({ changes, before, after, marked, isTimer: true });
   return all.filter((says) => !says.endsWith(' {}')).slice(0, CHANGES_MAX);
 }
 
-/** Of a record with named fields, those that differ: `replica was {seq 1}, is {seq 2}`. If that is one list which has grown, its new items. */
+/**
+ * Describes an overwritten value. For a record, only the fields that differ are shown: `replica.seq changed from 1 to
+ * 2`. For a list that grew, only the new items are shown.
+ */
 function replacedInWords(name: string, was: Plain, is: Plain): string {
-  if (was === undefined || was === null) return `${name} is ${valueInWords(is)}`;
-  if (isEmpty(is)) return `${name} was ${valueInWords(was)}, is gone`;
+  if (was === undefined || was === null) return `${name} = ${valueInWords(is)}`;
+  if (isEmpty(is)) return `${name} removed (was ${valueInWords(was)})`;
   if (!isRecord(was) || !isRecord(is) || ![was, is].some(hasNamedFields)) {
     const isLonger = added(was, is) !== is;
-    return `${name} ${isLonger ? newValue(was, is, '') : `was ${valueInWords(was)}, is ${valueInWords(is)}`}`;
+    return `${name} ${isLonger ? newValue(was, is, '') : `changed from ${valueInWords(was)} to ${valueInWords(is)}`}`;
   }
   const fields = Object.keys({ ...was, ...is }).filter(
     (field) => !tellsNothing([field]) && wholeValue(was[field] ?? null) !== wholeValue(is[field] ?? null),
@@ -82,13 +88,14 @@ function replacedInWords(name: string, was: Plain, is: Plain): string {
   if (fields.length === 1) return replacedInWords(`${name}.${first}`, was[first!], is[first!]);
   const part = (record: typeof was): string =>
     namedInWords(fields.flatMap((field) => (isNothing(record[field]) ? [] : [[field, record[field]] as const])));
-  return `${name} was ${part(was)}, is ${part(is)}`;
+  return `${name} changed from ${part(was)} to ${part(is)}`;
 }
 
 /**
- * A list that has lost its first items, as a log does after a snapshot. Place by place, each of the others would seem to be overwritten.
+ * Describes a list that lost its first items, as a log does after a snapshot. Compared index by index, every remaining
+ * item would appear to be overwritten.
  *
- * @returns null for any other change
+ * @returns null for any other kind of change
  */
 function shiftInWords(was: Plain, is: Plain): string | null {
   if (!Array.isArray(was) || !Array.isArray(is) || was.length < 2) return null;
@@ -98,13 +105,13 @@ function shiftInWords(was: Plain, is: Plain): string | null {
   if (lost === 0 || (lost < 0 && now.length >= old.length) || plainEquals(old[0], now[0])) return null;
   const gets = now.slice(lost < 0 ? 0 : old.length - lost);
   const loses =
-    lost < 0 ? `loses all its ${old.length} items` : `loses its first ${lost === 1 ? 'item' : `${lost} items`}`;
-  return gets.length === 0 ? loses : `${loses}, and gets ${valueInWords(gets.length === 1 ? gets[0] : gets)}`;
+    lost < 0 ? `loses all ${old.length} items` : `loses its first ${lost === 1 ? 'item' : `${lost} items`}`;
+  return gets.length === 0 ? loses : `${loses} and gains ${valueInWords(gets.length === 1 ? gets[0] : gets)}`;
 }
 
 /**
- * All that a step changed, for a run that is told whole: `maxUid 9; running[1].done gets [r, x, null]`. What is gone, or was only counted, is
- * told where nothing else is.
+ * Describes every state change of a step, for a run that is shown in full: `maxUid = 9; running[1].done += [r, x,
+ * null]`. Deletions and simple increments are reported only if nothing else changed.
  */
 export function allChangesInWords({ changes, before, after, marked = '', message = '', isTimer }: ToldStep): string[] {
   const places = new Map(
@@ -113,13 +120,14 @@ export function allChangesInWords({ changes, before, after, marked = '', message
   const [news, gone, counted, rounds]: [string[], string[], string[], string[]] = [[], [], [], []];
   for (const place of places.values()) {
     const [was, is] = [valueAt(before, place), valueAt(after, place)];
-    // A number says something else in another place: what a message calls `index 5`, its receiver may take for the `matchIndex`.
+    // Keep a primitive value even if the message contains it, because it can mean something different in the state: the
+    // receiver may store a message's `index 5` as its `matchIndex`.
     const told = isVariable(is) ? marked : `${marked} ${message} ${place.at(-1)}`;
     if (tellsNothing(place) || repeats(told, added(was, is))) continue;
     const name = formatPath(place.slice(1));
-    if (is === undefined) gone.push(`${name} is gone`);
+    if (is === undefined) gone.push(`${name} removed`);
     else if (typeof was === 'number' && is === was + 1)
-      (isInMap(place, after) ? counted : rounds).push(`${name} ${is}`);
+      (isInMap(place, after) ? counted : rounds).push(`${name} = ${is}`);
     else news.push(`${name} ${newValue(was, is, told)}`.trimEnd());
   }
   const others = isTimer === true ? gone : [...rounds, ...counted, ...gone];
@@ -132,25 +140,31 @@ function tellsNothing(place: Change['path']): boolean {
 
 function newValue(was: Plain, is: Plain, told: string): string {
   const more = added(was, is);
-  if (more !== is) return `gets ${(more as readonly Plain[]).map(valueInWords).join(', ')}`;
+  if (more !== is) return `+= ${(more as readonly Plain[]).map(valueInWords).join(', ')}`;
   if (was !== undefined || typeof is !== 'object' || is === null || Array.isArray(is) || is instanceof Map)
-    return valueInWords(is);
-  return valueInWords(Object.fromEntries(Object.entries(is).filter(([, part]) => !repeats(told, part as Plain))));
+    return `= ${valueInWords(is)}`;
+  return `= ${valueInWords(Object.fromEntries(Object.entries(is).filter(([, part]) => !repeats(told, part as Plain))))}`;
 }
 
-/** What was put behind the items of a list; or else the new value. */
+/** Returns the appended items if a list grew, and otherwise the new value. */
 function added(was: Plain, is: Plain): Plain {
   if (!Array.isArray(was) || !Array.isArray(is) || is.length <= was.length) return is;
   const isLonger = was.every((item: Plain, i) => valueInWords(item) === valueInWords(is[i] as Plain));
   return isLonger ? is.slice(was.length) : is;
 }
 
-/** A node counts its rounds, which says little; a number of one transaction among others says something of that one. */
+/**
+ * True if the path goes through a map. An increment inside a map, such as a per-transaction counter, is more
+ * informative than one of a node-wide round counter.
+ */
 function isInMap(place: Change['path'], state: Plain): boolean {
   return place.some((_, depth) => valueAt(state, place.slice(0, depth)) instanceof Map);
 }
 
-/** A list is told as one, unless it goes on as long as before and is too long to tell: then the item that changed is. */
+/**
+ * Returns the path of the enclosing list, so that the list is reported as a whole. If the list kept its length and is
+ * too long to print, returns the path of the changed item instead.
+ */
 function listOrPlace(path: Change['path'], before: Plain, after: Plain): Change['path'] {
   const isList = (part: Change['path']): boolean => {
     const [was, is] = [valueAt(before, part), valueAt(after, part)];
@@ -161,13 +175,13 @@ function listOrPlace(path: Change['path'], before: Plain, after: Plain): Change[
   return depth < 0 ? path : path.slice(0, depth);
 }
 
-/** A field; or one entry of a list or a map. */
+/** Truncates a path to the unit that is reported: a field, or one entry of a list or map. */
 function placeOf(path: Change['path'], state: Plain): Change['path'] {
   let depth = 2;
   for (; depth < path.length; depth++) {
     const field = valueAt(state, path.slice(0, depth));
     if (Array.isArray(field) || field instanceof Map) return path.slice(0, depth + 1);
-    // A small record is told as a whole, of a whole database the part that changed.
+    // Report a small record as a whole. In a large one, such as a database, descend to the part that changed.
     if (!valueInWords(field ?? null).endsWith('…')) break;
   }
   return path.slice(0, depth);

@@ -4,28 +4,28 @@ import type { Needed } from './needed.js';
 import type { SufficientSet } from './sufficient.js';
 import type { TurningPoint } from './turning-point.js';
 
-/** Why a run fails. */
+/** An explanation of why a run fails. */
 export interface Explanation {
   readonly file: string;
   readonly property: string | null;
-  /** What was broken, in the words of the check. */
+  /** The violation message. */
   readonly message: string;
   readonly needed: Needed;
-  /** Of a repro with many faults: sets of them, each of which suffices. */
+  /** For a repro with many faults: subsets that are each sufficient to cause the failure. */
   readonly sufficient?: readonly SufficientSet[];
   readonly turning: TurningPoint | null;
   /** The event at the turning point. */
   readonly turned: PlacedEvent | null;
   readonly chain: readonly ChainLink[];
-  /** Of a run with a planted bug: the step in which that did its harm. */
+  /** For a run with a planted bug: the step in which the bug caused the failure. */
   readonly mistake: Mistake | null;
 }
 
-/** What the step does with the bug, and what without: a line each, if there is anything. */
+/** Returns up to two lines that contrast the step's effects with and without the bug. */
 export function mistakeTexts({ withBug, withoutBug }: Mistake): string[] {
   return [
     ...(withBug.length === 0 ? [] : [`with the bug: ${withBug.join('; ')}`]),
-    ...(withoutBug.length === 0 ? [] : [`without it: ${withoutBug.join('; ')}`]),
+    ...(withoutBug.length === 0 ? [] : [`without the bug: ${withoutBug.join('; ')}`]),
   ];
 }
 
@@ -34,31 +34,36 @@ export function neededText({ faults, operations }: Omit<Needed, 'settings'>): st
   const what = partsText(faults.length, operations.length);
   if (all.length === 0) return what;
   const spare = all.filter(({ needed }) => !needed).length;
-  if (spare > 0) return `${what}: ${spare} could be left out`;
-  return `${what}: it does not fail without ${all.length === 1 ? 'it' : 'any one of them'}`;
+  if (spare > 0) return `${what}; ${spare} can be removed`;
+  return `${what}; removing ${all.length === 1 ? 'it' : 'any one of them'} makes the failure disappear`;
 }
 
-/** What a small failure consists of. One whose clients go on as in its scenario has no operations of its own. */
+/**
+ * Formats the size of a minimized failure. A repro that keeps the scenario's own workload has no explicit operations.
+ */
 export function partsText(faults: number, operations: number): string {
   const parts = [
     { count: faults, one: 'fault' },
     { count: operations, one: 'operation' },
   ].filter(({ count }) => count > 0);
-  if (parts.length === 0) return 'no fault and no operation';
+  if (parts.length === 0) return 'no faults or operations';
   return parts.map(({ count, one }) => `${count} ${one}${count === 1 ? '' : 's'}`).join(' and ');
 }
 
-/** A sentence on the sets of faults that suffice, and where there are several, each of them. What all sets have is told once. */
+/**
+ * Describes the sufficient sets of faults as one sentence, followed by the alternatives if there are several. Faults
+ * common to all sets are listed once.
+ */
 export function sufficientText(sets: readonly SufficientSet[]): readonly [sentence: string, ...sets: string[]] {
   const [first] = sets;
-  if (first === undefined) return ['no set of its faults alone makes it fail again'];
+  if (first === undefined) return ['no subset of the faults reproduces the failure'];
   const texts = sets.map((set) => set.map(({ says }) => says));
-  if (first.length === 0) return ['none: it fails without any fault'];
-  if (sets.length === 1) return [`${first.length === 1 ? 'this one alone' : 'together'}: ${texts[0]!.join('; and ')}`];
+  if (first.length === 0) return ['none: the run fails without any faults'];
+  if (sets.length === 1) return [`${first.length === 1 ? 'this fault alone' : 'these faults together'}: ${texts[0]!.join('; and ')}`];
   const common = texts[0]!.filter((says) => texts.every((set) => set.includes(says)));
   const others = texts.map((set) => set.filter((says) => !common.includes(says)).join('; and '));
   return [
-    common.length === 0 ? 'each of these alone:' : `${common.join('; and ')}; together with one of these:`,
+    common.length === 0 ? 'any one of these:' : `${common.join('; and ')}; plus any one of these:`,
     ...others,
   ];
 }

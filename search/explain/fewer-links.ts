@@ -1,6 +1,6 @@
 import { linkOf, type ChainLink } from './narrator.js';
 
-/** Messages with the same content, to several nodes or from several, are told together. */
+/** Merges consecutive messages with the same content that have the same sender or the same receiver. */
 export function sideBySide(links: readonly ChainLink[]): ChainLink[] {
   const together: ChainLink[] = [];
   for (const link of links) {
@@ -21,7 +21,10 @@ function joined(a: ChainLink, b: ChainLink): ChainLink | null {
   return linkOf({ ...b, message: { ...b.message, from: [...new Set([...a.message.from, ...b.message.from])] } });
 }
 
-/** A message that came again and again before it changed anything is told once: `b → lock  Acquire (×9)`. So are lost ones of one type on one link. */
+/**
+ * Collapses repeated messages that changed nothing into one entry: `b → lock  Acquire (×9)`. Lost messages of the same
+ * type on the same link are collapsed too.
+ */
 export function toldOnce(links: readonly ChainLink[]): ChainLink[] {
   const keyOf = ({ at, message, did, says }: ChainLink): string | null => {
     if (message === undefined || did !== '') return null;
@@ -41,17 +44,18 @@ export function toldOnce(links: readonly ChainLink[]): ChainLink[] {
 const OFTEN_MAX = 3;
 
 /**
- * Where something never happens, a run goes in circles: each thing is told once, and at the end what came again and again.
+ * Shortens the chain of a liveness violation, where the run repeats the same steps. Keeps the first event of each kind
+ * and ends with the most frequently repeated ones.
  *
- * @param decisive events that are told in any case
+ * @param decisive events that are always kept
  */
 export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySet<number>): ChainLink[] {
   const kinds = grouped(links, ({ at, message, did }) => {
-    if (did.startsWith('no answer to ')) return 'no answer';
-    // The nodes, the name of the message, and the first thing that was done.
+    if (did.startsWith('no response to ')) return 'no response';
+    // The key consists of the nodes, the message type and the first effect.
     const first = did.replace(/^timer [^;]+; /, '').split(/ \(|;/)[0];
-    // An answer is known by its request: `answer: read`.
-    const name = /^(?:answer[^:]*: )?\S+/.exec(message?.says ?? '')?.[0];
+    // A response is identified by its operation: `response: read`.
+    const name = /^(?:response[^:]*: )?\S+/.exec(message?.says ?? '')?.[0];
     return [at, message?.from, name, first].join();
   });
   const firstOfKind = new Set([...kinds.values()].map(([link]) => link!));
@@ -68,12 +72,12 @@ export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySe
   return [...first, ...last.sort((a, b) => a.event - b.event)];
 }
 
-/** How many steps before a node stops for good are told. */
+/** The number of steps to show before a node halts. */
 const STEPS_MAX = 3;
 
-/** What a node did before it stopped itself, the crash included. */
+/** Returns the last steps of each node that halted, including any crash. */
 function beforeStops(links: readonly ChainLink[]): ReadonlySet<ChainLink> {
-  const stops = links.flatMap((link, i) => (link.did.startsWith('stops: ') ? [{ node: link.at[0]!, i }] : []));
+  const stops = links.flatMap((link, i) => (link.did.startsWith('halts: ') ? [{ node: link.at[0]!, i }] : []));
   return new Set(
     stops.flatMap(({ node, i }) => {
       const own = links.slice(0, i).filter(({ at, did }) => at.includes(node) || did.startsWith(`crash ${node}`));
@@ -82,7 +86,7 @@ function beforeStops(links: readonly ChainLink[]): ReadonlySet<ChainLink> {
   );
 }
 
-/** @param keyOf null for those that belong to no group */
+/** @param keyOf returns null for links that belong to no group */
 function grouped(links: readonly ChainLink[], keyOf: (link: ChainLink) => string | null): Map<string, ChainLink[]> {
   const groups = new Map<string, ChainLink[]>();
   for (const link of links) {

@@ -2,12 +2,15 @@ import type { TraceKind } from '../../engine/index.js';
 import type { ScenarioRun } from '../../scenarios/index.js';
 import { Teller, type ChainLink } from './narrator.js';
 
-/** Faults have lines of their own in the story of a run. */
+/** Event kinds to skip. Faults already appear in the run's timeline. */
 const UNTOLD: ReadonlySet<TraceKind> = new Set(['send', 'fault', 'start']);
 
 type FailedRun = Pick<ScenarioRun, 'violations' | 'result'>;
 
-/** The last steps that led to a violation, each caused by the one before: from the trace of its run, without another run. */
+/**
+ * Returns the last steps before a violation, each caused by the previous one. Uses only the existing trace and does not
+ * re-run the scenario.
+ */
 export function lastCauses(run: FailedRun, most: number): ChainLink[] {
   const trace = run.result.trace!;
   const steps: number[] = [];
@@ -17,10 +20,13 @@ export function lastCauses(run: FailedRun, most: number): ChainLink[] {
   return steps.flatMap((id) => teller.tell(id) ?? []).slice(-most);
 }
 
-/** What belongs to the step that caused it. */
+/** Event kinds that are effects of a step rather than steps themselves. */
 const PARTS: ReadonlySet<TraceKind> = new Set(['send', 'mark', 'drop', 'duplicate', 'corrupt', 'violation']);
 
-/** The step in which a property was broken. A history is refuted by an answer, of which the time is known. */
+/**
+ * Returns the step in which a property was violated. A violation in the history has no event id, so the response is
+ * found by its time.
+ */
 export function failingStep({ violations: [violation], result }: FailedRun): number | null {
   const trace = result.trace!;
   let id = violation?.event;

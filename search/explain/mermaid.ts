@@ -1,19 +1,20 @@
+import { shorten } from '../../engine/content/format-plain.js';
 import { formatDuration } from '../../engine/time.js';
 import type { ChainLink } from './narrator.js';
 
 const MESSAGE_MAX = 70;
 const LINE_MAX = 50;
 
-/** An event as a diagram shows it: a message that arrived or was lost, something that was done, or both. */
+/** A row of a sequence diagram: a delivered or lost message, an action, or both. */
 export type DiagramLink = Pick<ChainLink, 'time' | 'at' | 'did' | 'message'>;
 
 interface Diagram {
   readonly links: readonly DiagramLink[];
-  /** What was broken in the end. */
+  /** The violation message, shown at the end. */
   readonly message?: string;
 }
 
-/** A sequence diagram in the language of Mermaid (mermaid.js.org), which many trackers of issues draw. */
+/** Formats a sequence diagram in Mermaid syntax (mermaid.js.org), which many issue trackers render. */
 export function mermaidOf({ links, message }: Diagram): string {
   const names = participantsOf(links);
   const id = (name: string): string => `p${names.indexOf(name)}`;
@@ -26,9 +27,11 @@ export function mermaidOf({ links, message }: Diagram): string {
     const when = formatDuration(time);
     for (const from of sent?.from ?? [])
       for (const to of at)
-        lines.push(`${id(from)}${sent!.isLost === true ? '--x' : '->>'}${id(to)}: ${plainText(cut(sent!.says))}`);
+        lines.push(
+          `${id(from)}${sent!.isLost === true ? '--x' : '->>'}${id(to)}: ${plainText(shorten(sent!.says, MESSAGE_MAX))}`,
+        );
     if (did === '') continue;
-    // One note for several nodes would lie over those between them, too.
+    // Use one note per node, because a shared note would also cover the nodes in between.
     const places = sent === undefined ? [at] : at.map((one) => [one]);
     for (const place of places) lines.push(`Note over ${over(place)}: ${note(`${when}: ${did}`)}`);
   }
@@ -36,18 +39,14 @@ export function mermaidOf({ links, message }: Diagram): string {
   return ['sequenceDiagram', ...lines.map((line) => `  ${line}`)].join('\n');
 }
 
-/** The clients and nodes of a diagram, from left to right. */
+/** Returns the clients and nodes of a diagram, from left to right. */
 export function participantsOf(links: readonly DiagramLink[]): string[] {
   const names = new Set(links.flatMap(({ at, message }) => [...at, ...(message?.from ?? [])]));
   const isNode = (name: string): number => (/^c\d+$/.test(name) ? 0 : 1);
   return [...names].sort((a, b) => isNode(a) - isNode(b) || a.length - b.length || (a < b ? -1 : 1));
 }
 
-function cut(text: string): string {
-  return text.length > MESSAGE_MAX ? `${text.slice(0, MESSAGE_MAX)}…` : text;
-}
-
-/** A text on several lines, as Mermaid breaks none. */
+/** Wraps the text of a note, because Mermaid does not wrap it. */
 function note(text: string): string {
   const lines = [''];
   for (const word of text.split(' ')) {
@@ -58,7 +57,7 @@ function note(text: string): string {
   return lines.map(plainText).join('<br/>');
 }
 
-/** Text that Mermaid takes for nothing but text: what could mean something to it is written as the number of its character. */
+/** Escapes everything that Mermaid could parse as syntax, using numeric character codes. */
 function plainText(text: string): string {
   return text.replaceAll(/[^\p{L}\p{N} .,()=→✗…:'/-]|\bend\b/gu, (part) =>
     [...part].map((char) => `#${char.codePointAt(0)};`).join(''),

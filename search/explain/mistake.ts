@@ -7,14 +7,14 @@ import { outcomeOf } from '../shrink/outcome.js';
 import { contentInWords, markInWords, stepInWords, WITH_STATES, type PlacedEvent } from './narrator.js';
 import { TELLS_NOTHING, valueInWords } from './words.js';
 
-/** The step in which a planted bug did its harm. */
+/** The step in which a planted bug caused the failure. */
 export interface Mistake {
-  /** What the bug changes, in the words of its protocol. */
+  /** The bug's summary, from the protocol definition. */
   readonly summary: string;
   readonly step: PlacedEvent;
-  /** What the step does only with the bug. */
+  /** The step's effects that occur only with the bug. */
   readonly withBug: readonly string[];
-  /** What it does only without. */
+  /** The step's effects that occur only without the bug. */
   readonly withoutBug: readonly string[];
 }
 
@@ -22,11 +22,12 @@ const DIFFERENCES_MAX = 3;
 const SHORT = 30;
 
 /**
- * Finds the last step that needs the planted bug: if the bug is mended after this step, the run still fails; if it is mended just before, it
- * does not. A bug acts in many steps, most of them harmless, so the first one that differs would seldom be the right one.
+ * Finds, by binary search, the last step that needs the planted bug: the run still fails if the bug is disabled after
+ * this step, but not if it is disabled just before. A bug affects many steps, most of them harmlessly, so the first
+ * step that differs is rarely the cause.
  *
- * @param scenario with the repro's plan
- * @returns null for a run without a planted bug, and for one that fails without it, too
+ * @param scenario the scenario with the repro's plan applied
+ * @returns null if the run has no planted bug, or also fails without it
  */
 export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'> = {}): Mistake | null {
   const { bug } = repro;
@@ -51,7 +52,7 @@ export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOpt
   return step && { summary: protocol.bugs[bug]!.summary, step, ...differences(wrong, right, failing) };
 }
 
-/** Two runs are the same up to a step: what it does in one of them alone. */
+/** Compares the effects of one step in two runs that are identical up to that step. */
 function differences(wrong: TraceLog, right: TraceLog, step: number): Pick<Mistake, 'withBug' | 'withoutBug'> {
   const [a, b] = [stateAfter(wrong, step), stateAfter(right, step)];
   const places = differingPlaces(a, b);
@@ -63,7 +64,10 @@ function differences(wrong: TraceLog, right: TraceLog, step: number): Pick<Mista
   return { withBug: only(wrongDeeds, rightDeeds, a), withoutBug: only(rightDeeds, wrongDeeds, b) };
 }
 
-/** A short value is told whole (`votedFor is 4 n2`), of a long one the parts that differ. Times are told only if nothing else differs. */
+/**
+ * Returns the paths at which two states differ. A short value is reported whole (`votedFor = 4 n2`) and a long one by
+ * its differing parts. Timestamps are reported only if nothing else differs.
+ */
 function differingPlaces(a: Plain, b: Plain): Change['path'][] {
   const isShort = (place: Change['path']): boolean => {
     const [one, other] = [a, b].map((state) => valueInWords(valueAt(state, place))) as [string, string];
@@ -81,7 +85,7 @@ function differingPlaces(a: Plain, b: Plain): Change['path'][] {
   return [...new Map(places.map((place) => [formatPath(place), place])).values()];
 }
 
-/** What a step marked, whether it stopped its node, and its messages with their receivers. */
+/** Lists a step's marks, whether it halted its node, and the messages it sent. */
 function deeds(trace: TraceLog, step: number): string[] {
   const own = [...trace.events(['mark', 'send', 'halt'])].filter(({ cause }) => cause === step);
   const receivers = new Map<string, string[]>();
@@ -91,7 +95,7 @@ function deeds(trace: TraceLog, step: number): string[] {
   }
   return [
     ...own.filter(({ kind }) => kind === 'mark').map(markInWords),
-    ...own.filter(({ kind }) => kind === 'halt').map(({ why }) => `stops: ${why}`),
+    ...own.filter(({ kind }) => kind === 'halt').map(({ why }) => `halts: ${why}`),
     ...Array.from(receivers, ([says, to]) => `sends ${says} to ${to.join(', ')}`),
   ];
 }
@@ -109,5 +113,5 @@ function stateAfter(trace: TraceLog, step: number): Plain {
 function placeInWords(state: Plain, place: Change['path']): string {
   const value = valueAt(state, place);
   const name = formatPath(place.slice(1));
-  return value === undefined || value === null ? `has no ${name}` : `${name} is ${valueInWords(value)}`;
+  return value === undefined || value === null ? `${name} is not set` : `${name} = ${valueInWords(value)}`;
 }

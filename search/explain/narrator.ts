@@ -1,3 +1,4 @@
+import { median } from '../../scenarios/statistics.js';
 import {
   applyChanges,
   formatDuration,
@@ -10,52 +11,52 @@ import { changesBetween } from '../../engine/trace/changes.js';
 import { allChangesInWords, changesInWords } from './changes-in-words.js';
 import { inWords, isEmpty, repeats, valueInWords } from './words.js';
 
-/** An event in words. */
+/** A description of one event in a trace. */
 export interface PlacedEvent {
   readonly event: number;
   readonly time: Micros;
   readonly says: string;
 }
 
-/** An event in the parts that a diagram needs. Equal messages that arrive side by side are one. */
+/** An event of a causal chain, with the details needed to draw it. Identical consecutive messages share one link. */
 export interface ChainLink extends PlacedEvent {
-  /** The nodes or clients where it happened; none for the whole system. */
+  /** The nodes or clients at which the event happened; empty if it affects the whole system. */
   readonly at: readonly string[];
-  /** The message that arrived there, or was lost on its way there. */
+  /** The message that was delivered to those nodes, or lost on the way. */
   readonly message?: { readonly from: readonly string[]; readonly says: string; readonly isLost?: boolean };
-  /** What was done there. */
+  /** A description of the event's effects. */
   readonly did: string;
 }
 
-/** A run needs these options for its steps to be told. */
+/** The run options that `Narrator` needs to describe state changes. */
 export const WITH_STATES = { trace: 'states', speed: 'recorded' } as const;
 
-/** A message that takes longer than so many of the usual ones is late. */
+/** A message is reported as delayed if its latency exceeds this multiple of the median. */
 const LATE = 4;
 
 export interface TellerOptions {
-  /** Steps of which all is told that they changed, and also that they changed nothing. */
+  /** Steps to describe in full: all their changes, or the fact that nothing changed. */
   readonly wholly?: ReadonlySet<number>;
-  /** Messages without any one of which it would not have failed. */
+  /** Deliveries that are each necessary for the failure. */
   readonly decisive?: ReadonlySet<number>;
-  /** Timers that were not set again. */
+  /** Timer events whose handler did not set the timer again. */
   readonly silent?: ReadonlySet<number>;
-  /** Operations that the violation names, by the `index` of their invocations. */
+  /** The operations named in the violation, by the history `index` of their invocation. */
   readonly named?: ReadonlySet<number>;
 }
 
-/** Puts the events of a run into words: messages with their content, and what each step did in the words of its protocol. */
+/** Describes the events of a run: messages with their content, and each step's marks and state changes. */
 export class Teller {
-  /** Marks, and messages that the network doubled, by the step that they belong to. */
+  /** Descriptions of marks and duplicated messages, by the id of their step. */
   private readonly marks = new Map<number, string[]>();
   private readonly changes = new Map<number, readonly string[]>();
   /** Steps that sent, marked or scheduled something. */
   private readonly effective = new Set<number>();
-  /** Operations by their answers. */
+  /** Maps the id of a response event to the history index of its invocation. */
   private readonly answered = new Map<number, number>();
   private readonly usual: Micros;
 
-  /** @param told the events that will be asked for; the changes of states are gathered for these alone */
+  /** @param told the events that will be described; state changes are collected only for these */
   constructor(
     private readonly trace: TraceLog,
     told: ReadonlySet<number>,
@@ -67,8 +68,8 @@ export class Teller {
     if (options.named !== undefined) this.gatherAnswers();
     this.gatherChanges(told);
     const times = [...told].map((id) => this.timeOnTheWay(trace.event(id)) ?? 0);
-    const some = times.filter((time) => time > 0).sort((a, b) => a - b);
-    this.usual = some[some.length >> 1] ?? 0;
+    const latencies = times.filter((time) => time > 0);
+    this.usual = latencies.length === 0 ? 0 : median(latencies);
   }
 
   private gatherMarks(): void {
@@ -80,7 +81,7 @@ export class Teller {
       const peers = doubled.get(`${step} ${name}`)?.peers ?? [];
       doubled.set(`${step} ${name}`, { step, name, peers: [...peers, peer!] });
     }
-    for (const { step, name, peers } of doubled.values()) add(step, `its ${name} will reach ${peers.join(', ')} twice`);
+    for (const { step, name, peers } of doubled.values()) add(step, `its ${name} to ${peers.join(', ')} is duplicated`);
   }
 
   private gatherAnswers(): void {
@@ -102,7 +103,7 @@ export class Teller {
       const after = applyChanges(before, changes);
       states.set(node, after);
       if (!told.has(id) || before === undefined) continue;
-      // Who starts again tells its whole state: of interest is what its disk has lost.
+      // A restart records the node's whole state. Report only what its disk lost.
       const lost = kind === 'start' ? changesBetween(before, after).filter(({ path }) => path[0] === 'durable') : null;
       const step = { changes: lost ?? changes, before, after, marked: this.marks.get(id)?.join(' ') };
       const message = this.message(this.trace.event(id))?.says ?? '';
@@ -122,7 +123,7 @@ export class Teller {
     return kind === 'deliver' ? time - this.trace.event(cause).time : null;
   }
 
-  /** @returns null where there is nothing to say */
+  /** @returns null if the event has nothing worth reporting */
   tell(id: number): ChainLink | null {
     const event = this.trace.event(id);
     const { time } = event;
@@ -130,7 +131,7 @@ export class Teller {
     const did = [...(this.marks.get(id) ?? []), ...(this.changes.get(id) ?? [])].join('; ') || this.idleness(event);
     const at = node === null ? [] : [node];
     const message = this.message(event);
-    // What a node tells itself is only of interest where it does something.
+    // A node's message to itself is only worth reporting if it has an effect.
     if (did === '' && message?.from[0] === node) return null;
     if (message !== null) return linkOf({ event: id, time, at, message, did });
     const happened = this.happened(event);
@@ -143,9 +144,9 @@ export class Teller {
     });
   }
 
-  /** Where something should have happened, it matters that nothing did. */
+  /** Reports that a step had no effect, in cases where an effect was expected. */
   private idleness({ id, kind, changes, name = '' }: TraceEvent): string {
-    if (this.options.silent?.has(id) === true) return 'nothing changes, and it is not set again';
+    if (this.options.silent?.has(id) === true) return 'nothing changes, and the timer is not set again';
     const isIdle = kind === 'deliver' && changes === undefined && !this.effective.has(id);
     return this.options.wholly?.has(id) === true && isIdle && !name.startsWith('reply:') ? 'nothing changes' : '';
   }
@@ -156,7 +157,7 @@ export class Teller {
       const number = this.answered.get(id) ?? -1;
       const which = this.options.named?.has(number) === true ? ` to T${number}` : '';
       const reply = this.trace.event(cause);
-      const says = `answer${which}: ${operation(body)}`;
+      const says = `response${which}: ${operation(body)}`;
       return { from: [reply.peer ?? ''], says: says + this.untoldResult(reply, says) };
     }
     if (kind === 'drop') {
@@ -165,17 +166,18 @@ export class Teller {
     }
     if (kind !== 'deliver' || name.startsWith('reply:')) return null;
     const took = this.timeOnTheWay(event)!;
-    const late = took > LATE * this.usual ? `, ${formatDuration(took)} on its way` : '';
+    const late = took > LATE * this.usual ? `, ${formatDuration(took)} in flight` : '';
     const decisive = this.options.decisive?.has(id) === true ? ', decisive' : '';
     return { from: [peer!], says: contentInWords(name, this.trace.event(cause).body) + late + decisive };
   }
 
-  /** Some histories record only the request's value: they say `propose = a` when the node answered b. This adds the answer. */
+  /**
+   * Some histories record only the request's value, so they show `propose = a` even if the node replied b. This adds
+   * the actual result.
+   */
   private untoldResult({ kind, cause }: TraceEvent, told: string): string {
     const { result } = (kind === 'deliver' ? this.trace.event(cause).body : {}) as { readonly result?: Plain };
-    return isEmpty(result) || result === true || repeats(told, result)
-      ? ''
-      : `, with the result ${valueInWords(result)}`;
+    return isEmpty(result) || result === true || repeats(told, result) ? '' : `, returned ${valueInWords(result)}`;
   }
 
   private happened({ kind, name = '', why = '', body }: TraceEvent): string | null {
@@ -183,17 +185,17 @@ export class Teller {
       case 'timer':
         return inWords(`timer ${name}`, body);
       case 'fault':
-        return `${why}${name === 'end' ? ' is over' : ''}`;
+        return `${name === 'end' ? 'ended: ' : ''}${why}`;
       case 'invoke':
-        return `asks for ${asked(body)}`;
+        return `invokes ${asked(body)}`;
       case 'fail':
         return `${asked(body)} fails${reason(body)}`;
       case 'info':
-        return `no answer to ${asked(body)}`;
+        return `no response to ${asked(body)}`;
       case 'start':
-        return why === 'first' ? null : 'starts again';
+        return why === 'first' ? null : 'restarts';
       case 'halt':
-        return `stops: ${why}`;
+        return `halts: ${why}`;
       default:
         return null;
     }
@@ -211,13 +213,16 @@ export function linkOf(parts: Omit<ChainLink, 'says'>): ChainLink {
   return { ...parts, says };
 }
 
-/** One event. If there is nothing to say of it, as of the end of a sync, its cause is told. */
+/**
+ * Describes one event. If the event has nothing to report, such as the completion of a disk sync, describes its cause
+ * instead.
+ */
 export function stepInWords(trace: TraceLog, event: number): PlacedEvent | null {
   const { kind, time, node, name, body } = trace.event(event);
   for (let id = event; id > 0; id = trace.event(id).cause) {
     const told = new Set([id]);
     const words = new Teller(trace, told).tell(id) ?? new Teller(trace, told, { wholly: told }).tell(id);
-    if (words !== null) return { event, time, says: id === event ? words.says : `it follows from ${words.says}` };
+    if (words !== null) return { event, time, says: id === event ? words.says : `caused by ${words.says}` };
     if (kind === 'timer') return { event, time, says: `${node}: ${inWords(`timer ${name}`, body)}` };
     if (kind === 'start') return { event, time, says: `${node}: starts` };
   }
@@ -229,16 +234,16 @@ export function markInWords({ name = '', body, why }: TraceEvent): string {
   return why === undefined || says.includes(why) ? says : `${says}: ${why}`;
 }
 
-/** A message with its content; a client's request as the operation that it asks for. */
+/** Formats a message with its content. A client request is shown as the operation it invokes. */
 export function contentInWords(name: string, content: Plain): string {
-  if (name.startsWith('reply:')) return inWords(name === 'reply:redirect' ? 'redirect' : 'answer', content);
+  if (name.startsWith('reply:')) return inWords(name === 'reply:redirect' ? 'redirect' : 'response', content);
   const [, request] = /^request:(.*)$/.exec(name) ?? [];
   if (request === undefined) return inWords(name, content);
   const args = valueInWords((content as { args: Plain }).args);
   return args === '{}' ? request : `${request} ${args}`.trimEnd();
 }
 
-/** An operation without its answer: `write x = 1`, `read x`. */
+/** Formats an operation without its result: `write x = 1`, `read x`. */
 function asked(body: Plain): string {
   const { value, ...rest } = body as Readonly<Record<string, Plain>>;
   return operation(value === null ? rest : { ...rest, value: value! });
@@ -249,7 +254,7 @@ function reason(body: Plain): string {
   return error === undefined ? '' : `: ${valueInWords(error)}`;
 }
 
-/** An operation as a client sees it: `read x = 1`. */
+/** Formats an operation as its client sees it: `read x = 1`. */
 function operation(body: Plain): string {
   const { f, key, value } = body as Readonly<Record<string, Plain>>;
   const what = [f, key].filter((part) => part !== undefined).map(valueInWords);

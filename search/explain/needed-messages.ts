@@ -6,16 +6,16 @@ import { optionsOf } from '../repro/run-repro.js';
 import { withoutNeedless } from '../shrink/ddmin.js';
 import { inWords } from './words.js';
 
-/** So many runs may it take to find the messages that matter; long runs have some more than they need. */
+/** The run budget for the search. If a long run exhausts it, the result includes some unnecessary messages. */
 const RUNS_MAX = 300;
 
 /**
- * Finds a smallest set of messages between nodes that leads to the failure: if nodes ignore all others, the run breaks the same property
- * at the same moment, in the same words; if they ignore one more, it does not.
+ * Finds a minimal set of node-to-node messages that causes the failure. If nodes ignore all other messages, the run
+ * produces the same violation at the same time. If they ignore one more, it does not.
  *
- * @param scenario with the repro's plan
- * @param failed the run of the repro, with its trace
- * @returns the events at which these messages arrive; null where that cannot be told
+ * @param scenario the scenario with the repro's plan applied
+ * @param failed the failing run, with its trace
+ * @returns the ids of the delivery events, or null if the set cannot be determined
  */
 export async function neededMessages(
   scenario: Scenario,
@@ -24,7 +24,8 @@ export async function neededMessages(
   options: Pick<RunOptions, 'host'> = {},
 ): Promise<ReadonlySet<number> | null> {
   const arrivals = arrivalsOf(failed);
-  // What breaks later, or not at all, is of no interest; a history is judged at its end.
+  // Stop each run right after the original violation. A violation in the history has no event, so those runs continue
+  // to the end.
   const [violation] = failed.violations;
   const ended = violation?.event === undefined ? scenario : { ...scenario, until: violation.time! + 1 };
   let runs = 0;
@@ -35,21 +36,22 @@ export async function neededMessages(
   };
   const { arrived } = runHeeding(ended, repro, () => true, options);
   if (arrived.length !== arrivals.length || !failsToo(arrived)) return null;
-  // Of two that would do, the first one did it: the last ones are left out first.
+  // If either of two messages would be enough, the earlier one was the actual cause, so try removing later messages
+  // first.
   const latestFirst = arrived.toReversed();
   const heeded = new Set(await withoutNeedless(latestFirst, (lists) => Promise.resolve(lists.findIndex(failsToo))));
   return new Set(arrivals.filter((_, i) => heeded.has(arrived[i]!)));
 }
 
-/** With more than this, chance made them decisive, by another course of events. */
+/** If more messages than this seem decisive, ignoring them probably just perturbed the run, so none is reported. */
 const DECISIVE_MAX = 8;
 const SINGLE_MAX = 100;
 
 /**
- * Where something never happens: the messages without any one of which it would have happened. Those that came again and again are left out,
- * as another one would have done.
+ * For a liveness violation, finds the messages that are each necessary for the failure. Messages that were sent
+ * repeatedly are skipped, because another copy would have had the same effect.
  *
- * @returns the events at which they arrive
+ * @returns the ids of the delivery events
  */
 export function decisiveMessages(
   scenario: Scenario,
@@ -77,7 +79,7 @@ export function decisiveMessages(
 
 type Handler = (node: Node<Shape>, message: Plain, from: NodeId) => void;
 
-/** Where messages between nodes arrived. */
+/** Returns the ids of all deliveries of node-to-node messages. */
 export function arrivalsOf({ scenario, added, result }: ScenarioRun): number[] {
   const clients = new Set<string | null | undefined>(clientsOf(scenario, added));
   const arrivals: number[] = [];
@@ -91,10 +93,10 @@ function breaksTheSame({ violations: [before] }: ScenarioRun, { violations: [now
 }
 
 /**
- * Runs a repro with nodes that ignore messages. A message is known by its link and content, and by its number among equal ones there: so it is
- * found again in a run in which others were ignored.
+ * Runs a repro in which nodes ignore some messages. A message is identified by its link, its content and its occurrence
+ * number, so the identifier stays valid when other messages are ignored.
  *
- * @param heeds by the name of a message
+ * @param heeds returns true if the message with this identifier should be handled
  */
 function runHeeding(
   scenario: Scenario,

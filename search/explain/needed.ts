@@ -4,7 +4,7 @@ import type { Repro } from '../repro/repro.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 import { clocksInWords, diskInWords, faultInWords, networkInWords, operationInWords } from './plan-in-words.js';
 
-/** Which parts of a repro's plan its failure needs, each tried by leaving it out. */
+/** The parts of a repro's plan that its failure needs, determined by removing each part in turn. */
 export interface Needed {
   readonly faults: readonly { readonly fault: Fault; readonly needed: boolean; readonly says: string }[];
   readonly operations: readonly {
@@ -12,13 +12,13 @@ export interface Needed {
     readonly needed: boolean;
     readonly says: string;
   }[];
-  /** What is wrong all the time, as far as the failure needs it: clocks, the network, the disks. */
+  /** Descriptions of the clock, network and disk settings that the failure needs. */
   readonly settings: readonly string[];
 }
 
 export async function neededParts(repro: Repro, cause: string, host: ShrinkHost): Promise<Needed> {
   const { plan } = repro;
-  // The scenario alone fails: there is nothing to leave out.
+  // The scenario fails on its own, so there is nothing to remove.
   if (plan === undefined) return { faults: [], operations: [], settings: [] };
   const { faults = [], script = [] } = plan;
   const settings = settingsOf(plan);

@@ -17,47 +17,50 @@ import { formatDuration, formatLongDuration } from '../../engine/time.js';
 import { ordinal } from '../repro/choice-meaning.js';
 import { inWords, valueInWords } from './words.js';
 
-/** A fault of a plan in words: `RequestVote from n5: latency 100 ms, at 1.2 s`. */
+/** Describes a fault in a plan: `RequestVote from n5: latency 100 ms, at 1.2 s`. */
 export function faultInWords(fault: Fault): string {
   const { at = 0, when, after = 0, times = 1, every } = fault;
   const later = after === 0 ? '' : `${formatDuration(after)} `;
   const begins =
-    when === undefined ? timeInWords(at) : `${later}${after === 0 ? 'upon' : 'after'} ${triggerInWords(when)}`;
+    when === undefined ? timeInWords(at) : `${later}${after === 0 ? 'on' : 'after'} ${triggerInWords(when)}`;
   const again =
     times === 1 ? '' : `, up to ${times} times${every === undefined ? '' : `, every ${formatDuration(every)}`}`;
   return `${happeningInWords(fault)}, ${begins}${lengthInWords(fault)}${again}`;
 }
 
-/** The same without its time: `RequestVote from n5: latency 100 ms`. */
+/** Describes a fault without its start time: `RequestVote from n5: latency 100 ms`. */
 export function actionInWords(fault: Fault): string {
   return happeningInWords(fault) + lengthInWords(fault);
 }
 
 function lengthInWords({ for: lasts }: Fault): string {
-  // A fault of one microsecond strikes the messages that are sent at that moment.
+  // A one-microsecond fault only targets the messages sent at that instant, so its duration is omitted.
   return lasts === undefined || lasts === 1 ? '' : ` for ${formatLongDuration(lasts)}`;
 }
 
 export function operationInWords({ client, request, args, target, at }: ScriptedOperation): string {
   const what = [request, valueInWords(args)].filter((part) => !/^(undefined|{})$/.test(part)).join(' ');
-  const asked = target === undefined ? '' : `${[target].flat().join(', then ')} `;
-  return `${client} asks ${asked}for ${what}, ${timeInWords(at)}`;
+  const asked = target === undefined ? '' : ` to ${[target].flat().join(', then ')}`;
+  return `${client} sends ${what}${asked}, ${timeInWords(at)}`;
 }
 
-/** `the 2nd truncated-log of n1`, `the first arrival of Prepare at n2` */
+/** Describes a trigger: `the 2nd truncated-log of n1`, `the first delivery of Prepare at n2`. */
 function triggerInWords({ mark, sent, delivered, node, nth = 1, from = 0 }: Trigger): string {
-  const event = mark ?? (sent === undefined ? `arrival of ${delivered}` : `sending of ${sent}`);
+  const event = mark ?? (sent === undefined ? `delivery of ${delivered}` : `send of ${sent}`);
   const where = node === undefined ? '' : ` ${mark === undefined ? 'at' : 'of'} ${whomInWords(node)}`;
-  const since = from === 0 ? '' : ` from ${formatDuration(from)} on`;
+  const since = from === 0 ? '' : ` since ${formatDuration(from)}`;
   return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${where}${since}`;
 }
 
-/** `clocks: lock runs 10 % fast, a 10 % slow`; empty where all are exact. */
+/**
+ * Describes clock errors: `clocks: lock runs 10 % fast, a runs 10 % slow`. Returns an empty string if all clocks are
+ * exact.
+ */
 export function clocksInWords(clocks: RunPlan['clocks']): string {
   const { offsetMax = 50_000, driftPpmMax = 50, perNode = {} } = clocks ?? {};
   const most = [
-    offsetMax === 0 ? [] : `they differ by up to ${formatDuration(offsetMax)}`,
-    driftPpmMax === 0 ? [] : `they run up to ${speedInWords(driftPpmMax)} fast or slow`,
+    offsetMax === 0 ? [] : `offsets of up to ${formatDuration(offsetMax)}`,
+    driftPpmMax === 0 ? [] : `drift of up to ${speedInWords(driftPpmMax)}`,
   ].flat();
   const own = Object.entries(perNode).map(([name, { driftPpm = 0, offset = 0 }]) => {
     const speed = driftPpm === 0 ? [] : `runs ${speedInWords(Math.abs(driftPpm))} ${driftPpm > 0 ? 'fast' : 'slow'}`;
@@ -79,19 +82,19 @@ export function networkInWords({ links, transport, retransmit, notice, ...rule }
 
 export function diskInWords({ syncLatency, torn, lyingSync, ...rest }: DiskConfig): string {
   const parts = [
-    syncLatency === undefined ? 'a crash loses what is not synced' : `a sync takes ${durationsInWords(syncLatency)}`,
-    ...(torn === undefined || torn === 0 ? [] : [`${shareInWords(torn)} of the crashes that lose a write tear it`]),
-    ...(lyingSync === undefined || lyingSync === 0 ? [] : [`${shareInWords(lyingSync)} of the syncs lie`]),
+    syncLatency === undefined ? 'a crash loses unsynced writes' : `a sync takes ${durationsInWords(syncLatency)}`,
+    ...(torn === undefined || torn === 0 ? [] : [`${shareInWords(torn)} of crashes that lose a write leave it torn`]),
+    ...(lyingSync === undefined || lyingSync === 0 ? [] : [`${shareInWords(lyingSync)} of syncs falsely report success`]),
   ];
   return inWords(`disks: ${parts.join(', ')}`, rest);
 }
 
-/** `1 ms to 10 ms`; of a distribution without ends, its mean. */
+/** Describes a distribution by its range (`1 ms to 10 ms`), or by its mean if it is unbounded. */
 function durationsInWords(durations: Distribution): string {
   const range = rangeOf(durations);
   if (range !== null) return [...new Set(range)].map((end) => formatDuration(end)).join(' to ');
   const mean = meanOf(durations);
-  return mean === null ? 'a time that is drawn' : `${formatDuration(Math.round(mean))} on average`;
+  return mean === null ? 'a random time' : `${formatDuration(Math.round(mean))} on average`;
 }
 
 function rangeOf(durations: Distribution): readonly [Micros, Micros] | null {
@@ -107,7 +110,7 @@ function shareInWords(share: number): string {
 }
 
 function timeInWords(at: Micros): string {
-  return at === 0 ? 'from the beginning' : `at ${formatDuration(at)}`;
+  return at === 0 ? 'at the start' : `at ${formatDuration(at)}`;
 }
 
 function happeningInWords(fault: Fault): string {
@@ -144,7 +147,7 @@ function shapeInWords(shape: PartitionShape): string {
 }
 
 function whomInWords(whom: Whom): string {
-  if (typeof whom === 'string') return whom === 'subject' ? 'the node concerned' : whom;
+  if (typeof whom === 'string') return whom === 'subject' ? 'the triggering node' : whom;
   if ('random' in whom && whom.of === undefined) return whom.random === 1 ? 'any node' : `any ${whom.random} nodes`;
   return Array.isArray(whom) ? whom.map(whomInWords).join(' ') : byFields(whom);
 }

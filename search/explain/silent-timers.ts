@@ -1,11 +1,12 @@
 import type { TraceEvent, TraceLog } from '../../engine/index.js';
 
-/** What has come back so often comes back for ever, unless a step forgets to set it. */
+/** A timer that has fired more than this many times is assumed to be periodic. */
 const OFTEN = 3;
 
 /**
- * The last firings of timers that nodes forgot to set again: the step did nothing, though the one before sent messages, and by the end another
- * one was due. A node that has crashed, or plays another part now, has not forgotten anything.
+ * Finds the last firing of each periodic timer that a node forgot to set again. A firing qualifies if it did nothing,
+ * the previous firing sent messages, and another firing was due before the run ended. Nodes that crashed or changed
+ * role in the meantime are excluded.
  */
 export function silentTimers(trace: TraceLog): ReadonlySet<number> {
   const setting = new Set(Array.from(trace.events(['timer']), ({ cause }) => cause));

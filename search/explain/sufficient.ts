@@ -4,20 +4,23 @@ import { withoutNeedless } from '../shrink/ddmin.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 import { faultInWords } from './plan-in-words.js';
 
-/** Faults of which the failure needs no others: with them alone the run fails for the same cause. */
+/** A set of faults that is enough on its own to make the run fail with the same cause. */
 export type SufficientSet = readonly { readonly fault: Fault; readonly says: string }[];
 
 const SETS_MAX = 4;
 const RUNS_MAX = 800;
-/** Leaving out a fault changes the course of a run: it may need another seed to fail. */
+/**
+ * The number of seeds to try per candidate. Removing a fault changes the rest of the run, so it may only fail with
+ * another seed.
+ */
 const ROLLS = 4;
 
 /**
- * Finds sets of faults that suffice, smallest ones in the sense that no fault of a set can be left out. After one is known, another is looked
- * for without each of its faults in turn: if a run still fails without the partition, something else did the same (Reiter, "A theory of
- * diagnosis from first principles", 1987).
+ * Finds minimal sets of faults that are each sufficient for the failure. After finding one set, it excludes each of
+ * that set's faults in turn and searches again: if the run still fails without the partition, some other fault has the
+ * same effect (Reiter, "A theory of diagnosis from first principles", 1987).
  *
- * @param repro whose plan has all faults that struck
+ * @param repro a repro whose plan lists every injected fault
  */
 export async function sufficientSets(repro: Repro, cause: string, host: ShrinkHost): Promise<readonly SufficientSet[]> {
   const plan = repro.plan!;

@@ -1,11 +1,12 @@
+import { wilson, Z_95 } from '../../scenarios/statistics.js';
 import type { Repro } from '../repro/repro.js';
 import type { Outcome } from '../shrink/outcome.js';
 import { peaceOf, withPeace } from '../shrink/recovery-period.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 
 /**
- * Of so many runs that are the same up to an event, and after it go on with chance afresh, how many fail for the same cause, and not much
- * later: in the end, many a system fails.
+ * The failure rate of runs that are identical up to `event` and then continue with new random choices. A run counts as
+ * failed only if it has the same cause and does not fail much later, because many systems fail eventually.
  */
 export interface FailingShare {
   readonly event: number;
@@ -13,11 +14,11 @@ export interface FailingShare {
   readonly runs: number;
 }
 
-/** The event before which a failure was unlikely and after which it was likely. */
+/** The event at which a failure goes from unlikely to likely. */
 export interface TurningPoint {
   readonly before: FailingShare;
   readonly after: FailingShare;
-  /** Over the whole run, in the order of events. */
+  /** Failure rates across the whole run, in event order. */
   readonly curve: readonly FailingShare[];
 }
 
@@ -26,10 +27,11 @@ const POINTS = 12;
 const LATER_MAX = 1.2;
 
 /**
- * Finds the turning point: shares at evenly spaced events, then halves the stretch in which the share rises most.
+ * Finds the turning point. Measures the failure rate at evenly spaced events, then bisects the interval in which it
+ * rises most.
  *
- * @param events of the run until it failed
- * @returns null where no event changes much, as in a run that nothing but its plan decides
+ * @param events the number of events up to the failure
+ * @returns null if no single event raises the rate much, for example if the plan alone determines the outcome
  */
 export async function turningPoint(
   repro: Repro,
@@ -37,7 +39,8 @@ export async function turningPoint(
   events: number,
   host: ShrinkHost,
 ): Promise<TurningPoint | null> {
-  // Where chance goes on afresh before its peace, it needs no other turn there.
+  // A run that is reseeded before its recovery period does not need the repro's second reseed at the start of that
+  // period.
   const peace = await eventsBeforePeace(repro, host);
   const shares = new Map<number, FailingShare>();
   const shareAt = async (event: number): Promise<FailingShare> => {
@@ -69,7 +72,7 @@ async function eventsBeforePeace(repro: Repro, host: ShrinkHost): Promise<number
   return outcome!.events;
 }
 
-/** Less than this may be chance: the error of a share of 60 runs is up to 0.13 at 95 %. */
+/** A smaller rise may be noise: with 60 runs, the 95% margin of error is up to 0.13. */
 const LEAST_RISE = 0.25;
 
 function rise(a: FailingShare, b: FailingShare): number {
@@ -87,7 +90,8 @@ function steepest(curve: readonly FailingShare[]): [FailingShare, FailingShare] 
 }
 
 async function failingShare(repro: Repro, failure: Outcome, event: number, host: ShrinkHost): Promise<FailingShare> {
-  // What fails later does not count. Where something is missing at the end, the run has to come to its end.
+  // Later failures do not count, so stop the run early. A liveness violation can only be detected by running to the
+  // end.
   const plan = repro.plan &&
     !failure.isMissing && { plan: { ...repro.plan, until: Math.ceil(failure.at * LATER_MAX) + 1 } };
   const runs = Array.from({ length: RUNS }, (_, i): Repro => {
@@ -99,12 +103,8 @@ async function failingShare(repro: Repro, failure: Outcome, event: number, host:
   return { event, failed: failed.length, runs: RUNS };
 }
 
-/** Wilson's interval of a share, at 95 %. */
+/** Returns the 95% confidence interval of a failure rate. */
 export function intervalOf({ failed, runs }: FailingShare): readonly [number, number] {
-  const z2 = 1.96 * 1.96;
-  const share = failed / runs;
-  const middle = share + z2 / (2 * runs);
-  const spread = 1.96 * Math.sqrt((share * (1 - share)) / runs + z2 / (4 * runs * runs));
-  const scale = 1 + z2 / runs;
-  return [Math.max(0, (middle - spread) / scale), Math.min(1, (middle + spread) / scale)];
+  const { from, to } = wilson(failed, runs, Z_95);
+  return [from, to];
 }

@@ -1,15 +1,16 @@
+import { shorten } from '../../engine/content/format-plain.js';
 import type { Plain } from '../../engine/index.js';
 
 const FIELDS_MAX = 5;
 const LENGTH_MAX = 80;
-/** `cas x 1 2` */
+/** The most fields that a command such as `cas x 1 2` can have and still be printed without field names. */
 const UNNAMED_MAX = 4;
-/** Times by some clock, and names of requests, tell a reader nothing. */
+/** Fields omitted from descriptions: the message type, request ids and local timestamps. */
 export const TELLS_NOTHING = /^(type|ref|sessions?|call)$|(At|Until|Timeout)$/;
 
 type Fields = readonly (readonly [string, Plain])[];
 
-/** A name with its detail: `RequestVote (term 3, lastLogIndex 2)`. */
+/** Formats a name with its details: `RequestVote (term 3, lastLogIndex 2)`. */
 export function inWords(name: string, detail: Plain): string {
   if (typeof detail !== 'object' || detail === null) return detail === undefined ? name : `${name} (${String(detail)})`;
   const told = fieldsOf(detail).slice(0, FIELDS_MAX);
@@ -18,18 +19,14 @@ export function inWords(name: string, detail: Plain): string {
     : `${name} (${told.map(([key, value]) => `${key} ${valueInWords(value)}`).join(', ')})`;
 }
 
-/** A value in one short line. */
+/** Formats a value compactly. Unlike `formatPlain`, it omits empty fields, noise fields and obvious field names. */
 export function valueInWords(value: Plain): string {
-  return shortened(wholeValue(value));
+  return shorten(wholeValue(value), LENGTH_MAX);
 }
 
-/** Some fields of a record in one short line: `{epoch 2, seq 1}`. */
+/** Formats selected fields of a record: `{epoch 2, seq 1}`. */
 export function namedInWords(fields: Fields): string {
-  return shortened(named(fields));
-}
-
-function shortened(text: string): string {
-  return text.length > LENGTH_MAX ? `${text.slice(0, LENGTH_MAX)}…` : text;
+  return shorten(named(fields), LENGTH_MAX);
 }
 
 export function wholeValue(value: Plain): string {
@@ -46,7 +43,7 @@ function named(fields: Fields): string {
   return `{${fields.map(([key, part]) => `${key} ${wholeValue(part)}`).join(', ')}}`;
 }
 
-/** Not those of a ballot `1 n2`, or of a command `write x 1`: their values say it all. */
+/** False if the values are clear without their field names, as in the ballot `1 n2` or the command `write x 1`. */
 function needNames(fields: Fields): boolean {
   const parts = fields.map(([, part]) => part);
   if (parts.some((part) => typeof part === 'boolean')) return true;
@@ -62,7 +59,7 @@ export function isRecord(value: Plain): value is Readonly<Record<string, Plain>>
   return typeof value === 'object' && value !== null && !isContainer(value);
 }
 
-/** Is a record told with the names of its fields? */
+/** True if the record is printed with its field names. */
 export function hasNamedFields(record: object): boolean {
   return needNames(fieldsOf(record));
 }
@@ -71,10 +68,10 @@ function isContainer(value: Plain): boolean {
   return Array.isArray(value) || value instanceof Map || value instanceof Set;
 }
 
-/** Without those that hold nothing. */
+/** Returns the fields of a record or map, without empty fields and noise fields. */
 function fieldsOf(value: object): Fields {
   const fields = value instanceof Map ? [...(value as ReadonlyMap<string, Plain>)] : Object.entries(value as object);
-  // A `call` may be the number of one, or all that is asked.
+  // `call` is noise if it is an id, but not if it holds the request itself.
   const tells = ([key, part]: Fields[number]): boolean =>
     !TELLS_NOTHING.test(key) || (key === 'call' && typeof part === 'object');
   return (fields as Fields).filter((field) => !isNothing(field[1]) && field[1] !== '' && tells(field));
@@ -88,12 +85,15 @@ function partsOf(value: object): Plain[] {
   return value instanceof Set ? [...(value as ReadonlySet<Plain>)] : fieldsOf(value).map(([, part]) => part);
 }
 
-/** Nothing, or an object whose fields all hold nothing. */
+/** True if the value is empty, or is an object whose fields are all empty. */
 export function isEmpty(value: Plain): boolean {
   return isNothing(value) || value === '' || (typeof value === 'object' && partsOf(value!).every(isEmpty));
 }
 
-/** `vote granted (term 3, to n1)` has said that the vote is `3 n1` now. */
+/**
+ * True if every word of the value already occurs in `told`. For example, `vote granted (term 3, to n1)` covers the
+ * value `3 n1`.
+ */
 export function repeats(told: string, value: Plain): boolean {
   const words = new Set(told.split(/[^\w.-]+/));
   return (

@@ -5,32 +5,32 @@ import { missedByBoth, type Missed } from './missed.js';
 import { causeIn } from '../shrink/cause.js';
 
 /**
- * What the runs of a campaign add up to. Plain data: a file can hold it, a campaign can go on from it, and the tallies of several
- * machines can be added.
+ * The accumulated results of a campaign. A tally is plain data, so it can be saved to a file, used to resume a
+ * campaign, or merged with the tallies of other machines.
  */
 export interface CampaignTally {
   readonly runs: number;
   readonly events: number;
   readonly undecided: readonly UndecidedRuns[];
-  /** The first hundred, and then the first of each further cause. */
+  /** The first 100 failures, followed by the first failure of each additional cause. */
   readonly failures: readonly SeedOutcome[];
-  /** The others are only counted: how many there were with the cause of the failure of this seed, the first of its cause. */
+  /** Counts of the failures that were not kept, keyed by the seed of the first failure with the same cause. */
   readonly alike?: Readonly<Record<string, number>>;
   /** How often each mark was reached, over all runs. */
   readonly marks: Readonly<Record<string, number>>;
   readonly faults: FaultOutcome;
-  /** Null if no run came to its end. */
+  /** Null if no run finished. */
   readonly missed: Missed | null;
-  /** Absent in the files of releases that did not count checks. */
+  /** Absent in files written by versions that did not count checks. */
   readonly checks?: readonly CheckTotal[];
 }
 
-/** Runs that are undecided for the same reason, but for names and numbers. */
+/** Runs that are undecided for the same reason, ignoring names and numbers. */
 export interface UndecidedRuns {
-  /** In the words of the first of them. */
+  /** The reason given by the first of these runs. */
   readonly reason: string;
   readonly runs: number;
-  /** The seed of the first. */
+  /** The seed of the first of these runs. */
   readonly first: string;
 }
 
@@ -40,21 +40,22 @@ export const NO_RUNS: CampaignTally = {
 };
 
 const FAILURES_KEPT = 100;
-/** Where each failure is told in other words, each looks like a cause of its own. */
+/** A limit for protocols whose violation messages vary so much that every failure looks like a new cause. */
 const CAUSES_KEPT = 1_000;
-/** In place of a seed, for the failures of later causes. */
+/** The key in `alike` for failures whose cause was found after `CAUSES_KEPT` was reached. */
 const OTHER_CAUSES = '';
 
-/** Adds up runs, in the order of their seeds. A campaign may find failures without end, so that not all are kept. */
+/**
+ * Accumulates run outcomes in seed order. A campaign can find any number of failures, so only some of them are kept.
+ */
 export class TallySum {
-  /** How many runs there are. */
   runs = 0;
-  /** How many of them failed. */
+  /** The number of failed runs, including those that were not kept. */
   failed = 0;
   private events = 0;
   private readonly undecided = new Map<string, UndecidedRuns>();
   private readonly failures: SeedOutcome[] = [];
-  /** By cause: the seed of its first failure. */
+  /** Maps each cause to the seed of its first failure. */
   private readonly firsts = new Map<string, string>();
   private readonly alike = new Map<string, number>();
   private readonly marks = new Map<string, number>();
@@ -80,7 +81,7 @@ export class TallySum {
     });
   }
 
-  /** Would this failure be kept, or only counted? */
+  /** True if this failure would be kept rather than only counted. */
   keeps(failure: SeedOutcome): boolean {
     const kept = this.failures.length;
     return kept < FAILURES_KEPT || (kept < CAUSES_KEPT && !this.firsts.has(causeOf(failure)));
@@ -122,7 +123,7 @@ export class TallySum {
   }
 }
 
-/** How many runs failed, kept or counted. */
+/** Returns the number of failed runs, including those that were not kept. */
 export function failedIn({ failures, alike = {} }: Pick<CampaignTally, 'failures' | 'alike'>): number {
   return Object.values(alike).reduce((sum, count) => sum + count, failures.length);
 }
@@ -132,9 +133,9 @@ function causeOf({ property, message }: SeedOutcome): string {
 }
 
 /**
- * Adds the tallies of shards, as if one machine had run all their seeds.
+ * Merges the tallies of shards, as if one machine had run all their seeds.
  *
- * @param place a seed's place among the seeds of all
+ * @param place returns a seed's index in the whole campaign
  */
 export function mergedTally(shards: readonly CampaignTally[], place: (seed: string) => number): CampaignTally {
   const inOrder = <Part>(parts: readonly Part[], seedOf: (part: Part) => string): Part[] =>

@@ -2,34 +2,34 @@ import { failedIn, NO_RUNS, TallySum, type CampaignTally } from './campaign-tall
 import { FaultTally, type FaultTotals } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 
-/** What a campaign needs of whoever runs it: workers, and a clock that decides only when to stop. */
+/** The environment of a campaign: workers, and a clock that is used only to decide when to stop. */
 export interface Host {
   /**
-   * Runs these seeds one after the other on any free worker. It may come back with the first few of them only, and is asked for the
-   * others then, unless it has `stopped`.
+   * Runs the seeds in order on any free worker. It may return outcomes for only the first few seeds; the campaign then
+   * submits the rest again, unless the host has `stopped`.
    */
   run(seeds: readonly string[]): Promise<readonly SeedOutcome[]>;
   readonly workers: number;
-  /** Real milliseconds. */
+  /** Returns the wall-clock time in milliseconds. */
   now(): number;
   stopped(): boolean;
 }
 
 export interface CampaignOptions {
-  /** The first seed is `prefix` + `first`, the next one more. */
+  /** Seeds are `prefix` followed by a number that counts up from `first`. */
   readonly prefix: string;
   readonly first: number;
-  /** Only every `of`-th seed from the `shard`-th on (from 0): several machines share a campaign. */
+  /** The zero-based index of this shard. It runs every `of`-th seed, so that `of` machines can share a campaign. */
   readonly shard: number;
   readonly of: number;
-  /** How many seeds at most. */
+  /** The maximum number of seeds to run. */
   readonly runs: number;
   readonly timeMs: number;
-  /** Goes on after a failure, up to this many; `Infinity` for any number. */
+  /** The number of failures after which the campaign stops, or `Infinity` for no limit. */
   readonly failuresMax: number;
-  /** What an earlier campaign with the same seeds has done: this one goes on behind it. */
+  /** The state of an earlier campaign with the same seeds, to resume from. */
   readonly from?: Pick<CampaignState, 'tally' | 'seconds'>;
-  /** Told of a failure at once: one with a lower seed may still be found, after which this one does not count. */
+  /** Called as soon as a failure is found. The failure may be left out of the result if a lower seed fails later. */
   found?(failure: SeedOutcome): void;
   progress?(state: CampaignState): void;
 }
@@ -37,16 +37,16 @@ export interface CampaignOptions {
 export interface CampaignState {
   readonly runs: number;
   readonly events: number;
-  /** How many runs failed. */
+  /** The number of failed runs. */
   readonly failed: number;
-  /** As many of them as are kept (`CampaignTally`). */
+  /** The failures that were kept; see `CampaignTally.failures`. */
   readonly failures: readonly SeedOutcome[];
   readonly undecided: number;
   readonly seconds: number;
   /** How often each mark was reached, over all runs. */
   readonly marks: Readonly<Record<string, number>>;
   readonly faults: FaultTotals;
-  /** All of it as data, for `from`. */
+  /** The serializable form of this state, for `CampaignOptions.from`. */
   readonly tally: CampaignTally;
 }
 
@@ -65,9 +65,9 @@ export function campaignState(tally: CampaignTally, seconds: number): CampaignSt
 }
 
 /**
- * Runs seeds until there are enough failures, runs, or minutes. What it tells is what one worker that takes seed after seed
- * would tell: everything up to the last failure that counts, and nothing that other workers did beyond it. So neither their
- * number nor their pace shows, but in where a time limit ends it.
+ * Runs seeds until the limit on failures, runs or time is reached. The result is the same as if one worker had run the
+ * seeds in order: it includes everything up to the last counted failure, and nothing that other workers ran beyond it.
+ * The number and speed of workers therefore only affect where a time limit stops the campaign.
  */
 export async function runCampaign(host: Host, options: CampaignOptions): Promise<CampaignState> {
   const { from: before = { tally: NO_RUNS, seconds: 0 }, runs, timeMs } = options;
@@ -100,7 +100,7 @@ function seedAt(index: number, { prefix, first, shard, of }: CampaignOptions): s
   return `${prefix}${first + shard + index * of}`;
 }
 
-/** Outcomes, taken in the order of their seeds, whatever the order in which they arrive. */
+/** Accumulates outcomes in seed order, buffering those that arrive early. */
 class Prefix {
   private readonly waiting = new Map<number, SeedOutcome>();
   private readonly failedAt: number[];
@@ -129,12 +129,12 @@ class Prefix {
     }
   }
 
-  /** Is this a failure that may come to be kept? */
+  /** True if the outcome is a failure that may end up in the result. */
   wants(index: number, outcome: SeedOutcome): boolean {
     return outcome.verdict === 'violation' && index <= this.lastWanted() && this.sum.keeps(outcome);
   }
 
-  /** No seed after this one is of interest, as far as is known. */
+  /** The highest seed index that can still affect the result, given the failures found so far. */
   lastWanted(): number {
     return this.failedAt[this.failuresMax - 1] ?? Infinity;
   }

@@ -3,9 +3,9 @@ import type { CheckCoverage } from '../../scenarios/check/coverage.js';
 /** The coverage of one check over many runs. */
 export interface CheckTotal {
   readonly check: string;
-  /** The number of runs in which it compared something. */
+  /** The number of runs in which the check compared something. */
   readonly runs: number;
-  /** Why it was not checked in one of the other runs; null if there are none. */
+  /** The reason why the check was skipped in one of the other runs; null if it was never skipped. */
   readonly reason: string | null;
   readonly isRequired: boolean;
 }
@@ -14,7 +14,10 @@ export function totalsOfRun(coverage: readonly CheckCoverage[]): CheckTotal[] {
   return coverage.map((one) => ({ ...one, runs: one.reason === null ? 1 : 0 }));
 }
 
-/** Adds two sets of totals. The sum does not depend on the order of the runs, so merged shards give the same as one machine. */
+/**
+ * Adds two sets of totals. The sum does not depend on the order of the runs, so merging shards gives the same result as
+ * a single machine.
+ */
 export function addedTotals(one: readonly CheckTotal[], other: readonly CheckTotal[]): CheckTotal[] {
   const sum = new Map(one.map((total) => [total.check, total]));
   for (const total of other) {

@@ -4,11 +4,13 @@ import type { Scenario } from '../../scenarios/index.js';
 import type { Swarm } from '../../scenarios/swarm/swarm.js';
 import { whyNeverStruck } from '../../scenarios/run/notes.js';
 
-/** What became of the faults of one seed's plan. */
+/** The number of faults that were injected for one seed. */
 export interface FaultOutcome {
-  /** Of the scenario's own faults, in their order: how often each struck, and why one that never did did not. */
+  /** For each of the scenario's own faults, in order: how often it was injected or, if never, why not. */
   readonly own: readonly { readonly family: FaultFamily; readonly struck: number; readonly why?: string }[];
-  /** Of the swarm, by every family that it may turn on: how many faults this seed drew, and how often they struck. */
+  /**
+   * For each fault family that the swarm may enable: how many faults this seed drew, and how often they were injected.
+   */
   readonly swarm: Readonly<Partial<Record<FaultFamily, FamilyCount>>>;
 }
 
@@ -17,11 +19,11 @@ export interface FamilyCount {
   readonly struck: number;
 }
 
-/** What became of the faults of a campaign. */
+/** The number of faults that were injected during a campaign. */
 export interface FaultTotals {
-  /** How often faults of each family struck. */
+  /** The number of injections for each fault family. */
   readonly struck: Readonly<Record<string, number>>;
-  /** What never struck in any run, in words: a campaign says nothing about it. */
+  /** Descriptions of the faults that no run injected, and that the campaign therefore did not test. */
   readonly neverStruck: readonly string[];
 }
 
@@ -43,7 +45,7 @@ export function faultOutcome(scenario: Scenario, swarm: Swarm, result: RunResult
   return { own, swarm: counts };
 }
 
-/** Adds up what became of faults, of seeds and of sums of seeds. */
+/** Accumulates fault outcomes from single seeds or from other tallies. */
 export class FaultTally {
   private readonly own: { family: FaultFamily; struck: number; why: string }[] = [];
   private readonly swarm = new Map<FaultFamily, FamilyCount>();
@@ -59,7 +61,7 @@ export class FaultTally {
     }
   }
 
-  /** As if all seeds were one. */
+  /** Returns the totals in the same form as the outcome of a single seed. */
   sum(): FaultOutcome {
     return { own: this.own.map((fault) => ({ ...fault })), swarm: Object.fromEntries(this.swarm) };
   }
@@ -77,12 +79,12 @@ export class FaultTally {
     const undrawn: string[] = [];
     for (const [family, { planned, struck: times }] of this.swarm) {
       count(family, times);
-      // What the scenario's own faults are of has struck, whether a seed drew more of it or not.
+      // The family is covered if either the scenario or the swarm injected it.
       if (struck[family] !== undefined) continue;
       if (planned === 0) undrawn.push(family);
-      else neverStruck.push(`${family}: drawn ${planned}×, and found no node to strike`);
+      else neverStruck.push(`${family}: drawn ${planned}×, but no node was eligible`);
     }
-    if (undrawn.length > 0) neverStruck.push(`${undrawn.join(', ')}: no seed drew any`);
+    if (undrawn.length > 0) neverStruck.push(`${undrawn.join(', ')}: not drawn by any seed`);
     const sorted = Object.entries(struck).sort(([a], [b]) => (a < b ? -1 : 1));
     return { struck: Object.fromEntries(sorted), neverStruck };
   }

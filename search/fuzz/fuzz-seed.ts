@@ -8,22 +8,22 @@ import { faultOutcome, type FaultOutcome } from './fault-tally.js';
 import { HandlerNotes, type Missed } from './missed.js';
 import { makeRepro, type Repro } from '../repro/repro.js';
 
-/** What became of one seed of a campaign: small, since there are many. */
+/** The outcome of one seed. It is kept small, because a campaign has many seeds. */
 export interface SeedOutcome {
   readonly seed: string;
   readonly verdict: ScenarioRun['verdict'];
   readonly property: string | null;
   readonly message: string | null;
-  /** Null where a handler never returned. */
+  /** Null if a handler hung. */
   readonly digest: string | null;
   readonly events: number;
   readonly faults: FaultOutcome;
   readonly marks: Readonly<Record<string, number>>;
-  /** Not known of a run that did not end. */
+  /** Absent if the run did not finish. */
   readonly missed?: Missed;
-  /** Absent if the run did not end. */
+  /** Absent if the run did not finish. */
   readonly checks?: readonly CheckTotal[];
-  /** Of a failure only. */
+  /** Null unless the run failed. */
   readonly repro: Repro | null;
 }
 
@@ -31,16 +31,17 @@ export interface FuzzOptions {
   readonly bug?: string;
   readonly settings: Settings;
   readonly host?: HostServices;
-  /** Runs this seed at both speeds, and reports a difference as a failure. */
+  /** Runs the seed in both execution modes, and reports any difference as a failure. */
   readonly both?: boolean;
 }
 
 /**
  * Runs one seed with the swarm that the seed draws.
  *
- * Nearly all runs of a campaign are right, and to judge a history once, at its end, takes less time than to judge it on the way. So a run
- * that is not `ok` is repeated, and then ends where it is refuted. A failure is run again recorded: if that ends with another digest, the
- * protocol keeps something where it must not, and that is the failure.
+ * Nearly all runs pass, and checking a history once at the end is faster than checking it online. So only a run that is
+ * not `ok` is repeated with online checking, which stops it at the violation. A failure is then run again in recorded
+ * mode. If that gives a different digest, the protocol is nondeterministic, and this is reported as the failure
+ * instead.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
   const notes = new HandlerNotes(given.host);
@@ -53,7 +54,11 @@ export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): 
   return outcome(compared, swarm, options.settings, notes);
 }
 
-/** Runs a scenario with what a swarm adds. @param online does it end where its history, or a property, is refuted? */
+/**
+ * Runs a scenario with a swarm's additions.
+ *
+ * @param online whether to stop the run as soon as the history or a property is violated
+ */
 export function runSwarm(
   scenario: Scenario,
   seed: string,
@@ -75,7 +80,10 @@ export function runSwarm(
   });
 }
 
-/** Not where another property is to be seen broken: the history, or a property, might be refuted before that. */
+/**
+ * True if online checking is safe. It is not if the run should demonstrate a particular violation, because another
+ * check could stop the run first.
+ */
 function endsWhereRefuted({ expects, protocol, properties = [], check }: Scenario, bug: string | undefined): boolean {
   const level = check !== undefined && 'model' in check ? check.consistency : undefined;
   const sought = [typeof expects === 'object' ? expects.violation : undefined, bug && protocol.bugs[bug]?.property];

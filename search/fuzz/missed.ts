@@ -1,16 +1,16 @@
 import type { AnyProtocol, HostServices } from '../../engine/index.js';
 
-/** Parts of a protocol that no run came by: a campaign says nothing about them. */
+/** The parts of a protocol that no run reached, and that the campaign therefore did not test. */
 export interface Missed {
-  /** Of the marks that the protocol declares. */
+  /** Marks that the protocol declares but no run reached. */
   readonly marks: readonly string[];
-  /** Handlers of messages, timers and requests, such as `onMessage.InstallSnapshot`. */
+  /** Message, timer and request handlers that never ran, such as `onMessage.InstallSnapshot`. */
   readonly handlers: readonly string[];
 }
 
 /**
- * Notes which handlers run. The engine asks its host for a key before a handler runs for the first time at a node, and names the handler
- * then: so nothing is added to a step.
+ * Records which handlers run. The engine calls the host's `keyOf` with a handler's name before the handler first runs
+ * on a node, so recording adds no cost per step.
  */
 export class HandlerNotes {
   private readonly ran = new Set<string>();
@@ -35,12 +35,12 @@ export class HandlerNotes {
   }
 }
 
-/** `onMessage.Vote` of `raft's onMessage.Vote at n1`. */
+/** Extracts `onMessage.Vote` from `raft's onMessage.Vote at n1`. */
 function handlerIn(name: string): string {
   return name.slice(name.indexOf("'s ") + 3, name.lastIndexOf(' at '));
 }
 
-/** What two campaigns missed, each of them. */
+/** Returns the marks and handlers that both campaigns missed. */
 export function missedByBoth(one: Missed | null, other: Missed | null): Missed | null {
   if (one === null || other === null) return one ?? other;
   return {

@@ -3,7 +3,9 @@ import type { Published } from '../../scenarios/schema/published-schema.js';
 import { makeRepro, type Repro } from '../repro/repro.js';
 import { reproText } from '../repro/repro-text.js';
 
-/** What a page has beside the events of a run: what the run is about, and the repro by which the page can run it again. */
+/**
+ * The data that the visualizer needs besides a run's events: a description of the run, and a repro for re-running it.
+ */
 export interface PageParts {
   readonly about: {
     readonly summary: string;
@@ -15,7 +17,10 @@ export interface PageParts {
   readonly repro: string;
 }
 
-/** @param chosen the choices that the run did not draw */
+/**
+ * Collects the visualizer's data for a run. The last argument lists the choices that were overridden rather than drawn
+ * at random.
+ */
 export function pageParts(
   run: ScenarioRun,
   settings: Settings,

@@ -6,7 +6,7 @@ import { shrink } from '../shrink/shrink.js';
 import { tryRepro } from '../shrink/try-repro.js';
 import { writtenOut } from '../shrink/explicit-plan.js';
 
-/** A protocol with one of its planted bugs, or as it is. */
+/** A protocol with one of its planted bugs enabled, or with none. */
 export interface Specimen {
   readonly protocol: AnyProtocol;
   readonly bug: string | null;
@@ -15,23 +15,23 @@ export interface Specimen {
 export interface ZooOptions {
   /** The seeds of each campaign. */
   readonly campaigns: readonly (readonly string[])[];
-  /** How many runs it may take to make a failure small; 0 leaves it as it was found. */
+  /** The run budget for shrinking a failure; 0 disables shrinking. */
   readonly shrinkRuns: number;
-  /** Milliseconds. */
+  /** Returns the wall-clock time in milliseconds. */
   now(): number;
   stopped(): boolean;
-  /** Called with the number of seeds so far, all campaigns together. */
+  /** Called with the number of seeds run so far, across all campaigns. */
   progress(seeds: number): void;
   readonly host?: HostServices;
 }
 
-/** What fuzzing makes of a planted bug, or of a protocol without any. */
+/** The result of fuzzing a planted bug, or a protocol without any. */
 export interface ZooFinding {
-  /** Of each campaign, as far as there was time: how many seeds it took until one failed; null if none did. */
+  /** For each campaign that ran: the number of seeds up to the first failure, or null if none failed. */
   readonly campaigns: readonly { readonly seeds: number | null; readonly seconds: number }[];
-  /** Runs that could not be judged. */
+  /** The number of undecided runs. */
   readonly undecided: number;
-  /** The first failure. If no storm has one, it is from the scenario that is laid out for the bug. */
+  /** The first failure. If no storm fails, it comes from the bug's own scenario. */
   readonly failure: ZooFailure | null;
 }
 
@@ -39,27 +39,27 @@ export interface ZooFailure {
   readonly scenario: string;
   readonly seed: string;
   readonly property: string;
-  /** What went wrong, with the names and numbers of the smallest run. */
+  /** The violation message from the minimized run. */
   readonly says: string;
-  /** Faults and operations. */
+  /** The number of faults and operations before shrinking. */
   readonly sizeBefore: number;
-  /** Null if it was not made small. */
+  /** The number of faults and operations after shrinking; null if the failure was not minimized. */
   readonly sizeAfter: number | null;
-  /** Does the smallest run fail without the bug, too? Then the protocol itself is wrong. */
+  /** True if the minimized run also fails without the bug, which means that the protocol itself is wrong. */
   readonly withoutBug: boolean;
 }
 
-/** The scenarios of a protocol that are made for fuzzing. */
+/** Returns the protocol's storms: the scenarios designed for fuzzing. */
 export function stormsOf(protocol: AnyProtocol): readonly Scenario[] {
   return catalogue
     .filter((entry) => entry.kind === 'scenario' && entry.protocol === protocol && /\/stormy(-|$)/.test(entry.name))
     .map(({ name }) => scenarioNamed(name) as Scenario);
 }
 
-/** Some protocols show a bug in few seeds of the scenario that is laid out for it. */
+/** The number of seeds to try in a bug's own scenario. Some bugs appear with only a few seeds even there. */
 const LAID_OUT_SEEDS = 20;
 
-/** Runs each seed in all storms of the protocol until one fails, campaign by campaign, and makes the first failure small. */
+/** Runs each campaign's seeds in every storm of the protocol until one fails, then shrinks the first failure. */
 export async function examine(specimen: Specimen, options: ZooOptions): Promise<ZooFinding> {
   const storms = stormsOf(specimen.protocol);
   const campaigns: ZooFinding['campaigns'][number][] = [];
@@ -79,7 +79,7 @@ export async function examine(specimen: Specimen, options: ZooOptions): Promise<
       found = i + 1;
       break;
     }
-    // One that was cut short says nothing of how many seeds it takes.
+    // Discard an interrupted campaign, because it does not show how many seeds are needed.
     if (found === null && options.stopped()) break;
     campaigns.push({ seeds: found, seconds: (options.now() - begun) / 1_000 });
   }
@@ -140,7 +140,7 @@ async function described({ scenario, outcome }: Found, options: ZooOptions): Pro
     property: property!,
     says: runRepro(scenario, small?.repro ?? found, host).violations[0]?.message ?? message ?? '',
     sizeBefore: faults.length + script.length,
-    // What was left when it was stopped is not the smallest.
+    // If shrinking was interrupted, the result is not minimal.
     sizeAfter: small === null || options.stopped() ? null : small.faults + small.operations,
     withoutBug: bug !== undefined && tryRepro(scenario, without, host).cause !== null,
   };

@@ -5,7 +5,7 @@ import { deadParts, isFunction, isMember, isNode, isType, leaves, methodOf, type
 type Method = {
   [K in keyof Switches]: Switches[K] extends (id: number, ...rest: never[]) => unknown ? K : never;
 }[keyof Switches];
-/** Puts a node in place of one whose parts have been altered already. */
+/** Wraps a node in a mutant switch, after its children have been instrumented. */
 type Wrap = (node: SyntaxNode) => SyntaxNode;
 
 const COMPARISONS: Readonly<Record<string, readonly [altered: string, method: Method]>> = {
@@ -17,11 +17,11 @@ const COMPARISONS: Readonly<Record<string, readonly [altered: string, method: Me
   '!==': ['===', 'other'],
 };
 const SENDS = new Set(['send', 'broadcast', 'reply', 'fail', 'redirect', 'setTimer', 'cancelTimer']);
-/** Of lists, sets and maps. */
+/** Methods that modify arrays, sets and maps. */
 const WRITES = new Set(
   ['push', 'pop', 'shift', 'unshift', 'splice', 'sort', 'reverse', 'fill'].concat(['set', 'add', 'delete', 'clear']),
 );
-/** Calls that only tell people something. */
+/** Calls that are never mutated: marks, planted bug checks and halts. */
 const TELLING = new Set(['mark', 'bug', 'halt']);
 const NO_PARTS = new Set([
   'loc',
@@ -35,9 +35,9 @@ const NO_PARTS = new Set([
 ]);
 
 /**
- * Puts every alteration of a file into its syntax tree, each behind its switch.
+ * Instruments a file's syntax tree with all of its mutants, each behind a switch.
  *
- * @param add takes a mutant, and returns its number
+ * @param add registers a mutant and returns its id
  */
 export function alter(tree: SyntaxNode, source: string, file: string, add: (mutant: Mutant) => number): void {
   new Alterations(source, file, add).visit(tree);
@@ -59,7 +59,7 @@ class Alterations {
     if (isType(node) || isForPeople(node)) return node;
     const enters = isFunction(node);
     if (enters) this.functions.unshift(node.start!);
-    // Looked at as it was written, before its parts are altered.
+    // Find this node's mutants before its children are instrumented.
     const wraps = this.alterationsOf(node);
     const dead = deadParts(node);
     const fields = node as unknown as Record<string, unknown>;
@@ -102,7 +102,7 @@ class Alterations {
     const around = (method: Method, id: number): void => {
       wraps.push((one) => ({ ...one, test: call(method, id, one.test!) }));
     };
-    // The opposite of an equality is a mutant already.
+    // An equality test already has a `compare` mutant that negates it.
     if (!/^[!=]==$/.test(test.operator ?? '')) around('not', this.mutant('negate', test, this.oppositeOf(test)));
     if (node.type === 'IfStatement' && !node.alternate && leaves(node.consequent))
       around('skip', this.mutant('skip', test, 'false'));
@@ -116,7 +116,7 @@ class Alterations {
     return [(one) => call(method!, id, one.left!, one.right!)];
   }
 
-  /** `x + 1` and `x - 1`. */
+  /** Mutates `x + 1` and `x - 1` to `x`. */
   private neighbour({ operator, left, right, ...node }: SyntaxNode): readonly Wrap[] {
     if (right!.type !== 'NumericLiteral' || right!.value !== 1 || !/^[+-]$/.test(operator!)) return [];
     const id = this.mutant('index', node, this.text(left!));
@@ -143,7 +143,9 @@ class Alterations {
     return [(one) => ({ ...one, property: call('index', id, one.property!) })];
   }
 
-  /** A statement, or the value of a handler, which has none: it is there for its effect. */
+  /**
+   * Removes an expression that is evaluated only for its side effect: a statement, or a handler's unused return value.
+   */
   private effect(node: SyntaxNode, field: 'expression' | 'argument' | 'body'): readonly Wrap[] {
     const expression = node[field] as SyntaxNode | null;
     const kind = expression === null ? undefined : effectOf(expression);
@@ -164,7 +166,7 @@ class Alterations {
     return isNegation ? this.text(test.argument!) : `!(${this.text(test)})`;
   }
 
-  /** With the parentheses around its operands, which the tree does not have. */
+  /** Returns the source text with another operator. Slicing the source keeps the parentheses, which the tree omits. */
   private withOperator(node: SyntaxNode, altered: string): string {
     const [from, to] = [node.left!.end!, node.right!.start!];
     const between = this.source.slice(from, to).replace(node.operator!, altered);
@@ -182,7 +184,7 @@ function onOneLine(code: string): string {
 
 function isForPeople(node: SyntaxNode): boolean {
   if (node.type === 'ThrowStatement' || node.type === 'TemplateLiteral') return true;
-  // A condition under which there is only a mark changes nothing else.
+  // An `if` that contains only marks cannot change the protocol's behaviour.
   if (node.type === 'IfStatement') return !node.alternate && onlyTells(node.consequent!);
   if (node.type === 'NewExpression') return /Error$/.test(node.callee?.name ?? '');
   return TELLING.has(methodOf(node) ?? '');

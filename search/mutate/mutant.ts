@@ -1,41 +1,41 @@
-/** What may be altered, by the names that `--kinds` takes. */
+/** The kinds of mutation, by the names that `--kinds` accepts. */
 export const KINDS = {
-  negate: 'a condition means the opposite',
-  skip: 'a guard that returns early is left out',
-  compare: '< and <=, > and >=, === and !== take the place of one another',
-  logic: '&& and || take the place of one another',
-  index: '+ 1 or - 1 is left out, or an index is one more',
-  write: 'a change of the state is left out',
-  send: 'a message, an answer to a client, or a timer is left out',
-  sync: 'a sync of the disk is left out',
+  negate: 'negate a condition',
+  skip: 'remove a guard that returns early',
+  compare: 'swap < and <=, > and >=, or === and !==',
+  logic: 'swap && and ||',
+  index: 'remove + 1 or - 1, or add 1 to an index',
+  write: 'remove a state update',
+  send: 'remove a message, a client reply or a timer',
+  sync: 'remove a disk sync',
 } as const;
 
 export type Kind = keyof typeof KINDS;
 
-/** One alteration of the code, as its author sees it. */
+/** One mutation, described in terms of the original source code. */
 export interface Mutant {
-  /** Relative to where the command runs. */
+  /** The path, relative to the working directory. */
   readonly file: string;
-  /** From 1. */
+  /** Lines and columns start at 1. */
   readonly line: number;
   readonly column: number;
   readonly kind: Kind;
-  /** The line as it stands in the file. */
+  /** The original source line. */
   readonly source: string;
-  /** The piece of code that is altered, on one line. */
+  /** The original code, on one line. */
   readonly from: string;
-  /** What takes its place; empty where it is left out. */
+  /** The replacement code; empty if the code is removed. */
   readonly to: string;
-  /** The functions around it, the innermost first, each by the place where it begins. */
+  /** The source offsets of the enclosing functions, innermost first. */
   readonly functions: readonly number[];
 }
 
-/** What is to be tried. */
+/** The mutants to test and the scenarios to test them with. */
 export interface MutantList {
   readonly scenarios: readonly {
-    /** Its file, or its name in the catalogue. */
+    /** The scenario's file path or catalogue name. */
     readonly name: string;
-    /** Does each seed draw faults of its own? Otherwise one seed is much like another. */
+    /** True if each seed draws its own faults. Otherwise, more seeds add little coverage. */
     readonly hasSwarm: boolean;
   }[];
   readonly mutants: readonly Mutant[];

@@ -1,43 +1,47 @@
 import type { AnyProtocol } from '../../engine/index.js';
 
-/** The name under which altered code finds its switches. */
+/** The variable through which instrumented code reaches its switches. */
 export const SWITCHES = 'splitbrainSwitches';
 
 export const NONE = -1;
 
-/** What is known of a mutant after a run without any. */
+/** Coverage flags for a mutant, collected in a run with all mutants disabled. */
 export const SEEN = {
-  /** A handler executed its code. */
+  /** A handler executed the mutant's code. */
   byHandler: 1,
-  /** Other code did: an invariant, a role, or the module itself. */
+  /** Code outside a handler executed it: an invariant, a role function or the module's top level. */
   elsewhere: 2,
-  /** In a handler, the altered code would have given another value. */
+  /** In a handler, the mutated code would have produced a different value. */
   differs: 4,
 } as const;
 
 const ELSEWHERE_DIFFERS = 8;
 
 /**
- * All mutants are in the code at once, each behind a switch, and one or none of them is on. So code is loaded, and made fast by the
- * machine, once for all of them. Each operand is evaluated once, as in the code itself.
+ * Selects the active mutant. The instrumented code contains all mutants, each behind a switch, and at most one is
+ * enabled. The code is therefore loaded and JIT-compiled only once. Each operand is evaluated once, as in the original.
  *
- * A mutant is on only while a handler runs. Invariants that share a function with the handlers, such as the one that tells a majority,
- * judge by the function as it was written.
+ * A mutant is enabled only while a handler runs. An invariant that shares a function with the handlers, such as a
+ * majority test, therefore uses the original version.
  */
 export class Switches {
-  /** By mutant: the bits of `SEEN`. */
+  /** The `SEEN` flags of each mutant. */
   seen: Uint8Array = new Uint8Array(0);
-  /** The left side of the `&&` or `||` that was evaluated last. */
+  /** The left operand of the most recently evaluated `&&` or `||`. */
   left: unknown;
   private chosen = NONE;
   private active = NONE;
   private executed: number = SEEN.elsewhere;
   private differs = ELSEWHERE_DIFFERS;
-  /** How often code came by a switch. */
+  /** The number of switch evaluations so far. */
   steps = 0;
   private stepsMax = Infinity;
 
-  /** Before a run. @param stepsMax how often handlers may come by a switch; a loop without end comes by more often */
+  /**
+   * Selects the mutant for the next run.
+   *
+   * @param stepsMax the limit on switch evaluations, used to detect infinite loops in handlers
+   */
   choose(mutant: number, mutants: number, stepsMax: number): void {
     this.seen = new Uint8Array(mutants);
     this.chosen = mutant;
@@ -58,7 +62,7 @@ export class Switches {
     this.differs = SEEN.elsewhere | ELSEWHERE_DIFFERS;
   }
 
-  /** Is a statement left out? */
+  /** True if the statement should be skipped. */
   on(id: number): boolean {
     this.note(id);
     return this.active === id;
@@ -69,7 +73,7 @@ export class Switches {
     return this.active === id ? !value : Boolean(value);
   }
 
-  /** A guard that is left out matters only where it holds. */
+  /** Removing a guard only makes a difference when its condition is true. */
   skip(id: number, value: unknown): boolean {
     if (!value) {
       this.seen[id]! |= this.executed;
@@ -79,14 +83,14 @@ export class Switches {
     return this.active !== id;
   }
 
-  /** The condition under which the right side of `&&` is evaluated; otherwise the value is `left`. */
+  /** True if the right operand of `&&` should be evaluated. Otherwise the result is `left`. */
   and(id: number, value: unknown): boolean {
     this.left = value;
     this.note(id);
     return this.active === id ? !value : Boolean(value);
   }
 
-  /** The condition under which the value of `||` is `left`; otherwise the right side is evaluated. */
+  /** True if the result of `||` is `left`. Otherwise the right operand is evaluated. */
   or(id: number, value: unknown): boolean {
     return this.and(id, value);
   }
@@ -127,7 +131,7 @@ export class Switches {
     return this.active === id ? a : a - 1;
   }
 
-  /** Only numbers are indices: a node's name is none. */
+  /** Only numeric keys are mutated; a key such as a node name is left unchanged. */
   index(id: number, key: unknown): unknown {
     if (typeof key !== 'number') {
       this.seen[id]! |= SEEN.elsewhere;
@@ -148,13 +152,13 @@ export class Switches {
 
   private note(id: number): void {
     this.seen[id]! |= this.differs;
-    if (++this.steps > this.stepsMax && this.executed === SEEN.byHandler) throw new Error('a loop without end');
+    if (++this.steps > this.stepsMax && this.executed === SEEN.byHandler) throw new Error('infinite loop');
   }
 }
 
 type Handler = (...given: unknown[]) => unknown;
 
-/** A protocol whose handlers turn the switches on as they begin, and off as they end. */
+/** Wraps a protocol's handlers so that the selected mutant is enabled only while they run. */
 export function switched<P extends AnyProtocol>(protocol: P, switches: Switches): P {
   const around =
     (handler: Handler): Handler =>

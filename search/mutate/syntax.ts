@@ -1,4 +1,4 @@
-/** A node of the syntax tree that Babel's parser makes, with the fields that are looked at here. */
+/** A node of Babel's syntax tree, with only the fields used here. */
 export interface SyntaxNode {
   type: string;
   start?: number;
@@ -30,7 +30,7 @@ export function isFunction({ type }: SyntaxNode): boolean {
   return /Function|^(Object|Class|ClassPrivate)Method$/.test(type);
 }
 
-/** Types do nothing. What wraps an expression, such as `x as T`, is no type. */
+/** True for type-only syntax. Wrappers around an expression, such as `x as T`, do not count. */
 export function isType({ type }: SyntaxNode): boolean {
   return type.startsWith('TS') && !/^TS(As|Satisfies|NonNull|TypeAssertion|Instantiation)/.test(type);
 }
@@ -39,21 +39,21 @@ export function isMember(node: SyntaxNode | null | undefined): boolean {
   return node?.type === 'MemberExpression' || node?.type === 'OptionalMemberExpression';
 }
 
-/** `send` for `node.send(…)`; nothing for any other expression. */
+/** Returns `send` for `node.send(…)`, or undefined if the expression is not a method call. */
 export function methodOf(node: SyntaxNode): string | undefined {
   const isCall = node.type === 'CallExpression' || node.type === 'OptionalCallExpression';
   return isCall && isMember(node.callee) && node.callee!.computed !== true ? node.callee!.property!.name : undefined;
 }
 
-/** Does this statement end its function, or its turn of a loop, at its end? */
+/** True if the statement ends with `return`, `throw`, `continue` or `break`. */
 export function leaves(node: SyntaxNode | undefined): boolean {
   if (node?.type === 'BlockStatement') return leaves((node.body as SyntaxNode[]).at(-1));
   return node !== undefined && /^(Return|Throw|Continue|Break)Statement$/.test(node.type);
 }
 
 /**
- * The value of a condition that only asks for planted bugs, which are all off: `node.bug('…')` is false. Undefined for a condition
- * that depends on more.
+ * Evaluates a condition with all planted bugs disabled, so that `node.bug('…')` is false. Returns undefined if the
+ * result depends on anything else.
  */
 export function withoutBugs(node: SyntaxNode): boolean | undefined {
   if (methodOf(node) === 'bug') return false;
@@ -68,7 +68,7 @@ export function withoutBugs(node: SyntaxNode): boolean | undefined {
   return values.includes(undefined) ? undefined : !deciding;
 }
 
-/** The parts that are never executed while planted bugs are off, and the questions for them. */
+/** Returns the planted bug checks in a node, and the branches that never run while those bugs are disabled. */
 export function deadParts(node: SyntaxNode): readonly unknown[] {
   if (node.type === 'IfStatement' || node.type === 'ConditionalExpression') {
     const value = withoutBugs(node.test!);

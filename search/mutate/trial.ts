@@ -3,15 +3,18 @@ import { runSwarm } from '../fuzz/fuzz-seed.js';
 import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 
-/** One seed of one scenario. A mutant that needs many times as much as the protocol itself is ended, and counts as one that never ends. */
+/**
+ * One seed of one scenario. The limits are many times what the original protocol needs; a mutant that exceeds them
+ * counts as non-terminating.
+ */
 export interface Trial {
-  /** Its number in the list of scenarios. */
+  /** An index into the list of scenarios. */
   readonly scenario: number;
   readonly seed: string;
   readonly eventsMax: number;
-  /** How often handlers may come by a switch. */
+  /** The limit on switch evaluations. */
   readonly stepsMax: number;
-  /** At both speeds, which must give the same? */
+  /** Whether to run in both execution modes and compare the digests. */
   readonly both: boolean;
 }
 
@@ -19,11 +22,11 @@ export interface TrialOutcome {
   readonly verdict: ScenarioRun['verdict'];
   readonly property: string | null;
   readonly message: string | null;
-  /** Null where the run did not come to its end. */
+  /** Null if the run did not finish. */
   readonly digest: string | null;
   readonly events: number;
   readonly steps: number;
-  /** By mutant, where that is asked for: the bits of `SEEN`. */
+  /** The `SEEN` flags of each mutant, if requested. */
   readonly seen: Uint8Array | null;
 }
 
@@ -41,8 +44,8 @@ export function attempt(
     return { verdict: 'violation', property, message, digest, events };
   };
   if (violation !== undefined) return found(violation.property, violation.message);
-  if (ending !== 'finished') return found('termination', `not over after ${eventsMax} events`);
+  if (ending !== 'finished') return found('termination', `the run did not finish within ${eventsMax} events`);
   if (both && runSwarm(within, seed, swarm, { host }, 'recorded', false).result.digest !== digest)
-    return found('determinism', 'the two speeds end with different digests');
+    return found('determinism', 'the direct and recorded execution modes produce different digests');
   return { verdict: run.verdict, property: null, message: run.undecided, digest, events };
 }

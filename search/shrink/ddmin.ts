@@ -1,13 +1,15 @@
-/** Tells the first of these that still fails for the same cause, -1 for none. */
+/** Returns the index of the first candidate that still fails with the same cause, or -1 if there is none. */
 export type FirstThatFails<T> = (candidates: readonly T[]) => Promise<number>;
 
 /**
- * Delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002): leaves out ever smaller parts of a
- * list for as long as the rest still fails. At the end no single item can be left out.
+ * Delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002). Removes smaller
+ * and smaller chunks of a list as long as the remainder still fails. The result is 1-minimal: no single item can be
+ * removed.
  *
- * Unlike the original it goes on behind a part that could be left out, and does not begin again: a few hundred runs fewer for long lists.
+ * Unlike the original algorithm, it continues after a removed chunk instead of starting over, which saves a few hundred
+ * runs on long lists.
  *
- * @param finest the smallest parts that are tried
+ * @param finest the smallest chunk size to try
  */
 export async function withoutNeedless<T>(
   items: readonly T[],

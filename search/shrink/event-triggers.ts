@@ -3,11 +3,11 @@ import type { Fault, TraceLog } from '../../engine/index.js';
 const EVENTS = { deliver: 'delivered', send: 'sent', mark: 'mark' } as const;
 
 /**
- * The faults of a run as they struck, but those upon events as they were asked for: a crash in the middle of a write hits the same moment
- * again, also if fewer operations have made everything else happen sooner.
+ * Returns the injected faults, but keeps event-triggered faults in their original form. A crash in the middle of a
+ * write then still hits that write after removing operations has shifted all times.
  *
- * @param struck each fault that struck, in the order of time
- * @returns null where none struck upon an event
+ * @param struck the injected faults, in time order
+ * @returns null if no fault was triggered by an event
  */
 export function uponEvents(asked: readonly Fault[], struck: readonly Fault[], trace: TraceLog): Fault[] | null {
   const causes = causesOfFaults(trace);
@@ -15,7 +15,10 @@ export function uponEvents(asked: readonly Fault[], struck: readonly Fault[], tr
   return [...struck.filter((_, i) => causes[i] === 0), ...asked.filter(({ when }) => when !== undefined)];
 }
 
-/** The faults as they struck. A fault at a time comes before all else at that instant, so one that came after an event is a microsecond later. */
+/**
+ * Returns the injected faults, with event-triggered ones delayed by one microsecond. A timed fault runs before
+ * everything else at its instant, so without the delay it would precede the event that triggered it.
+ */
 export function afterEvents(struck: readonly Fault[], trace: TraceLog): Fault[] {
   const causes = causesOfFaults(trace);
   const isLater = (i: number): boolean => causes.length !== struck.length || causes[i] !== 0;
@@ -23,10 +26,11 @@ export function afterEvents(struck: readonly Fault[], trace: TraceLog): Fault[] 
 }
 
 /**
- * Faults that strike in the middle of something, and do so when that happens first. Say a node was paused between a read and
- * a write, its fifth: upon its first read, a pause does the same, and the other four were there only to pass the time.
+ * Converts timed faults into faults triggered by the first occurrence of the preceding event. Suppose a node was paused
+ * between its fifth read and the following write. Pausing it after its first read has the same effect, and makes the
+ * other four reads unnecessary.
  *
- * @param struck as they struck, each at its time
+ * @param struck the injected faults, each with its time
  */
 export function uponFirstEvents(struck: readonly Fault[], trace: TraceLog): Fault[] {
   const happened = Object.entries(EVENTS).map(([kind, trigger]) => ({
@@ -45,7 +49,7 @@ export function uponFirstEvents(struck: readonly Fault[], trace: TraceLog): Faul
   });
 }
 
-/** Of each fault that began, the event that it followed; 0 where it came at its time. */
+/** Returns the id of the event that triggered each injected fault, or 0 for a timed fault. */
 function causesOfFaults(trace: TraceLog): number[] {
   return [...trace.events(['fault'])].filter(({ name }) => name === 'begin').map(({ cause }) => cause);
 }

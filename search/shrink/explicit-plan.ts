@@ -7,32 +7,40 @@ import { runRepro } from '../repro/run-repro.js';
 import { livelyStreams, noting, type TimedChoices } from './timed-choices.js';
 import { afterEvents, uponEvents, uponFirstEvents } from './event-triggers.js';
 
-/** Options that a smaller run may lower. Other numbers stay, as some make a protocol safe: the sizes of quorums, or the most that clocks drift. */
+/**
+ * Matches the options that the shrinker may lower. Other numeric options are kept, because some are needed for safety,
+ * such as quorum sizes or the bound on clock drift.
+ */
 const COUNT = /(After|Every|PerAppendMax|RoundsMax)$/;
 
-/** A run with nothing left to chance but what the network, the disks and the protocol drew. */
+/** A run converted to an explicit plan. The only randomness left is in the network, the disks and the protocol. */
 export interface WrittenOut {
   readonly plan: RunPlan;
-  /** As it was asked for: clients draw their operations, and faults draw their nodes or wait for an event. */
+  /**
+   * The plan as originally specified: clients draw their operations, and faults draw their targets or wait for events.
+   */
   readonly drawn: RunPlan;
-  /** The choices that were made. */
+  /** The random choices that the run made, with their times. */
   readonly choices: TimedChoices;
-  /** The protocol's options that count entries or rounds, with their values. */
+  /** The protocol options that count entries or rounds, with their values. */
   readonly counts: Readonly<Record<string, number>>;
-  /** The faults as they struck, those upon events a moment later. */
+  /** The injected faults, with event-triggered ones delayed by one microsecond. */
   readonly afterEvents: readonly Fault[];
-  /** The faults as they struck, those upon events as they were asked for; null where there are none of them. */
+  /** The injected faults, with event-triggered ones in their original form; null if none was triggered by an event. */
   readonly uponEvents: readonly Fault[] | null;
-  /** Faults that strike upon the first event of a kind, in place of one that struck soon after such an event. */
+  /**
+   * Alternatives to the timed faults, each triggered by the first event of the kind that preceded the original fault.
+   */
   readonly uponFirstEvents: readonly Fault[];
-  /** Nodes that the scenario's own properties name, or that have a role of their own: others cannot take their place. */
+  /** Nodes that are not interchangeable, because the scenario's properties name them or they have a unique role. */
   readonly special: readonly string[];
 }
 
 /**
- * Runs a repro, and writes down what happened: each operation and each fault with its time, and the nodes that were meant.
+ * Runs a repro and converts it to an explicit plan, which lists every operation and fault with its time and nodes.
  *
- * If too little was answered, clients go on to draw their operations: a script that ends would leave no client waiting for an answer.
+ * For a progress violation, clients keep drawing random operations. A finite script would leave no client waiting for a
+ * response.
  */
 export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'> = {}): WrittenOut {
   const choices = {};
@@ -59,7 +67,10 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
   };
 }
 
-/** A cache and a store have their roles by their places: without the store, the next node would be one. */
+/**
+ * Returns the nodes that start in a unique role. Roles such as cache and store are assigned by position, so removing
+ * the store would turn the next node into one.
+ */
 function nodesWithOwnRole(scenario: Scenario, { seed }: Repro): string[] {
   if (typeof scenario.nodes === 'number') return [];
   const { result } = runScenario({ ...scenario, until: 1 }, { seed, trace: 'states', speed: 'recorded' });
@@ -96,8 +107,8 @@ function scriptOf(scenario: Scenario, added: Repro): ScriptedOperation[] {
 }
 
 /**
- * The operations with all nodes that they asked. A client that draws the node asks another one when no answer comes; an operation of a script
- * goes on to ask the one that it names.
+ * Returns the operations, each with all the nodes that it was sent to. A client with random targets retries on another
+ * node after a timeout, whereas a scripted operation only uses the targets that it lists.
  */
 function whereAsked({ operations, trace }: ScenarioRun['result']): ScriptedOperation[] {
   const asked = new Map<string, string[]>();

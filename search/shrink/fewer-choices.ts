@@ -5,18 +5,24 @@ import { dullBut, livelyChoices, type Candidate, type LivelyChoice, type TimedCh
 type Order = (a: LivelyChoice, b: LivelyChoice) => number;
 
 const labelOf = ({ stream }: LivelyChoice): string => stream.split(' ', 1)[0]!;
-/** The few choices that lost a message stand together, and so do the hundreds that did not. */
+/**
+ * Sorts by label and value, so that the few choices that dropped a message are grouped apart from the hundreds that did
+ * not.
+ */
 const byValue: Order = (a, b) => (labelOf(a) === labelOf(b) ? a.value - b.value : labelOf(a) < labelOf(b) ? -1 : 1);
 const byTime: Order = (a, b) => a.time - b.time;
 
-/** Hundreds of choices are left out in so many parts, in orders that put those together which are likely to be needless. */
+/**
+ * Coarse passes for runs with hundreds of choices. Each gives a sort order that groups choices likely to be
+ * unnecessary, and a number of chunks.
+ */
 const ROUGHLY: readonly (readonly [order: Order, parts: number])[] = [
   [byValue, 32],
   [byTime, 16],
   [byValue, 32],
 ];
 
-/** Chance takes the dullest way everywhere, but for the choices that the failure needs. */
+/** Resets every random choice to its default, except those that the failure needs. */
 export async function fewerChoices(search: Search): Promise<void> {
   const before = search.now();
   for (const [order, parts] of ROUGHLY) {
@@ -41,10 +47,10 @@ async function leaveOut(
   await search.checkingLast(() => withoutNeedless(lively, (lists) => search.take(candidates(lists)), finest));
 }
 
-/** In rising order. */
+/** Round values, in ascending order. */
 const PLAIN: readonly number[] = [0, 0.001, 0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 0.999];
 
-/** Gives each named choice a value that is less exact, in one pass. */
+/** Tries to replace each overridden choice with a rounder value, in a single pass. */
 export async function plainerChoices(search: Search): Promise<void> {
   let left = Object.keys(search.best.overrides ?? {});
   while (left.length > 0 && left.length <= NAMED_MAX) {
@@ -59,7 +65,7 @@ export async function plainerChoices(search: Search): Promise<void> {
   }
 }
 
-/** The lowest value, the middle, and the plain ones next to this. */
+/** Returns the replacements to try: 0, 0.5, and the round values on either side of `value`. */
 function plainerValues(value: number | 'dull' | undefined): number[] {
   if (typeof value !== 'number' || PLAIN.includes(value)) return [];
   const near = [PLAIN.findLast((plain) => plain < value)!, PLAIN.find((plain) => plain > value) ?? 0];

@@ -2,17 +2,17 @@ import type { Micros, ScriptedOperation } from '../../engine/index.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { RunPlan } from '../../scenarios/index.js';
 
-/** Fewer operations than this keep no node busy for long. */
+/** Scripts shorter than this are not worth replacing with a pause. */
 const MANY = 5;
-/** When a node is paused, and when it goes on: parts of the time until the failure. */
+/** Start and end times to try for the pause, as fractions of the time to failure. */
 const FROM: readonly number[] = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5];
 const TO: readonly number[] = [1, 1.05, 1.1];
 
 /**
- * Twenty operations may be there only to keep a node busy until something else has happened. One operation and a pause do the same: the
- * node stands still in the middle of it.
+ * Replaces a long workload with a pause. Twenty operations may be needed only to keep a node busy until something else
+ * happens. One operation, with the node paused in the middle of it, has the same effect.
  *
- * @param at when the long run failed
+ * @param at the time at which the current run fails
  */
 export function idleInsteadOfBusy(at: Micros): (plan: RunPlan) => readonly RunPlan[] {
   return (plan) => {

@@ -4,19 +4,25 @@ import type { RunPlan } from '../../scenarios/index.js';
 import type { Search } from './search.js';
 import type { TimedChoices, TimedStream } from './timed-choices.js';
 
-/** A stretch of time that is cut out of a run: all that comes after it comes so much sooner. */
+/** A period removed from a run. Everything after it moves earlier by `length`. */
 interface Cut {
   readonly from: Micros;
   readonly length: Micros;
 }
 
-/** The usual intervals of heartbeats divide it, so that each comes at the same place among the faults as before. */
+/**
+ * Cuts are multiples of this. Common heartbeat intervals divide it, so heartbeats keep their timing relative to the
+ * faults.
+ */
 const BEAT: Micros = 300 * US_PER_MS;
-/** So long a system is left alone after something has happened, to take it in. */
+/** How long to let the system settle after a fault or operation before a cut starts. */
 const SETTLING: readonly Micros[] = [BEAT, 2 * BEAT, 4 * BEAT];
 const TRIED_MAX = 8;
 
-/** Cuts the seconds in which nothing happens out of a run whose choices are named. A run costs what it lasts, to make and to read. */
+/**
+ * Removes idle periods from a run whose choices are all explicit. A shorter run is faster to simulate and easier to
+ * read.
+ */
 export async function withoutIdleTimes(search: Search): Promise<void> {
   for (let { plan, others } = search.best; plan !== undefined && others === 'dull'; { plan, others } = search.best) {
     const [longer, cuts] = [plan, idleTimes(plan).slice(0, TRIED_MAX)];
@@ -30,7 +36,7 @@ export async function withoutIdleTimes(search: Search): Promise<void> {
   }
 }
 
-/** The beginning, and each time at which a fault begins or ends or an operation is asked; in rising order. */
+/** Returns 0, the start and end of each timed fault, and the time of each operation, in ascending order. */
 export function timesOf({ script = [], faults = [] }: RunPlan): Micros[] {
   return [
     0,
@@ -39,7 +45,7 @@ export function timesOf({ script = [], faults = [] }: RunPlan): Micros[] {
   ].sort((a, b) => a - b);
 }
 
-/** Stretches between two of these times; the longest first. */
+/** Returns the idle periods that could be cut, longest first. */
 export function idleTimes(plan: RunPlan): Cut[] {
   const times = timesOf(plan);
   const cuts = times.slice(1).flatMap((next, i) =>

@@ -3,7 +3,10 @@ import type { RunPlan } from '../../scenarios/index.js';
 
 type LinkFault = Extract<Fault, { do: 'link' }>;
 
-/** Plans in which one fault does what two did to links, and perhaps more: from n1 and n3 to n2, in place of n1 to n2 and n3 to n2. */
+/**
+ * Returns plans in which two link faults are merged into one that covers both, and possibly more. For example, n1 → n2
+ * and n3 → n2 become {n1, n3} → n2.
+ */
 export function mergedLinks(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((one, i) =>
@@ -18,7 +21,7 @@ export function mergedLinks(plan: RunPlan): RunPlan[] {
   );
 }
 
-/** Plans in which a fault strikes all messages of its links, which says one thing less. */
+/** Returns plans in which one link fault drops its message type filter. */
 export function allTypes(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((fault, i) => {
@@ -28,7 +31,10 @@ export function allTypes(plan: RunPlan): RunPlan[] {
   });
 }
 
-/** Plans in which the network is always as a fault made all of its links for a while. The named choices tell which message it hit. */
+/**
+ * Returns plans in which a temporary fault on all links becomes a permanent network setting. The overridden choices
+ * then determine which messages it affects.
+ */
 export function asWeather(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((fault, i) => {
@@ -57,7 +63,7 @@ function endOf(fault: Fault): number {
   return fault.for === undefined ? Infinity : (fault.at ?? 0) + fault.for;
 }
 
-/** Undefined stands for all. */
+/** Returns the union of two node selections. Undefined means all nodes. */
 function both(one: Whom | undefined, other: Whom | undefined): Whom | undefined {
   if (one === undefined || other === undefined) return undefined;
   const names = [one, other].flatMap((whom) => (Array.isArray(whom) ? (whom as readonly Whom[]) : [whom]));

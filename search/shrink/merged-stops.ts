@@ -1,7 +1,10 @@
 import type { Fault } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 
-/** Plans in which a node that was paused, and crashed later, was down from the first to the end of the second. */
+/**
+ * Returns plans in which two crashes or pauses of the same node are merged into one, from the start of the first to the
+ * end of the second.
+ */
 export function mergedStops(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((one, i) =>

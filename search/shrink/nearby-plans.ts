@@ -8,17 +8,20 @@ import { idleTimes, planWithout } from './idle-times.js';
 import { fewerNodes, withNames } from './node-names.js';
 import type { WrittenOut } from './explicit-plan.js';
 
-/** A change must keep the special nodes; it may use these options and these faults upon events. */
+/**
+ * Constraints on a random change: the nodes that it must keep, and the options and event-triggered faults that it may
+ * use.
+ */
 export type Leeway = Pick<WrittenOut, 'special' | 'counts' | 'uponFirstEvents'>;
 
-/** @param dice of this change alone */
+/** @param dice a random source used only by this change */
 type Change = (plan: RunPlan, dice: Dice, leeway: Leeway) => RunPlan;
 
 const inMs = (...times: number[]): Micros[] => times.map((ms) => ms * US_PER_MS);
-/** A fault or an operation may come up to ten of one of these sooner or later. */
+/** Step sizes for moving a fault or operation. It moves by up to ten steps in either direction. */
 const STEPS = inMs(1, 10, 10, 50);
 const DURATIONS = inMs(5, 100, 300, 600, 1_000);
-/** From an event to the fault that strikes upon it: about as long as a sync takes. */
+/** Delays between a triggering event and its fault, on the order of a disk sync. */
 const DELAYS = inMs(0, 1, 2, 5);
 
 const CHANGES: readonly Change[] = [
@@ -33,7 +36,10 @@ const CHANGES: readonly Change[] = [
   lessIdle,
 ];
 
-/** A plan that differs a little from this one, drawn at random. Half of them lack a fault or an operation, and none has more. */
+/**
+ * Returns a small random variation of the plan. Half of the variations have fewer faults or operations, and none has
+ * more.
+ */
 export function nearbyPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan {
   const dice = new Dice(seed);
   const isSmaller = dice.chance('smaller', 0.5);
@@ -46,9 +52,10 @@ export function nearbyPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan
 }
 
 /**
- * A plan with fewer faults and operations than this one, drawn at random: some of them, many moved to other times and nodes.
+ * Returns a plan with a random subset of the faults and operations, many of them moved to other times and nodes.
  *
- * With five nodes, say, it takes two partitions to make the third node the highest that is left; with three nodes and other luck, one does.
+ * For example, with five nodes it may take two partitions to make n3 the highest remaining node. With three nodes and a
+ * different seed, one is enough.
  */
 export function partOfPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan {
   const dice = new Dice(seed);
@@ -56,7 +63,7 @@ export function partOfPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan
     .map((one, i) => ({ one, place: dice.unit(`place ${i}`) }))
     .sort((a, b) => a.place - b.place)
     .map(({ one }) => one);
-  // The larger of two: most parts that fail lack little.
+  // Take the larger of two draws, because most subsets that still fail are nearly complete.
   const count = Math.max(dice.integer('count', 1, all.length - 1), dice.integer('count again', 1, all.length - 1));
   let part = changed(plan, all, (one, i) => {
     if (i >= count) return null;
@@ -73,7 +80,7 @@ function oneMoved(plan: RunPlan, dice: Dice): RunPlan {
   return changed(plan, [dice.pick('one', happenings(plan))], (one) => moved(one, dice));
 }
 
-/** All from some moment on; sooner more often than later, as a run costs what it lasts. */
+/** Shifts all entries from a random time onwards. It favours earlier times, because shorter runs are faster. */
 function restMoved(plan: RunPlan, dice: Dice): RunPlan {
   const timed = happenings(plan).filter(({ at }) => at !== undefined);
   if (timed.length === 0) return plan;
@@ -96,7 +103,10 @@ function oneElsewhere(plan: RunPlan, dice: Dice, leeway: Leeway): RunPlan {
   return changed(plan, [dice.pick('one', happenings(plan))], (one) => elsewhere(one, plan, dice, leeway));
 }
 
-/** A crash upon an event still hits the middle of a write when all before it has changed. */
+/**
+ * Makes a timed fault event-triggered, so that a crash still hits the middle of a write after earlier events have
+ * changed.
+ */
 function uponEvent(plan: RunPlan, dice: Dice, { uponFirstEvents }: Leeway): RunPlan {
   const whomOf = (fault: Fault): unknown => ('whom' in fault ? fault.whom : null);
   const pairs = (plan.faults ?? []).flatMap((fault) =>
@@ -130,7 +140,7 @@ function moved(one: Happening, dice: Dice): Happening {
   return { ...one, at: Math.max(0, (one.at ?? 0) + dice.integer('steps', -10, 10) * dice.pick('step', STEPS)) };
 }
 
-/** For this one, two nodes change places. */
+/** Swaps two random nodes in one fault or operation. */
 function elsewhere(one: Happening, plan: RunPlan, dice: Dice, { special }: Leeway): Happening {
   const names = nodeNames(plan.nodes).filter((name) => !special.includes(name));
   if (names.length < 2) return one;
@@ -139,7 +149,11 @@ function elsewhere(one: Happening, plan: RunPlan, dice: Dice, { special }: Leewa
   return happenings(swapped)[0] ?? one;
 }
 
-/** @param change of each of `some`, with its place there; null leaves it out */
+/**
+ * Applies `change` to each entry in `some`.
+ *
+ * @param change receives the entry and its index in `some`; returning null removes the entry
+ */
 function changed(
   plan: RunPlan,
   some: readonly Happening[],

@@ -1,4 +1,4 @@
 import type { Outcome } from './outcome.js';
 
-/** What comes of a repro that makes no sense. It stands here because the command needs it, and loads no engine. */
+/** The outcome of an invalid repro. It is in its own file so that the CLI can import it without loading the engine. */
 export const NO_FAILURE: Outcome = { cause: null, at: 0, isMissing: false, peaceFrom: 0, marks: [], events: 0 };

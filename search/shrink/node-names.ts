@@ -2,7 +2,11 @@ import type { Fault, ScriptedOperation, Whom } from '../../engine/index.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { RunPlan } from '../../scenarios/index.js';
 
-/** Plans with one node fewer. @param special nodes that must stay */
+/**
+ * Returns plans with one node removed.
+ *
+ * @param special nodes that must be kept
+ */
 export function fewerNodes(plan: RunPlan, special: readonly string[]): RunPlan[] {
   const names = nodeNames(plan.nodes);
   const others = names.filter((name, i) =>
@@ -12,14 +16,17 @@ export function fewerNodes(plan: RunPlan, special: readonly string[]): RunPlan[]
     const left = names.filter((name) => name !== gone);
     if (typeof plan.nodes !== 'number')
       return { ...withNames(plan, (name) => (name === gone ? null : name)), nodes: left };
-    // Numbers stay without gaps: without n2, the former n3 is n2.
+    // Renumber to avoid gaps: if n2 is removed, n3 becomes n2.
     const renamed = (name: string): string | null =>
       names.includes(name) ? (nodeNames(left.length)[left.indexOf(name)] ?? null) : name;
     return { ...withNames(plan, renamed), nodes: left.length };
   });
 }
 
-/** The plan with other names for nodes. What strikes or asks only those that have none is left out. */
+/**
+ * Renames the nodes in a plan. If `nameOf` returns null, the node is removed, along with any fault or operation that is
+ * left without a target.
+ */
 export function withNames(plan: RunPlan, nameOf: (name: string) => string | null): RunPlan {
   const list = (names: readonly Whom[]): Whom[] => names.flatMap((name) => whom(name) ?? []);
   const whom = (named: Whom): Whom | null => {

@@ -4,22 +4,23 @@ import type { RunPlan } from '../../scenarios/index.js';
 import { happenings, type Happening } from './plan-entries.js';
 
 /**
- * The time between one and the next: enough for an answer, or for a new leader, too. A fault is over before the next one comes, or lasts for as
- * many of the others as before.
+ * Spacings to try. `gap` is long enough for a response (100 ms) or for a new election (1 s). With `isShort`, a fault
+ * ends before the next entry; otherwise it spans as many entries as it did before.
  */
 const WAYS = [
   { gap: 100 * US_PER_MS, isShort: true },
   { gap: US_PER_SECOND, isShort: true },
   { gap: US_PER_SECOND, isShort: false },
 ];
-/** So many are tried in every order: 24 of them. */
+/** Plans with up to this many entries are tried in every order (at most 24). */
 const REORDERED_MAX = 4;
 
 /**
- * Plans in which operations and faults follow one another, each when the one before has had its time. Say a read overtook a write that was asked
- * at the same moment: `write, read` needs no luck, and is read at a glance.
+ * Returns plans in which operations and faults happen one at a time, with a gap between them. Suppose a read overtook a
+ * write that was sent at the same instant. The sequential plan `write, read` does not depend on timing and is easier to
+ * understand.
  *
- * @param plan with the times at which everything happened
+ * @param plan a plan with an explicit time for every entry
  */
 export function oneByOne(plan: RunPlan): RunPlan[] {
   const { script = [], faults = [] } = plan;

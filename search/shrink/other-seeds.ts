@@ -4,14 +4,14 @@ import { NAMED_MAX, namedChoices, type Search } from './search.js';
 
 const SEEDS_OF_STORM = 100;
 const SEEDS_OF_SMALL_PLAN = 64;
-/** Another failure is worth a new beginning if it comes in this part of the time. */
+/** Switch to another seed only if it fails within this fraction of the current time to failure. */
 const SOONER = 0.6;
 
 /**
- * Takes a seed with which the same storm fails sooner. A failure in the first second has a tenth of the faults and operations of one in the
- * tenth, and each run that makes it smaller costs a tenth.
+ * Looks for a seed with which the same storm fails earlier. A failure after one second has a tenth of the faults and
+ * operations of a failure after ten seconds, and each shrinking run costs a tenth as much.
  *
- * @param drawn the plan that was found, with all that it leaves to the seed
+ * @param drawn the original plan, in which the seed still determines operations and fault targets
  */
 export async function takeEarlierFailure(search: Search, drawn: RunPlan): Promise<void> {
   for (let first = 1; first <= SEEDS_OF_STORM;) {
@@ -22,7 +22,7 @@ export async function takeEarlierFailure(search: Search, drawn: RunPlan): Promis
   }
 }
 
-/** Takes a seed in place of hundreds of named choices. It may take a little longer to fail. */
+/** Tries to replace hundreds of overridden choices with a single seed, allowing the run to take longer to fail. */
 export async function takeSeed(search: Search, untilMax: Micros): Promise<void> {
   const { best } = search;
   if (best.others !== 'dull' || best.plan === undefined || namedChoices(best) <= NAMED_MAX) return;

@@ -2,7 +2,7 @@ import type { Fault, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
 
-/** The size of a failure is counted in these. */
+/** A fault or an operation. The size of a failure is its number of entries. */
 export type Happening = Fault | ScriptedOperation;
 
 export function happenings({ faults = [], script = [] }: RunPlan): Happening[] {
@@ -13,7 +13,7 @@ export function happeningsOf({ plan }: Pick<Repro, 'plan'>): number {
   return (plan?.faults?.length ?? 0) + (plan?.script?.length ?? 0);
 }
 
-/** The plan with these faults and operations in place of its own. */
+/** Returns the plan with its faults and operations replaced by these entries. */
 export function withHappenings(plan: RunPlan, all: readonly Happening[]): RunPlan {
   return { ...plan, faults: all.filter((one) => 'do' in one), script: all.filter((one) => 'request' in one) };
 }

@@ -9,7 +9,7 @@ import type { Workers } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
 
 export interface ShrinkOptions {
-  /** How many runs it may take; long ones count as several. */
+  /** The run budget. A long run counts as several runs. */
   readonly runsMax: number;
   progress?(state: ShrinkState): void;
 }
@@ -21,20 +21,22 @@ export interface ShrinkState {
   readonly operations: number;
 }
 
-/** A run with more events counts as several: so the search ends in time, and where it ends depends on no clock. */
+/**
+ * A run with more events than this counts as several runs. This bounds the search time without depending on a clock.
+ */
 const EVENTS_MAX = 1_100;
-/** To set up a run takes as long as so many events. */
+/** The cost of setting up a run, measured in events. */
 const SETTING_UP = 500;
-/** With more choices that matter, a run is no easier to understand than with the ones that its seed draws. */
+/** A repro with more overridden choices than this is no easier to understand than one with just a seed. */
 export const NAMED_MAX = 40;
-/** Of more named choices than this, some are sure to get another number when the plan changes. */
+/** With more overridden choices than this, changing the plan is almost certain to shift some of their indices. */
 const BY_NUMBER_MAX = 20;
 
 const IN_PLAN: ReadonlySet<string> = new Set(['nodes', 'options', 'faults', 'script', 'network', 'disk']);
 
 interface PlacedCandidate {
   readonly candidate: Candidate;
-  /** Among all that were offered. */
+  /** The candidate's index among all those offered, including skipped ones. */
   readonly place: number;
 }
 
@@ -42,29 +44,35 @@ export function namedChoices({ overrides = {} }: Repro): number {
   return Object.keys(overrides).length;
 }
 
-/** The smallest repro so far. Another one takes its place only if it shows the same failure, so that the search can end at any time. */
+/**
+ * Holds the smallest repro found so far. A candidate replaces it only if it shows the same failure, so the search can
+ * stop at any time.
+ */
 export class Search {
-  /** With so many seeds each plan is tried. */
+  /** The number of seeds to try for each plan. */
   rolls = 1;
-  /** Is each plan tried with the choices that the best run made at the same times, and with no seed? */
+  /** If true, each plan is tried with the best run's choices, matched by time, instead of with seeds. */
   keepsTimes = false;
   private written: { readonly of: Repro; readonly out: WrittenOut } | null = null;
-  /** Of those that were taken, the one with the fewest lines. */
+  /** The accepted repro with the fewest entries and overrides. */
   private shortest: Pick<Search, 'best' | 'outcome'> | null = null;
-  /** Where something is missing: did the run that was found pass without its faults? */
+  /** For a liveness violation: whether the original run passes without its faults. */
   private neededFaults: boolean | undefined;
-  /** Which repros are run without their planted bug: the `last` one of a step, or `each` for good. Undefined: each, but for such steps. */
+  /**
+   * Which accepted repros are re-run without the planted bug: only the `last` of the current pass, or `each` from now
+   * on. Undefined means each, except inside `checkingLast`.
+   */
   private checks: 'each' | 'last' | undefined;
   private runs = 1;
-  /** As `runs`, but a long run counts as several. */
+  /** The budget used so far. Like `runs`, but a long run counts as several. */
   private spent = 1;
-  /** The longest that a run of the best may have had. */
+  /** The latest end time of any accepted plan. */
   private until = 0;
-  /** Repros that did not show the failure, without their ends, and how long they ran. */
+  /** Rejected candidates, keyed without their end time, with the end time at which each was tried. */
   private readonly failedToFail = new Map<string, number>();
 
   private constructor(
-    /** As it was found. */
+    /** The original failure. */
     private readonly found: { readonly repro: Repro; readonly outcome: Outcome; readonly isPlanted: boolean },
     public best: Repro,
     public outcome: Outcome,
@@ -72,7 +80,7 @@ export class Search {
     private readonly options: ShrinkOptions,
   ) {}
 
-  /** @returns null where the repro does not fail */
+  /** @returns null if the repro does not fail */
   static async from(repro: Repro, workers: Workers, options: ShrinkOptions): Promise<Search | null> {
     const repros = repro.bug === undefined ? [repro] : [repro, withoutBug(repro)];
     const [outcome, mended] = await Promise.all(repros.map((one) => workers.run(one)));
@@ -88,12 +96,12 @@ export class Search {
     return { repro, runs: this.runs, faults: faults?.length ?? 0, operations: script?.length ?? 0 };
   }
 
-  /** Long runs count as several. */
+  /** The remaining budget, in runs. */
   get runsLeft(): number {
     return this.options.runsMax - this.spent;
   }
 
-  /** To come back to, where the next steps lead to nothing better. */
+  /** Returns a checkpoint for `backTo`, in case the next passes do not help. */
   now(): Pick<Search, 'best' | 'outcome'> {
     return { best: this.best, outcome: this.outcome };
   }
@@ -103,14 +111,18 @@ export class Search {
     this.outcome = outcome;
   }
 
-  /** A search that was stopped halfway may have thousands of named choices. An earlier repro with a seed is then easier to read. */
+  /**
+   * An interrupted search may be left with thousands of overridden choices. In that case, fall back to the shortest
+   * repro accepted earlier.
+   */
   endReadably(): void {
     if (namedChoices(this.best) > NAMED_MAX && this.shortest !== null) this.backTo(this.shortest);
   }
 
   /**
-   * For a step that takes many repros in a row: only its last one is run without the planted bug, which saves a run for each. If that
-   * one fails without the bug, the step is done again, and from then on each repro is checked.
+   * Runs a pass that accepts many repros in a row, and re-runs only the last one without the planted bug. This saves
+   * one run per accepted repro. If the last one also fails without the bug, the pass is repeated, and from then on
+   * every repro is checked.
    */
   async checkingLast(step: () => Promise<unknown>): Promise<void> {
     if (this.found.isPlanted && this.checks === undefined) {
@@ -131,11 +143,11 @@ export class Search {
   }
 
   /**
-   * The first candidate that shows the same failure is the best from now on. Those after it may have run beside it, and do not count: so the
-   * result does not depend on the number of workers.
+   * Accepts the first candidate that shows the same failure as the new best. Later candidates may already have run in
+   * parallel, but are ignored, so the result does not depend on the number of workers.
    *
-   * @param runsMax of this call alone
-   * @returns its place, or -1
+   * @param runsMax the budget for this call
+   * @returns the index of the accepted candidate, or -1
    */
   async take(candidates: Iterable<Candidate>, runsMax = Infinity): Promise<number> {
     const end = Math.min(this.options.runsMax, this.spent + runsMax);
@@ -173,14 +185,20 @@ export class Search {
     return isTaken;
   }
 
-  /** See `peace.ts`. A repro that a person has made dull to its end stays so. */
+  /**
+   * Adds a recovery period to a candidate; see `recovery-period.ts`. If the user's repro has default choices and no
+   * recovery period, none is added.
+   */
   private withPeace(candidate: Candidate): Candidate {
     const { repro, outcome } = this.found;
     if (!outcome.isMissing || (repro.others === 'dull' && peaceOf(repro) === undefined)) return candidate;
     return withPeace(candidate, candidate.others === 'dull' ? latestPeace(this.outcome) : undefined);
   }
 
-  /** If the system was left in peace sooner than before, the candidate runs again, with chance that goes on sooner. */
+  /**
+   * If the candidate's recovery period should have started earlier, re-runs it with random choices resuming at that
+   * time.
+   */
   private async fairly(candidate: Candidate, outcome: Outcome): Promise<readonly [Candidate, Outcome]> {
     if (outcome.cause !== this.found.outcome.cause || isFair(candidate, outcome)) return [candidate, outcome];
     const sooner = withPeace(candidate, latestPeace(outcome));
@@ -198,13 +216,16 @@ export class Search {
     return candidate.like === undefined && endOf(candidate) <= (this.failedToFail.get(this.keyOf(candidate)) ?? -1);
   }
 
-  /** What a run did not show, it does not show in less time either, unless the failure is that something never happens. */
+  /**
+   * A run that did not fail will not fail with an earlier end time either, so the key ignores the end time. This does
+   * not hold for liveness violations.
+   */
   private keyOf(repro: Repro): string {
     const { plan, ...rest } = repro;
     return JSON.stringify(this.found.outcome.isMissing ? repro : [rest, plan && { ...plan, until: 0 }]);
   }
 
-  /** As `take`. Each plan is tried with several ways of chance. */
+  /** Like `take`, but tries each plan with several sources of random choices. */
   async takePlans(plans: readonly RunPlan[]): Promise<number> {
     if (plans.length === 0) return -1;
     const ways = await this.waysOfChance();
@@ -217,40 +238,43 @@ export class Search {
     const named = namedChoices(best);
     if (best.others !== 'dull' && !this.keepsTimes)
       return Array.from({ length: this.rolls }, (_, roll) => ({ ...best, seed: this.seedOf(roll) }));
-    // Without chance, all seeds are alike.
+    // If every choice is the default, the seed makes no difference.
     if (best.others === 'dull' && named === 0) return [best];
     const timed = this.withChoices(await this.choices());
     return best.others === 'dull' && named <= BY_NUMBER_MAX ? [best, timed] : [timed];
   }
 
-  /** The choices of the best run. */
+  /** Returns the choices that the best run made. */
   async choices(): Promise<TimedChoices> {
     return this.outcome.choices ?? (await this.writeOut()).choices;
   }
 
-  /** The best repro, in which chance does what it did at the nearest time. */
+  /** Returns the best repro, with each choice copied from the nearest one in time in `like`. */
   withChoices(like: TimedChoices): Candidate {
     return { ...this.best, others: 'dull', overrides: {}, like };
   }
 
-  /** The best repro with this plan, in which chance does what another seed draws. */
+  /** Returns the best repro with this plan, and with all choices drawn from another seed. */
   withSeed(roll: number, plan: RunPlan): Repro {
     const { others: _, overrides: __, ...rest } = this.withPlan(plan);
     return { ...rest, seed: this.seedOf(roll) };
   }
 
-  /** The best repro with this plan, which holds all that a swarm has added. */
+  /** Returns the best repro with this plan. The plan replaces the swarm's additions, so those fields are dropped. */
   withPlan(plan: RunPlan): Repro {
     const rest = Object.entries(this.best).filter(([field]) => !IN_PLAN.has(field));
     return { ...(Object.fromEntries(rest) as unknown as Repro), plan };
   }
 
-  /** Other seeds than the one that was found; 0 is the present one. */
+  /** Derives an alternative seed from the original one. Roll 0 is the current seed. */
   seedOf(roll: number): string {
     return roll === 0 ? this.best.seed : `${this.found.repro.seed}/${roll}`;
   }
 
-  /** With its choices by their keys. Null where few were named, and now many would be: one choice has been taken for all that follow it. */
+  /**
+   * Converts a candidate's time-matched choices to overrides. Returns null if that turns a few overrides into many,
+   * which happens when one choice is reused for all later choices in its stream.
+   */
   private asRepro(candidate: Candidate, { choices = {} }: Outcome): Repro | null {
     const { like, ...rest } = candidate;
     if (like === undefined) return candidate;
@@ -259,21 +283,21 @@ export class Search {
     return wereFew && namedChoices(repro) > NAMED_MAX ? null : repro;
   }
 
-  /** Would the run pass without the cause? */
+  /** Guards against drifting to a different bug: true if the candidate still fails for the original reason. */
   private async breaksNothingElse(outcome: Outcome, candidate: Repro): Promise<boolean> {
     const { found } = this;
     if (found.isPlanted) return this.checks === 'last' || this.needsItsBug(candidate);
     if (!isWithin(outcome.marks, found.outcome.marks)) return false;
     if (!found.outcome.isMissing || candidate.plan === undefined) return true;
     const needsFaults = await this.passesWithoutFaults(candidate);
-    // The first plan is the found one, written out.
+    // The first candidate is the explicit plan of the original run.
     this.neededFaults ??= needsFaults;
     return needsFaults || !this.neededFaults;
   }
 
   /**
-   * Much never happens for other reasons in a smaller system. Say no leader was elected after a crash: with one node alone, which waits for the
-   * votes of others, none is elected even without the crash.
+   * A smaller system can lose liveness for unrelated reasons. Suppose no leader was elected after a crash. A single
+   * remaining node that waits for other nodes' votes never becomes leader either, even without the crash.
    */
   private async passesWithoutFaults(candidate: Repro): Promise<boolean> {
     if ((candidate.plan!.faults ?? []).length === 0) return false;
@@ -283,8 +307,9 @@ export class Search {
   }
 
   /**
-   * A planted bug can be left out: then the run must not fail, in all the time that any run before it had. Only progress may be missing, where
-   * that was not the failure: few operations are left that could make it.
+   * True if the candidate passes with the planted bug disabled, when run for as long as any earlier plan. A liveness
+   * violation is tolerated if the original failure was a safety violation, because too few operations may be left to
+   * make progress.
    */
   private async needsItsBug(candidate: Repro): Promise<boolean> {
     const { plan } = candidate;
@@ -296,9 +321,10 @@ export class Search {
 }
 
 /**
- * Bugs that nobody has planted stay: so a small run must do nothing that the found one did not do. Say a backup was silent for 0.1 s, and
- * its late answer was taken for a new one. If it is silent for ever, the primary goes on without it, which may be unsafe in any case; but
- * then the primary has made a mark that it never made before.
+ * True if the candidate reached only marks that the original run reached. A real bug cannot be disabled like a planted
+ * one, so this is the guard against drifting to another failure. Suppose a backup was silent for 0.1 s and its late
+ * reply was mistaken for a new one. If the backup stays silent forever, the primary continues without it, which may be
+ * unsafe for a different reason. But the primary then reaches a mark that it did not reach before.
  */
 function isWithin(marks: readonly string[], found: readonly string[]): boolean {
   return marks.every((mark) => found.includes(mark));

@@ -18,25 +18,28 @@ import type { WrittenOut } from './explicit-plan.js';
 import { NAMED_MAX, namedChoices, Search, type ShrinkOptions, type ShrinkState } from './search.js';
 
 const ROUNDS_MAX = 4;
-/** So many operations and faults a reader takes in at once. */
+/** A plan with at most this many faults and operations is easy to read. */
 const FEW = 12;
-/** The first look at a long list. */
+/** The number of chunks in the first, coarse ddmin pass. */
 const COARSE = 8;
 const ENDS: ReadonlySet<Fault['do']> = new Set(['heal', 'restart', 'resume', 'start']);
 const SMALL: readonly number[] = [1, 2, 5, 10];
-/** A plan without one operation draws other latencies than before, and may need another seed to fail. */
+/**
+ * The number of seeds to try per plan. Removing an operation changes later latencies, so the plan may only fail with
+ * another seed.
+ */
 const ROLLS = 4;
-/** If as many as this are left, the failure takes luck: then each plan has more seeds to fail with. */
+/** If at least this many entries remain, the failure depends on timing, and each plan is tried with more seeds. */
 const STUBBORN = 8;
 const ROLLS_OF_STUBBORN = 16;
-/** So many may be there only because a protocol does something after every so many operations, or to pass the time. */
+/** If at least this many entries remain, some may be needed only to reach a protocol threshold or to pass time. */
 const SEVERAL = 4;
 
 /**
- * Makes a failure small: the same cause with fewer and plainer operations, faults, nodes and choices. Every repro that it has taken on the
- * way has failed, so that it can be stopped at any time.
+ * Shrinks a failure: searches for a repro with the same cause but fewer and simpler operations, faults, nodes and
+ * choices. Every intermediate result also fails, so the search can be stopped at any time.
  *
- * @returns null where the repro does not fail
+ * @returns the smallest repro found, or null if the given repro does not fail
  */
 export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOptions): Promise<ShrinkState | null> {
   const workers = new Workers(host);
@@ -50,9 +53,10 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
 }
 
 /**
- * Gives every fault and operation, drawn or triggered, the time and the nodes that it had, as far as the run still fails then.
+ * Switches to an explicit plan, giving each random or triggered fault and operation the time and nodes that it had.
+ * Falls back to less explicit plans if the run no longer fails.
  *
- * @returns null where the search has ended before it had a plan
+ * @returns null if the search ended before it accepted a plan
  */
 async function takeWrittenOut(search: Search): Promise<WrittenOut | null> {
   const { plan, drawn } = await search.writeOut();
@@ -66,13 +70,13 @@ async function takeWrittenOut(search: Search): Promise<WrittenOut | null> {
 }
 
 class Shrinker {
-  /** Where something is missing: so long the system had for it in the run that was found. */
+  /** For a liveness violation: how long the system had to recover in the original run. */
   private readonly recovery: Micros;
   private readonly walk: Walk;
-  /** The run that was found, written out. */
+  /** The original failure, as an explicit plan. */
   private readonly first: Repro;
 
-  /** @param found the run that all begins with */
+  /** @param found the starting point of the search */
   constructor(
     private readonly search: Search,
     private readonly found: WrittenOut,
@@ -108,8 +112,8 @@ class Shrinker {
   }
 
   /**
-   * A crash in the middle of a write misses that moment as soon as anything before it is left out. So if much is left, all begins anew with
-   * faults that strike upon events, as they were asked for.
+   * A timed crash in the middle of a write misses the write as soon as anything before it is removed. So if the plan is
+   * still large, start over with the original event-triggered faults.
    */
   private async roughlyUponEvents(): Promise<void> {
     const { search, size } = this;
@@ -121,8 +125,8 @@ class Shrinker {
   }
 
   /**
-   * Where a failure takes luck, each operation that is left out changes the choices after it, and few plans fail. So each operation keeps the time
-   * at which it was asked, and each choice the time at which it was made: then all can go that has no part in the failure.
+   * Shrinks a timing-dependent failure. Removing an operation normally shifts all later choices, so few candidates
+   * fail. This pass pins each operation and each choice to its original time, so that unrelated entries can be removed.
    */
   private async keepingTimes(): Promise<void> {
     const { search } = this;
@@ -150,7 +154,10 @@ class Shrinker {
     });
   }
 
-  /** A walk leaves odd times and many choices behind. It is worth them only if it leads to a smaller run, and to one that can be read. */
+  /**
+   * A random walk leaves irregular times and many overrides, so its result is kept only if it is smaller and still
+   * readable.
+   */
   private async walkOn(): Promise<void> {
     const { search, size } = this;
     const before = search.now();
@@ -163,7 +170,7 @@ class Shrinker {
     if (this.size >= size || (isAllNamed(before.best) && !isAllNamed(search.best))) search.backTo(before);
   }
 
-  /** Without any chance, and with nothing that happens at the same time by chance. */
+  /** Tries sequential plans, with default choices and no concurrent entries. */
   private async oneByOne(): Promise<void> {
     const { search } = this;
     const { best, outcome } = search;
@@ -173,7 +180,10 @@ class Shrinker {
     await search.take(plans.map((plan) => ({ ...best, plan, others: 'dull', overrides: {} })));
   }
 
-  /** Faults that could not be written out at first, as the run then went another way: one line may stand for sixty crashes. */
+  /**
+   * Tries again to expand repeating faults into individual ones, since one entry may stand for sixty crashes. The first
+   * attempt can fail if the expansion changes the course of the run.
+   */
   private async asStruck(): Promise<void> {
     const { search } = this;
     if (!this.strikesAgain) return;
@@ -182,7 +192,10 @@ class Shrinker {
     await search.takePlans(lists.map((faults) => ({ ...this.plan, faults })));
   }
 
-  /** Then a run has thousands of choices that cannot be left out with an operation. */
+  /**
+   * True if clients still draw random operations. The run then has thousands of choices that cannot be removed along
+   * with an operation.
+   */
   private get clientsDraw(): boolean {
     return (this.plan.clients?.operations.length ?? 0) > 0;
   }
@@ -213,8 +226,9 @@ class Shrinker {
   }
 
   /**
-   * A run ends where it fails, whenever it was to end. Without the fault it then has the time that it needs, and peace: no fault goes on for
-   * much longer than to the failure.
+   * Restores the original end time, so that the repro has enough time to pass once the bug is fixed. This does not
+   * lengthen a failing run, which stops at the violation. Faults are also cut off shortly after the violation, so that
+   * the system can recover.
    */
   private async timeAfterwards(): Promise<void> {
     const { search } = this;
@@ -232,7 +246,7 @@ class Shrinker {
     await search.takePlans([...peaceful, plan, ...roundEnd(this.plan)]);
   }
 
-  /** Again and again, for as long as the repro gets shorter. */
+  /** Repeats `change` while the repro keeps getting shorter. */
   private async whileItHelps(change: () => Promise<void>): Promise<void> {
     const length = (): number => JSON.stringify({ ...this.search.best, plan: { ...this.plan, until: 0 } }).length;
     for (let round = 0; round < ROUNDS_MAX; round++) {
@@ -250,10 +264,14 @@ class Shrinker {
     return happeningsOf(this.search.best);
   }
 
-  /** A protocol that does something after every hundred entries needs a hundred operations to show it, or a smaller number among its options. */
+  /**
+   * Lowers count options. A protocol that takes a snapshot every 100 entries needs either 100 operations to reach that
+   * code or a lower threshold.
+   */
   private async smallerCounts(): Promise<void> {
     const { search } = this;
-    // Another number makes another run, which fails only with luck; and it saves more than any single operation.
+    // Use more seeds: a new value changes the whole run, so failures are rare, but it saves more than removing any
+    // single operation.
     const { rolls } = search;
     search.rolls = ROLLS_OF_STUBBORN;
     for (const [name, value] of Object.entries(this.found.counts)) {
@@ -270,7 +288,7 @@ class Shrinker {
     if (this.search.best !== best) await this.leaveOut();
   }
 
-  /** The few operations that are left may do without the smaller numbers. */
+  /** Restores the original options if the remaining operations fail without the lowered counts. */
   private async usualOptions(): Promise<void> {
     const { options: smaller, ...rest } = this.plan;
     const { options } = this.found.plan;
@@ -278,7 +296,7 @@ class Shrinker {
       await this.search.takePlans([{ ...rest, ...(options && { options }) }]);
   }
 
-  /** Where nothing happens that should, a majority must have been able to do it. */
+  /** A liveness violation only counts if a majority of the nodes was available. */
   private async staySurvivable(): Promise<void> {
     if (this.search.outcome.isMissing) await this.search.takePlans([{ ...this.plan, survivable: true }]);
   }
@@ -291,11 +309,15 @@ class Shrinker {
     await this.search.takePlans(ends.filter((until) => until < plan.until).map((until) => ({ ...plan, until })));
   }
 
-  /** Fewer operations and faults. @param parts how finely they are divided */
+  /**
+   * Removes operations and faults with ddmin.
+   *
+   * @param parts the number of chunks at the finest level
+   */
   private async leaveOut(parts = Infinity): Promise<void> {
     const { search, plan } = this;
     const faults = plan.faults ?? [];
-    // Without what ends a fault, that would last for ever.
+    // For a liveness violation, keep the entries that end a fault. Without them, the fault would last forever.
     const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
     const all = happenings(plan).filter((one) => !needed.includes(one as Fault));
     const first = (lists: readonly (readonly Happening[])[]): Promise<number> =>
@@ -303,7 +325,7 @@ class Shrinker {
     await search.checkingLast(() => withoutNeedless(all, first, Math.max(1, Math.ceil(all.length / parts))));
   }
 
-  /** Plainer in one respect after the other. */
+  /** Applies each simplification in turn, repeating it until none of its plans is accepted. */
   private async plainer(ways: readonly Plainer[]): Promise<void> {
     await this.search.checkingLast(async () => {
       for (const plainer of ways) while ((await this.search.takePlans(plainer(this.plan, this.found.special))) >= 0);
@@ -311,7 +333,7 @@ class Shrinker {
   }
 }
 
-/** Has it few named choices, and leaves nothing else to chance? */
+/** True if the repro has only a few overrides and uses the default for every other choice. */
 function isAllNamed(repro: Repro): boolean {
   return repro.others === 'dull' && namedChoices(repro) <= NAMED_MAX;
 }

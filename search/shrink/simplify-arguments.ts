@@ -1,10 +1,10 @@
 import type { Plain, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 
-/** One step of a transaction, as Jepsen writes it: `["append", "x", 1]`. */
+/** One micro-operation of a transaction, in Jepsen's format: `["append", "x", 1]`. */
 type Step = readonly [f: string, key: string, value: Plain];
 
-/** Transactions with one step fewer. */
+/** Returns plans with one step removed from a transaction. */
 export function fewerSteps(plan: RunPlan): RunPlan[] {
   const { script = [] } = plan;
   return script.flatMap((one, i) => {
@@ -14,7 +14,7 @@ export function fewerSteps(plan: RunPlan): RunPlan[] {
   });
 }
 
-/** One transaction that does what two did. */
+/** Returns plans in which two transactions are merged into one. */
 export function joinedTransactions(plan: RunPlan): RunPlan[] {
   const { script = [] } = plan;
   return script.flatMap((one, i) =>
@@ -26,7 +26,7 @@ export function joinedTransactions(plan: RunPlan): RunPlan[] {
   );
 }
 
-/** Operations on a single key, which is the one that a history is refuted by. */
+/** Returns one plan per key, with only the operations on that key. A violation usually involves a single key. */
 export function oneKey(plan: RunPlan): RunPlan[] {
   const { script = [] } = plan;
   const keyOf = ({ args }: ScriptedOperation): Plain =>
@@ -36,7 +36,7 @@ export function oneKey(plan: RunPlan): RunPlan[] {
   return [...keys].map((key) => ({ ...plan, script: script.filter((one) => keyOf(one) === key) }));
 }
 
-/** All keys `x`, or else `x`, `y`, `z` in the order in which they come. */
+/** Returns plans with keys renamed: either all to `x`, or to `x`, `y` and `z` in order of appearance. */
 export function plainKeys(plan: RunPlan): RunPlan[] {
   const names = new Map<string, string>();
   const inOrder = (key: string): string => {
@@ -46,7 +46,7 @@ export function plainKeys(plan: RunPlan): RunPlan[] {
   return [...withArguments(plan, { key: () => 'x' }), ...withArguments(plan, { key: inOrder })];
 }
 
-/** Values that are written, from 1 on. */
+/** Returns a plan with values renumbered from 1. */
 export function smallValues(plan: RunPlan): RunPlan[] {
   const numbers = new Map<number, number>();
   const value = (before: Plain): Plain => {
@@ -64,7 +64,7 @@ interface Renaming {
 
 const VALUES: ReadonlySet<string> = new Set(['from', 'to', 'value']);
 
-/** Nothing where it changes nothing. */
+/** Renames keys and values in all operations. Returns no plan if nothing changes. */
 function withArguments(plan: RunPlan, { key = same, value = same }: Renaming): RunPlan[] {
   const renamed = (args: Plain | undefined): Plain | undefined => {
     if (isTransaction(args)) return args.map(([f, name, given]) => [f, key(name), value(given)]);

@@ -5,7 +5,11 @@ import { allTypes } from './merged-links.js';
 import { fewerNodes } from './node-names.js';
 import { fewerSteps, joinedTransactions, oneKey, plainKeys, smallValues } from './simplify-arguments.js';
 
-/** Plans that are plainer than this one in one respect, the plainest first. @param special nodes that must stay */
+/**
+ * Returns plans that are simpler than the given one in one respect, simplest first.
+ *
+ * @param special nodes that must be kept
+ */
 export type Plainer = (plan: RunPlan, special: readonly string[]) => readonly RunPlan[];
 
 const UNITS: readonly Micros[] = [US_PER_SECOND, 100 * US_PER_MS, 10 * US_PER_MS, US_PER_MS];
@@ -20,7 +24,7 @@ export const BOLDLY: readonly Plainer[] = [
   fewerSettings,
 ];
 
-/** In this order: a smaller cluster makes all that follows quicker. */
+/** The order matters: removing nodes first makes all later passes faster. */
 export const PLAINER: readonly Plainer[] = [
   fewerNodes,
   withoutSettings,
@@ -45,7 +49,10 @@ const BEGINNINGS: Readonly<Partial<Record<Fault['do'], Fault['do']>>> = {
   heal: 'partition',
 };
 
-/** A crash that lasts for a while, in place of a crash and a restart. So nothing that had an end loses it. */
+/**
+ * Replaces a pair such as a crash and a restart with one fault that has a duration, so that shrinking cannot remove
+ * only the end.
+ */
 function withDurations(plan: RunPlan): RunPlan[] {
   const { faults: before = [] } = plan;
   const faults: Fault[] = [...before];
@@ -66,8 +73,8 @@ function isEndedBy(fault: Fault, end: Fault): boolean {
 }
 
 /**
- * As they are where a scenario says nothing of them. The options of the protocol stay: without one that makes it safe, it would fail for
- * another cause.
+ * Resets one group of settings to its default. Protocol options are kept: without an option that is needed for safety,
+ * the run would fail for a different reason.
  */
 function withoutSettings(plan: RunPlan): RunPlan[] {
   const fields = ['disk', 'network', 'clients', 'standby', 'zones'] as const;
@@ -83,7 +90,7 @@ function exactClocks(plan: RunPlan): RunPlan[] {
   return areExact ? [] : [{ ...plan, clocks: { offsetMax: 0, driftPpmMax: 0 } }];
 }
 
-/** One rule of the network or the disks fewer. */
+/** Returns plans with one network or disk setting removed. */
 function fewerSettings(plan: RunPlan): RunPlan[] {
   return (['network', 'disk'] as const).flatMap((part) => {
     const settings = Object.entries(plan[part] ?? {});
@@ -93,7 +100,8 @@ function fewerSettings(plan: RunPlan): RunPlan[] {
 
 function fewerClients(plan: RunPlan): RunPlan[] {
   const { script = [], clients } = plan;
-  // Those that draw their operations do so because something is missing: fewer would ask less often.
+  // Clients only draw random operations for a liveness violation, where fewer clients would mean fewer attempts to make
+  // progress.
   if (clients !== undefined && clients.operations.length > 0) return [];
   const names = [...new Set(script.map(({ client }) => client))].sort(
     (a, b) => Number(a.slice(1)) - Number(b.slice(1)),
@@ -111,7 +119,7 @@ function fewerClients(plan: RunPlan): RunPlan[] {
   return [renamed(() => 'c1'), ...merged, ...(isInOrder ? [] : [renamed(inOrder)])];
 }
 
-/** An operation that asked one node after the other perhaps needs only one of them. */
+/** Returns plans in which an operation that retried on several nodes is sent to only one of them. */
 function asksOneNode(plan: RunPlan): RunPlan[] {
   const { script = [] } = plan;
   return script.flatMap((one, i) => {
@@ -120,7 +128,7 @@ function asksOneNode(plan: RunPlan): RunPlan[] {
   });
 }
 
-/** What strikes upon each event of a kind, perhaps needs to do so only upon the first, or the first two. */
+/** Returns plans in which a repeating event-triggered fault fires only once or twice. */
 function strikesOnce(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((fault, i) => {
@@ -131,7 +139,7 @@ function strikesOnce(plan: RunPlan): RunPlan[] {
   });
 }
 
-/** Everything happens in a part of the time, and faults last only so long, or as long as before. A run costs what it lasts. */
+/** Scales all start times down, with or without scaling fault durations. Shorter runs are faster. */
 function sooner(plan: RunPlan): RunPlan[] {
   const { script = [], faults = [] } = plan;
   const part = (us: Micros | undefined, of: number): Micros => rounded((us ?? 0) * of, US_PER_MS);
@@ -147,7 +155,7 @@ function sooner(plan: RunPlan): RunPlan[] {
   });
 }
 
-/** All times at once. */
+/** Rounds all start times to the same unit. */
 function roundTimes(plan: RunPlan): RunPlan[] {
   return UNITS.flatMap((unit) => {
     const round = <T extends Timed>(one: T): T => (isUponEvent(one) ? one : { ...one, at: rounded(one.at ?? 0, unit) });
@@ -175,7 +183,7 @@ function rounded(us: Micros, unit: Micros): Micros {
   return Math.round(us / unit) * unit;
 }
 
-/** The plainer times near this one: those with fewer digits. */
+/** Returns nearby times with fewer significant digits. */
 function plainerTimes(us: Micros): Micros[] {
   const near = UNITS.flatMap((unit) => [rounded(us, unit), Math.ceil(us / unit) * unit, Math.floor(us / unit) * unit]);
   const digits = (time: Micros): number => String(time).replace(/0+$/, '').length;

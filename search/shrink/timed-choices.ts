@@ -3,29 +3,37 @@ import { keyIn } from '../../engine/random/choices.js';
 import type { Repro } from '../repro/repro.js';
 
 /*
- * A choice is known by its number in its stream, and that number changes with all that is left out before it. Say a Raft follower draws a new
- * time-out with each message from its leader: without one write, the time-out that began the fatal election is the 40th, and no longer the 41st.
- * Its time has hardly changed. So a candidate may take each choice from the one that the failing run made at the nearest time.
+ * Matches random choices by time instead of by index. A choice is normally identified by its index in its stream, which
+ * shifts when anything before it is removed. For example, a Raft follower draws a new timeout for each message from its
+ * leader. If one write is removed, the timeout that started the fatal election becomes the 40th instead of the 41st,
+ * but its time barely changes. So a candidate can copy each choice from the one that the failing run made at the
+ * nearest time.
  */
 
-/** The choices of one stream, in their order. */
+/** The choices of one stream, in order. */
 export interface TimedStream {
   readonly dull: number;
   readonly times: Micros[];
   readonly values: number[];
 }
 
-/** By the names of the streams. */
+/** Choices by stream name. */
 export type TimedChoices = Readonly<Record<string, TimedStream>>;
 
-/** What a shrinker has run. With `like`, chance does what it did there at the nearest time, and is dull in streams that are not there. */
+/**
+ * A repro that the shrinker tries. If `like` is set, each choice copies the nearest one in time from `like`; streams
+ * that `like` lacks use their default.
+ */
 export interface Candidate extends Repro {
   readonly like?: TimedChoices;
 }
 
 type Revise = NonNullable<ChoicesOptions['revise']>;
 
-/** For one run. In the run that `like` was noted from, every choice is its own again. */
+/**
+ * Returns a single-use callback that copies choices from `like` by time. Replaying the run that `like` came from
+ * reproduces every choice exactly.
+ */
 export function following(like: TimedChoices): Revise {
   const places = new Map<string, number>();
   return (_, name, dull, now) => {
@@ -37,14 +45,14 @@ export function following(like: TimedChoices): Revise {
     let nearest = unused;
     for (let next = unused + 1; next < times.length && times[next - 1]! < now; next++)
       if (distance(next) < distance(nearest)) nearest = next;
-    // One more choice than there was: the last one holds for it, too.
+    // This is an extra choice that the original run did not make, so reuse the previous value.
     if (distance(unused - 1) < distance(nearest)) return values[unused - 1]!;
     places.set(name, nearest + 1);
     return values[nearest]!;
   };
 }
 
-/** For one run: notes every choice in `noted`, after `first` has revised it. */
+/** Returns a single-use callback that records every choice in `noted`, after applying `first`. */
 export function noting(noted: Record<string, TimedStream>, first?: Revise): Revise {
   return (drawn, name, dull, now) => {
     const value = first?.(drawn, name, dull, now) ?? drawn;
@@ -55,12 +63,15 @@ export function noting(noted: Record<string, TimedStream>, first?: Revise): Revi
   };
 }
 
-/** Without the streams in which all is dull. They say nothing, and a small run has little else to send to a worker. */
+/**
+ * Drops the streams that have only default choices. They carry no information, and would be most of the data sent to a
+ * worker for a small run.
+ */
 export function livelyStreams(timed: TimedChoices): TimedChoices {
   return Object.fromEntries(Object.entries(timed).filter(([, { dull, values }]) => values.some((one) => one !== dull)));
 }
 
-/** A choice that is not the dull one. */
+/** A choice whose value differs from the default. */
 export interface LivelyChoice {
   readonly stream: string;
   readonly place: number;
@@ -68,7 +79,7 @@ export interface LivelyChoice {
   readonly value: number;
 }
 
-/** Stream by stream, in the order of their names. */
+/** Lists the non-default choices, sorted by stream name. */
 export function livelyChoices(timed: TimedChoices): LivelyChoice[] {
   const streams = Object.keys(timed).sort((a, b) => (a < b ? -1 : 1));
   return streams.flatMap((stream) => {
@@ -77,7 +88,7 @@ export function livelyChoices(timed: TimedChoices): LivelyChoice[] {
   });
 }
 
-/** The same choices, of which all but these are dull. */
+/** Resets all choices to their default, except those in `kept`. */
 export function dullBut(timed: TimedChoices, kept: readonly LivelyChoice[]): TimedChoices {
   const streams: Record<string, TimedStream> = {};
   for (const { stream, place, value } of kept) {
@@ -87,7 +98,7 @@ export function dullBut(timed: TimedChoices, kept: readonly LivelyChoice[]): Tim
   return streams;
 }
 
-/** As a repro names them, beside `others: dull`. */
+/** Converts choices to the `overrides` of a repro that uses the default for all other choices. */
 export function overridesOf(timed: TimedChoices): Record<string, number> {
   return Object.fromEntries(livelyChoices(timed).map(({ stream, place, value }) => [keyIn(stream, place + 1), value]));
 }

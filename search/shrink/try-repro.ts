@@ -5,12 +5,12 @@ import { NO_FAILURE } from './no-failure.js';
 import { outcomeOf, settleOf, type Outcome } from './outcome.js';
 import { following, livelyStreams, noting, type Candidate } from './timed-choices.js';
 
-/** What a repro does that a shrinker made. One that makes no sense does not fail. */
+/** Runs a candidate repro and returns its outcome. An invalid repro counts as not failing. */
 export function tryRepro(scenario: Scenario, repro: Candidate, options: Pick<RunOptions, 'host'> = {}): Outcome {
   const { like } = repro;
   const made = {};
   const choices = like === undefined ? {} : { revise: noting(made, following(like)) };
-  // Where replicas have time to agree, only the evidence tells which reads came too late to differ.
+  // If the check allows time to converge, the evidence is needed to tell which reads came after that time.
   const evidence = settleOf(scenario) !== undefined;
   try {
     const outcome = outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence }));

@@ -8,34 +8,39 @@ import { nearbyPlan, partOfPlan, type Leeway } from './nearby-plans.js';
 import type { Search } from './search.js';
 import type { Candidate, TimedChoices } from './timed-choices.js';
 
-/** A walk ends after so many runs that have brought nothing smaller. */
+/** A walk gives up after this many runs without finding a smaller plan. */
 const PATIENCE = 1_200;
-/** So many runs are left for making the end of a walk plain. */
+/** The number of runs reserved for simplifying the result of a walk. */
 const RESERVE = 400;
-/** Of the candidates, so many are parts of the plan; of the others, so many have a new seed. Both were chosen on the planted bugs. */
+/**
+ * The fraction of candidates that are random subsets of the plan, and the fraction of the others that get a new seed.
+ * Both were tuned on the planted bugs.
+ */
 const [PARTS, NEW_SEEDS] = [0.25, 0.2];
-/** A smaller run may need so much more time than the one before it. */
+/** The extra time that a smaller plan is given to fail. */
 export const SPARE: Micros = 2 * US_PER_SECOND;
-/** A plan that differs little may fail so much later. */
+/** The extra time that a slightly changed plan is given to fail. */
 const A_LITTLE_LATER: Micros = 500 * US_PER_MS;
 
 /**
- * A random walk among the plans that fail. It takes a changed plan even if that is no smaller, as the next change may then make a fault needless.
+ * A random walk over failing plans. It accepts a changed plan even if it is no smaller, because a later change may then
+ * make a fault unnecessary.
  *
- * Delta debugging ends where each fault is needed. Say three power cuts only fill a log until a snapshot is due, and a fourth crash must hit
- * the write of that snapshot. The walk may come to a plan in which the crash strikes upon the snapshot, then to one with a snapshot after
- * every entry. Neither is smaller, but now the power cuts can go.
+ * Delta debugging stops at a local minimum, where every fault is needed. Suppose three power failures only serve to
+ * fill a log until a snapshot is due, and a fourth crash must hit the snapshot write. The walk may reach a plan in
+ * which the snapshot triggers the crash, and then one that takes a snapshot after every entry. Neither plan is smaller,
+ * but the three power failures can now be removed.
  */
 export class Walk {
   private steps = 0;
 
-  /** @param found the plan as it was found */
+  /** @param found the original plan */
   constructor(
     private readonly search: Search,
     private readonly found: RunPlan,
   ) {}
 
-  /** @param small with so many faults and operations it ends */
+  /** @param small the target number of faults and operations */
   async downTo(small: number): Promise<void> {
     const { search } = this;
     for (let size = happeningsOf(search.best); size > small; size = happeningsOf(search.best)) {
@@ -49,7 +54,7 @@ export class Walk {
     }
   }
 
-  /** More than there are runs for, as some were tried before. */
+  /** Yields more candidates than the budget allows, because those that were already tried are skipped. */
   private *candidates(leeway: Leeway, choices: TimedChoices): Generator<Candidate> {
     const { search } = this;
     const { network, disk } = this.found;
@@ -62,7 +67,8 @@ export class Walk {
       const seed = search.seedOf(step);
       const dice = new Dice(seed);
       const next = dice.chance('part', PARTS) ? null : nearbyPlan(near, leeway, seed);
-      // What should happen in the end does not happen either if a fault comes too late for it.
+      // For a liveness violation, never move the last entry later: that could fail simply by leaving too little time to
+      // recover.
       if (next === null || (isMissing && lastTime(next) > lastTime(plan)))
         yield search.withSeed(step, partOfPlan(whole, leeway, seed));
       else if (dice.chance('new seed', NEW_SEEDS)) yield search.withSeed(step, next);

@@ -4,20 +4,20 @@ import type { Outcome } from './outcome.js';
 import type { Candidate } from './timed-choices.js';
 import type { WrittenOut } from './explicit-plan.js';
 
-/** Runs repros for the shrinker: several at once, on workers. */
+/** Runs repros for the shrinker, possibly in parallel on workers. */
 export interface ShrinkHost {
-  /** In the order of the repros. One that makes no sense has not failed. */
+  /** Returns the outcomes in the order of the repros. An invalid repro counts as not failing. */
   run(repros: readonly Candidate[]): Promise<readonly Outcome[]>;
   writeOut(repro: Repro): Promise<WrittenOut>;
   stopped(): boolean;
-  /** How many repros it runs at the same time. Default 1. */
+  /** The number of repros that the host can run in parallel. Default: 1. */
   readonly workers?: number;
 }
 
-/** While one run takes long, each worker may get so many runs ahead of it. */
+/** How many runs each worker may get ahead while an earlier run is still in progress. */
 const AHEAD_MAX = 3;
 
-/** Keeps the workers of a host busy, and never gives it more runs at once than it has workers. */
+/** Keeps a host's workers busy, without ever submitting more concurrent runs than it has workers. */
 export class Workers {
   private readonly count: number;
   private readonly running = new Set<Promise<unknown>>();
@@ -38,8 +38,8 @@ export class Workers {
   }
 
   /**
-   * The outcomes of the candidates, in their order. A free worker begins the next candidate, unless an earlier one has failed: that one is
-   * likely to be taken, and then all after it would run in vain.
+   * Yields the outcomes of the candidates in order. A free worker starts the next candidate unless an earlier one has
+   * already failed. That one will probably be accepted, which would waste all later runs.
    */
   async *inOrder<T extends { readonly candidate: Candidate }>(
     offers: Iterator<T, void>,
@@ -72,12 +72,16 @@ export class Workers {
     return this.running.size < this.count;
   }
 
-  /** @throws what the host has thrown for any run */
+  /**
+   * Waits for any run to finish.
+   *
+   * @throws the host's error, if any run was rejected
+   */
   private async oneEnds(): Promise<void> {
     await Promise.race(this.running);
   }
 
-  /** Work that has thrown stays among the running, so that the next wait throws, too. */
+  /** Rejected work stays in `running`, so that the next wait throws too. */
   private begin<T>(work: Promise<T>): Promise<T> {
     const ended: Promise<unknown> = work.then(() => this.running.delete(ended));
     ended.catch(() => {});

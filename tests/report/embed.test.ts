@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { fromJson } from '../../engine/content/plain.js';
 import type { RunRecord } from '../../engine/index.js';
 import { embedRun, runToJson, type PageRecord } from '../../report/embed/embed-run.js';
-import { decodePlain } from '../../visualizer/source/decode.js';
 import { readRun } from '../../visualizer/source/read-run.js';
 import { unpackEvents } from '../../visualizer/source/unpack.js';
 import { named } from '../scenarios/catalogue-runs.js';
@@ -68,8 +68,8 @@ it('keeps maps, sets and large integers', () => {
     history: [{ value: 12345678901234567890n }],
   } as unknown as RunRecord;
   const back = JSON.parse(runToJson(odd)) as { events: [{ body: unknown }]; history: [{ value: unknown }] };
-  expect(decodePlain(back.events[0].body)).toEqual(body);
-  expect(decodePlain(back.history[0].value)).toBe('12345678901234567890');
+  expect(fromJson(back.events[0].body)).toEqual(body);
+  expect(fromJson(back.history[0].value)).toBe('12345678901234567890');
 });
 
 it('gives packed events back as they were, maps and sets included', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { storyOf } from '../../report/story.js';
+import { storyOf } from '../../report/model/story.js';
 import { runScenario } from '../../scenarios/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 

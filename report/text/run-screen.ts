@@ -124,10 +124,10 @@ function publishedLines({ published, teaches }: RunReport, terminal: Terminal): 
   const text = (name: string, words: string): string[] => wrapped(name, words.split(' '), terminal, ' ');
   return [
     '',
-    ...(teaches === undefined ? [] : text('why', teaches)),
-    ...text('│ published', source),
+    ...(teaches === undefined ? [] : text('explanation', teaches)),
+    ...text('│ source', source),
     label('', url, terminal),
-    ...(assumed === undefined ? [] : text('assumed', assumed)),
+    ...(assumed === undefined ? [] : text('assumptions', assumed)),
   ];
 }
 

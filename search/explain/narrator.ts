@@ -183,7 +183,7 @@ export class Teller {
   private happened({ kind, name = '', why = '', body }: TraceEvent): string | null {
     switch (kind) {
       case 'timer':
-        return inWords(`timer ${name}`, body);
+        return inWords(`timer ${name} fires`, body);
       case 'fault':
         return `${name === 'end' ? 'ended: ' : ''}${why}`;
       case 'invoke':
@@ -223,7 +223,7 @@ export function stepInWords(trace: TraceLog, event: number): PlacedEvent | null 
     const told = new Set([id]);
     const words = new Teller(trace, told).tell(id) ?? new Teller(trace, told, { wholly: told }).tell(id);
     if (words !== null) return { event, time, says: id === event ? words.says : `caused by ${words.says}` };
-    if (kind === 'timer') return { event, time, says: `${node}: ${inWords(`timer ${name}`, body)}` };
+    if (kind === 'timer') return { event, time, says: `${node}: ${inWords(`timer ${name} fires`, body)}` };
     if (kind === 'start') return { event, time, says: `${node}: starts` };
   }
   return null;

@@ -84,7 +84,9 @@ export function diskInWords({ syncLatency, torn, lyingSync, ...rest }: DiskConfi
   const parts = [
     syncLatency === undefined ? 'a crash loses unsynced writes' : `a sync takes ${durationsInWords(syncLatency)}`,
     ...(torn === undefined || torn === 0 ? [] : [`${shareInWords(torn)} of crashes that lose a write leave it torn`]),
-    ...(lyingSync === undefined || lyingSync === 0 ? [] : [`${shareInWords(lyingSync)} of syncs falsely report success`]),
+    ...(lyingSync === undefined || lyingSync === 0
+      ? []
+      : [`${shareInWords(lyingSync)} of syncs falsely report success`]),
   ];
   return inWords(`disks: ${parts.join(', ')}`, rest);
 }
@@ -110,7 +112,7 @@ function shareInWords(share: number): string {
 }
 
 function timeInWords(at: Micros): string {
-  return at === 0 ? 'at the start' : `at ${formatDuration(at)}`;
+  return at === 0 ? 'at 0 s' : `at ${formatDuration(at)}`;
 }
 
 function happeningInWords(fault: Fault): string {

@@ -10,7 +10,7 @@ async function start(root: HTMLElement): Promise<void> {
   const lesson = ownLesson(document);
   const own = lesson === null ? (embedded?.ok === true ? embedded.record.own : undefined) : programOf(lesson);
   const shown = makeShown(new EngineInPage(document, own), embedded);
-  // The address may have been brought up to date meanwhile: the event tells where somebody wanted to go.
+  // Use the URL from the event, because the view may have overwritten `location` in the meantime.
   addEventListener('hashchange', ({ newURL }) => void shown.follow(new URL(newURL).hash));
   render(<Page shown={shown} />, root);
   await shown.follow(askedFor(location.search, location.hash, lesson?.file ?? null));
@@ -21,7 +21,7 @@ function ownLesson(page: Document): OwnLesson | null {
   return text === '' ? null : (JSON.parse(text) as OwnLesson);
 }
 
-/** Makes a lesson known to the engine, beside those that ship. */
+/** Returns a script that adds a user's lesson to the built-in ones. */
 function programOf({ file, text }: OwnLesson): string {
   return `self.lessons = { ...self.lessons, ${JSON.stringify(file)}: ${JSON.stringify(text)} };`;
 }

@@ -8,7 +8,7 @@ import { styleSheets } from '../tools/style-sheets.js';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 
-/** What a browser runs, as one script. */
+/** Bundles an entry point into a single browser script. */
 async function scriptOf(entry: string, treeshake: InputOptions['treeshake'] = true): Promise<string> {
   const { output } = await build({
     input: here + entry,
@@ -22,7 +22,7 @@ async function scriptOf(entry: string, treeshake: InputOptions['treeshake'] = tr
   return output[0].code;
 }
 
-/** The texts of all lessons, by name, in the order of their numbers. */
+/** Returns the source of every lesson by name, in file order. */
 function lessons(): Readonly<Record<string, string>> {
   const folder = `${here}../teaching/lessons/`;
   const files = readdirSync(folder)
@@ -33,7 +33,7 @@ function lessons(): Readonly<Record<string, string>> {
   );
 }
 
-/** Puts the engine into the page, as a program for its worker: the page is one file that needs no network. */
+/** Embeds the engine in the page as a worker script, so that the page is a single file that works offline. */
 function engineInPage(): Plugin {
   return {
     name: 'engine-in-page',
@@ -50,7 +50,7 @@ function engineInPage(): Plugin {
   };
 }
 
-/** Writes what the page of a verdict runs; the command puts it into each of them. */
+/** Writes the script for check result pages, which the CLI embeds in each page it generates. */
 function verdictProgram(): Plugin {
   return {
     name: 'verdict-program',

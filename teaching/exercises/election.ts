@@ -3,7 +3,10 @@ import type { Exercise } from './exercise.js';
 const leads = { mark: 'became-leader' };
 const leaves = { mark: 'stepped-down' };
 
-/** Exactly one node leads once the faults have ended. Safety alone is not enough: a protocol that never elects anyone is safe. */
+/**
+ * Liveness: exactly one node is leader once the faults have ended. Safety alone is not enough, because a protocol that
+ * never elects a leader is trivially safe.
+ */
 const oneLeader = {
   property: 'eventuallyAlways',
   name: 'there is exactly one leader',
@@ -18,38 +21,41 @@ const network = { latency: { uniform: ['1ms', '10ms'] } } as const;
 export const election: Exercise = {
   name: 'election',
   title: 'Elect a leader',
-  task: `Four or five nodes must agree on who leads. When the leader crashes, another one takes over, as long as a majority is up. There must never
-be two leaders in one *term*, whatever the network does: messages may be lost, arrive twice, or arrive several elections late. Three seconds
-after the last fault, exactly one node must lead, and it must stay the leader.
+  task: `Implement leader election for a cluster of four or five nodes. When the leader crashes, another node must take over,
+as long as a majority of the nodes is up. The network may drop or duplicate messages, or deliver them several elections
+late. Your protocol must have two properties:
 
-Write the handlers. A node says that it leads with \`node.mark('became-leader', { term })\`, and that it no longer does with
-\`node.mark('stepped-down')\`. What is in \`durable\` survives a crash, what is in \`volatile\` does not.
+- **Safety:** there is never more than one leader in a *term* (a numbered election round).
+- **Liveness:** three seconds after the last fault, exactly one node is leader, and it remains the leader.
 
-- \`node.id\` is the name of the node, and \`node.members\` has the names of all.
-- \`node.send(to, message)\` sends to one node, \`node.broadcast(message)\` to all others.
-- \`node.setTimer('heartbeat', ms(50))\` sets a timer, or sets it anew. It fires once. \`node.cancelTimer('heartbeat')\` stops it.
-- \`node.durable.term += 1\` changes what the node knows.
+Write the handlers. A node must call \`node.mark('became-leader', { term })\` when it becomes leader, and
+\`node.mark('stepped-down')\` when it steps down. State in \`durable\` survives a crash; state in \`volatile\` does not.
 
-Think of an election: who may stand, and when? How many votes has a node? How many are enough?`,
+- \`node.id\` is this node's name, and \`node.members\` lists all nodes.
+- \`node.send(to, message)\` sends to one node, and \`node.broadcast(message)\` sends to all other nodes.
+- \`node.setTimer('heartbeat', ms(50))\` starts or resets a one-shot timer. \`node.cancelTimer('heartbeat')\` cancels it.
+- State is updated in place, as in \`node.durable.term += 1\`.
+
+Hints: when should a node become a candidate? How many votes may it cast in one term? How many votes form a quorum?`,
   start: `import { defineProtocol, ms, type Node } from 'splitbrain';
 
 interface Election {
   /** Survives a crash. */
   durable: { term: number; votedFor: string | null };
-  /** Is gone after a crash. */
+  /** Lost in a crash. */
   volatile: { role: 'follower' | 'candidate' | 'leader'; votes: string[] };
   messages: {
-    VoteForMe: { term: number };
-    Yes: { term: number };
-    /** From the leader, again and again. */
-    IAmHere: { term: number };
+    RequestVote: { term: number };
+    Vote: { term: number };
+    /** Sent periodically by the leader. */
+    Heartbeat: { term: number };
   };
-  timers: { patience: void; heartbeat: void };
+  timers: { election: void; heartbeat: void };
 }
 
-/** A node that hears no leader for this long stands for election. */
-function waitForALeader(node: Node<Election>): void {
-  node.setTimer('patience', ms(node.random.integer('patience', 150, 300)));
+/** A node that hears from no leader before this timeout starts an election. */
+function resetElectionTimer(node: Node<Election>): void {
+  node.setTimer('election', ms(node.random.integer('timeout', 150, 300)));
 }
 
 export const protocol = defineProtocol<Election>({
@@ -61,27 +67,25 @@ export const protocol = defineProtocol<Election>({
   role: (node) => ({ name: node.volatile.role, term: node.durable.term }),
 
   onStart(node) {
-    waitForALeader(node);
+    resetElectionTimer(node);
   },
-
   onTimer: {
-    patience(node) {
-      // Nobody leads. Ask for votes in a new term: node.broadcast({ type: 'VoteForMe', term: … })
+    election(node) {
+      // Election timeout. Request votes in a new term: node.broadcast({ type: 'RequestVote', term: … })
     },
     heartbeat(node) {
-      // Tell all that you still lead, and set the timer again.
+      // Send a heartbeat to the other nodes, and restart this timer.
     },
   },
-
   onMessage: {
-    VoteForMe(node, { term }, from) {
-      // May you vote for this node in this term? node.send(from, { type: 'Yes', term })
+    RequestVote(node, { term }, from) {
+      // If you may vote for the candidate in this term: node.send(from, { type: 'Vote', term })
     },
-    Yes(node, { term }, from) {
-      // Is this a majority of node.members?
+    Vote(node, { term }, from) {
+      // Count the vote. Has a majority of node.members voted for you?
     },
-    IAmHere(node, { term }, from) {
-      // Somebody leads.
+    Heartbeat(node, { term }, from) {
+      // The sender claims to be the leader of this term.
     },
   },
 });
@@ -117,7 +121,7 @@ export const protocol = defineProtocol<Election>({
           { do: 'link', rule: { latency: { uniform: ['1ms', '200ms'] } }, at: '3s', for: '4s' },
           { do: 'link', rule: { loss: 1 }, at: '3s', for: '300ms' },
           { do: 'partition', shape: { isolate: 'subject' }, when: { ...leads, from: '3s' }, for: '300ms', times: 8 },
-          // The same again, for solutions with timeouts of up to a second.
+          // Repeat with longer delays, for solutions whose timeouts are up to a second.
           { do: 'link', rule: { latency: { uniform: ['200ms', '600ms'] } }, at: '7s', for: '8s' },
           { do: 'link', rule: { loss: 1 }, at: '7s', for: '1s' },
           { do: 'partition', shape: { isolate: 'subject' }, when: { ...leads, from: '7s' }, for: '1s', times: 4 },
@@ -129,12 +133,14 @@ export const protocol = defineProtocol<Election>({
       scenario: {
         ...{ nodes: 4, until: '13s', network, properties },
         faults: [
-          // n1 and n2 cannot hear each other. Their voters restart between the two requests for one term.
+          // n1 and n2 cannot reach each other. Their voters restart between receiving the two vote requests of one
+          // term.
           { do: 'link', from: 'n1', to: 'n2', bothWays: true, rule: { loss: 1 }, at: 0, for: '2s' },
           { do: 'crash', whom: ['n3', 'n4'], when: leads, for: '5ms' },
           { do: 'link', rule: { latency: { uniform: ['1ms', '60ms'] } }, at: '2s', for: '3s' },
           { do: 'crash', whom: { random: 1 }, at: '2s', for: '5ms', times: 24, every: '120ms' },
-          // All nodes restart twice. First, two halves elect for the same term, and neither is a majority. Then all requests are lost.
+          // All nodes restart twice. After the first restart, two halves hold elections for the same term and neither
+          // has a majority. After the second, all vote requests are lost.
           { do: 'crash', whom: 'all', at: '6s', for: '5ms', times: 2, every: '2s' },
           { do: 'partition', shape: { halves: true }, at: '6s', for: '1s' },
           { do: 'link', rule: { loss: 1 }, at: '8s', for: '1s' },

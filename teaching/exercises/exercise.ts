@@ -1,39 +1,39 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { defineScenario, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
 
-/** A protocol that students write, and what it must do. */
+/** A programming exercise: a protocol for students to implement, and the goals it must reach. */
 export interface Exercise {
   readonly name: string;
   readonly title: string;
-  /** What to do, in Markdown. */
+  /** The assignment text, in Markdown. */
   readonly task: string;
-  /** The file that everybody begins with. It exports `protocol`. */
+  /** TypeScript source of the starter file. It must export `protocol`. */
   readonly start: string;
   readonly goals: readonly Goal[];
 }
 
-/** Something that the protocol must do, with every seed. */
+/** A requirement that the student's protocol must meet with every seed. */
 export interface Goal {
-  /** `elects a leader`. */
+  /** A short description, such as `elects a leader`. It also determines the name of the goal's scenario. */
   readonly says: string;
-  /** The scenario that shows it; it gets its name from the exercise and the goal. */
+  /** The scenario that tests the goal. Its name and summary are derived from the exercise and the goal. */
   readonly scenario: Omit<ScenarioInput, 'name' | 'summary'>;
 }
 
-/** Far more than a protocol needs for a goal. A goal may have a budget of its own. */
+/** Default budget, far more than a correct solution needs. A goal can override it. */
 const BUDGET = { events: 200_000 };
 
-/** What the scenario of a goal is called. */
+/** Returns the scenario name for a goal, such as `election/elects-a-leader`. */
 export function goalName(exercise: string, goal: string): string {
   return `${exercise}/${goal.replaceAll(/[^a-z0-9]+/gi, '-')}`;
 }
 
-/** The scenario of a goal with somebody's protocol. */
+/** Returns the scenario that tests `protocol` against one goal. */
 export function scenarioOfGoal(exercise: Exercise, goal: Goal, protocol: AnyProtocol): Scenario {
   return defineScenario({ ...inputOfGoal(exercise, goal), protocol });
 }
 
-/** The same without a protocol, as plain data. */
+/** Returns a goal's scenario as plain data, without a protocol. The default budget is 200,000 events. */
 export function inputOfGoal(exercise: Exercise, goal: Goal): ScenarioInput {
   const name = goalName(exercise.name, goal.says);
   return { budget: BUDGET, ...goal.scenario, name, summary: `${exercise.title}: ${goal.says}.` };

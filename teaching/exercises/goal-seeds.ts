@@ -1,5 +1,5 @@
 /**
- * Each goal must be reached with the seeds from 1 to this number, in the playground and by default in `grade`. It has a file of its own so that
- * `--help` does not load the engine.
+ * Each goal must be reached with seeds 1 to `GOAL_SEEDS`, in the playground and by default in `grade`. This constant
+ * has its own file so that `--help` does not load the engine.
  */
 export const GOAL_SEEDS = 100;

@@ -12,13 +12,13 @@ import type { Lesson } from './lesson.js';
 import { missingIn } from './missing.js';
 
 /**
- * Makes every run of a lesson, to see whether it has what the steps name.
+ * Executes every run in a lesson and checks that it contains the events, nodes and messages that the steps refer to.
  *
- * @throws UsageError with file and line of all that is wrong
+ * @throws UsageError listing every problem with its file and line.
  */
 export function checkRuns({ steps }: Lesson, file: string): void {
   const wrong: string[] = [];
-  /** Null for a run that cannot be made: it is told once. */
+  /** Null marks a run that failed to start, so that its error is reported only once. */
   const models = new Map<string, RunModel | null>();
   let shown = '';
   for (const step of steps) {
@@ -51,7 +51,7 @@ function modelOf(run: string): RunModel {
   };
   const known = scenarioNamed(scenario);
   if (known.kind === 'experiment')
-    throw new UsageError('lesson', `${scenario} is an experiment, which has no single run`);
+    throw new UsageError('lesson', `${scenario} is an experiment, but a lesson step needs a scenario`);
   const judged = runScenario(withSettings(known, settings), {
     seed,
     ...(bug === undefined ? {} : { bug }),

@@ -5,11 +5,14 @@ import type { RunModel } from '../../report/model/run-model.js';
 import { parseSearch } from '../../report/model/search.js';
 import type { Check, Solution } from './lesson.js';
 
-/** So much later a message comes that a solution delays. */
+/** How long a solution's `delay` action postpones a message. */
 const LATER_US = 100_000;
 const BEFORE = /^before\s+/;
 
-/** Where in the run a step stands: the position of the last event that has happened, and the time. Null where no event is found. */
+/**
+ * Resolves a step's `until` to the index of the last event that has happened, and the time. Returns null if no event
+ * matches.
+ */
 export function placeOf(model: RunModel, until: string): { readonly at: number; readonly time: number } | null {
   const time = parseDuration(until);
   if (time !== undefined) return { at: model.lastAt(time), time };
@@ -19,21 +22,21 @@ export function placeOf(model: RunModel, until: string): { readonly at: number; 
   return { at, time: model.timeOf(at) };
 }
 
-/** What came of a change by hand. */
+/** The outcome of a student's intervention. */
 export interface Done {
   readonly events: readonly TraceEvent[];
-  /** So many events there were before the change, and so many when it was made. */
+  /** The number of events before the intervention, and the number just after it was applied. */
   readonly sameEvents: number;
   readonly changedEvents: number;
   readonly verdict: string;
 }
 
-/** Where something has come of a change that a task looks for: there is something to see. */
+/** Returns the index of the first event after the intervention that matches the check's `then`, or null. */
 export function outcomeOf({ then }: Check, { events, changedEvents }: Done): number | null {
   return then === undefined ? null : firstMatch(events, then, changedEvents);
 }
 
-/** Is this what a task asks for? */
+/** True if the intervention completes the task. */
 export function isDone(check: Check, done: Done): boolean {
   const { hand, then, verdict } = check;
   const { events, sameEvents, changedEvents } = done;
@@ -44,7 +47,9 @@ export function isDone(check: Check, done: Done): boolean {
   );
 }
 
-/** @returns null where a message is not on its way at this place */
+/**
+ * Converts a solution step to an action at event index `at`. Returns null if no matching message is in flight there.
+ */
 export function actionOf(solution: Solution, model: RunModel, at: number): PageAction | null {
   if (!('message' in solution)) return solution;
   const { message, do: does } = solution;
@@ -61,7 +66,10 @@ export function actionOf(solution: Solution, model: RunModel, at: number): PageA
   return found;
 }
 
-/** The position of the first event from `from` on that a search finds. What a message says counts where it arrives, too. */
+/**
+ * Returns the index of the first matching event at or after `from`. A message's content is matched on its delivery as
+ * well as on its send.
+ */
 function firstMatch(events: readonly TraceEvent[], sought: string, from: number): number | null {
   const search = parseSearch(sought);
   const contents = new Map<number, Plain>();

@@ -1,57 +1,60 @@
 import type { MessageAction, PageAction } from '../../report/model/page-action.js';
 import type { Words } from './words.js';
 
-/** What a class goes through, step by step. Written in Markdown (docs/guides/lessons.md). */
+/** A step-by-step walkthrough of one or more runs, written in Markdown (see docs/guides/lessons.md). */
 export interface Lesson {
-  /** Of the lessons that are in the page: what addresses name. */
+  /** Identifies the lesson in URLs. */
   readonly name: string;
   readonly title: string;
   readonly steps: readonly Step[];
 }
 
-/** What a step can point at, beside nodes. */
+/** The panels that a step can focus on. A step can also focus on nodes. */
 export const PANELS: readonly string[] = ['cluster', 'messages', 'clients', 'state', 'event'];
 
 export interface Step {
   readonly title: string;
-  /** Where its block begins in the file. */
+  /** The line in the lesson file where the step's YAML block starts. */
   readonly line: number;
   readonly text: readonly Words[];
-  /** The text of the repro that is shown. Null: the page stays as it is. */
+  /** The repro to show, as JSON text. Null keeps the previous step's run. */
   readonly run: string | null;
-  /** Where the run stands: a time such as `2.1 s`, or a search for an event, with `before` to stop right before it. */
+  /**
+   * Where to pause the run: a time such as `2.1 s`, or an event search. The prefix `before` stops just before the
+   * event.
+   */
   readonly until: string | null;
-  /** Nodes and panels to look at. */
+  /** Nodes and panels to highlight. */
   readonly focus: readonly string[];
   readonly task: Task | null;
   readonly question: Question | null;
 }
 
-/** Something to do by hand. */
+/** An intervention for the student to perform. */
 export interface Task {
   readonly says: readonly Words[];
-  /** What is said once it was done. */
+  /** Feedback shown when the task is complete. */
   readonly done: readonly Words[];
   readonly check: Check;
-  /** One way to do it: shown on request, and tried by the tests. */
+  /** A sample solution, shown on request and run by the tests. */
   readonly solution: readonly Solution[];
 }
 
-/** By what a task is recognised as done: all that is given must hold. */
+/** The conditions for completing a task. Every condition that is present must hold. */
 export interface Check {
-  /** A search that finds something which was done by hand. */
+  /** An event search that must match the student's intervention. */
   readonly hand?: string | undefined;
-  /** A search that finds something later. */
+  /** An event search that must match an event after the intervention. */
   readonly then?: string | undefined;
   readonly verdict?: 'ok' | 'violation' | 'undecided' | undefined;
 }
 
-/** An action of the page; messages on their way are named by a search. */
+/** One action of a sample solution. An in-flight message is identified by an event search. */
 export type Solution =
   | Exclude<PageAction, MessageAction>
   | { readonly do: 'deliver' | 'lose' | 'double' | 'delay'; readonly message: string };
 
-/** Asked before what happens is shown. */
+/** A multiple-choice question, asked before the outcome is shown. */
 export interface Question {
   readonly asks: readonly Words[];
   readonly answers: readonly { readonly says: string; readonly reply: readonly Words[]; readonly isRight: boolean }[];

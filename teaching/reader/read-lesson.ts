@@ -7,7 +7,7 @@ import type { Lesson, Question, Solution, Step, Task } from './lesson.js';
 import { stepSchema, type StepInput } from './schema.js';
 import { wordsIn, wordsOf, type Words } from './words.js';
 
-/** A part of a lesson below its heading. */
+/** A second-level heading and the content under it. */
 interface Section {
   readonly title: string;
   readonly line: number;
@@ -15,14 +15,15 @@ interface Section {
   block: { readonly yaml: string; readonly line: number } | null;
 }
 
-/** What names a run. */
+/** The keys of a step that select its run. */
 type RunInput = Pick<StepInput, 'scenario' | 'seed' | 'bug' | 'set'>;
 
 /**
- * Reads a lesson: a heading for its title, and one below it for each step, which may have a block ```` ```step ```` of YAML.
+ * Parses a lesson. The first-level heading is the title. Each second-level heading starts a step, which may contain a
+ * ```` ```step ```` block of YAML.
  *
- * @param name what addresses call it
- * @throws UsageError that names file, line and column of all that is wrong
+ * @param name identifies the lesson in URLs
+ * @throws UsageError listing every problem with its file, line and column.
  */
 export function readLesson(text: string, file: string, name = file): Lesson {
   const { title, sections } = sectionsOf(text.replaceAll(/\r\n?/g, '\n').replace(/^\uFEFF/, ''));
@@ -30,8 +31,8 @@ export function readLesson(text: string, file: string, name = file): Lesson {
   const fail = (line: number, column: number, message: string): void => {
     wrong.push(`${file}:${line}:${column}: ${message}`);
   };
-  if (title === null) fail(1, 1, 'a lesson begins with its title (# Why majorities)');
-  if (sections.length === 0) fail(1, 1, 'a lesson has at least one step (## Two of three are enough)');
+  if (title === null) fail(1, 1, 'a lesson must start with a title, such as "# Why majorities"');
+  if (sections.length === 0) fail(1, 1, 'a lesson needs at least one step, such as "## Two of three are enough"');
   let run: RunInput = {};
   let isBlockWrong = false;
   const steps = sections.map((section): Step => {
@@ -39,13 +40,13 @@ export function readLesson(text: string, file: string, name = file): Lesson {
     const input = readBlock(section.block, fail);
     isBlockWrong ||= wrong.length > mistakes;
     const names = input.scenario !== undefined || input.seed !== undefined || input.bug !== undefined || !!input.set;
-    // Another scenario has other settings and bugs.
+    // Settings and bugs are specific to a scenario, so a new scenario inherits nothing.
     run = { ...(input.scenario === undefined ? run : {}), ...pickRun(input) };
     const shows = names || input.until !== undefined;
     const line = section.block?.line ?? section.line;
-    // A block with a mistake may have named it.
+    // An earlier block that failed to parse may have named the scenario.
     if (shows && run.scenario === undefined && !isBlockWrong)
-      fail(line, 1, 'scenario is missing (the name of one was expected)');
+      fail(line, 1, 'scenario is missing (name a scenario in this step or an earlier one)');
     return {
       title: section.title,
       line,
@@ -61,7 +62,7 @@ export function readLesson(text: string, file: string, name = file): Lesson {
   return { name, title: title!, steps };
 }
 
-/** A text without steps. */
+/** Parses Markdown that has no steps. */
 export function readText(markdown: string): readonly Words[] {
   return wordsOf(lexer(markdown));
 }
@@ -85,7 +86,7 @@ function sectionsOf(text: string): { readonly title: string | null; readonly sec
 
 function readBlock(block: Section['block'], fail: (line: number, column: number, message: string) => void): StepInput {
   if (block === null) return {};
-  // Empty lines before it give every place its line in the lesson.
+  // Pad with blank lines so that YAML errors report line numbers in the lesson file.
   const document = new LocatedDocument('\n'.repeat(block.line - 1) + block.yaml);
   for (const { line, column, message } of [...document.errors, ...document.warnings]) fail(line, column, message);
   if (document.errors.length > 0) return {};
@@ -110,8 +111,8 @@ function reproText({ scenario, seed = '1', bug, set }: RunInput): string {
 function taskOf(input: StepInput, fail: (message: string) => void): Task | null {
   const { try: says, check, solution, done } = input;
   if ([says, check, solution, done].every((given) => given === undefined)) return null;
-  if (says === undefined) fail('try is missing (what to do by hand was expected, as there is a check)');
-  if (check === undefined) fail('check is missing (how to recognise that it was done was expected)');
+  if (says === undefined) fail('try is missing (a step with check, solution or done needs instructions for the student)');
+  if (check === undefined) fail('check is missing (a task needs a condition that shows it is complete)');
   return {
     says: wordsIn(says ?? ''),
     done: wordsIn(done ?? ''),
@@ -123,9 +124,9 @@ function taskOf(input: StepInput, fail: (message: string) => void): Task | null 
 function questionOf(input: StepInput, fail: (message: string) => void): Question | null {
   const { question, answers = {}, right } = input;
   if (question === undefined) return null;
-  if (Object.keys(answers).length < 2) fail('answers: at least two were expected, each with what is said to it');
+  if (Object.keys(answers).length < 2) fail('answers: expected at least two answers, each with its feedback');
   else if (right === undefined || !Object.hasOwn(answers, right))
-    fail(`right: one of the answers was expected, found ${right === undefined ? 'nothing' : JSON.stringify(right)}`);
+    fail(`right: expected one of the answers, got ${right === undefined ? 'nothing' : JSON.stringify(right)}`);
   return {
     asks: wordsIn(question),
     answers: Object.entries(answers).map(([says, reply]) => ({

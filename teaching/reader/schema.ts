@@ -4,29 +4,29 @@ const text = z.string();
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 
 const check = z.strictObject({
-  hand: text.optional().describe('A search that finds what was done by hand'),
-  then: text.optional().describe('A search that finds something later'),
+  hand: text.optional().describe("An event search that must match the student's intervention"),
+  then: text.optional().describe('An event search that must match a later event'),
   verdict: z.enum(['ok', 'violation', 'undecided']).optional(),
 });
 
-/** The block of a step. What names the run is taken over from the step before. */
+/** The YAML block of a step. The keys that select the run are inherited from the previous step. */
 export const stepSchema = z.strictObject({
-  scenario: text.optional().describe('A scenario of the catalogue'),
+  scenario: text.optional().describe('The name of a built-in scenario'),
   seed: scalar.optional(),
-  bug: text.optional().describe('A planted bug; none switches that of the step before off'),
+  bug: text.optional().describe('A planted bug, or "none" to disable the bug inherited from the previous step'),
   set: z.record(text, scalar).optional().describe('Settings, as with --set'),
-  until: scalar.optional().describe('A time, or a search for an event; "before …" stops right before it'),
+  until: scalar.optional().describe('A time or an event search; "before …" stops just before the event'),
   focus: z.union([text.transform((one) => [one]), z.array(text)]).optional(),
-  try: text.optional().describe('What to do by hand'),
+  try: text.optional().describe('Instructions for the student'),
   check: z.union([text.transform((hand) => ({ hand })), check]).optional(),
   solution: z
     .array(z.looseObject({ do: text }))
     .optional()
-    .describe('One way to do it'),
-  done: text.optional().describe('What is said once it was done'),
+    .describe('A sample solution'),
+  done: text.optional().describe('Feedback shown when the task is complete'),
   question: text.optional(),
-  answers: z.record(text, text).optional().describe('Each answer, and what is said to it'),
-  right: scalar.optional().describe('The answer that is right'),
+  answers: z.record(text, text).optional().describe('Each answer, with its feedback'),
+  right: scalar.optional().describe('The correct answer'),
 });
 
 export type StepInput = z.infer<typeof stepSchema>;

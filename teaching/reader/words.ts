@@ -1,6 +1,8 @@
 import { Lexer, type Token, type Tokens } from 'marked';
 
-/** A text, or a part of one in its element: what a page draws without ever reading HTML. */
+/**
+ * A node of rich text: a string, or an element with children. The visualizer renders this tree and never parses HTML.
+ */
 export type Words = string | { readonly tag: Tag; readonly href?: string; readonly words: readonly Words[] };
 
 export type Tag = 'p' | 'ul' | 'ol' | 'li' | 'pre' | 'blockquote' | 'em' | 'strong' | 'code' | 'a';
@@ -13,7 +15,7 @@ const TAGS: Readonly<Record<string, Tag>> = {
   strong: 'strong',
 };
 
-/** Markdown that was taken apart, in words. HTML in it is text like any other. */
+/** Converts Markdown tokens to rich text. Embedded HTML is treated as plain text. */
 export function wordsOf(tokens: readonly Token[]): readonly Words[] {
   return tokens.flatMap((token): readonly Words[] => {
     switch (token.type) {
@@ -41,7 +43,7 @@ export function wordsOf(tokens: readonly Token[]): readonly Words[] {
   });
 }
 
-/** A sentence or two, in words. */
+/** Converts inline Markdown to rich text. */
 export function wordsIn(sentence: string): readonly Words[] {
   return wordsOf(Lexer.lexInline(sentence));
 }

@@ -31,18 +31,18 @@ export interface AppProps {
   readonly record: PageRecord;
   readonly notices: readonly string[];
   readonly live: LiveRun | null;
-  /** Where to open the run. Default: where it matters. */
+  /** The view to open, from the URL. By default the run opens at its most interesting event. */
   readonly address: Address | null;
-  /** The lesson that this run is a step of. */
+  /** The lesson that this run belongs to. */
   readonly lesson?: LessonPlayer;
-  /** Goes back to where this run was looked at from. */
+  /** Returns to the exercise from which this run was opened. */
   readonly back?: () => void;
 }
 
-/** One of these has room beside the cluster in front of a class. */
+/** In presentation mode, one of these panels fits next to the cluster. */
 const BESIDE_CLUSTER: ReadonlySet<string> = new Set(['messages', 'clients', 'state', 'event']);
 
-/** The whole page for one run. */
+/** The root component for viewing one run. */
 export function App(props: AppProps): JSX.Element {
   const { live, address, lesson, back } = props;
   const way = live?.shown.value;
@@ -58,10 +58,10 @@ export function App(props: AppProps): JSX.Element {
   useEffect(() => {
     document.title = `${record.header.scenario} · seed ${record.header.seed} · splitbrain`;
   }, [record]);
-  // Before the first paint: whoever sees the page may already press a key.
+  // Use a layout effect so that keyboard shortcuts work from the first paint.
   useLayoutEffect(() => listenToKeys(view, lesson), [view]);
   useEffect(() => keepPlaying(view), [view]);
-  // The address of a lesson names its step, and that of an exercise stays.
+  // Lessons and exercises manage the URL themselves.
   useEffect(() => (lesson === undefined && back === undefined ? keepAddress(view) : undefined), [view]);
   return (
     <RunContext.Provider value={view}>
@@ -72,7 +72,7 @@ export function App(props: AppProps): JSX.Element {
       )}
       <RunHeader />
       {lesson === undefined ? (
-        <section class="shows" aria-label="What this run shows">
+        <section class="shows" aria-label="About this run">
           <About />
           <Violations />
         </section>
@@ -107,7 +107,7 @@ export function App(props: AppProps): JSX.Element {
   );
 }
 
-/** By these, a lesson decides which panels there are, and how large. */
+/** Returns the attributes that lesson.css uses to show, hide and resize panels. */
 function lessonAttributes({ step, isAsking }: LessonPlayer): Readonly<Record<string, string>> {
   const { focus } = step.value;
   const beside = focus.find((panel) => BESIDE_CLUSTER.has(panel)) ?? '';
@@ -115,7 +115,7 @@ function lessonAttributes({ step, isAsking }: LessonPlayer): Readonly<Record<str
   return { class: 'has-lesson', ...given, ...(isAsking.value ? { 'data-asks': '' } : {}) };
 }
 
-/** Another way of the run, at the same instant and in the same window. */
+/** The space-time diagram of another branch, synchronized with the current cursor and time window. */
 function OtherWay(props: { readonly way: Way }): JSX.Element {
   const view = useRun();
   const other = useMemo(
@@ -133,7 +133,7 @@ function OtherWay(props: { readonly way: Way }): JSX.Element {
   }, other);
   return (
     <RunContext.Provider value={other}>
-      <SpaceTime title="The way before the change" isSecond />
+      <SpaceTime title="Parent branch" isSecond />
     </RunContext.Provider>
   );
 }
@@ -146,12 +146,12 @@ function firstView(record: PageRecord, live: LiveRun | null, lesson: LessonPlaye
   return view;
 }
 
-/** Another way of the run: at the change that began it, or at the instant at which the last one stood. */
+/** Creates the view for another branch. A new branch opens at its intervention; otherwise the current time is kept. */
 function nextView({ record, departs }: Way, before: ViewContext): ViewContext {
   const { pinnedNode, stateView, foldsHeartbeats, showsCones, byHand, player, axis, live } = before;
   const isChange = departs?.from.record === before.model.record;
   const shared = { pinnedNode, stateView, foldsHeartbeats, showsCones, byHand, differsAt: departs?.sameEvents ?? null };
-  // Up to the change, events have the same numbers: a message can be delayed again.
+  // Event IDs are identical up to the intervention, so the message stays selected and can be delayed again.
   const view = {
     ...viewOf(record, live, before.tellsAhead, before.model),
     ...shared,
@@ -167,7 +167,7 @@ function nextView({ record, departs }: Way, before: ViewContext): ViewContext {
   return view;
 }
 
-/** @param like another way of the same run */
+/** @param like the model of another branch, so that message types keep their colours */
 function viewOf(record: PageRecord, live: LiveRun | null, tellsAhead: boolean, like?: RunModel): ViewContext {
   const model = buildRunModel(record, like?.messages.types);
   const player = createPlayer(model);
@@ -178,7 +178,7 @@ function viewOf(record: PageRecord, live: LiveRun | null, tellsAhead: boolean, l
   return {
     model,
     player,
-    // Where the rest is hidden, there is more to see of what has been.
+    // When future events are hidden, devote more of the window to the past.
     axis: createAxis(model, tellsAhead ? undefined : 0.8),
     pinnedNode: signal(null),
     pinnedMessage: signal(null),
@@ -199,7 +199,7 @@ function listenToKeys(view: ViewContext, lesson: LessonPlayer | undefined): () =
     if (lesson !== undefined && turnsPage(event, lesson)) return event.preventDefault();
     if (!event.defaultPrevented && handleKey(event, view)) event.preventDefault();
   };
-  // A button that was clicked with a pointer would take the space bar, which plays.
+  // Remove focus from a clicked button. Otherwise the space bar would press it again instead of starting playback.
   const onClick = (event: MouseEvent): void => {
     const button = event.detail > 0 && event.target instanceof Element ? event.target.closest('button') : null;
     if (button?.closest('dialog') === null) button.blur();
@@ -212,21 +212,21 @@ function listenToKeys(view: ViewContext, lesson: LessonPlayer | undefined): () =
   };
 }
 
-/** The keys that a presenter's remote control sends go through the lesson. */
+/** Handles Page Down and Page Up, the keys that presentation remotes send. Returns true if the key was handled. */
 function turnsPage({ key }: KeyboardEvent, lesson: LessonPlayer): boolean {
   const by = { PageDown: 1, PageUp: -1 }[key];
   if (by !== undefined) lesson.goTo(lesson.index.value + by);
   return by !== undefined;
 }
 
-/** Lets time pass while playing, and keeps the cursor in the window. */
+/** Advances the player on every animation frame during playback, and keeps the cursor in view. */
 function keepPlaying(view: ViewContext): () => void {
   const { player, axis } = view;
   return effect(() => {
     if (!player.playing.value) return;
     let last = performance.now();
     let frame = requestAnimationFrame(function tick(time) {
-      // A tab that slept does not leap.
+      // Cap the elapsed time so that playback does not jump after the tab was in the background.
       player.advance(Math.min(0.1, Math.max(0, time - last) / 1_000));
       last = time;
       axis.reveal(axis.ofTime(player.now.peek()));

@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals';
 import type { ListedLesson, ListedScenario } from '../live/live-engine.js';
 import { Brand } from './run-header.js';
 
-/** All lessons and scenarios, to choose one. */
+/** The start page: a searchable list of lessons, exercises and scenarios. */
 export function Catalogue(props: {
   readonly scenarios: readonly ListedScenario[];
   readonly lessons: readonly ListedLesson[];
@@ -20,7 +20,7 @@ export function Catalogue(props: {
     <main class="catalogue">
       <header>
         <Brand />
-        <h1>Choose a run</h1>
+        <h1>Choose a scenario</h1>
         <input
           type="search"
           aria-label="Search"
@@ -30,7 +30,7 @@ export function Catalogue(props: {
         />
       </header>
       <p class="quiet">
-        Each runs here, in this page. You can also drop a trace, a repro, a history, a scenario file or a lesson on it.
+        Every scenario runs in your browser. You can also drop a trace, repro, history, scenario or lesson file here.
       </p>
       {sought.value === '' && props.lessons.length > 0 ? (
         <section class="lessons">
@@ -71,7 +71,7 @@ export function Catalogue(props: {
   );
 }
 
-/** A protocol, or what the scenarios of several protocols have in common: `outages`. */
+/** Returns the first segment of a scenario name: a protocol, or a cross-protocol topic such as `outages`. */
 function folderOf({ name }: ListedScenario): string {
   return name.split('/', 1)[0]!;
 }

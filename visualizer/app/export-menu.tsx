@@ -9,7 +9,7 @@ import { nameOfRun, saveFile } from './save-file.js';
 import { useMenu } from './use-menu.js';
 import { useRun, type ViewContext } from './view-context.js';
 
-/** Saves what the diagrams show in forms that other programs take, and the whole run as a page or a repro. */
+/** The export menu. It saves the visible time range in formats for other tools, or the whole run as HTML or a repro. */
 export function ExportMenu(): JSX.Element {
   const view = useRun();
   const { isOpen, root } = useMenu();
@@ -38,22 +38,22 @@ export function ExportMenu(): JSX.Element {
           ))}
           <li>
             <button type="button" onClick={() => void pngOf(view).then((png) => save('png', 'image/png', png))}>
-              .png <span>the picture of the messages, in dots</span>
+              .png <span>space-time diagram as a bitmap</span>
             </button>
           </li>
           <li>
             <button type="button" onClick={() => save('html', 'text/html', pageWith(view))}>
-              .html <span>this page, with this run in it</span>
+              .html <span>this run as a standalone page</span>
             </button>
           </li>
           {repro === undefined ? null : (
             <li>
               <button type="button" onClick={() => save('repro.json', 'application/json', repro)}>
-                .json <span>a repro, for the command</span>
+                .json <span>repro for the command line</span>
               </button>
               {testOf(repro) === null ? null : (
                 <button type="button" onClick={() => save('test.ts', 'text/plain', testOf(repro)!)}>
-                  .test.ts <span>the same as a test for vitest</span>
+                  .test.ts <span>repro as a Vitest test</span>
                 </button>
               )}
             </li>
@@ -72,13 +72,13 @@ function exportsOf({ hasStates, record }: RunModel): readonly RunExport[] {
   );
 }
 
-/** Null for a scenario of one's own: only the command knows how a test imports it. */
+/** Returns null for a scenario loaded from a file, because only the CLI knows how a test should import it. */
 function testOf(repro: string): string | null {
   const read = JSON.parse(repro) as Repro;
   return read.file === undefined ? testCode(read) : null;
 }
 
-/** What the diagrams show. */
+/** Returns the time range that the diagrams currently show. */
 function stretchOf({ axis, model }: ViewContext): Stretch {
   const [from, until] = [axis.from.value, axis.to.value].map((place) => Math.round(axis.toTime(place)));
   return { from: Math.max(0, from!), until: axis.to.value >= axis.end.value ? model.endTime : until! };

@@ -1,6 +1,6 @@
 import type { ViewContext } from './view-context.js';
 
-/** Stops at an event, and brings it into the window of the diagrams. */
+/** Pauses playback at an event and scrolls the diagrams to it. */
 export function goTo({ player, axis }: ViewContext, at: number): void {
   player.playing.value = false;
   player.goTo(at);

@@ -3,29 +3,29 @@ import { useEffect, useRef } from 'preact/hooks';
 import { useRun } from './view-context.js';
 
 const KEYS: readonly (readonly [string, string])[] = [
-  ['→ ←', 'one event on, one back'],
-  ['Shift + → ←', 'move the diagrams'],
-  ['Page Down, Page Up', 'fifty events on, back'],
-  ['n, p', 'next and previous line of the story'],
-  ['Space', 'play, pause'],
-  ['Home, End', 'the start, the end'],
-  ['+ −', 'zoom the diagrams in, out'],
+  ['→ ←', 'next or previous event'],
+  ['Shift + → ←', 'pan the diagrams'],
+  ['Page Down, Page Up', '50 events forward or back'],
+  ['n, p', 'next or previous story entry'],
+  ['Space', 'play or pause'],
+  ['Home, End', 'go to the start or end'],
+  ['+ −', 'zoom in or out'],
   ['0', 'show the whole run'],
   ['v', 'go to the violation'],
-  ['s', 'axis by time, by steps'],
-  ['o', 'mark what may have led to the event, and what it may have led to'],
-  ['t', 'for the theatre: large, without states and details'],
+  ['s', 'switch the axis between time and steps'],
+  ['o', 'highlight the causal past and future of the event'],
+  ['t', 'presentation mode: large text, fewer panels'],
   ['1 – 9', 'select a node'],
-  ['c, f, x', 'crash or restart it, pause it, cut it off'],
-  ['j, w', 'its clock one second forward; crash it and wipe its disk'],
-  ['d, l, b, k', 'a message arrives now, is lost, arrives twice, comes later'],
+  ['c, f, x', 'crash or restart, pause, or isolate the node'],
+  ['j, w', 'advance its clock by 1 s; crash it and wipe its disk'],
+  ['d, l, b, k', 'deliver, drop, duplicate or delay the message'],
   ['h', 'heal the network'],
-  ['a, e', 'ask something as a client; choose the next event'],
-  ['Esc', 'close this, follow the event again'],
-  ['?', 'this help'],
+  ['a, e', 'send a client request; list pending events'],
+  ['Esc', 'close this help; clear the selection'],
+  ['?', 'show this help'],
 ];
 
-/** Keys and signs. A dialog: the focus stays inside and comes back. */
+/** The help dialog. It is modal, so it traps focus and restores it on closing. */
 export function Help(): JSX.Element {
   const { helpOpen } = useRun();
   const dialog = useRef<HTMLDialogElement>(null);
@@ -39,7 +39,7 @@ export function Help(): JSX.Element {
   return (
     <dialog ref={dialog} class="help" aria-labelledby="help-title" onClose={() => (helpOpen.value = false)}>
       <header class="panel-head">
-        <h2 id="help-title">Keys and signs</h2>
+        <h2 id="help-title">Keyboard shortcuts and symbols</h2>
         <button type="button" onClick={() => (helpOpen.value = false)}>
           close
         </button>
@@ -55,14 +55,13 @@ export function Help(): JSX.Element {
         ))}
       </dl>
       <p>
-        In the diagrams, the wheel zooms at the pointer, a drag moves, and a drag along the top scrubs. A click on an
-        event or a message goes there: the way back to what set it off is drawn in the colour of the cursor and told
-        under <em>Why</em>.
+        In the diagrams, scroll to zoom, drag to pan, and drag along the top to move the cursor. Click an event or a
+        message to jump to it. The events that caused it are drawn in the cursor’s colour and listed under <em>Causal chain</em>.
       </p>
       <p>
-        A slanted line is a message from its sending to its arrival; ✕ is where it was judged lost. A thick band is a
-        node that leads. A tick above a lane is a timer, a flag is a mark of the protocol, a dotted lane is a node that
-        is down. Bars are what clients asked: closed on the right when answered, open when nobody knows.
+        A slanted line is a message, from send to delivery, and ✕ shows where a message was lost. A thick band shows a
+        leader. A tick above a lane is a timer, a flag is a mark recorded by the protocol, and a dotted lane means that
+        the node is down. Bars are client operations; a bar that is open on the right has an unknown outcome.
       </p>
     </dialog>
   );

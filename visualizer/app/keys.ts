@@ -5,7 +5,7 @@ import type { ViewContext } from './view-context.js';
 
 const PAGE = 50;
 
-/** Does what a key stands for. @returns whether the key meant something. */
+/** Handles a keyboard shortcut. Returns true if the key was handled. */
 export function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
   if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event)) return false;
   const { player, axis, model, helpOpen, pinnedNode, pinnedMessage } = view;
@@ -37,7 +37,7 @@ export function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
       step(view, Infinity);
       return true;
     case ' ':
-      // A focused button takes the space bar for itself.
+      // The space bar activates a focused button.
       if (event.target instanceof HTMLButtonElement) return false;
       player.togglePlay();
       return true;
@@ -78,7 +78,7 @@ export function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
   }
 }
 
-/** `1` to `9` select a node; a letter does what the button beside it says. */
+/** Handles the shortcuts for interventions: `1` to `9` select a node, and letters trigger the action buttons. */
 function changeByKey(key: string, view: ViewContext): boolean {
   const { live, model, pinnedNode, pinnedMessage } = view;
   if (live === null) return false;
@@ -110,8 +110,8 @@ function isTyping(event: KeyboardEvent): boolean {
   const target = event.target;
   if (target instanceof HTMLSelectElement || target instanceof HTMLTextAreaElement) return true;
   if (!(target instanceof HTMLInputElement)) return false;
-  // An answer to a question is chosen with these.
+  // These keys select an answer in a lesson's question.
   if (target.type === 'radio') return event.key === ' ' || event.key.startsWith('Arrow');
-  // The slider is the scrubber: stepping by events is better than by its own steps.
+  // The only slider is the scrubber, where the arrow keys should step by event rather than by microsecond.
   return target.type !== 'range' && target.type !== 'checkbox';
 }

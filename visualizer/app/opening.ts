@@ -4,24 +4,24 @@ import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
 import type { ViewContext } from './view-context.js';
 
-/** A window of so many events around what matters: more lines are a tangle. */
+/** The initial window, in events before and after the point of interest. More would clutter the diagram. */
 const BEFORE = 90;
 const AFTER = 160;
-/** So much of the window is free for what follows from a change. */
+/** The fraction of the window reserved for the consequences of an intervention. */
 const AFTER_CHANGE = 0.4;
-/** The events that led to a violation are worth more room. */
+/** For a violation, show more of the events that led up to it. */
 const BEFORE_VIOLATION = 260;
 const AFTER_VIOLATION = 60;
-/** Time is cut into so many slices, to see whether the run crowds in a few of them. */
+/** The run is divided into this many time slices to detect whether its events cluster in a few of them. */
 const SLICES = 200;
 const CROWDED = 0.35;
 const CROWDED_EVENTS_MAX = 2_000;
-/** A pause that takes more of the window than this leaves too little room for the rest. */
+/** If one idle gap would fill more than this fraction of the window, the axis switches to steps. */
 const PAUSE_MAX = 0.3;
 
 /**
- * Opens a run where something happens: at its violation; otherwise right before the first fault or the first leader, or else at the first mark
- * of the protocol. Where events crowd at a few instants, the axis has a step for each event.
+ * Moves the cursor to the most interesting point of a run: the violation, or just before the first fault or first
+ * leader, or the first mark. If events cluster at a few instants, the axis switches to one step per event.
  */
 export function openOnWhatMatters({ model, player, axis }: ViewContext): void {
   if (isCrowded(model)) axis.setMode('steps');
@@ -39,7 +39,10 @@ export function openOnWhatMatters({ model, player, axis }: ViewContext): void {
   if (events.length > before + after) axis.show(axis.of(at - before), axis.of(at + after));
 }
 
-/** Opens the run of a step where the step says. What is yet to come is not shown: a class is to predict it. */
+/**
+ * Moves the cursor to the position given by a lesson step. The window ends there so that students can predict what
+ * follows.
+ */
 export function openStep(
   { model, player, axis, pinnedNode }: ViewContext,
   until: Step['until'],
@@ -56,14 +59,14 @@ export function openStep(
   pinnedNode.value = focus.find((name) => model.nodes.includes(name)) ?? null;
 }
 
-/** Moves the window where a change would be outside, or at its end with no room for what follows. */
+/** Scrolls the window, if necessary, so that an intervention is visible with space after it. */
 export function leaveRoomAfter(axis: Axis, change: number): void {
   const [from, to] = [axis.from.peek(), axis.to.peek()];
   const end = change + AFTER_CHANGE * (to - from);
   if (change < from || end > to) axis.show(from + end - to, end);
 }
 
-/** The longest time without an event between two of them, as a share of the whole time between them. */
+/** Returns the longest gap between events in `first..last`, as a fraction of that range's duration. */
 function longestPause({ timeOf }: RunModel, first: number, last: number): number {
   let longest = 0;
   for (let at = first; at < last; at++) longest = Math.max(longest, timeOf(at + 1) - timeOf(at));

@@ -17,19 +17,19 @@ import { Teaching, type Attempt } from '../lesson-panel/teaching.js';
 import { Problem } from './problem.js';
 import { CATALOGUE } from './run-header.js';
 
-/** A longer run is only looked at: every change by hand would take as long as it. */
+/** Longer runs are read-only, because every intervention re-executes the whole run. */
 const LIVE_EVENTS_MAX = 200_000;
 
-/** What the page shows: a run that is written into it, one that its address names or that was dropped on it, or the catalogue. */
+/** The top-level state: an embedded run, a run named by the URL, a dropped file, or the catalogue. */
 export interface Shown {
   readonly content: ReadonlySignal<Content | null>;
   readonly isBusy: ReadonlySignal<boolean>;
-  /** Shows what the address names. */
+  /** Shows the content that a URL fragment refers to. */
   follow(hash: string): Promise<void>;
   read(file: File): Promise<void>;
 }
 
-/** @param embedded null where the page holds no run */
+/** @param embedded the run embedded in the HTML file, or null if there is none */
 export function makeShown(engine: EngineInPage, embedded: RunReading | null): Shown {
   const content = signal<Content | null>(null);
   const isBusy = signal(false);
@@ -43,7 +43,7 @@ export function makeShown(engine: EngineInPage, embedded: RunReading | null): Sh
     const [scenarios, lessons] = [await engine.call('list'), await engine.call('lessons')];
     content.value = { scenarios, lessons, exercises: await engine.call('exercises') };
   };
-  // One after the other, so that what was asked for last is what stays.
+  // Requests are serialized so that the most recent one determines what is shown.
   let before = Promise.resolve();
   const attempt: Attempt = (title, work) => (before = before.then(() => show(title, work)));
   const show: Attempt = async (title, work) => {
@@ -62,7 +62,7 @@ export function makeShown(engine: EngineInPage, embedded: RunReading | null): Sh
     isBusy,
     follow: (hash) => {
       Object.assign(document.documentElement.dataset, slideParts(hash));
-      return attempt('This address names no run that can be shown', async () => {
+      return attempt('This link cannot be opened', async () => {
         const step = readLessonAddress(hash);
         if (step !== null) return teaching.startLesson(await engine.call('lesson', step.lesson), step.index);
         const exercise = new URLSearchParams(hash.replace(/^#/, '')).get('exercise');
@@ -77,7 +77,7 @@ export function makeShown(engine: EngineInPage, embedded: RunReading | null): Sh
       });
     },
     read: (file) =>
-      attempt(`${file.name} cannot be shown`, async () => {
+      attempt(`${file.name} cannot be opened`, async () => {
         const [text, name] = [await fileText(file), file.name.replace(/\.gz$/i, '')];
         if (/\.md$/i.test(name)) return teaching.startLesson(await engine.call('readLesson', text, name), 0);
         const read = await engine.call('read', text, name);
@@ -93,7 +93,7 @@ function canBeRepeated(record: PageRecord): record is LiveRecord {
   return repro !== undefined && (header.file === undefined || own !== undefined) && events.length <= LIVE_EVENTS_MAX;
 }
 
-/** Does the address name the run that is in the page already? */
+/** True if the repro in the URL describes the run that is already embedded in the page. */
 function isSameRun(text: string, { repro }: PageRecord): boolean {
   if (repro === undefined) return false;
   const [asked, there] = [text, repro].map((one) => {

@@ -4,7 +4,7 @@ import type { StoryItem } from '../../report/model/story.js';
 import type { ClusterImage } from '../../report/model/node-states.js';
 import { StoryTeller } from '../events/story-player.js';
 
-/** Microseconds of the run in a second before the screen, with the words for it. */
+/** Playback speeds. `rate` is in simulated microseconds per wall-clock second. */
 export const SPEEDS: readonly { readonly rate: number; readonly says: string }[] = [
   { rate: 2_000, says: '500× slower' },
   { rate: 5_000, says: '200× slower' },
@@ -18,37 +18,40 @@ export const SPEEDS: readonly { readonly rate: number; readonly says: string }[]
   { rate: 30_000_000, says: '30× faster' },
 ];
 
-/** In place of an index into `SPEEDS`: quiet stretches pass quickly, and play stops at each line of the story for as long as it takes to read. */
+/**
+ * A special value for `Player.speed`: fast-forward through idle periods, and pause at each story entry long enough to
+ * read it.
+ */
 export const STORY = -1;
 
-/** A message should be seen moving for about this long. */
+/** The target duration of a message's animation. */
 const FLIGHT_SECONDS = 0.7;
-/** Where nothing moves, the next event is at most this far away. */
+/** When no message is in flight, playback speeds up to reach the next event within this time. */
 const QUIET_SECONDS = 0.4;
 
-/** Where we are in the run, and how to get elsewhere. */
+/** The playback position and its controls. */
 export interface Player {
-  /** Position of the last event that has happened; -1 before the first. */
+  /** The index of the last event that has happened, or -1 before the first event. */
   readonly cursor: ReadonlySignal<number>;
-  /** Microseconds; between the cursor's event and the next. */
+  /** The current time in microseconds, between the cursor's event and the next one. */
   readonly now: ReadonlySignal<number>;
   readonly image: ReadonlySignal<ClusterImage>;
-  /** The image one event earlier, for what just changed. */
+  /** The cluster state one event earlier, used to show what changed. */
   readonly before: ReadonlySignal<ClusterImage>;
   /** The cursor's causal chain, nearest first; empty while playing. */
   readonly chain: ReadonlySignal<readonly number[]>;
   readonly playing: Signal<boolean>;
   /** An index into `SPEEDS`, or `STORY`. */
   readonly speed: Signal<number>;
-  /** Play stops, once, when this event has happened. */
+  /** The index of an event at which playback pauses once. */
   readonly stopsAt: Signal<number | null>;
-  /** The line of the story at which play has stopped. */
+  /** The story entry at which playback is currently waiting. */
   readonly told: ReadonlySignal<StoryItem | null>;
   goTo(at: number): void;
   step(by: number): void;
   seek(time: number): void;
   togglePlay(): void;
-  /** Lets this many seconds before the screen pass. */
+  /** Advances playback by this many wall-clock seconds. */
   advance(seconds: number): void;
 }
 

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 
-/** Large type and few panels, for a projector. It is the same for every run that the page shows. */
+/** Presentation mode: large text and fewer panels, for a projector. The setting persists when another run is opened. */
 export const isTheatre = signal(false);
 
 isTheatre.subscribe((isOn) => document.documentElement.classList.toggle('presenter', isOn));

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Words } from '../../teaching/reader/words.js';
 
-/** A text of a lesson. */
+/** Renders the rich text of a lesson. */
 export function Text(props: { readonly words: readonly Words[] }): JSX.Element {
   return (
     <>

@@ -8,7 +8,7 @@ import { goTo } from './go-to.js';
 import { SeedGrid } from '../interactive/seed-grid.js';
 import { useRun } from './view-context.js';
 
-/** The address of the page without a run. */
+/** The URL fragment of the start page. */
 export const CATALOGUE = '#catalogue';
 
 const VERDICTS: Readonly<Record<TraceFooter['verdict'], { readonly sign: string; readonly says: string }>> = {
@@ -17,15 +17,15 @@ const VERDICTS: Readonly<Record<TraceFooter['verdict'], { readonly sign: string;
   undecided: { sign: '?', says: 'undecided' },
 };
 
-/** What was run, how it ended, and the line that runs it again. */
+/** The header: scenario, seed, verdict, and the command that reproduces the run. */
 export function RunHeader(): JSX.Element {
   const { model, helpOpen } = useRun();
   const { header, footer, reproduce } = model.record;
   return (
     <header class="run-header">
-      <a href={CATALOGUE} class="brand-link" title="All runs and lessons">
+      <a href={CATALOGUE} class="brand-link" title="All scenarios and lessons">
         <Brand />
-        <span class="visually-hidden">all runs and lessons</span>
+        <span class="visually-hidden">all scenarios and lessons</span>
       </a>
       <div class="run-name">
         <h1>{header.scenario}</h1>
@@ -51,7 +51,7 @@ export function RunHeader(): JSX.Element {
       <button
         type="button"
         class="icon help-button"
-        aria-label="Help: keys and signs"
+        aria-label="Help: keyboard shortcuts and symbols"
         title="Help (?)"
         onClick={() => (helpOpen.value = true)}
       >
@@ -61,7 +61,7 @@ export function RunHeader(): JSX.Element {
   );
 }
 
-/** What the run shows, in the words of its scenario. */
+/** The scenario's summary and the point it illustrates. */
 export function About(): JSX.Element | null {
   const { model } = useRun();
   const { about } = model.record;
@@ -74,21 +74,21 @@ export function About(): JSX.Element | null {
   );
 }
 
-/** Where the failure was published that the run relives, and what the scenario adds to that. */
+/** Links to the published incident that the scenario reproduces, and lists the scenario's assumptions. */
 function Source({ published: { source, url, assumed } }: { readonly published: Published }): JSX.Element {
   return (
     <>
       {' '}
-      Published:{' '}
+      Source:{' '}
       <a href={url} target="_blank" rel="noreferrer">
         {source}
       </a>
-      . {assumed === undefined ? null : `Assumed: ${assumed}`}
+      . {assumed === undefined ? null : `Assumptions: ${assumed}`}
     </>
   );
 }
 
-/** Two halves of one circle that no longer meet. */
+/** The logo: a circle split in two. */
 export function Brand(): JSX.Element {
   return (
     <svg class="brand" viewBox="0 0 40 40" width="38" height="38" role="img" aria-label="splitbrain">
@@ -136,7 +136,7 @@ function endingWords({ verdict, ending, notChecked = [] }: TraceFooter): string 
   return verdict === 'ok' && notChecked.length === 0 ? ': every property held' : '';
 }
 
-/** The checks that a run without a violation says nothing about. */
+/** Lists the checks that did not apply to a run without violations. */
 function NotCheckedList(): JSX.Element | null {
   const { verdict, notChecked = [] } = useRun().model.record.footer;
   if (verdict === 'violation' || notChecked.length === 0) return null;
@@ -176,7 +176,7 @@ function Copyable(props: { readonly label: string; readonly text: string; readon
   );
 }
 
-/** Pages opened from a file may not use the clipboard's own interface everywhere. */
+/** Falls back to `execCommand`, because some browsers deny the Clipboard API to `file:` pages. */
 async function copyText(text: string): Promise<void> {
   try {
     await navigator.clipboard.writeText(text);
@@ -190,7 +190,7 @@ async function copyText(text: string): Promise<void> {
   }
 }
 
-/** The violations in full sentences, each with the way to where it was noticed. */
+/** Lists the violations, each with a button that jumps to the event where it was detected. */
 export function Violations(): JSX.Element | null {
   const { model } = useRun();
   const { violations } = model.record.footer;
@@ -200,7 +200,7 @@ export function Violations(): JSX.Element | null {
       {violations.slice(0, 3).map((violation, index) => (
         <ViolationLine key={index} violation={violation} />
       ))}
-      {violations.length > 3 ? <li>and {violations.length - 3} more, in the story</li> : null}
+      {violations.length > 3 ? <li>and {violations.length - 3} more in the Story panel</li> : null}
     </ul>
   );
 }
@@ -219,7 +219,7 @@ function ViolationLine(props: { readonly violation: Violation }): JSX.Element {
         {describeViolation(violation).slice(violation.property.length)}
       </span>
       <button type="button" onClick={() => goTo(view, place)}>
-        show where
+        go to event
       </button>
     </li>
   );

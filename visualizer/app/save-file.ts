@@ -1,6 +1,6 @@
 import type { TraceHeader } from '../../engine/index.js';
 
-/** Lets the browser save a file. */
+/** Starts a browser download. */
 export function saveFile(name: string, content: Blob): void {
   const link = document.createElement('a');
   link.href = URL.createObjectURL(content);
@@ -9,7 +9,7 @@ export function saveFile(name: string, content: Blob): void {
   URL.revokeObjectURL(link.href);
 }
 
-/** The name of a file of a run. */
+/** Returns a file name made of the scenario, the seed and an extension. */
 export function nameOfRun({ scenario, seed }: TraceHeader, ending: string): string {
   return `${`${scenario}-${seed}`.replaceAll(/[^\w.-]+/g, '-')}.${ending}`;
 }

@@ -6,7 +6,7 @@ import { SPEEDS, STORY } from './player.js';
 import { clockText } from '../canvas/time-ticks.js';
 import { useRun, useRunEffect } from './view-context.js';
 
-/** Where we are in the whole run, and the buttons to move. */
+/** The playback bar: transport buttons, clock, position slider and speed. */
 export function Scrubber(): JSX.Element {
   const { model, player } = useRun();
   const last = model.events.length - 1;
@@ -27,7 +27,7 @@ export function Scrubber(): JSX.Element {
           min={0}
           max={model.endTime}
           step={1}
-          aria-label="Instant of the run"
+          aria-label="Position in the run"
           aria-valuetext={`${clockText(player.now.value)}, event ${player.cursor.value + 1}`}
           value={player.now.value}
           onInput={(event) => {
@@ -43,7 +43,7 @@ export function Scrubber(): JSX.Element {
           aria-label="Speed"
           onChange={(event) => (player.speed.value = Number(event.currentTarget.value))}
         >
-          <option value={String(STORY)}>the story</option>
+          <option value={String(STORY)}>story mode</option>
           {SPEEDS.map((speed, index) => (
             <option key={speed.rate} value={String(index)}>
               {speed.says}
@@ -63,8 +63,8 @@ function Transport(): JSX.Element {
       <button
         type="button"
         class="icon"
-        aria-label="To the start"
-        title="To the start (Home)"
+        aria-label="Go to start"
+        title="Go to start (Home)"
         onClick={() => player.step(-Infinity)}
       >
         <Icon path="M5 4v12M16 4 8 10l8 6z" />
@@ -72,8 +72,8 @@ function Transport(): JSX.Element {
       <button
         type="button"
         class="icon"
-        aria-label="One event back"
-        title="One event back (←)"
+        aria-label="Previous event"
+        title="Previous event (←)"
         onClick={() => player.step(-1)}
       >
         <Icon path="M14 4 6 10l8 6z" />
@@ -90,8 +90,8 @@ function Transport(): JSX.Element {
       <button
         type="button"
         class="icon"
-        aria-label="One event on"
-        title="One event on (→)"
+        aria-label="Next event"
+        title="Next event (→)"
         onClick={() => player.step(1)}
       >
         <Icon path="M6 4l8 6-8 6z" />
@@ -99,8 +99,8 @@ function Transport(): JSX.Element {
       <button
         type="button"
         class="icon"
-        aria-label="To the end"
-        title="To the end (End)"
+        aria-label="Go to end"
+        title="Go to end (End)"
         onClick={() => player.step(Infinity)}
       >
         <Icon path="M15 4v12M4 4l8 6-8 6z" />
@@ -117,7 +117,7 @@ function Icon(props: { readonly path: string }): JSX.Element {
   );
 }
 
-/** Faults as bands and violations as marks along the whole run. */
+/** Draws leaders, faults and violations along the slider. */
 function TrackMarks(): JSX.Element {
   const { model } = useRun();
   const share = (at: number): string => `${((100 * model.timeOf(at)) / model.endTime).toFixed(3)}%`;
@@ -163,7 +163,7 @@ function leaderSpans(model: RunModel): readonly { readonly from: number; readonl
     .slice(0, 500);
 }
 
-/** Tells assistive technology what a step led to; silent while playing. */
+/** Announces the current event to screen readers, except during playback. */
 function Announcer(): JSX.Element {
   const { player, announcement } = useRun();
   const said = useSignal('');

@@ -4,7 +4,7 @@ import { parseSearch } from '../../report/model/search.js';
 import { goTo } from './go-to.js';
 import { useRun } from './view-context.js';
 
-/** Finds events: Enter goes to the next one, Shift and Enter to the one before. */
+/** The event search. Enter goes to the next match, and Shift+Enter to the previous one. */
 export function SearchBox(): JSX.Element {
   const view = useRun();
   const { model, player } = view;
@@ -50,7 +50,7 @@ export function SearchBox(): JSX.Element {
       />
       <button type="submit">next</button>
       <span role="status" class="quiet">
-        {isMissing.value ? 'no more' : ''}
+        {isMissing.value ? 'no more matches' : ''}
       </span>
     </form>
   );

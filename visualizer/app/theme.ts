@@ -42,14 +42,17 @@ function readTheme(): Theme {
   } as Theme;
 }
 
-/** The style sheet's colours for canvases; follows the system's change between light and dark. */
+/** The style sheet's colours, for drawing on canvases. Updates when the system switches between light and dark mode. */
 export const theme = signal<Theme>(readTheme());
 
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
   theme.value = readTheme();
 });
 
-/** Colours of message types, the most frequent first; clients' messages and the rest share a quiet one. */
+/**
+ * Returns the colour of a message type. The five most frequent types have their own; client messages and all other
+ * types share a muted one.
+ */
 export function messageColourName(types: readonly string[], type: string): ColourName {
   const index = types.indexOf(type);
   return index >= 0 && index < 5 ? (`--msg-${index}` as ColourName) : '--msg-other';

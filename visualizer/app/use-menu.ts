@@ -4,11 +4,11 @@ import { useSignal, type Signal } from '@preact/signals';
 
 export interface Menu {
   readonly isOpen: Signal<boolean>;
-  /** The element that holds the menu and its button. */
+  /** The element that contains the menu and its button. */
   readonly root: RefObject<HTMLDivElement | null>;
 }
 
-/** A menu that Escape closes, and a click anywhere else. */
+/** State for a drop-down menu that closes on Escape or on a click outside it. */
 export function useMenu(): Menu {
   const isOpen = useSignal(false);
   const root = useRef<HTMLDivElement>(null);
@@ -26,7 +26,7 @@ export function useMenu(): Menu {
       root.current!.querySelector('button')!.focus();
     };
     addEventListener('pointerdown', onPress, { signal });
-    // Before the page's own keys, where Escape selects nothing.
+    // Capture the event before the global shortcut handler, which would clear the selection on Escape.
     addEventListener('keydown', onKey, { signal, capture: true });
     return () => listening.abort();
   }, [isOpen.value]);

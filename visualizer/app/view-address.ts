@@ -5,10 +5,10 @@ import { stateViews } from '../state/state-views.js';
 import { isTheatre } from './presentation-mode.js';
 import type { ViewContext } from './view-context.js';
 
-/** Browsers take only so many changes of an address. */
+/** Debounce interval for URL updates, which browsers rate-limit. */
 const ADDRESS_MS = 400;
 
-/** Writes the run and the view into the address, so that a link opens them again. */
+/** Keeps the URL in sync with the run and the view, so that it can be shared as a link. */
 export function keepAddress(view: ViewContext): () => void {
   const { repro } = view.model.record;
   if (repro === undefined) return () => {};
@@ -45,7 +45,7 @@ function addressOf(view: ViewContext): AddressedView {
   };
 }
 
-/** Shows a run as an address says. @returns what the address names and the run does not have, a sentence each */
+/** Applies the view from a URL. Returns a warning for each parameter that does not match the run. */
 export function openAddress(view: ViewContext, asked: AddressedView): readonly string[] {
   const missing = [...goToPlace(view, asked), ...select(view, asked)];
   const { from, to, axis, state, show = '' } = asked;
@@ -57,19 +57,19 @@ export function openAddress(view: ViewContext, asked: AddressedView): readonly s
   view.showsCones.value = switches.includes('cones');
   if (switches.includes('theatre')) isTheatre.value = true;
   if (state !== undefined && stateViews(view.model).includes(state)) view.stateView.value = state;
-  else if (state !== undefined) missing.push(`the view ${state} of states, which this run does not have`);
-  return missing.map((what) => `the address names ${what}`);
+  else if (state !== undefined) missing.push(`the state view ${state}, which this run does not have`);
+  return missing.map((what) => `the link refers to ${what}`);
 }
 
 function goToPlace({ model, player }: ViewContext, { at, event }: AddressedView): readonly string[] {
   if (at !== undefined) player.seek(at);
   if (at !== undefined && at > model.endTime)
-    return [`an instant ${formatDuration(at)} into the run, which is over after ${formatDuration(model.endTime)}`];
+    return [`time ${formatDuration(at)}, but this run ends at ${formatDuration(model.endTime)}`];
   if (event === undefined) return [];
   const position = event === 0 ? -1 : model.positionOf(event);
   if (position === undefined) return [`event ${event}, which this run does not have`];
   if (at !== undefined && model.timeOf(position) !== at)
-    return [`event ${event} at ${formatDuration(at)}, and in this run it happens at another time`];
+    return [`event ${event} at ${formatDuration(at)}, but in this run it happens at a different time`];
   player.goTo(position);
   return [];
 }
@@ -80,6 +80,6 @@ function select({ model, pinnedNode, pinnedMessage }: ViewContext, { node, messa
   else if (node !== undefined) missing.push(`node ${node}, which this run does not have`);
   if (message === undefined) return missing;
   if (model.messages.begunBy.has(model.positionOf(message) ?? -1)) pinnedMessage.value = message;
-  else missing.push(`the message of event ${message}, and in this run that event sends none`);
+  else missing.push(`a message sent by event ${message}, but in this run that event sends no message`);
   return missing;
 }

@@ -6,31 +6,31 @@ import type { Axis } from '../canvas/axis.js';
 import type { LiveRun } from '../interactive/live-run.js';
 import type { Player } from './player.js';
 
-/** What every panel shares. */
+/** The state shared by all panels. */
 export interface ViewContext {
   readonly model: RunModel;
   readonly player: Player;
   readonly axis: Axis;
-  /** The node whose state is shown; null follows the event. */
+  /** The selected node. If null, the state panel follows the current event. */
   readonly pinnedNode: Signal<string | null>;
-  /** The event that sent the message which was clicked; null for none. */
+  /** The ID of the event that sent the selected message, or null. */
   readonly pinnedMessage: Signal<number | null>;
   /** One of `stateViews`. */
   readonly stateView: Signal<string>;
   readonly helpOpen: Signal<boolean>;
-  /** Are heartbeats drawn as bands, and not as messages? */
+  /** True if heartbeats are collapsed into bands instead of drawn individually. */
   readonly foldsHeartbeats: Signal<boolean>;
-  /** Are the messages marked that may have led to the event, and those that it may have led to? */
+  /** True if the causal past and future of the current event are highlighted. */
   readonly showsCones: Signal<boolean>;
-  /** Do the diagrams show what is yet to come? In a lesson they do not: a class is to predict it. */
+  /** True if the diagrams show events after the cursor. Lessons hide them so that students can predict what happens. */
   readonly tellsAhead: boolean;
-  /** Null where the page has no engine for this run, so that it can only be looked at. */
+  /** Null if the run cannot be re-executed in the browser and is therefore read-only. */
   readonly live: LiveRun | null;
-  /** What is open below the cluster: a request to ask by hand, or all that is pending. */
+  /** The tool that is open below the cluster: the request form or the list of pending events. */
   readonly byHand: Signal<'ask' | 'upcoming' | null>;
-  /** Position of the first event that is different in the way before the last change; null where nothing was changed. */
+  /** The index of the first event that differs from the parent branch, or null for the original run. */
   readonly differsAt: number | null;
-  /** What assistive technology is told. */
+  /** The text announced to screen readers. */
   readonly announcement: Signal<string>;
 }
 
@@ -38,20 +38,20 @@ export const RunContext = createContext<ViewContext | null>(null);
 
 export function useRun(): ViewContext {
   const context = useContext(RunContext);
-  if (context === null) throw new Error('a panel stands outside the run that it should show');
+  if (context === null) throw new Error('useRun() was called outside a RunContext provider');
   return context;
 }
 
 /**
- * A value computed from the signals of the run. A change by hand brings a new run with signals of its own; `useComputed` would go on
- * with those of the old one.
+ * Like `useComputed`, but recreated when the run changes. Each branch has its own signals, and `useComputed` would keep
+ * tracking those of the previous branch.
  */
 export function useOfRun<T>(compute: () => T): ReadonlySignal<T> {
   const view = useRun();
   return useMemo(() => computed(compute), [view]);
 }
 
-/** An effect that follows the signals of the run, and of other things that it names. */
+/** Runs a signal effect that is recreated when the run or one of `others` changes. */
 export function useRunEffect(act: () => void, ...others: readonly unknown[]): void {
   const view = useRun();
   useEffect(() => effect(act), [view, ...others]);

@@ -4,32 +4,32 @@ import { firstAbove } from '../../report/model/interval-index.js';
 
 export type AxisMode = 'time' | 'steps';
 
-/** The stretch of the run that the diagrams show, shared by all of them. */
+/** The horizontal axis and visible window, shared by all diagrams. */
 export interface Axis {
-  /** Even in time, or one step an event, where quiet stretches take no room. */
+  /** `time` is linear in simulated time. `steps` gives each event the same width, which hides idle periods. */
   readonly mode: ReadonlySignal<AxisMode>;
-  /** Goes on showing the same stretch of the run. */
+  /** Changes the mode while keeping the same part of the run in view. */
   setMode(mode: AxisMode): void;
   readonly from: ReadonlySignal<number>;
   readonly to: ReadonlySignal<number>;
   readonly end: ReadonlySignal<number>;
-  /** The coordinate of an event. */
+  /** Returns the coordinate of the event at index `at`. */
   of(at: number): number;
-  /** The coordinate of an instant, and back. */
+  /** Converts a time to a coordinate; `toTime` is the inverse. */
   ofTime(time: number): number;
   toTime(coordinate: number): number;
-  /** The events at or before a coordinate end here. */
+  /** Returns the index of the last event at or before a coordinate. */
   lastAt(coordinate: number): number;
   show(from: number, to: number): void;
   fit(): void;
   pan(share: number): void;
-  /** @param around coordinate that stays where it is. @param factor below 1 shows less. */
+  /** Scales the window by `factor` (below 1 zooms in), keeping the coordinate `around` fixed. */
   zoom(factor: number, around: number): void;
-  /** Moves the window so that a coordinate is in it. */
+  /** Scrolls the window so that it contains a coordinate. */
   reveal(coordinate: number): void;
 }
 
-/** @param past the share of the window that is left of what is revealed */
+/** @param past the fraction of the window that `reveal` leaves to the left of the revealed coordinate */
 export function createAxis(model: RunModel, past = 0.3): Axis {
   const mode = signal<AxisMode>('time');
   const count = model.events.length;

@@ -1,8 +1,11 @@
-/** More texts than this are on no screen. */
+/** The cache size, larger than the number of labels on any screen. */
 const KNOWN_MAX = 5_000;
 const known = new Map<string, number>();
 
-/** The width of a text in the font that the context has. Measuring takes longer than drawing, and the same few texts come in every frame. */
+/**
+ * Returns the width of a string in the context's current font. Results are cached, because measuring is slower than
+ * drawing and the same labels appear in every frame.
+ */
 export function widthOf(context: CanvasRenderingContext2D, text: string): number {
   const key = `${context.font} ${text}`;
   let width = known.get(key);
@@ -13,7 +16,7 @@ export function widthOf(context: CanvasRenderingContext2D, text: string): number
   return width;
 }
 
-/** As much of a text as has room, with `…` for the rest; nothing where that is not a letter. */
+/** Truncates a string with `…` to fit `room` pixels. Returns an empty string if not even one character fits. */
 export function shortened(context: CanvasRenderingContext2D, text: string, room: number): string {
   const width = widthOf(context, text);
   if (width <= room) return text;

@@ -1,4 +1,4 @@
-/** An instant with fixed decimals, so that a running clock does not jitter: `1.204 317 s`. */
+/** Formats a time to the microsecond, with fixed decimals so that a running clock does not jitter: `1.204 317 s`. */
 export function clockText(us: number): string {
   const whole = Math.floor(us);
   const micros = String(whole % 1_000).padStart(3, '0');

@@ -4,21 +4,27 @@ import type { Axis } from './axis.js';
 import { GUTTER } from '../space-time/space-time-geometry.js';
 import { zoomOf } from './use-canvas.js';
 
-/** Pixels that a pointer may wander and still have clicked. */
+/** The maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_SLACK = 4;
 
 export interface GestureHandlers {
   readonly onClick: (x: number, y: number) => void;
   readonly onHover: (x: number, y: number) => void;
   readonly onLeave: () => void;
-  /** Takes hold of what is there: the answer follows the pointer, and is told when it lets go. Without an answer, the drag moves the window. */
+  /**
+   * Starts dragging the object at this point. The returned function is called on each move and on release. If the
+   * result is null, the drag pans the window.
+   */
   readonly onGrab?: (x: number, y: number) => ((x: number, isOver: boolean) => void) | null;
-  /** Above this line a drag scrubs instead of moving the window. */
+  /** A drag that starts above this y coordinate moves the cursor instead of panning. */
   readonly scrubBelow: number;
   readonly onScrub: (x: number) => void;
 }
 
-/** Wheel to zoom, drag to move, Shift or a sideways wheel to move, a drag on the axis to scrub. */
+/**
+ * Installs the diagram gestures: the wheel zooms; dragging, Shift+wheel and horizontal scrolling pan; dragging on the
+ * axis moves the cursor.
+ */
 export function useAxisGestures(
   ref: RefObject<HTMLElement | null>,
   axis: Axis,

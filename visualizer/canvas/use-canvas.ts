@@ -8,16 +8,16 @@ export interface CanvasSize {
   readonly ratio: number;
 }
 
-/** How much larger than its own pixels the page shows an element: in front of a class, diagrams grow like the letters. */
+/** Returns the CSS zoom factor of an element. Presentation mode zooms the diagrams along with the text. */
 export function zoomOf(element: HTMLElement): number {
-  // Rounded, as an element is wider by a part of a pixel than it says.
+  // Round the ratio, because `offsetWidth` is an integer and the bounding box is not.
   return Math.round((20 * element.getBoundingClientRect().width) / element.offsetWidth) / 20 || 1;
 }
 
-/** Follows the size of an element, in CSS pixels. */
+/** Tracks the size of an element, in CSS pixels. */
 export function useSize(ref: RefObject<HTMLElement | null>): CanvasSize {
   const [size, setSize] = useState<CanvasSize>({ width: 0, height: 0, ratio: 1 });
-  // Measured at once, too: an observer speaks only after a frame, and who prints a page may take just one.
+  // Also measure immediately: a ResizeObserver first fires after a frame, and printing may render only one.
   useLayoutEffect(() => {
     const element = ref.current;
     if (element === null) return;
@@ -33,7 +33,7 @@ export function useSize(ref: RefObject<HTMLElement | null>): CanvasSize {
   return size;
 }
 
-/** A drawing surface of this size, cleared and scaled to CSS pixels. */
+/** Resizes and clears a canvas, and returns its context scaled to CSS pixels. */
 function prepareCanvas(canvas: HTMLCanvasElement, size: CanvasSize): CanvasRenderingContext2D | null {
   const width = Math.max(1, Math.round(size.width * size.ratio));
   const height = Math.max(1, Math.round(size.height * size.ratio));
@@ -54,11 +54,11 @@ export interface Layer {
 }
 
 /**
- * Two canvases above each other, so that what moves often is not drawn with what does not. The upper one is drawn
- * again whenever the lower one is.
+ * Manages two stacked canvases, so that fast-changing content can be redrawn without the static content. Redrawing the
+ * lower layer also redraws the upper one.
  *
- * @param model a new one means that everything is drawn again.
- * @returns draws both layers again.
+ * @param model both layers are redrawn when this value changes
+ * @returns a function that schedules a redraw of both layers
  */
 export function useLayers(size: CanvasSize, model: unknown, lower: Layer, upper: Layer): () => void {
   const paint = (layer: Layer): void => {
@@ -69,7 +69,7 @@ export function useLayers(size: CanvasSize, model: unknown, lower: Layer, upper:
   const askUpper = useFrame(() => paint(upper));
   const askLower = useFrame(() => {
     paint(lower);
-    // In the same frame: the upper one may cover something.
+    // Paint in the same frame, because the upper layer may mask part of the lower one.
     paint(upper);
   });
   const follow = (watch: () => void, ask: () => void): (() => void) =>
@@ -82,7 +82,7 @@ export function useLayers(size: CanvasSize, model: unknown, lower: Layer, upper:
   return askLower;
 }
 
-/** Runs `draw` at most once a frame, however often it is asked for. */
+/** Returns a function that schedules `draw` for the next frame. Calls within one frame are coalesced. */
 function useFrame(draw: () => void): () => void {
   const latest = useRef(draw);
   latest.current = draw;

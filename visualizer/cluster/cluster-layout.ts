@@ -1,9 +1,9 @@
-/** The cluster view's own units; it scales to its panel. */
+/** The size of the cluster's SVG view box, which is scaled to fit the panel. */
 export const CLUSTER_WIDTH = 440;
 export const CLUSTER_HEIGHT = 336;
 const MIDDLE = { x: CLUSTER_WIDTH / 2, y: CLUSTER_HEIGHT / 2 - 8 };
 const NODE_RADIUS_MAX = 31;
-/** Nodes up to this radius have no role written below them, and may stand closer together. */
+/** Nodes up to this radius have no role label, so they can be placed closer together. */
 export const SMALL_RADIUS_MAX = 20;
 
 export interface Place {
@@ -12,14 +12,17 @@ export interface Place {
   readonly radius: number;
 }
 
-/** Half the width and height of what the nodes take. */
+/** The radii of the ellipse on which the nodes are placed. */
 const RING = { x: 132, y: 112 };
-/** More nodes fill the ring, where they could not be told apart on it. */
+/** Larger clusters fill the inside of the ellipse, because the nodes would overlap on its edge. */
 const ON_RING_MAX = 36;
-/** Turned by this angle, each next node comes where there is the most room (Vogel 1979, on the florets of a sunflower). */
+/** Rotating each node by the golden angle spreads the nodes evenly (Vogel's sunflower model, 1979). */
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 
-/** Nodes around the middle, the first at the top, or all over the middle if they are many; clients at either side. */
+/**
+ * Places the nodes on an ellipse, starting at the top, or inside it if there are many. Clients go on the left and
+ * right.
+ */
 export function placeAll(nodes: readonly string[], clients: readonly string[]): ReadonlyMap<string, Place> {
   const places = new Map<string, Place>();
   const count = nodes.length;
@@ -40,7 +43,7 @@ export function placeAll(nodes: readonly string[], clients: readonly string[]): 
     for (const [index, client] of members.entries()) {
       const y = (CLUSTER_HEIGHT * (index + 0.5)) / members.length;
       const size = Math.max(5, Math.min(13, CLUSTER_HEIGHT / members.length / 2 - 1));
-      // Off the middle line, where the ring is widest.
+      // Keep a lone client away from the vertical centre, where the ellipse is widest.
       places.set(client, { x: side === 0 ? 22 : CLUSTER_WIDTH - 22, y: members.length === 1 ? 42 : y, radius: size });
     }
   }
@@ -52,7 +55,7 @@ export interface Point {
   readonly y: number;
 }
 
-/** The corners of the smallest convex area around some points (Andrew's monotone chain). */
+/** Returns the convex hull of a set of points (Andrew's monotone chain algorithm). */
 export function convexHull(points: readonly Point[]): readonly Point[] {
   const sorted = [...points].sort((a, b) => a.x - b.x || a.y - b.y);
   if (sorted.length < 3) return sorted;
@@ -74,7 +77,7 @@ export function convexHull(points: readonly Point[]): readonly Point[] {
   return [...half(sorted), ...half([...sorted].reverse())];
 }
 
-/** A slightly bent way from one place to another, so that both directions can be told apart. */
+/** A slightly curved path between two nodes, so that the two directions do not overlap. */
 export interface Route {
   at(share: number): Point;
   readonly path: string;

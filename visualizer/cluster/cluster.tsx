@@ -20,10 +20,10 @@ import { lostLately, Traffic } from './traffic.js';
 import { useRun } from '../app/view-context.js';
 
 const LOSSES_TOLD_MAX = 2;
-/** Of smaller nodes only the one of the event and the selected one have their names. */
+/** Smaller nodes are labelled only when they are selected or handle the current event. */
 const NAMED_RADIUS_MIN = 9;
 
-/** Who is there, in which role, and what travels between them at this instant. */
+/** The cluster panel: nodes, their roles, and the messages in flight at the current time. */
 export function Cluster(): JSX.Element {
   const { model, player } = useRun();
   const places = useMemo(() => placeAll(model.nodes, model.clients), [model]);
@@ -38,7 +38,7 @@ export function Cluster(): JSX.Element {
       <svg
         viewBox={`0 0 ${CLUSTER_WIDTH} ${CLUSTER_HEIGHT}`}
         role="group"
-        aria-label="The nodes and what travels between them"
+        aria-label="Nodes and messages in flight"
       >
         <CutLine places={places} />
         <Partitions faults={faults} places={places} />
@@ -104,15 +104,15 @@ function Partitions(props: {
   );
 }
 
-/** The faults at this instant, and why messages were lost just now. */
+/** Lists the active faults and the reasons for recent message losses. */
 function Caption(props: { readonly faults: readonly FaultBand[] }): JSX.Element {
   const { model, player } = useRun();
   const losses = lostLately(model, player.cursor.value, player.now.value).slice(0, LOSSES_TOLD_MAX);
   const told = player.told.value;
   if (told !== null) return <p class={`told ${told.kind}`}>{told.text}</p>;
   return (
-    <ul class="caption" aria-label="Faults and losses at this instant">
-      {props.faults.length + losses.length === 0 ? <li class="none">no fault at this instant</li> : null}
+    <ul class="caption" aria-label="Active faults and lost messages">
+      {props.faults.length + losses.length === 0 ? <li class="none">no active faults</li> : null}
       {props.faults.slice(0, 4).map((fault) => (
         <li key={fault.fault}>
           <span aria-hidden="true">⚡</span> {fault.says}
@@ -156,7 +156,7 @@ function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
   const up = status === 'up' || status === 'paused';
   const small = place.radius <= SMALL_RADIUS_MAX;
   const words = status === 'down' ? 'down' : status === 'unstarted' ? 'not started' : (role?.name ?? 'up');
-  // A ballot that there is not yet has no number.
+  // Omit the label for a placeholder without digits, such as a ballot that has not been assigned yet.
   const term = role?.term === undefined || !up || !/\d/.test(String(role.term)) ? '' : `${model.termName} ${role.term}`;
   const choose = (): void => {
     pinnedNode.value = name;
@@ -167,11 +167,11 @@ function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
       class={`node ${up ? 'is-up' : 'is-down'} ${touched ? 'is-touched' : ''}`}
       transform={`translate(${x.toFixed(1)} ${y.toFixed(1)})`}
       role="button"
-      // Preact writes names of attributes in SVG as they are, and browsers know only this one.
+      // Preact does not normalize attribute names in SVG, and browsers recognize only the lower-case spelling.
       tabindex={0}
       aria-label={`${name}: ${words}${term === '' ? '' : `, ${term}`}${status === 'paused' ? ', paused' : ''}. Show its state.`}
       onClick={choose}
-      // As after a click on a button, the space bar plays.
+      // Remove focus after a click, as for buttons, so that the space bar starts playback.
       onMouseUp={(event) => event.currentTarget.blur()}
       {...hand}
       onKeyDown={(event) => {
@@ -212,7 +212,7 @@ function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
   );
 }
 
-/** @param props.y where there is room for more than the name */
+/** @param props.y the vertical offset in nodes that are large enough for a second line */
 function NodeName({ name, radius, y }: Record<'radius' | 'y', number> & { readonly name: string }): JSX.Element {
   const isSmall = radius <= SMALL_RADIUS_MAX;
   const size = isSmall ? `font-size: ${Math.max(11, 0.95 * radius).toFixed(1)}px` : '';

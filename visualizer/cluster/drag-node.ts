@@ -6,9 +6,9 @@ import { pointOf } from './partition-line.js';
 import { doNow } from '../interactive/manual-actions.js';
 import type { ViewContext } from '../app/view-context.js';
 
-/** A node that was moved less was clicked. */
+/** A shorter drag counts as a click. */
 const CLICK_SLACK = 12;
-/** So far from its place, a node has left the others. */
+/** A node must be dragged at least this far to change the partition. */
 const AWAY = 55;
 
 type PointerOnNode = TargetedEvent<SVGGElement, PointerEvent>;
@@ -21,7 +21,10 @@ interface Handlers {
   onClickCapture(event: Event): void;
 }
 
-/** Lets a node be carried to another group of a partition; without a partition it is cut off. */
+/**
+ * Returns handlers for dragging a node into another group of a partition. If there is no partition, dragging isolates
+ * the node.
+ */
 export function carrying(view: ViewContext, node: string, place: Place, carried: Signal<Point | null>): Handlers {
   const distance = ({ x, y }: Point): number => Math.hypot(x - place.x, y - place.y);
   let isHeld = false;

@@ -7,17 +7,20 @@ import type { Hit } from '../space-time/space-time-overlay.js';
 import type { Theme } from '../app/theme.js';
 import type { ViewContext } from '../app/view-context.js';
 
-/** A message whose head is being dragged to another time of arrival. */
+/** A message whose arrowhead is being dragged to a new delivery time. */
 export interface HeldMessage {
   readonly leg: MessageLeg;
-  /** Pixels. */
+  /** The pointer position, in pixels. */
   readonly x: number;
 }
 
-/** So close to its head, in pixels, a message is taken hold of. */
+/** The maximum distance from the arrowhead, in pixels, at which a drag starts. */
 const REACH = 9;
 
-/** Takes hold of a message by its head. When it is let go, the message arrives at that time, and the run goes on from there. */
+/**
+ * Starts dragging a message by its arrowhead. Releasing it creates a branch in which the message is delivered at that
+ * time.
+ */
 export function holdMessage(
   { model, axis, live, player }: ViewContext,
   geometry: Geometry,

@@ -4,7 +4,7 @@ import { CLUSTER_HEIGHT, CLUSTER_WIDTH, type Place, type Point } from './cluster
 import { doNow } from '../interactive/manual-actions.js';
 import { useRun } from '../app/view-context.js';
 
-/** A shorter line was a click. */
+/** A shorter line counts as a click. */
 const SHORTEST = 30;
 
 interface Line {
@@ -12,7 +12,10 @@ interface Line {
   readonly to: Point;
 }
 
-/** The ground of the cluster. A line that is drawn on it cuts the network: the nodes on its two sides no longer reach each other. */
+/**
+ * The background of the cluster panel. Drawing a line across it partitions the nodes on one side from those on the
+ * other.
+ */
 export function CutLine(props: { readonly places: ReadonlyMap<string, Place> }): JSX.Element | null {
   const view = useRun();
   const line = useSignal<Line | null>(null);
@@ -47,14 +50,14 @@ export function CutLine(props: { readonly places: ReadonlyMap<string, Place> }):
   );
 }
 
-/** Where the pointer is, in the units of the picture. */
+/** Returns the pointer position in SVG coordinates. */
 export function pointOf({ currentTarget, clientX, clientY }: TargetedEvent<SVGGraphicsElement, PointerEvent>): Point {
   const picture = currentTarget.ownerSVGElement!;
   const { x, y } = new DOMPoint(clientX, clientY).matrixTransform(picture.getScreenCTM()!.inverse());
   return { x, y };
 }
 
-/** The nodes on either side of the line, as if it went on for ever. */
+/** Splits the nodes by which side of the infinitely extended line they are on. */
 export function sidesOf(
   { from, to }: Line,
   nodes: readonly string[],

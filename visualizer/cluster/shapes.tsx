@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { RoleStyle } from '../../report/model/role-style.js';
 
-/** The outline of a role's shape around the origin, as points of a polygon; a circle has none. */
+/** Returns the polygon for a role's shape, centred on the origin. A circle has no points. */
 export function shapePoints(shape: RoleStyle['shape'], radius: number): readonly (readonly [number, number])[] {
   switch (shape) {
     case 'hexagon':
@@ -33,7 +33,7 @@ export function shapePoints(shape: RoleStyle['shape'], radius: number): readonly
   }
 }
 
-/** Corners around the origin, the first one at the top. */
+/** Returns evenly spaced vertices around the origin, starting at the top. */
 function corners(count: number, distance: (corner: number) => number): readonly (readonly [number, number])[] {
   return Array.from({ length: count }, (_, k) => {
     const angle = (2 * Math.PI * k) / count - Math.PI / 2;
@@ -57,7 +57,7 @@ export function Shape(props: ShapeProps): JSX.Element {
   return <polygon points={points} class={name} style={style} stroke-linejoin="round" />;
 }
 
-/** A role's shape as a small picture beside text. */
+/** A role's shape as an inline icon. */
 export function RoleGlyph(props: {
   readonly style: RoleStyle | undefined;
   readonly down: boolean;

@@ -5,7 +5,7 @@ import { CLUSTER_WIDTH, CLUSTER_HEIGHT, routeBetween, type Place, type Point } f
 import { messageColourName } from '../app/theme.js';
 import { useRun } from '../app/view-context.js';
 
-/** More dots than this are no picture. */
+/** Drawing more dots would make the panel unreadable. */
 const DOTS_MAX = 240;
 const NAMED_DOTS_MAX = 10;
 const CROSSES_MAX = 40;
@@ -15,7 +15,7 @@ interface Moving {
   readonly share: number;
 }
 
-/** The messages on their way, and those that were lost a moment ago. */
+/** Draws the messages in flight and those that were just lost. */
 export function Traffic(props: { readonly places: ReadonlyMap<string, Place> }): JSX.Element {
   const { model, player, live, pinnedMessage } = useRun();
   const { places } = props;
@@ -69,14 +69,14 @@ export function Traffic(props: { readonly places: ReadonlyMap<string, Place> }):
       ))}
       {hidden > 0 ? (
         <text class="dot-name" x={CLUSTER_WIDTH / 2} y={CLUSTER_HEIGHT - 6}>
-          and {hidden} more on their way
+          and {hidden} more in flight
         </text>
       ) : null}
     </g>
   );
 }
 
-/** Names for the dots, save those that would stand on another name or on a node. */
+/** Returns labels for the dots, omitting any that would overlap another label or a node. */
 function dotNames(
   moving: readonly Moving[],
   places: ReadonlyMap<string, Place>,
@@ -152,7 +152,7 @@ function trafficAt(model: RunModel, cursor: number, now: number): TrafficNow {
   return { moving, lost: lostLately(model, cursor, now), hidden };
 }
 
-/** What was lost stays visible for as long as a message usually flies, and where the cursor stands on the loss itself. */
+/** Returns the messages lost within one typical message latency before `now`, including a loss at the cursor. */
 export function lostLately(model: RunModel, cursor: number, now: number): readonly MessageLeg[] {
   const lost: MessageLeg[] = [];
   for (let at = cursor; at >= 0 && lost.length < CROSSES_MAX && cursor - at < 500; at -= 1) {

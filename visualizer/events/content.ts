@@ -12,10 +12,10 @@ export interface ShownRun {
   readonly notices: readonly string[];
   readonly live: LiveRun | null;
   readonly address: Address | null;
-  /** The step of a lesson that it belongs to; `visit` counts how often one was shown. */
+  /** The lesson that this run belongs to. `visit` increases each time a step is opened, which remounts the view. */
   readonly lesson?: LessonPlayer;
   readonly visit?: number;
-  /** To the exercise that it is a run of. */
+  /** Returns to the exercise from which this run was opened. */
   readonly back?: () => void;
 }
 
@@ -27,7 +27,7 @@ export interface Listed {
 
 export interface ShownHistory {
   readonly history: HistoryVerdictProps;
-  /** Counts the files, so that each begins with its own model. */
+  /** A counter used as the component key, so that each dropped file starts with a fresh model selection. */
   readonly drop: number;
 }
 

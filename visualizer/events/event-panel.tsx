@@ -8,21 +8,21 @@ import { SearchBox } from '../app/search-box.js';
 import { useOfRun, useRun } from '../app/view-context.js';
 
 const NO_PATHS: ReadonlySet<string> = new Set();
-/** The rest of a long chain is behind a button. */
+/** A longer causal chain is truncated, with a button that jumps to its start. */
 const LINKS_MAX = 12;
 
-/** The event at the cursor, and why it happened. */
+/** The event panel: the event at the cursor and its causal chain. */
 export function EventPanel(): JSX.Element {
   const { model, player } = useRun();
   const event = model.events[player.cursor.value];
-  // A message's content is written where it is sent.
+  // A message's content is stored only in its send event.
   const sent = event?.msg === undefined ? undefined : model.messages.sends.get(event.msg);
   const refusal = event === undefined ? null : refusalBehind(model.events, event, model.positionOf);
   const content = event?.body ?? (sent === undefined ? undefined : model.events[sent]?.body);
   return (
     <section class="panel event" aria-labelledby="event-title">
       <header class="panel-head">
-        <h2 id="event-title">This event</h2>
+        <h2 id="event-title">Current event</h2>
         {event === undefined ? null : (
           <span class="quiet">
             #{event.id} · {clockText(event.time)}
@@ -30,7 +30,7 @@ export function EventPanel(): JSX.Element {
         )}
       </header>
       <SearchBox />
-      <div class="scroll-y" tabIndex={0} role="group" aria-label="The event and what led to it">
+      <div class="scroll-y" tabIndex={0} role="group" aria-label="The current event and its causes">
         {event === undefined ? (
           <p class="quiet">Nothing has happened yet. Press → for the first event, or space to play.</p>
         ) : (
@@ -60,16 +60,16 @@ function Why(): JSX.Element {
   const view = useRun();
   const { model, player } = view;
   const links = useOfRun(() => player.chain.value.slice(1));
-  if (player.playing.value) return <p class="quiet">Pause to see what led here.</p>;
+  if (player.playing.value) return <p class="quiet">Pause to see the causal chain.</p>;
   const all = links.value;
   if (all.length === 0)
-    return <p class="quiet">Nothing in the run led to this: it was planned, done by hand, or begins the run.</p>;
+    return <p class="quiet">This event has no earlier cause: it was scheduled, injected manually, or starts the run.</p>;
   const first = all.at(-1);
   const told = withoutRepeats(all, (at) => describeEvent(model.events[at]!));
   const shown = told.slice(0, LINKS_MAX);
   return (
     <div class="why">
-      <h3>Why</h3>
+      <h3>Causal chain</h3>
       <ol>
         {shown.map(({ at, times }) => {
           const event = model.events[at];
@@ -91,14 +91,14 @@ function Why(): JSX.Element {
       </ol>
       {told.length > LINKS_MAX && first !== undefined ? (
         <button type="button" class="link-row" onClick={() => goTo(view, first)}>
-          … {told.length - LINKS_MAX} further links; go to the first
+          … {told.length - LINKS_MAX} earlier causes; go to the first
         </button>
       ) : null}
     </div>
   );
 }
 
-/** A timer that set itself again and again is one link. */
+/** Collapses consecutive identical entries, such as a timer that keeps rescheduling itself. */
 function withoutRepeats(
   chain: readonly number[],
   textOf: (at: number) => string,

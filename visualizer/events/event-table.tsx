@@ -6,7 +6,7 @@ import { useRun } from '../app/view-context.js';
 
 const AROUND = 12;
 
-/** The events around the cursor as a table, for those who cannot see the diagrams. */
+/** A visually hidden table of the events around the cursor, for screen readers. */
 export function EventTable(): JSX.Element {
   const view = useRun();
   const { model, player } = view;

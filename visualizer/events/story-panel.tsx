@@ -14,10 +14,10 @@ const KINDS: readonly { readonly kind: StoryKind; readonly says: string; readonl
   { kind: 'violation', says: 'violations', sign: '✗' },
 ];
 
-/** So many lines at once; a longer story shows those around the cursor. */
+/** The maximum number of entries rendered. A longer story shows the entries around the cursor. */
 const LINES_MAX = 120;
 
-/** The run as a person would tell it. */
+/** The story panel: a chronological summary of faults, role changes, marks and violations. */
 export function StoryPanel(): JSX.Element {
   const { model, player } = useRun();
   const hidden = useSignal<ReadonlySet<StoryKind>>(new Set());
@@ -59,9 +59,9 @@ export function StoryPanel(): JSX.Element {
           )}
         </div>
       </header>
-      <div class="scroll-y" ref={list} tabIndex={0} role="group" aria-label="What happened, in order">
+      <div class="scroll-y" ref={list} tabIndex={0} role="group" aria-label="Key events in chronological order">
         {shown.length === 0 ? (
-          <p class="quiet">Nothing to tell: no faults, changes of role, marks or violations.</p>
+          <p class="quiet">No faults, role changes, marks or violations to show.</p>
         ) : null}
         {start > 0 ? <p class="quiet">… {start} earlier</p> : null}
         <ol class="story-list">
@@ -85,7 +85,7 @@ export function StoryPanel(): JSX.Element {
 function revealLine(list: HTMLElement, line: Element | null): void {
   if (line === null) return;
   const [around, { top, bottom }] = [list.getBoundingClientRect(), line.getBoundingClientRect()];
-  // What comes next can be read, too.
+  // Keep the next few entries visible too.
   const ahead = around.height / 3;
   if (top < around.top) list.scrollTop -= around.top - top + 8;
   else if (bottom > around.bottom - ahead) list.scrollTop += bottom - around.bottom + ahead;

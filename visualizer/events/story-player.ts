@@ -2,39 +2,39 @@ import { signal, type ReadonlySignal } from '@preact/signals';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { StoryItem } from '../../report/model/story.js';
 
-/** How long a quiet stretch takes at most, and how long a line of the story stays. */
+/** Timing of story mode: how quickly to skip an idle period, and how long to show an entry. */
 const APPROACH_SECONDS = 0.5;
 const LINE_SECONDS = 1;
 const LETTER_SECONDS = 0.035;
 
-/** Passes the time of a run as a person would tell it: quickly where nothing happens, with a stop at each line of the story. */
+/** Drives playback in story mode: it fast-forwards through idle periods and pauses at each story entry. */
 export class StoryTeller {
   private readonly line = signal<StoryItem | null>(null);
   private toRead = 0;
   private slowUntil = 0;
 
-  /** @param usualRate microseconds of the run in a second, at which messages can be seen */
+  /** @param usualRate simulated microseconds per second, slow enough to follow messages */
   constructor(
     private readonly model: RunModel,
     private readonly usualRate: number,
   ) {}
 
-  /** The line at which it has stopped. */
+  /** The entry at which playback is waiting, if any. */
   get told(): ReadonlySignal<StoryItem | null> {
     return this.line;
   }
 
-  /** Goes on without the line. */
+  /** Dismisses the current entry. */
   forget(): void {
     this.toRead = 0;
     this.line.value = null;
   }
 
   /**
-   * Lets seconds before the screen pass.
+   * Advances playback by `seconds` of wall-clock time.
    *
-   * @param cursor position of the last event that has happened
-   * @returns the instant in the run then, or the line that is told now
+   * @param cursor the index of the last event that has happened
+   * @returns the new simulated time, or the story entry that was reached
    */
   advance(seconds: number, cursor: number, now: number): number | StoryItem {
     this.toRead -= seconds;
@@ -42,7 +42,7 @@ export class StoryTeller {
     this.line.value = null;
     const { story, timeOf, endTime, flightUs } = this.model;
     const next = story.find(
-      // A fault and what it does at the same instant are told once.
+      // Pause only once for several faults at the same instant.
       ({ at, kind }) => at > cursor && kind !== 'mark' && (kind !== 'fault' || timeOf(at) > now),
     );
     const gap = (next === undefined ? endTime : timeOf(next.at)) - now;
@@ -51,7 +51,7 @@ export class StoryTeller {
     if (next === undefined || us < gap) return now + us;
     this.line.value = next;
     this.toRead = LINE_SECONDS + LETTER_SECONDS * next.text.length;
-    // What follows from it is worth seeing.
+    // Play slowly for a while, so that the consequences are visible.
     this.slowUntil = timeOf(next.at) + 2 * flightUs;
     return next;
   }

@@ -14,7 +14,7 @@ export interface HistoryRow {
   readonly operations: readonly Operation[];
 }
 
-/** One row a process, those of one client together, in the order of their first operation. */
+/** Returns one row per process, grouped by client and ordered by first operation. */
 export function historyRows(operations: readonly Operation[]): readonly HistoryRow[] {
   const rows = new Map<ProcessId, { process: ProcessId; client: string | null; operations: Operation[] }>();
   for (const operation of operations) {
@@ -43,7 +43,7 @@ export function historyFrame(axis: Axis, width: number, height: number, top: num
   return { width, height, top, x: (coordinate) => GUTTER + (coordinate - from) * scale };
 }
 
-/** @param until answers that come after this event are not known yet */
+/** @param until responses after this event index are drawn as not yet known */
 export function drawHistory(
   context: CanvasRenderingContext2D,
   model: RunModel,
@@ -95,7 +95,7 @@ function drawRow(
     const x1 = Math.max(x0 + 2, operation.outcome === 'unknown' ? frame.width : frame.x(axis.of(operation.endsAt)));
     if (x1 < GUTTER || x0 > frame.width) continue;
     const isMarked = operation === whole && model.marked.has(operation.invoke);
-    // Zoomed far out, bars closer than a pixel to the last are one.
+    // When zoomed out, skip bars that end within a pixel of the previous one.
     if (!isMarked && x1 < skippedTo + 1) continue;
     skippedTo = x1;
     const next = row.operations[index + 1];

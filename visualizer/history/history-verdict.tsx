@@ -6,7 +6,7 @@ import { Brand } from '../app/run-header.js';
 import { saveFile } from '../app/save-file.js';
 
 export interface HistoryVerdictProps extends HistoryChoices {
-  /** The page of the verdict, as `check --html` writes it. */
+  /** Checks the history and returns the HTML report that `check --html` would write. */
   readonly judge: (model: string, level: string) => Promise<string>;
 }
 
@@ -14,9 +14,10 @@ const UNCHOSEN = 'choose …';
 
 type Judged = { readonly page: string } | { readonly problem: string };
 
-/** A history that was dropped on the page: what it is judged by, and the verdict. */
+/** Shows a dropped history file: selectors for the model and consistency level, and the check result. */
 export function HistoryVerdict({ file, models, levels, judge }: HistoryVerdictProps): JSX.Element {
-  // Adds and reads are those of a set, or of a counter: a guess could blame a history that is right.
+  // Do not guess the model. Adds and reads could belong to a set or a counter, and the wrong model could reject a
+  // correct history.
   const offered = models.length > 1 ? [UNCHOSEN, ...models] : models;
   const model = useSignal(offered[0] ?? '');
   const level = useSignal(levels[0] ?? '');
@@ -44,16 +45,16 @@ export function HistoryVerdict({ file, models, levels, judge }: HistoryVerdictPr
         <Choice says="level" among={levels} chosen={level} />
         {found !== null && 'page' in found ? (
           <button type="button" onClick={() => saveFile(`${file}.html`, new Blob([found.page], { type: 'text/html' }))}>
-            save the verdict
+            save report
           </button>
         ) : null}
       </header>
       {found === null ? (
         <p role="status">
-          {model.value === UNCHOSEN ? 'Several models take these operations: which one is meant?' : 'judging …'}
+          {model.value === UNCHOSEN ? 'Several models match these operations. Choose one.' : 'checking …'}
         </p>
       ) : 'page' in found ? (
-        <iframe title="The verdict" sandbox="allow-scripts" srcdoc={found.page} />
+        <iframe title="Check result" sandbox="allow-scripts" srcdoc={found.page} />
       ) : (
         <p role="alert" class="bad-text">
           {found.problem}

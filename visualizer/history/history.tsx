@@ -22,7 +22,7 @@ interface Tip {
   readonly operation: Operation;
 }
 
-/** What clients asked and got: a bar from call to answer, one row a process. */
+/** The client history panel: one row per process, and one bar per operation from invocation to response. */
 export function ClientHistory(): JSX.Element {
   const { model, player, tellsAhead } = useRun();
   const keys = useMemo(
@@ -49,7 +49,7 @@ export function ClientHistory(): JSX.Element {
   return (
     <section class="panel history" aria-labelledby="history-title">
       <header class="panel-head">
-        <h2 id="history-title">What the clients saw</h2>
+        <h2 id="history-title">Client history</h2>
         <ul class="legend" aria-label="Outcomes">
           <li>
             <span class="bar-swatch ok" /> ok
@@ -62,7 +62,7 @@ export function ClientHistory(): JSX.Element {
           </li>
           {marked.length > 0 ? (
             <li>
-              <span class="bar-swatch bad" /> ✗ fits nowhere
+              <span class="bar-swatch bad" /> ✗ inconsistent
             </li>
           ) : null}
         </ul>
@@ -82,7 +82,7 @@ export function ClientHistory(): JSX.Element {
       </header>
       <MarkedOperations marked={marked} />
       {rows.length === 0 ? (
-        <p class="quiet">No client asked for anything in this run.</p>
+        <p class="quiet">This run has no client operations.</p>
       ) : (
         <HistoryCanvas rows={rows} />
       )}
@@ -107,7 +107,7 @@ function MarkedOperations({ marked }: { readonly marked: readonly Operation[] })
           onClick={() => goTo(view, operation.endsAt < model.events.length ? operation.endsAt : operation.beginsAt)}
         >
           <span aria-hidden="true">✗</span> {describeOperation(operation)} by{' '}
-          {operation.client ?? `process ${operation.process}`} fits nowhere
+          {operation.client ?? `process ${operation.process}`} is inconsistent
         </button>
       ))}
       {explanations.map((explanation) => (
@@ -178,7 +178,7 @@ function HistoryCanvas(props: { readonly rows: ReturnType<typeof historyRows> })
   );
 }
 
-/** What the pointer does in the history. */
+/** Returns the pointer handlers for the history canvas. */
 function useHandlers(
   rows: ReturnType<typeof historyRows>,
   scroller: RefObject<HTMLElement | null>,
@@ -222,7 +222,7 @@ function OperationTip(props: { readonly operation: Operation }): JSX.Element {
   const { model } = useRun();
   const { operation } = props;
   const begin = model.timeOf(operation.beginsAt);
-  const words = { ok: 'acknowledged', fail: 'surely did not happen', unknown: 'nobody knows whether it happened' }[
+  const words = { ok: 'acknowledged', fail: 'failed, with no effect', unknown: 'outcome unknown' }[
     operation.outcome
   ];
   return (
@@ -237,7 +237,7 @@ function OperationTip(props: { readonly operation: Operation }): JSX.Element {
         {operation.outcome === 'unknown' ? ' → …' : ` → ${formatDuration(model.timeOf(operation.endsAt))}`}
         {operation.node === null ? '' : ` · ${operation.node}`}
       </span>
-      {model.marked.has(operation.invoke) ? <strong class="bad-text">✗ fits nowhere</strong> : null}
+      {model.marked.has(operation.invoke) ? <strong class="bad-text">✗ inconsistent</strong> : null}
     </>
   );
 }

@@ -3,14 +3,14 @@ import type { ColourName, Theme } from '../app/theme.js';
 import { shortened, widthOf } from '../canvas/text-width.js';
 
 export const OPERATION_BAR = 20;
-/** Narrower bars have no ends of their own: side by side, these would be all that is seen. */
+/** Narrower bars are drawn without an outline, which would hide the fill when they are adjacent. */
 const WIDE = 8;
-/** A part of a text needs so much room to say anything. */
+/** The minimum width, in pixels, for a truncated label to be useful. */
 const PART_MIN = 40;
-/** No text is narrower, in pixels. To put operations into words that have no room would be most of the work of a frame. */
+/** The minimum width of any label, in pixels. Formatting labels that cannot fit would dominate the frame time. */
 const TEXT_MIN = 16;
 
-/** Of bars, and of what clients do in the diagram of messages. */
+/** Colours by outcome, used for history bars and for client lanes in the space-time diagram. */
 export const OUTCOME_COLOURS: Readonly<Record<Operation['outcome'], ColourName>> = {
   ok: '--ok',
   fail: '--fail',
@@ -18,23 +18,23 @@ export const OUTCOME_COLOURS: Readonly<Record<Operation['outcome'], ColourName>>
 };
 
 export interface OperationBar {
-  /** What it says: the first of these that has room. */
+  /** Candidate labels. The first one that fits is drawn. */
   readonly texts: () => readonly string[];
   readonly outcome: Operation['outcome'];
-  /** Fits nowhere. */
+  /** True if the operation is part of the evidence for a violation. */
   readonly isMarked: boolean;
   readonly x0: number;
   readonly x1: number;
-  /** The next bar of its row begins here, or the drawing ends. */
+  /** The x coordinate of the next bar in the row, or of the right edge. */
   readonly room: number;
-  /** The middle. */
+  /** The vertical centre. */
   readonly y: number;
-  /** Between these, it is seen. */
+  /** The visible range of x coordinates. */
   readonly least: number;
   readonly most: number;
 }
 
-/** What a client asked, from call to answer; open on the right where it was not answered. */
+/** Draws an operation from invocation to response. The bar is open on the right if there was no response. */
 export function drawOperationBar(context: CanvasRenderingContext2D, bar: OperationBar, theme: Theme): void {
   const { outcome, isMarked, x0, x1, room, y } = bar;
   const alpha = context.globalAlpha;
@@ -67,7 +67,7 @@ function drawEdge(context: CanvasRenderingContext2D, { outcome, isMarked, x0, x1
   if (outcome !== 'unknown') context.fillRect(x1 - 2, top - 1, 3, OPERATION_BAR + 2);
 }
 
-/** In the bar or beside it; where neither has room for all of it, as much as the bar has room for. */
+/** Draws the label inside or next to the bar. If it fits in neither place, it is truncated to the bar's width. */
 function drawText(context: CanvasRenderingContext2D, bar: OperationBar, theme: Theme): void {
   const { outcome, isMarked, x0, x1, room, y } = bar;
   const sign = isMarked ? '✗ ' : outcome === 'fail' ? '⊘ ' : outcome === 'unknown' ? '? ' : '';

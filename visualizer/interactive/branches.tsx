@@ -10,16 +10,16 @@ import { useRun } from '../app/view-context.js';
 const SIGNS = { ok: '✓', violation: '✗', undecided: '?' } as const;
 
 /**
- * The ways that the run has gone: one button each, once there are two.
+ * The branch bar, with one button per branch. It appears once there are two branches.
  *
- * @param props.areExpected keeps their room free from the beginning, so that the first change moves nothing on the page
+ * @param props.areExpected show the bar from the start, so that the first intervention does not shift the layout
  */
 export function Ways(props: { readonly areExpected: boolean }): JSX.Element | null {
   const { live } = useRun();
   if (live === null || (live.ways.value.length < 2 && !props.areExpected)) return null;
   const shown = live.shown.value;
   return (
-    <section class="ways" aria-label="Ways that the run has gone">
+    <section class="ways" aria-label="Branches of this run">
       <div role="group" aria-label="Way" class="way-list">
         {live.ways.value.map((way, index) => (
           <button
@@ -36,9 +36,9 @@ export function Ways(props: { readonly areExpected: boolean }): JSX.Element | nu
       <button
         type="button"
         onClick={() => save(shown)}
-        title="Saves a repro, which `splitbrain replay FILE` runs again"
+        title="Save a repro that you can run with `splitbrain replay FILE`"
       >
-        save this way
+        save branch
       </button>
     </section>
   );
@@ -57,25 +57,28 @@ function Comparison(props: { readonly live: LiveRun; readonly departs: Departure
         aria-pressed={live.compares.value}
         onClick={() => (live.compares.value = !live.compares.value)}
       >
-        compare with before
+        compare with parent
       </button>
     </>
   );
 }
 
 function wayText({ record, departs }: Way, index: number): string {
-  if (departs === null) return 'as it was';
+  if (departs === null) return 'original run';
   const done = record.events.slice(departs.sameEvents, departs.changedEvents);
-  // A node that is carried to another group heals the old partition first.
+  // Use the last fault, because dragging a node to another group first heals the old partition.
   const event = done.findLast(({ kind }) => kind === 'fault') ?? done[0];
   return event === undefined ? laterText(record.repro, index) : `${describeEvent(event)}, ${secondsText(event.time)}`;
 }
 
-/** Of a change that has no event yet: a client that waits for an answer asks when it has got it. */
+/**
+ * Labels an intervention that produced no event yet. A client that is waiting for a response sends its next request
+ * afterwards.
+ */
 function laterText(repro: string, index: number): string {
   const { interventions = [] } = JSON.parse(repro) as Pick<Repro, 'interventions'>;
   const last = interventions.at(-1);
-  return last?.do === 'request' ? `${last.client} asks for ${last.request} later` : `change ${index}`;
+  return last?.do === 'request' ? `${last.client} queues ${last.request}` : `branch ${index}`;
 }
 
 function save({ record }: Way): void {

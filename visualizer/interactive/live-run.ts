@@ -4,36 +4,39 @@ import type { LiveRecord, SeedVerdict } from '../live/live-engine.js';
 import type { PageAction } from '../../report/model/page-action.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
 
-/** Where a way leaves another one: so many events both have in common, and so many there are when the change is made. */
+/**
+ * The point where a branch forks from its parent: `sameEvents` events are shared, and there are `changedEvents` just
+ * after the intervention.
+ */
 export interface Departure {
   readonly from: Way;
   readonly sameEvents: number;
   readonly changedEvents: number;
 }
 
-/** One way that the run has gone. */
+/** One branch of an interactive run. */
 export interface Way {
   readonly record: LiveRecord;
-  /** The way that it left; null for the first. */
+  /** Null for the original run. */
   readonly departs: Departure | null;
 }
 
-/** A run that can be changed by hand. Every change starts a new way, and the old ones stay. */
+/** An interactive run. Every intervention creates a new branch, and earlier branches remain available. */
 export interface LiveRun {
   readonly ways: ReadonlySignal<readonly Way[]>;
   readonly shown: Signal<Way>;
-  /** Is the way before the change drawn below the one that is shown? */
+  /** True if the parent branch is drawn below the current one. */
   readonly compares: Signal<boolean>;
-  /** While the engine runs. */
+  /** True while the engine is executing an intervention. */
   readonly isBusy: ReadonlySignal<boolean>;
-  /** Why the last change could not be made. */
+  /** The error message from the last intervention, if it failed. */
   readonly problem: Signal<string | null>;
-  /** Does these things at one place, one after the other. */
+  /** Applies the actions in order at one position, and shows the resulting branch. */
   change(place: Place, actions: readonly PageAction[]): Promise<void>;
   pending(place: Place): Promise<readonly PendingLook[]>;
-  /** What comes of the run with another seed. */
+  /** Returns the verdict of the same run with a different seed. */
   judge(seed: string): Promise<SeedVerdict>;
-  /** Ends what the engine is doing. */
+  /** Aborts the engine's current work. */
   stop(): void;
 }
 
@@ -45,13 +48,13 @@ export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
   const problem = signal<string | null>(null);
   let isChecked = false;
 
-  /** The engine gets the run only when something is wanted of it. */
+  /** Opens the run in the engine on first use, and verifies that it has the recorded digest. */
   const checkDigest = async (): Promise<void> => {
     if (isChecked) return;
     const { digest } = (await engine.call('open', record.repro)).footer;
-    // A run that ended where it was refuted goes on to its end here.
+    // A run that stopped early at a violation runs to completion here, so its digest differs.
     if (record.footer.ending !== 'stopped' && digest !== record.footer.digest)
-      throw new Error(`the engine in this page gives this run another digest (${digest}): the versions differ`);
+      throw new Error(`re-running this run gives a different digest (${digest}); it was recorded with another version of splitbrain`);
     isChecked = true;
   };
   return {

@@ -6,7 +6,7 @@ import type { PageAction } from '../../report/model/page-action.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { ViewContext } from '../app/view-context.js';
 
-/** Something that a person can do to what is selected: by a button, or by its key. */
+/** An intervention on the selected node or message, triggered by a button or a key. */
 export interface HandAction {
   readonly key: string;
   readonly says: string;
@@ -14,7 +14,7 @@ export interface HandAction {
 }
 
 const JUMP = seconds(1);
-/** So much later a delayed message comes. */
+/** How long the `delay` action postpones a message. */
 export const LATER = ms(100);
 
 export function nodeActions(node: string, status: NodeStatus): readonly HandAction[] {
@@ -25,13 +25,13 @@ export function nodeActions(node: string, status: NodeStatus): readonly HandActi
     status === 'paused'
       ? { key: 'f', says: 'resume', does: { do: 'resume', whom: node } }
       : { key: 'f', says: 'pause', does: { do: 'pause', whom: node } },
-    { key: 'x', says: 'cut off', does: { do: 'partition', shape: { isolate: node } } },
+    { key: 'x', says: 'isolate', does: { do: 'partition', shape: { isolate: node } } },
     { key: 'j', says: 'clock +1 s', does: { do: 'clock', whom: node, jump: JUMP } },
-    { key: 'w', says: 'crash and wipe its disk', does: { do: 'crash', whom: node, disk: 'wiped' } },
+    { key: 'w', says: 'crash and wipe disk', does: { do: 'crash', whom: node, disk: 'wiped' } },
   ];
 }
 
-/** The event that sent a message. The engine knows a second copy by it, too. */
+/** Returns the event that sent a message. The engine identifies a duplicate by the original send event too. */
 export function senderOf({ messages, events }: RunModel, leg: MessageLeg): TraceEvent {
   return events[messages.sends.get(leg.msg) ?? leg.sentAt]!;
 }
@@ -40,14 +40,14 @@ export function messageActions({ model, player }: ViewContext, leg: MessageLeg):
   const sentBy = senderOf(model, leg).id;
   const due = Math.max(model.timeOf(leg.endedAt), player.now.value);
   return [
-    { key: 'd', says: 'arrives now', does: { do: 'deliver', sentBy } },
-    { key: 'l', says: 'is lost', does: { do: 'lose', sentBy } },
-    { key: 'b', says: 'arrives twice', does: { do: 'double', sentBy } },
-    { key: 'k', says: 'comes 100 ms later', does: { do: 'delay', sentBy, until: Math.ceil(due) + LATER } },
+    { key: 'd', says: 'deliver now', does: { do: 'deliver', sentBy } },
+    { key: 'l', says: 'drop', does: { do: 'lose', sentBy } },
+    { key: 'b', says: 'duplicate', does: { do: 'double', sentBy } },
+    { key: 'k', says: 'delay 100 ms', does: { do: 'delay', sentBy, until: Math.ceil(due) + LATER } },
   ];
 }
 
-/** The message that was clicked, as long as it is on its way. */
+/** Returns the selected message if it is still in flight. */
 export function pinnedLeg({ model, player, pinnedMessage }: ViewContext): MessageLeg | null {
   const at = pinnedMessage.value === null ? undefined : model.positionOf(pinnedMessage.value);
   const leg = at === undefined ? undefined : model.messages.begunBy.get(at);
@@ -55,7 +55,7 @@ export function pinnedLeg({ model, player, pinnedMessage }: ViewContext): Messag
   return leg === undefined || leg.sentAt > cursor || leg.endedAt <= cursor ? null : leg;
 }
 
-/** All that can be done to what is selected, and to the network. */
+/** Returns the actions available for the selection and for the network. */
 export function actionsNow(view: ViewContext): readonly HandAction[] {
   const { model, player, pinnedNode } = view;
   const leg = pinnedLeg(view);
@@ -64,27 +64,27 @@ export function actionsNow(view: ViewContext): readonly HandAction[] {
   const selected =
     leg !== null ? messageActions(view, leg) : node !== null && status !== undefined ? nodeActions(node, status) : [];
   const isCut = activeAt(model.faults, player.cursor.value).some(({ family }) => family === 'partition');
-  return isCut ? [...selected, { key: 'h', says: 'heal the network', does: { do: 'heal' } }] : selected;
+  return isCut ? [...selected, { key: 'h', says: 'heal network', does: { do: 'heal' } }] : selected;
 }
 
-/** Opens or closes what stands below the cluster. */
+/** Opens or closes a tool below the cluster. */
 export function toggleByHand({ byHand }: ViewContext, which: 'ask' | 'upcoming'): void {
   byHand.value = byHand.value === which ? null : which;
 }
 
-/** The place in the run at which the page stands: right after an event, or at an instant between two. */
+/** Returns the current position in the run: just after an event, or at a time between two events. */
 export function placeNow({ model, player }: ViewContext): Place {
   return placeOfEvent(model.events[player.cursor.peek()], player.now.peek());
 }
 
-/** The place right after an event, or at a later instant before the next one. */
+/** Returns the position just after `event`, or at `instant` if that is later. */
 export function placeOfEvent(event: TraceEvent | undefined, instant: number): Place {
   const now = Math.floor(instant);
   if (event === undefined) return now === 0 ? { event: 0 } : { time: now };
   return now <= event.time ? { event: event.id } : { time: now };
 }
 
-/** Does something, or several things, to the run at the place where the page stands. */
+/** Applies one or more actions at the current position. */
 export function doNow(view: ViewContext, ...actions: readonly PageAction[]): void {
   view.player.playing.value = false;
   void view.live?.change(placeNow(view), actions);

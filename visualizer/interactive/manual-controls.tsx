@@ -5,22 +5,22 @@ import { actionsNow, doNow, pinnedLeg, toggleByHand } from './manual-actions.js'
 import { Upcoming } from './upcoming.js';
 import { useRun } from '../app/view-context.js';
 
-/** What a person can do to the run at this instant. */
+/** The buttons for intervening in the run at the current position. */
 export function ByHand(): JSX.Element | null {
   const view = useRun();
   const { live, model, pinnedNode, player, byHand } = view;
   const leg = pinnedLeg(view);
   const selected = leg === null ? pinnedNode.value : `${leg.type} ${leg.from} → ${leg.to}`;
-  // What could not be done there says nothing about another place.
+  // An error applies only to the position and selection at which it occurred.
   useEffect(() => {
     if (live !== null) live.problem.value = null;
   }, [view, player.cursor.value, selected]);
   if (live === null) return null;
   return (
-    <div class="by-hand" role="group" aria-label="Change the run by hand">
+    <div class="by-hand" role="group" aria-label="Interventions">
       <div class="actions">
         {selected === null ? (
-          <span class="quiet">Click a node or a message, or draw a line through the cluster to cut the network.</span>
+          <span class="quiet">Click a node or a message, or draw a line to partition the network.</span>
         ) : (
           <strong>{selected}</strong>
         )}
@@ -32,20 +32,20 @@ export function ByHand(): JSX.Element | null {
         {model.clients.length === 0 ? null : (
           <button
             type="button"
-            title="ask (a)"
+            title="send a client request (a)"
             aria-expanded={byHand.value === 'ask'}
             onClick={() => toggleByHand(view, 'ask')}
           >
-            ask …
+            send request …
           </button>
         )}
         <button
           type="button"
-          title="what comes next (e)"
+          title="list pending events (e)"
           aria-expanded={byHand.value === 'upcoming'}
           onClick={() => toggleByHand(view, 'upcoming')}
         >
-          what comes next
+          pending events
         </button>
       </div>
       {byHand.value === 'ask' ? <AskForm /> : null}

@@ -9,12 +9,12 @@ import { useRun } from '../app/view-context.js';
 
 const REQUEST = 'request:';
 
-/** Asks something in the name of a client. What clients asked in this run serves as a pattern. */
+/** A form for sending a client request. Requests already in the run serve as templates. */
 export function AskForm(): JSX.Element {
   const view = useRun();
   const { model, live } = view;
   const patterns = useMemo(() => requestsIn(model), [model]);
-  // A client waits for one answer at a time; another one can ask meanwhile.
+  // A client has one outstanding request at a time, so offer a new client for concurrent requests.
   const newClient = `c${model.clients.length + 1}`;
   const client = useSignal(model.clients[0] ?? 'c1');
   const target = useSignal('');
@@ -26,7 +26,7 @@ export function AskForm(): JSX.Element {
     try {
       args = JSON.parse(given.value) as Plain;
     } catch {
-      live!.problem.value = `the arguments are no JSON: ${given.value}`;
+      live!.problem.value = `the arguments are not valid JSON: ${given.value}`;
       return;
     }
     const to = target.value === '' ? {} : { target: target.value };
@@ -36,10 +36,10 @@ export function AskForm(): JSX.Element {
     <form class="ask" onSubmit={submit}>
       <Choice says="client" value={client} among={[...model.clients, newClient]} />
       <label>
-        asks{' '}
+        to{' '}
         <select
           value={target.value}
-          aria-label="Node that is asked"
+          aria-label="Target node"
           onChange={(event) => (target.value = event.currentTarget.value)}
         >
           <option value="">any node</option>
@@ -74,7 +74,7 @@ export function AskForm(): JSX.Element {
           event.currentTarget.form?.requestSubmit();
         }}
       />
-      <button type="submit">ask</button>
+      <button type="submit">send</button>
     </form>
   );
 }
@@ -94,7 +94,7 @@ function Choice(props: {
   );
 }
 
-/** The requests that clients sent, each with the arguments of the first one. */
+/** Returns the request types in the run, each with the arguments of its first occurrence. */
 function requestsIn({ events }: RunModel): ReadonlyMap<string, Plain> {
   const requests = new Map<string, Plain>();
   for (const { kind, name, body } of events) {

@@ -9,7 +9,7 @@ import { useRun } from '../app/view-context.js';
 const SEEDS = 60;
 const SIGNS = { ok: '✓', violation: '✗', undecided: '?' } as const;
 
-/** What comes of the same scenario with other seeds: a click opens one of them. */
+/** A menu with the verdicts of the same scenario for other seeds. Clicking a seed opens its run. */
 export function SeedGrid(): JSX.Element | null {
   const { live, model } = useRun();
   const { isOpen, root } = useMenu();

@@ -7,10 +7,10 @@ import { clockText } from '../canvas/time-ticks.js';
 import { useRun } from '../app/view-context.js';
 
 const SHOWN_MAX = 12;
-/** So long the page must stand still before the engine is asked. */
+/** Debounce interval: the engine is queried once the cursor has been still for this long. */
 const STILL_MS = 120;
 
-/** What the run would do next. A message can be made to arrive before everything else. */
+/** Lists the pending events. Each message can be delivered immediately, dropped, duplicated or delayed. */
 export function Upcoming(): JSX.Element {
   const view = useRun();
   const { live, player } = view;
@@ -33,10 +33,10 @@ export function Upcoming(): JSX.Element {
     };
   }, [view, cursor, now, playing]);
   const all = pending.value;
-  if (playing) return <p class="quiet">Pause to see what comes next.</p>;
+  if (playing) return <p class="quiet">Pause to see the pending events.</p>;
   if (all === null) return <p class="quiet">…</p>;
   return (
-    <ol class="upcoming" aria-label="What comes next">
+    <ol class="upcoming" aria-label="Pending events">
       {all.slice(0, SHOWN_MAX).map((one, index) => (
         <li key={index}>
           <time>{one.time === null ? 'waits' : clockText(one.time)}</time>
@@ -47,20 +47,20 @@ export function Upcoming(): JSX.Element {
           {one.kind === 'message' ? (
             <>
               <button type="button" onClick={() => doNow(view, { do: 'deliver', sentBy: one.cause })}>
-                now
+                deliver
               </button>
               <button type="button" onClick={() => doNow(view, { do: 'lose', sentBy: one.cause })}>
-                lose
+                drop
               </button>
               <button type="button" onClick={() => doNow(view, { do: 'double', sentBy: one.cause })}>
-                twice
+                duplicate
               </button>
               {one.time === null ? null : (
                 <button
                   type="button"
                   onClick={() => doNow(view, { do: 'delay', sentBy: one.cause, until: one.time! + LATER })}
                 >
-                  later
+                  delay
                 </button>
               )}
             </>

@@ -2,10 +2,10 @@ const STEP = '  ';
 const OPENS = /[{([]$/;
 
 /**
- * Lets a text field be used for code: a new line begins below the one before, and Tab indents. Escape leaves the field, so that Tab goes on
- * from there.
+ * Adds code-editor keys to a text area: Enter keeps the indentation, and Tab indents. Escape removes focus, so that Tab
+ * can be used for navigation again.
  *
- * @returns whether the key is done with
+ * @returns true if the key was handled
  */
 export function typeCode(field: HTMLTextAreaElement, { key, shiftKey }: KeyboardEvent): boolean {
   if (key === 'Escape') field.blur();
@@ -15,14 +15,14 @@ export function typeCode(field: HTMLTextAreaElement, { key, shiftKey }: Keyboard
   return true;
 }
 
-/** How far the line after this text is indented. */
+/** Returns the indentation for the line that follows `text`. */
 function indentAfter(text: string): string {
   const line = text.slice(text.lastIndexOf('\n') + 1);
   const indent = /^ */.exec(line)![0];
   return OPENS.test(line.trimEnd()) ? indent + STEP : indent;
 }
 
-/** Puts another text into a field, in a way that can be undone. */
+/** Replaces the content of a text area as an undoable edit. */
 export function replaceCode(field: HTMLTextAreaElement, text: string): void {
   field.focus();
   field.select();
@@ -31,8 +31,8 @@ export function replaceCode(field: HTMLTextAreaElement, text: string): void {
   field.scrollTop = 0;
 }
 
-/** As if it were typed, so that it can be undone. */
+/** Inserts text as if it were typed, so that it can be undone. */
 function insert(text: string): void {
-  // Nothing else in a browser keeps the list of what can be undone.
+  // `execCommand` is deprecated, but no other API preserves the browser's undo history.
   document.execCommand('insertText', false, text);
 }

@@ -11,16 +11,17 @@ import { LessonSheet } from './lesson-sheet.js';
 import { useRun } from '../app/view-context.js';
 import { Text } from '../app/rich-text.js';
 
-/** One step of a lesson: what to look at, what to do, what to answer. */
+/** The lesson panel: the current step's text, question and task. */
 export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Element {
   const { player } = props;
   const { lesson } = player;
   const [index, step] = [player.index.value, player.step.value];
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
-    // A slide leaves the keys to the slides around it until somebody uses it.
+    // When embedded in a slide deck, do not take keyboard focus until the user interacts with the lesson.
     if (!player.hasMoved.peek() && 'embed' in document.documentElement.dataset) return;
-    // On a phone, the picture is above the text. A screen reader begins and goes on where the lesson does.
+    // Scroll to the top, because phones show the cluster above the text. Focus the heading so that screen readers start
+    // there.
     scrollTo(0, 0);
     heading.current?.focus();
   }, [index]);
@@ -44,18 +45,18 @@ export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Eleme
         {step.question === null ? null : <Asked key={index} question={step.question} player={player} />}
         {step.task === null ? null : <ToDo key={index} task={step.task} until={step.until} />}
       </div>
-      <nav aria-label="Steps of the lesson">
+      <nav aria-label="Lesson steps">
         <button type="button" disabled={index === 0} onClick={() => player.goTo(index - 1)}>
           back
         </button>
-        <button type="button" onClick={() => player.goTo(index)} title="Shows the run of this step as it was">
-          again
+        <button type="button" onClick={() => player.goTo(index)} title="Undo your changes and restart this step">
+          reset
         </button>
         <button
           type="button"
           class="print"
           onClick={() => print()}
-          title="The questions on paper, with the answers on a page of their own"
+          title="Print a worksheet, with the answers on a separate page"
         >
           print
         </button>
@@ -74,7 +75,7 @@ export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Eleme
   );
 }
 
-/** An alert where a step names what its run does not have, as it was before anybody changed it. */
+/** Shows an alert if a step refers to something that the original run does not contain. */
 function Missing({ step, file }: { readonly step: Step; readonly file: string }): JSX.Element | null {
   const { live, model } = useRun();
   if (live?.ways.value[0]?.record !== model.record) return null;
@@ -97,7 +98,7 @@ function Asked(props: { readonly question: Question; readonly player: LessonPlay
         <Text words={question.asks} />
       </legend>
       {question.answers.map(({ says }) => (
-        // Who clicks an answer goes on with the keys of the page, and who chooses it with a key stays there.
+        // After a click, remove focus so that the global shortcuts work. Keyboard users keep focus on the radio group.
         <label key={says} onPointerUp={() => setTimeout(() => (document.activeElement as HTMLElement | null)?.blur())}>
           <input
             type="radio"
@@ -129,10 +130,12 @@ function ToDo({ task, until }: { readonly task: Task } & Pick<Step, 'until'>): J
   const isMet = ways.map(doneIn).some((done) => done !== null && isDone(check, done));
   useEffect(() => {
     const done = live === null ? null : doneIn(live.shown.value);
-    // Played on, the run stops where there is something to see.
+    // Pause playback at the event that shows the task's effect.
     if (done !== null && isDone(check, done)) view.player.stopsAt.value = outcomeOf(check, done);
   }, [view]);
-  /** Begins where the step does, also for those who have played on or done something else. */
+  /**
+   * Applies the sample solution at the step's starting position, even if the user has moved on or made other changes.
+   */
   const show = (): void => {
     const asItWas = ways[0]!;
     const run = asItWas.record === model.record ? model : buildRunModel(asItWas.record);
@@ -156,13 +159,13 @@ function ToDo({ task, until }: { readonly task: Task } & Pick<Step, 'until'>): J
           <Text words={done} />
         ) : ways.length > 1 ? (
           <>
-            Not yet. <em>again</em> shows the run as it was.
+            Not yet. Use <em>reset</em> to start this step again.
           </>
         ) : null}
       </p>
       {isMet || solution.length === 0 || live === null ? null : (
         <button type="button" onClick={show}>
-          show me
+          show solution
         </button>
       )}
     </div>

@@ -1,23 +1,26 @@
 import { computed, signal, type ReadonlySignal, type Signal } from '@preact/signals';
 import type { Lesson, Step } from '../../teaching/reader/lesson.js';
 
-/** Where a class is in a lesson, and what was answered on the way. */
+/** The current position in a lesson and the answers given so far. */
 export interface LessonPlayer {
   readonly lesson: Lesson;
-  /** Changes together with the run that is shown. */
+  /** The current step. It is updated together with the displayed run. */
   readonly index: Signal<number>;
   readonly step: ReadonlySignal<Step>;
-  /** By the number of the step. */
+  /** The chosen answers, by step index. */
   readonly answers: Signal<ReadonlyMap<number, string>>;
-  /** Does the step have a question that nobody has answered yet? */
+  /** True if the current step has an unanswered question. */
   readonly isAsking: ReadonlySignal<boolean>;
-  /** Has anybody gone to another step yet? */
+  /** True once the user has navigated between steps. */
   readonly hasMoved: Signal<boolean>;
-  /** Shows a step, with its run as it was before anybody touched it. */
+  /** Shows a step with its original run. */
   goTo(index: number): void;
 }
 
-/** @param show puts a step on the page. `opens`: with its run as it was, also where the page could stay as it is. */
+/**
+ * @param show displays a step. If `opens` is true, it reloads the original run even when the step has no run of its
+ *   own.
+ */
 export function makeLessonPlayer(
   lesson: Lesson,
   first: number,
@@ -37,14 +40,14 @@ export function makeLessonPlayer(
     hasMoved: signal(false),
     goTo(wanted) {
       player.hasMoved.value = true;
-      // Who goes on keeps what was done by hand; who goes back, or does a step again, wants the run as it was.
+      // Moving to the next step keeps the user's interventions. Going back or resetting restores the original run.
       show(player, inside(wanted), inside(wanted) !== index.value + 1);
     },
   };
   return player;
 }
 
-/** The step whose run is shown at a step: itself, or one before it. */
+/** Returns the step that defines the run shown at `index`: that step itself, or the nearest earlier step with a run. */
 export function stepOfRun({ steps }: Lesson, index: number): Step | undefined {
   return steps.slice(0, index + 1).findLast(({ run }) => run !== null);
 }

@@ -3,8 +3,8 @@ import type { Lesson } from '../../teaching/reader/lesson.js';
 import { Text } from '../app/rich-text.js';
 
 /**
- * A lesson on paper: how it begins, what is asked and what is to be done, and the answers on a page of their own, as steps that only tell something would
- * give them away. Only printers see it.
+ * The printable worksheet: the first step, all questions and tasks, and the answers on a separate page. Purely
+ * explanatory steps are omitted because they would reveal the answers. The sheet is hidden on screen.
  */
 export function LessonSheet(props: { readonly lesson: Lesson }): JSX.Element {
   const { title, steps } = props.lesson;
@@ -32,7 +32,7 @@ export function LessonSheet(props: { readonly lesson: Lesson }): JSX.Element {
           )}
           {step.task === null ? null : (
             <p>
-              To do: <Text words={step.task.says} />
+              Task: <Text words={step.task.says} />
             </p>
           )}
         </section>

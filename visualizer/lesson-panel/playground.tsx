@@ -9,21 +9,21 @@ import { Brand } from '../app/run-header.js';
 import { saveFile } from '../app/save-file.js';
 import { Text } from '../app/rich-text.js';
 
-/** What is known of a goal: how many seeds reached it, and the first that did not. */
+/** Progress on one goal: the number of seeds that passed, and the first seed that failed. */
 interface Judged {
   readonly reached: number;
   readonly missed: SeedVerdict | null;
 }
 
-/** What a student has done: kept while the page shows a run of it. */
+/** A student's code and results, preserved while one of the runs is being viewed. */
 export interface StudentWork {
   readonly code: Signal<string>;
   readonly judged: Signal<readonly Judged[]>;
-  /** The engine that knows the code which was judged. */
+  /** The engine that has loaded the most recently tested code. */
   readonly student: Signal<StudentEngine | null>;
 }
 
-/** Goes on with what was written in this browser before. */
+/** Restores the code saved in this browser, or starts from the exercise's starter code. */
 export function resumeWork({ name, start }: ShownExercise): StudentWork {
   return { code: signal(keptCode(name) ?? start), judged: signal([]), student: signal(null) };
 }
@@ -35,7 +35,7 @@ export interface PlaygroundProps {
   readonly look: (engine: EngineInPage, run: string, seed: string) => Promise<void>;
 }
 
-/** A protocol to write, and what many runs of it say. */
+/** The playground: an exercise's task and goals next to a code editor. */
 export function Playground(props: PlaygroundProps): JSX.Element {
   const { exercise, engine, work } = props;
   const { judged } = work;
@@ -43,7 +43,7 @@ export function Playground(props: PlaygroundProps): JSX.Element {
   const isBusy = useSignal(false);
   const goals = useRef<HTMLHeadingElement>(null);
   const judge = async (): Promise<void> => {
-    // Below the task there may be no room for them.
+    // The goals may be out of view below a long task description.
     goals.current?.scrollIntoView();
     isBusy.value = true;
     problem.value = null;
@@ -62,13 +62,13 @@ export function Playground(props: PlaygroundProps): JSX.Element {
         <h1>{exercise.title}</h1>
         <a href="#catalogue">all lessons</a>
       </header>
-      <section class="panel" aria-label="What to do">
+      <section class="panel" aria-label="Task">
         <div class="lesson-text">
           <Text words={exercise.task} />
         </div>
-        <h2 ref={goals}>What it must do</h2>
+        <h2 ref={goals}>Goals</h2>
         <p class="quiet">
-          Each goal is tried in {exercise.seeds} runs. The seed of a run decides all that happens in it by chance.
+          Each goal is tested with {exercise.seeds} seeds. A seed determines all the random choices in a run.
         </p>
         <Goals {...props} />
         <p role="status">
@@ -81,7 +81,7 @@ export function Playground(props: PlaygroundProps): JSX.Element {
             </>
           ) : judged.value.length === exercise.goals.length &&
             judged.value.every(({ reached }) => reached === exercise.seeds) ? (
-            '✓ All goals are reached.'
+            '✓ All goals reached.'
           ) : null}
         </p>
         {problem.value === null ? null : (
@@ -126,16 +126,16 @@ function Editor(
       />
       <div class="actions">
         <button type="button" class="main" disabled={isBusy} onClick={() => void judge()}>
-          run it (Ctrl + Enter)
+          run (Ctrl + Enter)
         </button>
         <button
           type="button"
           onClick={() => saveFile(`${exercise.name}.ts`, new Blob([code.value], { type: 'text/plain' }))}
         >
-          save as a file
+          save file
         </button>
         <label class="button">
-          open a file
+          open file
           <input
             type="file"
             accept=".ts,.txt"
@@ -147,12 +147,12 @@ function Editor(
           />
         </label>
         <button type="button" onClick={() => replace(exercise.start)}>
-          start anew
+          reset code
         </button>
       </div>
       <p class="quiet">
-        What you write stays in this browser. Types are not checked here; your editor does that. Ctrl + Z takes back,
-        also a file that was opened. Esc leaves the code.
+        Your code stays in this browser and is not type-checked here. Ctrl + Z undoes any edit, including opening a
+        file. Esc leaves the editor.
       </p>
     </section>
   );
@@ -165,7 +165,7 @@ interface CodeFieldProps {
   readonly run: () => void;
 }
 
-/** A text with the numbers of its lines. */
+/** A text area with line numbers. */
 function CodeField({ field, code, change, run }: CodeFieldProps): JSX.Element {
   const numbers = useRef<HTMLPreElement>(null);
   return (
@@ -189,7 +189,7 @@ function CodeField({ field, code, change, run }: CodeFieldProps): JSX.Element {
   );
 }
 
-/** Runs every goal with all seeds, or up to the first that misses it. */
+/** Tests each goal with every seed, stopping at the first seed that fails. */
 async function judgeAll(exercise: ShownExercise, engine: EngineInPage, work: StudentWork): Promise<void> {
   const { code, judged, student } = work;
   judged.value = [];
@@ -207,7 +207,7 @@ async function judgeAll(exercise: ShownExercise, engine: EngineInPage, work: Stu
   }
 }
 
-/** What must be so, and what is known of it. */
+/** Lists the goals and their results. */
 function Goals({ exercise, work, look }: PlaygroundProps): JSX.Element {
   const { judged, student } = work;
   return (
@@ -229,9 +229,9 @@ function Goals({ exercise, work, look }: PlaygroundProps): JSX.Element {
             )}
             {missed === null ? null : (
               <p>
-                With seed {missed.seed}: {missed.says ?? 'the run says neither yes nor no'}{' '}
+                Seed {missed.seed}: {missed.says ?? 'the result is undecided'}{' '}
                 <button type="button" onClick={() => void look(student.value!, run, missed.seed)}>
-                  look
+                  view run
                 </button>
               </p>
             )}
@@ -242,12 +242,12 @@ function Goals({ exercise, work, look }: PlaygroundProps): JSX.Element {
   );
 }
 
-/** Some browsers keep nothing for pages that were opened from a file. */
+/** Saves the code locally. Some browsers deny `localStorage` to `file:` pages. */
 function keep(exercise: string, code: string): void {
   try {
     localStorage.setItem(`splitbrain exercise ${exercise}`, code);
   } catch {
-    // The file can still be saved.
+    // The student can still save the code to a file.
   }
 }
 

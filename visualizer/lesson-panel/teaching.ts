@@ -7,12 +7,12 @@ import { makeLessonPlayer, stepOfRun, type LessonPlayer } from './lesson-player.
 import { makeLiveRun } from '../interactive/live-run.js';
 import { resumeWork, type PlaygroundProps } from './playground.js';
 
-/** Does something that may fail, and shows why it did. */
+/** Runs `work`, and shows an error page with this title if it fails. */
 export type Attempt = (title: string, work: () => Promise<void>) => Promise<void>;
 
-/** Puts lessons and exercises on the page. */
+/** Opens lessons and exercises. */
 export class Teaching {
-  /** How often a step was shown: each time its run begins anew. */
+  /** Counts how often a step was opened, so that its view is remounted each time. */
   private visits = 0;
 
   constructor(
@@ -49,7 +49,7 @@ export class Teaching {
     history.replaceState(null, '', lessonAddress(lesson.name, index) + parts.join(''));
     if (!opens && lesson.steps[index]!.run === null) return void (player.index.value = index);
     const run = stepOfRun(lesson, index)?.run;
-    if (run === undefined || run === null) throw new Error('the first step of a lesson must name a run');
+    if (run === undefined || run === null) throw new Error('the first step of a lesson must name a scenario');
     const record = await this.engine.call('open', run);
     const live = makeLiveRun(this.engine, record);
     batch(() => {

@@ -1,6 +1,10 @@
 import { parse, type Node } from 'acorn';
 
-/** Lets each loop of a program call `goesRound` with its line whenever it goes round. @throws SyntaxError */
+/**
+ * Instruments a program so that every loop iteration calls `goesRound` with the loop's line number.
+ *
+ * @throws SyntaxError if the program does not parse.
+ */
 export function countLoops(program: string): string {
   const added: { readonly at: number; readonly text: string }[] = [];
   const options = { ecmaVersion: 'latest', locations: true, allowReturnOutsideFunction: true } as const;

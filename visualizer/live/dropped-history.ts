@@ -13,23 +13,26 @@ import { UsageError } from '../../engine/index.js';
 import { readHistoryText } from '../../scenarios/check/history-text.js';
 import { evidenceOf, judgeHistory, usualIsolationLevel, type Judged } from '../../scenarios/check/check-history.js';
 
-/** What a history can be judged by; of the levels, the usual one first. A list is empty where the history leaves no choice. */
+/**
+ * The models and consistency levels that apply to a history, with the default level first. A list is empty if there is
+ * nothing to choose.
+ */
 export interface HistoryChoices {
   readonly file: string;
   readonly models: readonly string[];
   readonly levels: readonly string[];
 }
 
-/** A model is tried on so many events, to see whether it takes them. */
+/** The number of events used to test whether a model accepts the history's operations. */
 const TRIED_EVENTS = 1_000;
-/** Then the verdict is `undecided`; the command can go on for longer. */
+/** After this time the verdict is `undecided`. The CLI can check for longer. */
 const JUDGING_MS_MAX = 20_000;
 
-/** A history from a file, judged as `splitbrain check` judges it. */
+/** A history file dropped onto the visualizer, checked in the same way as by `splitbrain check`. */
 export class DroppedHistory {
   private readonly read: ReadHistory;
 
-  /** @throws FormatError with the place of a mistake */
+  /** @throws FormatError with the location of a syntax error. */
   constructor(
     text: string,
     private readonly file: string,
@@ -53,12 +56,12 @@ export class DroppedHistory {
     const names = [...new Set(history.map(({ f }) => f))].slice(0, 8).join(', ');
     throw new UsageError(
       'model',
-      `no model takes the operations of ${file}: ${names}`,
-      '`splitbrain check --model` tells why',
+      `no model supports the operations in ${file}: ${names}`,
+      'run `splitbrain check --model` for details',
     );
   }
 
-  /** @param model one of `choices`, as the level is; empty where there is none to choose */
+  /** `model` and `level` come from `choices()`; pass an empty string if the list is empty. */
   evidence(model: string, level: string): EvidenceData {
     const end = performance.now() + JUDGING_MS_MAX;
     const judged = this.judge(this.read, model, level, () => performance.now() > end);

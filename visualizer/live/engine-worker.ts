@@ -3,7 +3,7 @@ import { LiveEngine } from './live-engine.js';
 import { scenarioIn, type OwnModule } from './own-scenario.js';
 import { scenariosOf } from './student-code.js';
 
-/** The worker of a page: calls the engine's methods one after the other, and answers. */
+/** A request from the page to the worker, which runs the engine's methods one at a time. */
 
 export interface EngineCall {
   readonly number: number;
@@ -13,33 +13,36 @@ export interface EngineCall {
 
 export type EngineAnswer =
   | { readonly number: number; readonly value: unknown }
-  /** A sentence for people. */
+  /** `problem` is a user-facing error message. */
   | { readonly number: number; readonly problem: string };
 
-/** The types of browsers have a window here, and no worker. */
+/** The worker's global scope. It is declared here because the DOM typings describe a window. */
 interface Scope {
   onmessage: ((event: { readonly data: EngineCall }) => void) | null;
   postMessage(answer: EngineAnswer): void;
-  /** What the program of a scenario of one's own calls, which follows this one. */
+  /** Called by the bundled code of a user's scenario, which is appended to this script. */
   ownCode(modules: readonly OwnModule[], file: string): void;
   ownText(yaml: string, file: string): void;
-  /** A student's protocol. */
+  /** Registers a student's protocol. */
   ownProtocol(modules: readonly OwnModule[], exercise: string): void;
-  /** A loop of that protocol, at this line, goes round. */
+  /** Called on every loop iteration in a student's protocol, with the loop's line number. */
   goesRound(line: number): void;
-  /** Texts by name: the build puts them behind this program. */
+  /** Lesson sources by name, appended to this script by the build. */
   lessons?: Readonly<Record<string, string>>;
-  /** What the page of a verdict runs; from the build, too. */
+  /** The script for check result pages, also appended by the build. */
   verdictProgram?: string;
 }
 
-/** In one run. No election needs a thousandth of it, and a browser's tab dies when its memory is full. */
+/**
+ * The limit on loop iterations per run. An election needs less than a thousandth of this, and a runaway loop that
+ * exhausts memory would crash the tab.
+ */
 const ROUNDS_MAX = 10_000_000;
 const LOOPS_MS_MAX = 2_000;
 
 const scope = self as unknown as Scope;
 let started: LiveEngine | null = null;
-/** With the first call, when all that follows this program has run. */
+/** Created lazily, because the code appended to this script must run first. */
 const engineOf = (): LiveEngine => (started ??= new LiveEngine(scope.lessons, scope.verdictProgram));
 
 scope.ownCode = (modules, file) => {
@@ -54,7 +57,7 @@ let [rounds, began] = [0, Infinity];
 scope.goesRound = (line) => {
   rounds += 1;
   if (rounds > ROUNDS_MAX || (rounds % 64 === 0 && performance.now() - began > LOOPS_MS_MAX))
-    throw new Error(`the loop in line ${line} does not come to an end`);
+    throw new Error(`the loop on line ${line} does not terminate`);
 };
 scope.onmessage = ({ data: { number, method, given } }) => {
   [rounds, began] = [0, performance.now()];

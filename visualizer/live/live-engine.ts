@@ -40,12 +40,12 @@ import type { Lesson } from '../../teaching/reader/lesson.js';
 import { readLesson, readText } from '../../teaching/reader/read-lesson.js';
 import type { Words } from '../../teaching/reader/words.js';
 
-/** A run as it goes after a change by hand. */
+/** The run that results from an intervention. */
 export interface ChangedRun {
   readonly record: LiveRecord;
-  /** So many events are the same as before the change. */
+  /** The number of events shared with the parent branch. */
   readonly sameEvents: number;
-  /** So many there are when the change is made, and the run goes on by itself. */
+  /** The number of events just after the intervention, before the run continues. */
   readonly changedEvents: number;
 }
 
@@ -53,7 +53,7 @@ export interface SeedVerdict {
   readonly seed: string;
   readonly verdict: 'ok' | 'violation' | 'undecided';
   readonly expected: boolean;
-  /** What is broken, in a sentence. */
+  /** The first violation or the reason for an undecided verdict, if any. */
   readonly says: string | null;
 }
 
@@ -64,7 +64,7 @@ export interface ListedLesson {
   readonly title: string;
 }
 
-/** What a student is shown, and the repros that judge the code. */
+/** An exercise as the playground needs it, with a repro for each goal. */
 export interface ShownExercise {
   readonly name: string;
   readonly title: string;
@@ -80,7 +80,7 @@ export interface ListedScenario {
   readonly summary: string;
 }
 
-/** One of the ways that the run has gone. */
+/** One branch of the current run. */
 interface Way {
   readonly run: LiveRun;
   readonly repro: Repro;
@@ -88,27 +88,28 @@ interface Way {
 }
 
 /**
- * The engine behind a page. It has one run at a time, which can be changed by hand at any place. The page names the run, and each way that
- * it has gone, by the text of its repro. The engine knows no browser, and lives in a worker.
+ * The engine behind the visualizer. It holds one run at a time and can apply interventions at any position. The page
+ * identifies the run and each of its branches by the JSON text of its repro. This class runs in a worker and uses no
+ * browser APIs.
  */
 export class LiveEngine {
-  /** By their repros. */
+  /** Branches, keyed by repro. */
   private readonly ways = new Map<string, Way>();
-  /** Scenarios that came from files. */
+  /** Scenarios loaded from user files. */
   private readonly own = new Map<string, Scenario>();
-  /** The history that was read last. */
+  /** The most recently read history. */
   private history: DroppedHistory | null = null;
 
   /**
-   * @param texts lessons in Markdown, by name: those that the page has
-   * @param verdictProgram what the page of a verdict runs
+   * @param texts the Markdown source of the available lessons, by name
+   * @param verdictProgram the script for check result pages
    */
   constructor(
     private readonly texts: Readonly<Record<string, string>> = {},
     private readonly verdictProgram = '',
   ) {}
 
-  /** Every scenario that a page can run. */
+  /** Lists the built-in scenarios, excluding experiments. */
   list(): readonly ListedScenario[] {
     return catalogue.flatMap((one) => (one.kind === 'experiment' ? [] : [{ name: one.name, summary: one.summary }]));
   }
@@ -117,14 +118,18 @@ export class LiveEngine {
     return exercises.map(({ name, title }) => ({ name, title }));
   }
 
-  /** An exercise as a page shows it. @throws UsageError for one that is not there */
+  /** @throws UsageError if there is no such exercise. */
   exercise(name: string): ShownExercise {
     const { title, task, start, goals } = exerciseNamed(name);
     const runs = goals.map(({ says }) => ({ says, run: reproOf(goalName(name, says)) }));
     return { name, title, task: readText(task), start, seeds: GOAL_SEEDS, goals: runs };
   }
 
-  /** The program of an engine that knows this student's protocol. @throws UsageError with the line of a mistake */
+  /**
+   * Compiles a student's code to a script that registers it with a worker.
+   *
+   * @throws UsageError with the line number of a syntax error.
+   */
   programOf(exercise: string, code: string): string {
     return programOf(exercise, code);
   }
@@ -133,19 +138,27 @@ export class LiveEngine {
     return Object.keys(this.texts).map((name) => ({ name, title: this.lesson(name).title }));
   }
 
-  /** @throws UsageError for one that is not there */
+  /** @throws UsageError if there is no such lesson. */
   lesson(name: string): Lesson {
     const text = this.texts[name];
-    if (text === undefined) throw new UsageError('lesson', `there is no lesson ${name}`);
+    if (text === undefined) throw new UsageError('lesson', `unknown lesson "${name}"`);
     return readLesson(text, name.endsWith('.md') ? name : `${name}.md`, name);
   }
 
-  /** A lesson from a file. @throws UsageError that names the place of a mistake */
+  /**
+   * Parses a lesson file.
+   *
+   * @throws UsageError with the location of each error.
+   */
   readLesson(text: string, file: string): Lesson {
     return readLesson(text, file);
   }
 
-  /** Runs what a repro describes to its end. @throws UsageError for one that makes no sense. */
+  /**
+   * Runs a repro to completion.
+   *
+   * @throws UsageError if the repro is invalid.
+   */
   open(text: string): LiveRecord {
     const { scenario, repro } = this.readRun(text);
     const run = openRun(scenario, { ...runOptionsOf(repro), trace: 'states', speed: 'recorded' });
@@ -155,34 +168,46 @@ export class LiveEngine {
     return this.finished(way);
   }
 
-  /** Shows what a file holds: a trace, a repro, a scenario in YAML, or a history. @throws UsageError that names the place of a mistake. */
+  /**
+   * Opens a trace, a repro, a YAML scenario or a history.
+   *
+   * @throws UsageError with the location of an error in the file.
+   */
   read(text: string, file: string): PageRecord | HistoryChoices {
     if (text.startsWith('{') && text.slice(0, 100).includes(TRACE_FORMAT)) return ofTrace(readTrace(text.split('\n')));
     if (text.includes(REPRO_FORMAT)) return this.open(text);
     if (/\.m?[jt]s$/i.test(file))
-      throw new UsageError('scenario-file', 'a page cannot follow the imports of code', `npx splitbrain open ${file}`);
+      throw new UsageError('scenario-file', 'the visualizer cannot load source files, because it cannot resolve their imports', `npx splitbrain open ${file}`);
     if (!/\.ya?ml$/i.test(file)) {
       this.history = new DroppedHistory(text, file);
       return this.history.choices();
     }
     const scenario = readYamlScenario(text, file);
-    // Only its name is known here, not its folder.
+    // The browser exposes the file's name but not its path.
     this.learn({ ...scenario, file: undefined });
     return this.open(reproOf(scenario.name));
   }
 
-  /** The page of the verdict on the history that was read last. @throws UsageError where it does not fit the model */
+  /**
+   * Checks the most recently read history and returns the HTML report.
+   *
+   * @throws UsageError if the history does not match the model.
+   */
   judgeHistory(model: string, level: string): string {
-    if (this.history === null) throw new Error('the history is gone: drop its file again');
+    if (this.history === null) throw new Error('the history is no longer loaded; drop the file again');
     return verdictPage(this.history.evidence(model, level), this.verdictProgram);
   }
 
-  /** Makes a scenario of one's own known by its name. A repro names its file, so that the command finds it again. */
+  /** Registers a user's scenario by name. Repros record its file, so that the CLI can find it again. */
   learn(scenario: Scenario): void {
     this.own.set(scenario.name, scenario);
   }
 
-  /** Does these things, one after the other, at a place of one of the ways of the run. @throws UsageError for what cannot be done there. */
+  /**
+   * Applies the actions in order at a position in one branch, and runs the new branch to completion.
+   *
+   * @throws UsageError if an action is not possible at that position.
+   */
   change(text: string, place: Place, actions: readonly PageAction[]): ChangedRun {
     const { run, repro } = this.goTo(text, place);
     const { simulation } = run;
@@ -194,7 +219,7 @@ export class LiveEngine {
     return { record, sameEvents, changedEvents };
   }
 
-  /** What comes of the same run with another seed. */
+  /** Returns the verdict of the same run with a different seed. */
   judge(text: string, seed: string): SeedVerdict {
     const { scenario, repro } = this.readRun(text);
     const { verdict, expected, violations, undecided } = runScenario(scenario, {
@@ -205,7 +230,7 @@ export class LiveEngine {
     return { seed, verdict, expected, says: first === undefined ? (undecided ?? null) : describeViolation(first) };
   }
 
-  /** What is still to come at a place. */
+  /** Returns the events that are pending at a position. */
   pending(text: string, place: Place): readonly PendingLook[] {
     return this.goTo(text, place).run.simulation.pendingEvents();
   }
@@ -213,7 +238,7 @@ export class LiveEngine {
   private readRun(text: string): { readonly scenario: Scenario; readonly repro: Repro } {
     const repro = readRepro(text, 'the run');
     const known = this.own.get(repro.scenario) ?? scenarioNamed(repro.scenario);
-    if (known.kind === 'experiment') throw new Error(`${known.name} is an experiment: only the command can run it`);
+    if (known.kind === 'experiment') throw new Error(`${known.name} is an experiment; run it from the command line`);
     return { scenario: scenarioOf(withSettings(known, repro.settings ?? {}), repro), repro };
   }
 
@@ -226,7 +251,7 @@ export class LiveEngine {
 
   private named({ sentBy, ...action }: MessageAction, pending: readonly PendingLook[]): HandAction {
     const message = pending.find(({ kind, cause }) => kind === 'message' && cause === sentBy);
-    if (message === undefined) throw new Error('this message is not on its way at this moment');
+    if (message === undefined) throw new Error('this message is not in flight at the current position');
     return { ...action, message: message.what } as HandAction;
   }
 
@@ -251,10 +276,12 @@ function reproOf(scenario: string): string {
   return JSON.stringify({ format: REPRO_FORMAT, version: REPRO_VERSION, scenario, seed: '1' });
 }
 
-/** Words that mean the same to every shell. */
+/** Matches arguments that need no quoting in any shell. */
 const PLAIN_WORD = /^[\w./=:+-]+$/;
 
-/** The command line of a run that has nothing but a scenario, a seed and settings. Others are saved as repros. */
+/**
+ * Returns the command line for a run defined only by a scenario, seed, bug and settings. Other runs need a repro file.
+ */
 function reproduceLine({ scenario, seed, bug, added }: ScenarioRun, settings: Settings): Pick<PageRecord, 'reproduce'> {
   const set = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
   const words = [scenario.file ?? scenario.name, '--seed', seed, ...set, ...(bug === undefined ? [] : ['--bug', bug])];
@@ -264,7 +291,7 @@ function reproduceLine({ scenario, seed, bug, added }: ScenarioRun, settings: Se
     : {};
 }
 
-/** A trace of a scenario of the catalogue can be run again; any other can be looked at. */
+/** A trace of a built-in scenario can be re-executed. Any other trace is read-only. */
 function ofTrace(trace: TraceFile): PageRecord {
   const { header, events, history, footer } = trace;
   const record = { header, events, history, footer };

@@ -7,14 +7,15 @@ import { exportsOf, type OwnModule } from './own-scenario.js';
 
 export function exerciseNamed(name: string): Exercise {
   const found = exercises.find((one) => one.name === name);
-  if (found === undefined) throw new UsageError('exercise', `there is no exercise ${name}`);
+  if (found === undefined) throw new UsageError('exercise', `unknown exercise "${name}"`);
   return found;
 }
 
 /**
- * The program that makes a protocol in TypeScript known to an engine of its own. Types are left out, and not checked.
+ * Compiles a student's TypeScript to a script that registers the protocol with a dedicated worker. Types are stripped,
+ * not checked.
  *
- * @throws UsageError with the line of a mistake
+ * @throws UsageError with the line number of a syntax error.
  */
 export function programOf(exercise: string, code: string): string {
   let script: string;
@@ -28,11 +29,11 @@ export function programOf(exercise: string, code: string): string {
   return `ownProtocol([[function (exports, module, require) {${script}\n}, {}]], ${JSON.stringify(exercise)});`;
 }
 
-/** The scenarios of an exercise with the protocol that a student's file exports. */
+/** Returns the exercise's goal scenarios, using the protocol that the student's file exports. */
 export function scenariosOf(modules: readonly OwnModule[], exercise: string): readonly Scenario[] {
   const { protocol } = exportsOf(modules) as { readonly protocol?: AnyProtocol };
   if (typeof protocol !== 'object' || typeof protocol.onStart !== 'function')
-    throw new UsageError('protocol', 'the code must export `protocol`, made with defineProtocol');
+    throw new UsageError('protocol', 'the code must export a `protocol` created with defineProtocol');
   const chosen = exerciseNamed(exercise);
   return chosen.goals.map((goal) => scenarioOfGoal(chosen, goal, protocol));
 }

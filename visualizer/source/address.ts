@@ -1,45 +1,48 @@
 /**
- * The part of the page's address after `#`. It says which run is shown, and how: scenario, seed, settings, what was done by hand, the
- * instant, the selection, the view. Example: `#scenario=raft/leader-crash&seed=42&set.network.loss=0.1&at=2000000&node=n2`.
+ * The parsed URL fragment. It identifies a run (scenario, seed, settings, interventions) and a view of it (time,
+ * selection, window). Example: `#scenario=raft/leader-crash&seed=42&set.network.loss=0.1&at=2000000&node=n2`.
  */
 export interface Address {
-  /** The text of the run's repro. */
+  /** The run's repro, as JSON text. */
   readonly repro: string;
   readonly view: AddressedView;
 }
 
-/** The page takes its default for a field that is left out. Times are microseconds, events their numbers. */
+/** Omitted fields take their defaults. Times are in microseconds, and events are given by ID. */
 export interface AddressedView {
   readonly at?: number;
-  /** Where several events happen at that instant, and the page stands before the last of them. */
+  /** Needed only if several events happen at time `at` and the cursor is not on the last of them. */
   readonly event?: number;
   readonly node?: string;
   /** The event that sent the selected message. */
   readonly message?: number;
-  /** The window of the diagrams, in the unit of their `axis`: `time` or `steps`. */
+  /** The visible window, in the unit given by `axis`: `time` or `steps`. */
   readonly from?: number;
   readonly to?: number;
   readonly axis?: string;
-  /** How states are shown: `fields`, or the name of a picture. */
+  /** The state view: `fields`, or the name of a diagram such as `ring`. */
   readonly state?: string;
-  /** The switches that are on, separated by commas: `heartbeats`, `cones`, `theatre`. */
+  /** A comma-separated list of enabled options: `heartbeats`, `cones`, `presentation` (or its alias `theatre`). */
   readonly show?: string;
 }
 
 const VIEW_NUMBERS = ['at', 'event', 'message', 'from', 'to'] as const;
 const VIEW_WORDS = ['node', 'axis', 'state', 'show'] as const;
 const SLIDE_PARTS = ['embed', 'panel'] as const;
-/** They say how a run is shown, and not which one it is. */
+/** Parameters that affect the view but do not identify the run. */
 const NOT_OF_RUN: ReadonlySet<string> = new Set([...VIEW_NUMBERS, ...VIEW_WORDS, ...SLIDE_PARTS]);
 
 const REPRO = { format: 'splitbrain-repro', version: 1 };
 const SETTING = 'set.';
-/** Fields of a repro that are texts; all others are written as JSON. */
+/** Repro fields that are written as plain strings. All others are written as JSON. */
 const TEXTS: ReadonlySet<string> = new Set(['scenario', 'seed', 'bug', 'others']);
-/** They say what came of a run, and not which one it is. */
+/** Repro fields that are not copied to the URL directly: metadata, results, and the settings, which use `set.NAME`. */
 const RESULTS: ReadonlySet<string> = new Set(['format', 'version', 'property', 'digest', 'online', 'settings']);
 
-/** What stands after `?` is as good as after `#`, which says more where both name a thing. A page with a lesson of its own opens that. */
+/**
+ * Merges the query string into the fragment, which takes precedence. If neither names anything to open, the embedded
+ * lesson `own` is used.
+ */
 export function askedFor(search: string, hash: string, own: string | null): string {
   const fields = new URLSearchParams(search);
   if (fields.size === 0 && (hash !== '' || own === null)) return hash;
@@ -48,7 +51,11 @@ export function askedFor(search: string, hash: string, own: string | null): stri
   return `#${fields.toString()}`;
 }
 
-/** Null for an address that names no run. @throws SyntaxError for a field that is no JSON */
+/**
+ * Parses a URL fragment. Returns null if it names no scenario.
+ *
+ * @throws SyntaxError if a field is not valid JSON.
+ */
 export function readAddress(hash: string): Address | null {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   if (!fields.has('scenario')) return null;
@@ -79,14 +86,17 @@ export function writeAddress({ repro, view }: Address): string {
     ...settings.map(([name, value]) => [SETTING + name, value]),
     ...Object.entries(view).map(([name, value]) => [name, String(value)]),
   ];
-  // Slashes and commas may stand in this part of an address, and are easier to read as they are.
+  // Slashes and commas are legal in a fragment, and are more readable unescaped.
   const written = fields.map(([name, value]) =>
     `${name}=${encodeURIComponent(value!)}`.replace(/%2[FC]/g, decodeURIComponent),
   );
   return `#${written.join('&')}`;
 }
 
-/** A step of a lesson, from 1 in the address: `#lesson=why-majorities&step=3`. Null where it names none. */
+/**
+ * Parses a lesson link such as `#lesson=why-majorities&step=3`, where steps count from 1. Returns null if the fragment
+ * names no lesson.
+ */
 export function readLessonAddress(hash: string): { readonly lesson: string; readonly index: number } | null {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   const lesson = fields.get('lesson');
@@ -97,7 +107,10 @@ export function lessonAddress(lesson: string, index: number): string {
   return `#lesson=${encodeURIComponent(lesson)}&step=${index + 1}`;
 }
 
-/** For slides: `embed=1` leaves out what is around the panels, and `panel=cluster` all but one of them. */
+/**
+ * Returns the parameters for embedding in slides: `embed=1` hides everything around the panels, and `panel=cluster`
+ * shows a single panel.
+ */
 export function slideParts(hash: string): { readonly embed?: string; readonly panel?: string } {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   return Object.fromEntries(SLIDE_PARTS.flatMap((name) => (fields.has(name) ? [[name, fields.get(name)!]] : [])));

@@ -3,7 +3,7 @@ import { readRun } from './read-run.js';
 import type { RunReading } from './run-reading.js';
 import { unpackEvents } from './unpack.js';
 
-/** The run that `embedRun` wrote into this page; null for a page without one. */
+/** Reads the run that `embedRun` embedded in this page. Returns null if there is none. */
 export async function readEmbeddedRun(page: Document, elementId: string): Promise<RunReading | null> {
   const text = page.getElementById(elementId)?.textContent.trim() ?? '';
   if (text === '') return null;
@@ -16,8 +16,8 @@ export async function readEmbeddedRun(page: Document, elementId: string): Promis
     return {
       ok: false,
       problem: {
-        title: 'The run in this page cannot be read',
-        detail: `The file was probably cut short or edited: ${String(error)}`,
+        title: 'The embedded run cannot be read',
+        detail: `The file was probably truncated or edited: ${String(error)}`,
       },
     };
   }

@@ -2,7 +2,7 @@ import type { EngineAnswer, EngineCall } from '../live/engine-worker.js';
 import type { LiveEngine } from '../live/live-engine.js';
 import { inflate } from './unpack.js';
 
-/** The `id` of the element that holds the engine's program in a page. */
+/** The `id` of the element that contains the engine's script. */
 const ENGINE_ELEMENT_ID = 'engine';
 
 interface Waiting {
@@ -10,7 +10,7 @@ interface Waiting {
   reject(error: Error): void;
 }
 
-/** The engine that a page carries, in a worker of its own. It starts with the first call. */
+/** A client for the engine embedded in the page. The engine runs in a worker, which starts on the first call. */
 export class EngineInPage {
   private worker: Promise<Worker> | null = null;
   private readonly waiting = new Map<number, Waiting>();
@@ -18,11 +18,11 @@ export class EngineInPage {
 
   constructor(
     private readonly page: Document,
-    /** The program of a scenario of one's own, as `PageRecord` has it. */
+    /** The bundled code of a user's scenario (`PageRecord.own`). */
     private readonly own = '',
   ) {}
 
-  /** Calls a method of `LiveEngine`. Fails with a sentence for people. */
+  /** Calls a method of `LiveEngine`. Rejects with a user-facing error message. */
   async call<M extends keyof LiveEngine>(
     method: M,
     ...given: Parameters<LiveEngine[M]>
@@ -36,7 +36,7 @@ export class EngineInPage {
     });
   }
 
-  /** Ends a run that takes too long. The next call starts anew. */
+  /** Terminates the worker, for example when a run takes too long. The next call starts a new one. */
   stop(why = 'stopped'): void {
     const { worker } = this;
     this.worker = null;

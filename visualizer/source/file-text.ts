@@ -1,15 +1,15 @@
 import { decodeWithStrayBytes } from '../../checkers/formats/stray-bytes.js';
 
-/** The reader of histories decides itself where bytes that are not UTF-8 matter. */
+/** For these files, the history parser decides whether invalid UTF-8 is an error. */
 const HISTORY_NAME = /\.(?:log|txt|edn)(?:\.gz)?$/i;
 
-/** No text in a browser can be much longer. */
+/** Close to the maximum string length in browsers. */
 const BYTES_MAX = 500_000_000;
 
 /**
- * The text of a file as the command would read it: UTF-8, or UTF-16 with a byte-order mark; also in gzip.
+ * Reads a file as the CLI does: UTF-8, or UTF-16 with a byte-order mark, optionally gzipped.
  *
- * @throws Error that names the cause
+ * @throws Error if the file is too large, corrupt or not text.
  */
 export async function fileText(file: Blob & { readonly name?: string }): Promise<string> {
   const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
@@ -24,13 +24,13 @@ export async function fileText(file: Blob & { readonly name?: string }): Promise
       const decoder = new TextDecoder(encoding, { ignoreBOM: true });
       return decodeWithStrayBytes(bytes, (valid) => decoder.decode(valid));
     }
-    throw new Error(`it is no text in ${encoding.toUpperCase()} (save it as UTF-8)`);
+    throw new Error(`the file is not valid ${encoding.toUpperCase()} text; save it as UTF-8`);
   }
 }
 
 function notTooLarge<T extends { readonly size: number }>(file: T): T {
   if (file.size <= BYTES_MAX) return file;
-  throw new Error(`it has more than ${BYTES_MAX / 1_000_000} MB, which only the command can read`);
+  throw new Error(`the file is larger than ${BYTES_MAX / 1_000_000} MB; use the command line instead`);
 }
 
 async function unpacked(file: Blob): Promise<Blob> {
@@ -38,7 +38,7 @@ async function unpacked(file: Blob): Promise<Blob> {
   const pieces: Uint8Array<ArrayBuffer>[] = [];
   for (let size = 0; ;) {
     const { value } = await reader.read().catch(() => {
-      throw new Error('it begins like a gzip file, and is damaged or cut off');
+      throw new Error('the gzip file is corrupt or truncated');
     });
     if (value === undefined) return new Blob(pieces);
     pieces.push(value);

@@ -2,10 +2,10 @@ import type { Change, Micros, Plain, Role, TraceEvent, TraceKind } from '../../e
 import { isMessage, type EventContent } from '../../report/embed/packed-events.js';
 import { decodePlain } from './decode.js';
 
-/** So many pieces stay parsed. */
+/** The number of chunks kept in parsed form. */
 const PARSED_MAX = 8;
 
-/** The contents of a piece of the run, as text until somebody looks at one of them. */
+/** The message bodies and state changes of one chunk of events, kept as JSON text until first accessed. */
 export class EventContents {
   private static readonly recent: EventContents[] = [];
   private parsed: readonly EventContent[] | null = null;
@@ -20,12 +20,12 @@ export class EventContents {
     const { recent } = EventContents;
     if (recent.push(this) > PARSED_MAX) recent.shift()!.parsed = null;
     const contents = JSON.parse(this.text) as readonly EventContent[];
-    // Few runs have maps and sets.
+    // Most runs contain no maps or sets, so skip decoding when possible.
     return this.text.includes('"#') ? (decodePlain(contents) as readonly EventContent[]) : contents;
   }
 }
 
-/** An event whose content stays packed until somebody looks at it. */
+/** An event whose content is parsed lazily. */
 export class PackedEvent implements TraceEvent {
   readonly id: number;
   readonly time: Micros;
@@ -64,11 +64,11 @@ export class PackedEvent implements TraceEvent {
   }
 
   get changes(): readonly Change[] {
-    // Undefined where it is absent, as the interface has it; a getter cannot be absent itself.
+    // Returns undefined if the event has no changes. The assertion is needed because a getter cannot be optional.
     return this.contents.at(this.index).changes!;
   }
 
-  /** A page that is saved with its run has the event alone, and not the whole piece that it came in. */
+  /** Serializes only this event when a run is saved as HTML, not the whole chunk that it refers to. */
   toJSON(): object {
     const { contents: _, index: __, own: ___, ...outline } = this;
     return { ...outline, body: this.body, changes: this.changes };

@@ -20,26 +20,26 @@ import { EventPiece } from './unpack.js';
 const KNOWN_KINDS: ReadonlySet<string> = new Set(KINDS);
 
 /**
- * Checks parsed JSON and makes a run of it. What is merely unknown is left out with a notice; what makes the run
- * unreadable is a problem.
+ * Validates parsed JSON and converts it to a run. Unknown items are skipped with a notice. If the run is unreadable,
+ * the result describes the problem.
  */
 export function readRun(data: unknown): RunReading {
-  if (!isObject(data)) return broken('The run in this page is no splitbrain record', 'It holds no object at all.');
+  if (!isObject(data)) return broken('The embedded data is not a splitbrain run', 'Expected a JSON object.');
   const header = data['header'];
   if (!isObject(header) || header['format'] !== TRACE_FORMAT) {
     return broken(
-      'The run in this page is no splitbrain record',
-      `Its header should say format “${TRACE_FORMAT}”; it says ${isObject(header) ? JSON.stringify(header['format']) : 'nothing'}.`,
+      'The embedded data is not a splitbrain run',
+      `Expected format “${TRACE_FORMAT}” in the header, got ${isObject(header) ? JSON.stringify(header['format']) : 'nothing'}.`,
     );
   }
   if (header['version'] !== TRACE_VERSION) {
     return broken(
       'This run was written by another version of splitbrain',
-      `The page reads version ${TRACE_VERSION} of the trace format; the run is version ${String(header['version'])}.`,
+      `This page reads trace format version ${TRACE_VERSION}, but the run uses version ${String(header['version'])}.`,
     );
   }
   if (!Array.isArray(data['events']))
-    return broken('The run in this page has no events', 'Its list of events is missing.');
+    return broken('The embedded run has no events', 'The list of events is missing.');
   const notices: string[] = [];
   const events = readEvents(data['events'] as readonly unknown[], notices);
   const history = data['history'] === undefined ? historyOf(events) : readHistory(data['history'], notices);
@@ -69,7 +69,7 @@ function readAbout(about: unknown): Pick<PageRecord, 'about'> {
   return { about: { summary, ...texts, expected: expected === true } };
 }
 
-/** A page may come from anywhere, and its address becomes a link. */
+/** The data is untrusted and `url` becomes a link, so only HTTP and HTTPS URLs are accepted. */
 function readPublished(given: unknown): Published | undefined {
   if (!isObject(given) || !Array.isArray(given['events'])) return undefined;
   const { source, url, assumed } = given;
@@ -98,7 +98,7 @@ function readHeader(header: JsonObject, events: readonly TraceEvent[]): TraceHea
     format: TRACE_FORMAT,
     version: TRACE_VERSION,
     by: text('by', '?'),
-    scenario: text('scenario', 'a run'),
+    scenario: text('scenario', 'unnamed run'),
     ...(typeof header['file'] === 'string' ? { file: header['file'] } : {}),
     protocol: text('protocol', '?'),
     seed: text('seed', '?'),
@@ -110,8 +110,8 @@ function readHeader(header: JsonObject, events: readonly TraceEvent[]): TraceHea
 }
 
 /**
- * Places that the header does not list still need a lane. Whoever asks for something is a client; others are nodes that
- * joined later.
+ * Adds participants that appear in events but not in the header, so that each gets a lane. A participant whose first
+ * event is an invocation is a client; any other is a node that joined later.
  */
 function withUnlisted(
   nodes: readonly string[],
@@ -162,10 +162,10 @@ function readEvents(list: readonly unknown[], notices: string[]): readonly Trace
     events.sort((a, b) => a.time - b.time || a.id - b.id);
     notices.push(`${backwards} events were out of order and have been sorted by time.`);
   }
-  if (malformed > 0) notices.push(`${malformed} entries are no events and were left out.`);
+  if (malformed > 0) notices.push(`Skipped ${malformed} entries that are not valid events.`);
   for (const [kind, count] of unknownKinds) {
     notices.push(
-      `${count} ${count === 1 ? 'event' : 'events'} of the unknown kind “${kind}” left out: a newer splitbrain may have written them.`,
+      `Skipped ${count} ${count === 1 ? 'event' : 'events'} of unknown kind “${kind}”. The run may come from a newer version of splitbrain.`,
     );
   }
   return events;
@@ -213,7 +213,7 @@ function readHistory(list: unknown, notices: string[]): readonly HistoryEvent[] 
 
 function readFooter(footer: unknown, events: readonly TraceEvent[], notices: string[]): TraceFooter {
   const given = isObject(footer) ? footer : {};
-  if (!isObject(footer)) notices.push('The run has no ending: it was cut off, so there is no verdict.');
+  if (!isObject(footer)) notices.push('The run is truncated, so it has no verdict.');
   const verdict = given['verdict'] === 'ok' || given['verdict'] === 'violation' ? given['verdict'] : 'undecided';
   const violations = Array.isArray(given['violations'])
     ? given['violations'].filter(isObject).map(

@@ -4,7 +4,7 @@ export type RunReading =
   | {
       readonly ok: true;
       readonly record: PageRecord;
-      /** Sentences about what was left out or looked odd. */
+      /** Warnings about data that was skipped or repaired. */
       readonly notices: readonly string[];
     }
   | {

@@ -1,6 +1,6 @@
 import { EventContents } from './packed-event.js';
 
-/** A piece of the run: its events without their contents, and these. */
+/** A chunk of a run: the events without their contents, and the contents as unparsed text. */
 export class EventPiece {
   constructor(
     readonly outlines: readonly unknown[],
@@ -8,7 +8,7 @@ export class EventPiece {
   ) {}
 }
 
-/** Undoes `packedEvents`: an `EventPiece` in place of each text in a list of events. */
+/** Reverses `packedEvents`: replaces each string in a list of events with an `EventPiece`. */
 export async function unpackEvents(events: readonly unknown[]): Promise<readonly unknown[]> {
   const unpacked: unknown[] = [];
   for (const item of events) unpacked.push(typeof item === 'string' ? toPiece(await inflate(item)) : item);
@@ -20,7 +20,7 @@ function toPiece(text: string): EventPiece {
   return new EventPiece(JSON.parse(text.slice(0, end)) as readonly unknown[], new EventContents(text.slice(end + 1)));
 }
 
-/** Undoes raw deflate and base 64. */
+/** Decodes base64 and decompresses raw deflate. */
 export async function inflate(packed: string): Promise<string> {
   const bytes = new Blob([fromBase64(packed)]);
   return new Response(bytes.stream().pipeThrough(new DecompressionStream('deflate-raw'))).text();
@@ -30,7 +30,9 @@ const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+
 const VALUES = new Uint8Array(128);
 for (let value = 0; value < LETTERS.length; value += 1) VALUES[LETTERS.charCodeAt(value)] = value;
 
-/** By hand: to get at the letters that `atob` gives takes browsers ten times as long. */
+/**
+ * Decodes directly, because reading the characters of the string that `atob` returns is ten times slower in browsers.
+ */
 function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   const end = text.indexOf('=');
   const length = end < 0 ? text.length : end;
@@ -39,7 +41,7 @@ function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   let to = 0;
   for (let i = 0; i < length; i += 1) {
     bits = (bits << 6) | VALUES[text.charCodeAt(i)]!;
-    // The first letter of four completes no byte, each of the others one.
+    // In each group of four characters, every character but the first completes a byte.
     if (i % 4 > 0) bytes[to++] = bits >> (6 - 2 * (i % 4));
   }
   return bytes;

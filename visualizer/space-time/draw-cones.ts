@@ -5,7 +5,7 @@ import type { Player } from '../app/player.js';
 import { GUTTER, legSegment, type Geometry } from './space-time-geometry.js';
 import type { Theme } from '../app/theme.js';
 
-/** Marks the messages that may have led to the event at the cursor, and those that it may have led to. */
+/** Highlights the messages in the causal past and causal future of the event at the cursor. */
 export function drawCones(
   context: CanvasRenderingContext2D,
   model: RunModel,

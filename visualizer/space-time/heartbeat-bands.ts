@@ -4,7 +4,7 @@ import { GUTTER, type Geometry } from './space-time-geometry.js';
 import type { Theme } from '../app/theme.js';
 import { widthOf } from '../canvas/text-width.js';
 
-/** Heartbeats that are farther apart, in pixels, belong to two bands. */
+/** Heartbeats more than this many pixels apart go into separate bands. */
 const GAP = 90;
 const HEIGHT = 5;
 
@@ -14,7 +14,7 @@ interface Band {
   count: number;
 }
 
-/** One band along the lane of each sender, with the number of heartbeats in it. */
+/** Draws heartbeats as bands along each sender's lane, labelled with their count. */
 export function drawHeartbeats(
   context: CanvasRenderingContext2D,
   axis: Axis,

@@ -8,33 +8,33 @@ import { GUTTER, legSegment, type Geometry } from './space-time-geometry.js';
 import { messageColourName, type ColourName, type Theme } from '../app/theme.js';
 import { widthOf } from '../canvas/text-width.js';
 
-/** More lines than this cannot be told apart; beyond it every k-th message is drawn, and the page says so. */
+/** More lines would be indistinguishable. Above this limit only every k-th message is drawn, and a footnote says so. */
 const LINES_MAX = 4_000;
 const LOST_MAX = 1_500;
-/** In a longer stretch the ticks of timers would be one dark band. */
+/** With more events in view, the timer ticks would merge into a solid band. */
 const TICKS_EVENTS_MAX = 6_000;
-/** A message that goes so little to the side, in pixels, has no name: it would stand upright on those beside it. */
+/** Messages that span fewer pixels horizontally are not labelled, because the near-vertical labels would overlap. */
 const UPRIGHT = 24;
-/** More flags hide what is behind them; the story has them all. */
+/** More flags would hide the diagram. The story panel still lists every mark. */
 const FLAGS_MAX = 300;
 /** Flags closer than this, in pixels, are drawn as one. */
 const FLAG_WIDTH = 10;
-/** No diagram is wider. */
+/** An upper bound on the width of a diagram. */
 const PIXELS_MAX = 1 << 16;
 
-/** In a longer stretch it would take too long to tell heartbeats from other messages. */
+/** With more messages in view, classifying heartbeats would be too slow. */
 const FOLDED_MAX = 12_000;
 
-/** What was drawn of how much. */
+/** Statistics about the messages in view. */
 export interface Drawn {
-  /** 1: every message; k: every k-th. */
+  /** Every `stride`-th message is drawn. */
   readonly stride: number;
   readonly messages: number;
-  /** Heartbeats that are drawn as bands. */
+  /** The number of heartbeats collapsed into bands. */
   readonly folded: number;
 }
 
-/** Everything that does not move while the cursor does. */
+/** Draws the static layer: everything that does not depend on the cursor. */
 export function drawSpaceTime(
   context: CanvasRenderingContext2D,
   model: RunModel,
@@ -58,7 +58,7 @@ export function drawSpaceTime(
   return drawn;
 }
 
-/** From this line on, the run goes another way than before the change. */
+/** Draws the line at which this branch diverges from its parent. */
 function drawDifference(context: CanvasRenderingContext2D, x: number, geometry: Geometry, theme: Theme): void {
   if (x < GUTTER || x > geometry.width) return;
   context.strokeStyle = theme['--candidate'];
@@ -73,7 +73,7 @@ function drawDifference(context: CanvasRenderingContext2D, x: number, geometry: 
   const says = 'first difference';
   context.font = `600 12px ${theme.sans}`;
   const width = widthOf(context, says) + 10;
-  // Beside the cursor, which stands there after a change.
+  // Offset the label, because the cursor is on this line just after an intervention.
   const left = Math.min(x + 7, geometry.width - width);
   context.fillRect(left, 3, width, 18);
   context.fillStyle = theme['--on-role'];
@@ -103,7 +103,7 @@ function drawMessages(
   const byColour = new Map<ColourName, MessageLeg[]>();
   const lostLegs: MessageLeg[] = [];
   for (const leg of legs) {
-    // By the place in the run, so that the same messages stay while the window moves.
+    // Sample by event index, so that the same messages stay visible while panning.
     if (leg.outcome === 'lost') {
       if (leg.sentAt % lostStride === 0) lostLegs.push(leg);
     } else if (leg.sentAt % stride === 0) {
@@ -196,7 +196,7 @@ function drawLost(
   context.stroke();
 }
 
-/** Names along the lines, where there is room for them. */
+/** Labels the message lines that are long enough. */
 function drawLegNames(
   context: CanvasRenderingContext2D,
   axis: Axis,
@@ -229,7 +229,10 @@ function drawLegNames(
   }
 }
 
-/** Timers as ticks, marks as flags, violations as signals across all lanes. At most one of a kind a pixel and lane. */
+/**
+ * Draws timers as ticks, marks as flags, and violations as lines across all lanes. At most one tick or flag is drawn
+ * per pixel and lane.
+ */
 function drawPoints(
   context: CanvasRenderingContext2D,
   model: RunModel,
@@ -275,7 +278,7 @@ function drawFlag(context: CanvasRenderingContext2D, theme: Theme, x: number, y:
   context.fill();
 }
 
-/** A flag's name where it meets neither the next flag nor the last name on its lane. */
+/** Labels each flag, unless the label would overlap the next flag or the previous label in its lane. */
 function nameFlags(
   context: CanvasRenderingContext2D,
   theme: Theme,

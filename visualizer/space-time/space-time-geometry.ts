@@ -8,7 +8,7 @@ const FAULT_ROW = 22;
 const FAULT_ROWS_MAX = 4;
 export const LANE_MIN = 24;
 
-/** Where things are on the diagram, in CSS pixels. */
+/** The layout of the diagram, in CSS pixels. */
 export interface Geometry {
   readonly width: number;
   readonly height: number;
@@ -19,12 +19,12 @@ export interface Geometry {
   readonly lanesTop: number;
   readonly laneHeight: number;
   readonly lanes: readonly string[];
-  /** First and last event positions that can show, one beyond either edge. */
+  /** The indexes of the first and last events to draw, including one beyond each edge. */
   readonly first: number;
   readonly last: number;
   x(coordinate: number): number;
   coordinate(x: number): number;
-  /** The middle of a lane; `undefined` for a place without one. */
+  /** Returns the vertical centre of a lane, or `undefined` if there is no such lane. */
   y(lane: string): number | undefined;
 }
 
@@ -72,7 +72,7 @@ export interface Segment {
   readonly y1: number;
 }
 
-/** The line of a message: to its receiver, or to the place where it was judged lost. */
+/** Returns the line for a message. It ends at the receiver, or at the point where the message was lost. */
 export function legSegment(geometry: Geometry, axis: Axis, leg: MessageLeg): Segment | undefined {
   const y0 = geometry.y(leg.from);
   const y1 = geometry.y(leg.to);

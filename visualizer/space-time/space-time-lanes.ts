@@ -6,9 +6,9 @@ import { OUTCOME_COLOURS } from '../history/operation-bar.js';
 import type { Theme } from '../app/theme.js';
 import { shortened, widthOf } from '../canvas/text-width.js';
 
-/** A fault that has less room, in pixels, has no label. */
+/** A fault band narrower than this, in pixels, has no label. */
 const LABEL_MIN = 34;
-/** Room that a tick's label takes, in pixels. */
+/** The space reserved for a tick label, in pixels. */
 const TICK_WIDTH = 96;
 
 export function drawTicks(context: CanvasRenderingContext2D, axis: Axis, geometry: Geometry, theme: Theme): void {
@@ -25,7 +25,7 @@ export function drawTicks(context: CanvasRenderingContext2D, axis: Axis, geometr
     context.fillRect(x, geometry.axisHeight - 5, 1, geometry.height - geometry.axisHeight + 5);
     context.fillStyle = theme['--ink-2'];
     const label = axis.mode.value === 'time' ? axisLabel(tick, step) : `#${tick}`;
-    // Whole at both ends, beside its line where there is no room around it.
+    // Shift labels at the edges inwards so that they are not clipped.
     const half = widthOf(context, label) / 2;
     context.fillText(label, Math.min(Math.max(x, GUTTER + 18), geometry.width - half), geometry.axisHeight / 2);
   }
@@ -69,7 +69,10 @@ export function drawFaults(
   context.restore();
 }
 
-/** Text that stays readable when its band begins left of the edge, and is left out where it does not fit. */
+/**
+ * Draws a band's label, keeping it visible when the band starts left of the window. The label is omitted if it does not
+ * fit.
+ */
 function labelInside(
   context: CanvasRenderingContext2D,
   theme: Theme,
@@ -169,7 +172,7 @@ function drawRoles(
   }
 }
 
-/** Words on lanes, drawn last so that no line crosses them. */
+/** Draws the role and status labels on the lanes. Call this last, so that no line crosses them. */
 export function drawLaneWords(
   context: CanvasRenderingContext2D,
   model: RunModel,
@@ -230,7 +233,7 @@ function drawClientOperations(
     if (operation.client === null || operation.endsAt < geometry.first || operation.beginsAt > geometry.last) continue;
     const y = geometry.y(operation.client);
     if (y === undefined) continue;
-    // An operation that nobody answered ends on no lane; a short tail says that it went on.
+    // An operation without a response has no end point, so draw a short tail.
     const x0 = geometry.x(axis.of(operation.beginsAt));
     const open = operation.outcome === 'unknown';
     const x1 = open ? x0 + 16 : geometry.x(axis.of(operation.endsAt));

@@ -9,17 +9,17 @@ import { distanceToSegment, GUTTER, legSegment, type Geometry, type Segment } fr
 import type { Theme } from '../app/theme.js';
 import { shortened, widthOf } from '../canvas/text-width.js';
 
-/** Where the names of lanes begin, behind the signs of their roles, and the room that they have. */
+/** The position and width of the lane names, to the right of the role icons. */
 const NAME_LEFT = 23;
 const NAME_WIDTH = GUTTER - NAME_LEFT - 3;
 
-/** What the pointer is on: an event, and the message's line if it is one. */
+/** The object under the pointer: an event, plus the message if the pointer is on its line. */
 export interface Hit {
   readonly at: number;
   readonly leg: MessageLeg | null;
 }
 
-/** Everything that moves with the cursor or the pointer. */
+/** Draws the dynamic layer: everything that depends on the cursor or the pointer. */
 export function drawOverlay(
   context: CanvasRenderingContext2D,
   model: RunModel,
@@ -43,7 +43,7 @@ export function drawOverlay(
   context.restore();
 }
 
-/** Hides what is yet to come, right of the cursor. */
+/** Hides the future events to the right of the cursor. */
 export function coverAhead(
   context: CanvasRenderingContext2D,
   model: RunModel,
@@ -54,7 +54,7 @@ export function coverAhead(
 ): void {
   const from = Math.max(GUTTER, x(cursorCoordinate(model, axis, player)));
   context.fillStyle = theme['--panel'];
-  // Further than the edge, where a part of a pixel is left.
+  // Overshoot the right edge to cover any fractional pixel.
   context.fillRect(from, 0, width, height);
 }
 
@@ -108,7 +108,7 @@ function strokeSegment(context: CanvasRenderingContext2D, segment: Segment, colo
   context.stroke();
 }
 
-/** The way back from the cursor's event to what set it off: along messages and lanes. */
+/** Draws the causal chain of the current event along messages and lanes. */
 function drawChain(
   context: CanvasRenderingContext2D,
   model: RunModel,
@@ -163,7 +163,7 @@ function drawLaneNames(
     const node = image.get(lane);
     const down = node?.status === 'down' || node?.status === 'unstarted';
     context.font = `600 14px ${theme.sans}`;
-    // Such as "payment": smaller rather than cut off.
+    // Use a smaller font for a long name such as "payment" before truncating it.
     if (widthOf(context, lane) > NAME_WIDTH) context.font = `600 12px ${theme.sans}`;
     context.textAlign = 'left';
     context.fillStyle = down ? theme['--ink-2'] : theme['--ink'];
@@ -217,7 +217,7 @@ function drawGlyph(
   context.fill();
 }
 
-/** What is under the pointer: an event on its lane first, else the nearest message line. */
+/** Returns the object under the pointer: an event on a lane if there is one, otherwise the nearest message line. */
 export function hitTest(
   model: RunModel,
   axis: Axis,

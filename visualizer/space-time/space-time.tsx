@@ -20,9 +20,9 @@ interface Tip {
 }
 
 /**
- * A lane for every node and client, and every message as a line between them.
+ * The space-time diagram: a lane for each node and client, with messages as lines between lanes.
  *
- * @param props.isSecond stands below another diagram, which explains the colours
+ * @param props.isSecond true for the lower diagram of a comparison, which omits the legend
  */
 export function SpaceTime(props: { readonly title?: string; readonly isSecond?: boolean }): JSX.Element {
   const { title = 'Messages over time', isSecond = false } = props;
@@ -89,15 +89,14 @@ export function SpaceTime(props: { readonly title?: string; readonly isSecond?: 
       </div>
       {drawn.value.stride > 1 ? (
         <p class="footnote" role="status">
-          {drawn.value.messages.toLocaleString('en')} messages here: one in {drawn.value.stride} is drawn. Zoom in to
-          see all.
+          {drawn.value.messages.toLocaleString('en')} messages in view; showing 1 in {drawn.value.stride} . Zoom in to see all of them.
         </p>
       ) : null}
     </section>
   );
 }
 
-/** What the pointer does in the diagram. */
+/** Returns the pointer handlers for the diagram. */
 function useHandlers(
   geometry: RefObject<Geometry | null>,
   drawn: Signal<Drawn>,
@@ -138,7 +137,7 @@ function useHandlers(
 }
 
 function diagramLabel(nodes: number, events: number): string {
-  return `Space-time diagram of ${nodes} nodes and ${events} events. Plus and minus zoom, Shift with the arrow keys moves, the arrow keys step through the events.`;
+  return `Space-time diagram of ${nodes} nodes and ${events} events. Use the arrow keys to step through events, Shift with the arrow keys to pan, and plus and minus to zoom.`;
 }
 
 function EventTip(props: { readonly tip: Tip; readonly width: number }): JSX.Element | null {
@@ -150,7 +149,7 @@ function EventTip(props: { readonly tip: Tip; readonly width: number }): JSX.Ele
   const flight =
     leg === null || leg.endedAt >= model.events.length
       ? null
-      : `${leg.outcome === 'lost' ? 'lost' : 'arrives'} after ${formatDuration(model.timeOf(leg.endedAt) - model.timeOf(leg.sentAt))}${leg.why === null ? '' : ` (${leg.why})`}`;
+      : `${leg.outcome === 'lost' ? 'lost' : 'delivered'} after ${formatDuration(model.timeOf(leg.endedAt) - model.timeOf(leg.sentAt))}${leg.why === null ? '' : ` (${leg.why})`}`;
   const side = x > props.width * 0.6 ? `right: ${props.width - x + 14}px` : `left: ${x + 14}px`;
   return (
     <div class="tip" style={`${side}; top: ${y + 14}px`}>
@@ -219,7 +218,7 @@ function AxisControls(): JSX.Element {
         <button
           type="button"
           aria-pressed={axis.mode.value === 'steps'}
-          title="One step an event: quiet stretches take no room"
+          title="Space events evenly, hiding idle periods"
           onClick={() => axis.setMode('steps')}
         >
           steps

@@ -9,13 +9,13 @@ import { RoleGlyph } from '../cluster/shapes.js';
 import { useSize } from '../canvas/use-canvas.js';
 import { useRun } from '../app/view-context.js';
 
-/** So many cells of a row without numbers are shown, the last ones: more than there is room for. */
+/** An unnumbered row renders only its last cells. This limit is more than fits in the panel. */
 const CELLS_MAX = 16;
 const GROUP_COLOURS = 6;
-/** What a node's section has on either side, in pixels. */
+/** The horizontal padding of a node's section, in pixels. */
 const BESIDE = 6;
 
-/** Null for a node without a state. */
+/** Returns the input for a protocol's figure, or null if the node has no state. */
 export function picturedNode(id: string, image: NodeImage | undefined): PicturedNode<never> | null {
   if (typeof image?.state !== 'object' || image.state === null) return null;
   const { durable, volatile } = image.state as { readonly durable?: unknown; readonly volatile?: unknown };
@@ -23,18 +23,18 @@ export function picturedNode(id: string, image: NodeImage | undefined): Pictured
   return { id, durable, volatile: isUp ? volatile : null } as unknown as PicturedNode<never>;
 }
 
-/** The figure of a node; null where its protocol has none, or the run was recorded without states. */
+/** Returns a node's figure, or null if its protocol has none or the run was recorded without states. */
 function figureOf(protocol: string, id: string, image: NodeImage | undefined): Figure | null {
   const node = picturedNode(id, image);
   try {
     return node && (figures.get(protocol)?.(node) ?? null);
   } catch {
-    // Of a protocol that only has the same name. The fields can still be seen.
+    // A user's protocol may share its name with a built-in one. The fields view still works.
     return null;
   }
 }
 
-/** Scrolls the panel, and never the page, to the node that is selected. */
+/** Scrolls the panel to the selected node, without scrolling the page. */
 function showChosen(list: HTMLElement): void {
   const chosen = list.querySelector('.is-chosen')?.getBoundingClientRect();
   const panel = list.parentElement!;
@@ -44,7 +44,7 @@ function showChosen(list: HTMLElement): void {
   panel.scrollTop += above < 0 ? above : Math.max(0, Math.min(above, chosen.bottom - bottom));
 }
 
-/** All nodes as a textbook draws them, below one another. */
+/** Draws the state of every node as a textbook-style figure. */
 export function Figures(): JSX.Element {
   const { model, player, pinnedNode } = useRun();
   const images = player.image.value;
@@ -96,7 +96,9 @@ export function Figures(): JSX.Element {
   );
 }
 
-/** The entries of a log, below those of the other nodes with the same numbers; above the first one stand the numbers. */
+/**
+ * Draws a log, with its entries aligned by index with the logs of other nodes. Only the first log shows the indexes.
+ */
 function LogCells(props: {
   readonly row: FigureRow & { readonly first: number };
   readonly columns: LogColumns;
@@ -139,7 +141,7 @@ function Cells({ row: { name, cells } }: { readonly row: FigureRow }): JSX.Eleme
   return (
     <div class="figure-row">
       {name === undefined ? null : <span class="fact">{name}</span>}
-      {/* Right to left, so that a long row shows its end. */}
+      {/* Aligned to the right, so that a long row shows its end. */}
       <div class="cells">
         <ol>{cells.slice(hidden).map((cell, index) => (cell === null ? null : <Cell key={index} cell={cell} />))}</ol>
       </div>
@@ -163,7 +165,7 @@ function Cell(props: { readonly cell: FigureCell; readonly number?: number; read
   );
 }
 
-/** Neighbouring terms get different colours; the group is written in each cell, too. */
+/** Returns a colour index that differs between consecutive terms. Each cell also shows its group as text. */
 export function colourOf(group: string | number | undefined): string {
   if (group === undefined) return 'none';
   const number = typeof group === 'number' ? group : [...group].reduce((sum, letter) => sum + letter.charCodeAt(0), 0);

@@ -7,7 +7,7 @@ const GAP = 12;
 const LETTER_WIDTH = 6.4;
 const WIDTH_MIN = 44;
 
-/** A graph from top to bottom: each item one row below the lowest that it comes from. */
+/** Draws a directed acyclic graph from top to bottom, with each item one row below its lowest parent. */
 export function GraphPicture({ graph: { name, items } }: { readonly graph: Graph }): JSX.Element {
   const rows: number[] = [];
   for (const { from } of items) rows.push(Math.max(-1, ...from.map((other) => rows[other]!)) + 1);

@@ -1,27 +1,27 @@
 import type { FigureCell, FigureRow } from '../../protocols/parts/figure.js';
 
-/** What is shown of a log that several nodes have: the entries of one number stand below each other. */
+/** The visible index range of a replicated log. Entries with the same index share a column. */
 export interface LogColumns {
   readonly first: number;
   readonly last: number;
-  /** Of a column, in rem. */
+  /** The column width, in rem. */
   readonly width: number;
 }
 
-/** In rem: a letter in a cell, and what is around the text of a cell. */
+/** The width of one character and the padding of a cell, in rem. */
 const LETTER = 0.45;
 const AROUND = 0.85;
-/** Between two cells. */
+/** The gap between cells, in rem. */
 const GAP = 0.125;
 const LETTERS_MAX = 9;
-/** The name before a row, such as that of a partition. */
+/** The width of a row label, such as a partition name, in rem. */
 const NAME = 3.9;
 
 /**
- * The last entries that any node has, as many as there is room for.
+ * Chooses the columns for each log: the highest indexes on any node, as many as fit.
  *
- * @param rows the rows of all nodes; those of one name are copies of one log
- * @param room in rem
+ * @param rows the rows of all nodes; rows with the same name are replicas of one log
+ * @param room the available width, in rem
  */
 export function columnsOf(rows: readonly FigureRow[], room: number): ReadonlyMap<string, LogColumns> {
   const columns = new Map<string, LogColumns>();
@@ -37,21 +37,24 @@ export function columnsOf(rows: readonly FigureRow[], room: number): ReadonlyMap
   return columns;
 }
 
-/** The cells of a node in these columns; null where it has nothing. A node whose log ends before them shows its own end: `isBehind`. */
+/**
+ * Returns a node's cells in these columns, with null for missing entries. If its log ends before the first column,
+ * returns the end of that log and sets `isBehind`.
+ */
 export function cellsIn(
   row: FigureRow & { readonly first: number },
   { first, last }: LogColumns,
 ): { readonly cells: readonly (FigureCell | null)[]; readonly first: number; readonly isBehind: boolean } {
   const count = last - first + 1;
   const isBehind = endsBefore(row, first);
-  // Two columns say where it ends.
+  // Leave two columns for the "ends at" label.
   const from = isBehind ? lastOf(row) - Math.max(1, count - 2) + 1 : first;
   const shown = isBehind ? lastOf(row) - from + 1 : count;
   const cells = Array.from({ length: shown }, (_, i) => row.cells[from + i - row.first] ?? null);
   return { cells, first: from, isBehind };
 }
 
-/** The first row of each log that has something in its columns: above it stand their numbers. */
+/** Returns, for each log, the first row with a visible entry. The indexes are drawn above that row. */
 export function rowsWithNumbers(
   rows: readonly FigureRow[],
   columns: ReadonlyMap<string, LogColumns>,

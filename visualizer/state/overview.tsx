@@ -7,14 +7,14 @@ import { GraphPicture } from './graph-picture.js';
 import { RingPicture } from './ring-picture.js';
 import { useRun, type ViewContext } from '../app/view-context.js';
 
-/** How far back `PicturedSystem.sent` looks, in events: a frame must not go through a whole run. */
+/** How many events `PicturedSystem.sent` looks back. The limit avoids scanning the whole run in every frame. */
 const LOOK_BACK_MAX = 5_000;
 const GRAPHS_MAX = 12;
 
-/** One of the protocol's pictures of the whole system, at the cursor. */
+/** Draws one of the protocol's whole-system diagrams at the cursor. */
 export function Overview({ name }: { readonly name: string }): JSX.Element {
   const drawn = overviewOf(name, useRun());
-  if (drawn === null) return <p class="quiet">The states of this run do not fit this picture.</p>;
+  if (drawn === null) return <p class="quiet">This diagram does not apply to the node states in this run.</p>;
   if (drawn.kind === 'ring') return <RingPicture ring={drawn} />;
   if (drawn.graphs.length === 0) return <p class="quiet">{drawn.whyNone}</p>;
   const more = drawn.graphs.length - GRAPHS_MAX;
@@ -38,7 +38,7 @@ function overviewOf(name: string, { model, player }: ViewContext): Drawn | null 
   try {
     return overviews.get(model.record.header.protocol)?.[name]?.(system) ?? null;
   } catch {
-    // Of a protocol that only has the same name.
+    // A user's protocol may share its name with a built-in one but have different state.
     return null;
   }
 }

@@ -3,22 +3,22 @@ import { useState } from 'preact/hooks';
 import type { Plain } from '../../engine/index.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 
-/** Values that fit into so many characters are shown in one line. */
+/** Values up to this many characters are shown on one line. */
 const INLINE_MAX = 44;
-/** Of a longer list, the end is shown: logs grow there. */
+/** A longer list shows only its last items, because logs grow at the end. */
 const ITEMS_MAX = 24;
 
 export interface PlainTreeProps {
   readonly value: Plain;
   readonly name: string;
-  /** Where this value is, in the words of `pathKey`. */
+  /** The path of this value, as returned by `pathKey`. */
   readonly path: string;
-  /** The paths that just changed, and every path above them. */
+  /** The paths that just changed, and all their ancestors. */
   readonly changed: ReadonlySet<string>;
   readonly open?: boolean;
 }
 
-/** A key for a path that no other path shares. */
+/** Returns a unique string key for a path. */
 export function pathKey(parent: string, part: string | number): string {
   return `${parent}/${typeof part === 'number' ? `#${part}` : part.replaceAll('/', '~')}`;
 }
@@ -45,7 +45,9 @@ function childrenOf(value: Plain): readonly Child[] | null {
   return Object.entries(value).map(([key, item]) => ({ name: key, part: key, value: item }));
 }
 
-/** Plain data as a tree; small things in one line. What just changed is marked by colour and by a sign. */
+/**
+ * Renders plain data as a collapsible tree, with small values inline. Changed values are marked by colour and a bar.
+ */
 export function PlainTree(props: PlainTreeProps): JSX.Element {
   const { value, name, path, changed, open } = props;
   const [chosen, setChosen] = useState<boolean | null>(null);

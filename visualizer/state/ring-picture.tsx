@@ -5,13 +5,13 @@ import { colourOf } from './figures.js';
 import { useRun } from '../app/view-context.js';
 
 const RADIUS = 62;
-/** With more places than this, only their colours name their owners. */
+/** With more virtual nodes than this, owners are identified by colour only. */
 const NAMED_MAX = 16;
-/** Names outside and inside of the ring that are closer than this, in turns, would overlap. */
+/** The minimum distance between labels outside and inside the ring, as a fraction of a full turn. */
 const APART = { places: 0.04, keys: 0.09 };
 const LISTED_MAX = 40;
 
-/** A ring of consistent hashing: an arc for each virtual node, in the colour of its owner, and the keys inside. */
+/** Draws a consistent-hashing ring: an arc for each virtual node, in its owner's colour, with the keys inside. */
 export function RingPicture({ ring: { places, keys } }: { readonly ring: RingOverview }): JSX.Element {
   const chosen = useRun().pinnedNode.value;
   const owners = [...new Set(places.map(({ owner }) => owner))].sort((a, b) =>
@@ -23,7 +23,7 @@ export function RingPicture({ ring: { places, keys } }: { readonly ring: RingOve
       <svg
         viewBox="-92 -92 184 184"
         role="img"
-        aria-label={`A ring with ${places.length} places of ${owners.join(', ')}`}
+        aria-label={`Hash ring with ${places.length} virtual nodes of ${owners.join(', ')}`}
       >
         {places.map(({ at, owner }, i) => (
           <g key={i} class={`group-${colourOf(owner)}${isChosen && owner !== chosen ? ' is-faint' : ''}`}>
@@ -52,10 +52,10 @@ export function RingPicture({ ring: { places, keys } }: { readonly ring: RingOve
             </li>
           ))}
         </ul>
-        <ul aria-label="Who keeps each key">
+        <ul aria-label="Replicas of each key">
           {keys.slice(0, LISTED_MAX).map(({ name, keptBy }) => (
             <li key={name}>
-              <strong>{shortName(name)}</strong> at {keptBy.join(' ')}
+              <strong>{shortName(name)}</strong> on {keptBy.join(' ')}
             </li>
           ))}
           {keys.length > LISTED_MAX ? <li>and {keys.length - LISTED_MAX} more</li> : null}
@@ -77,7 +77,7 @@ function Label({
   return <text transform={`translate(${pointAt(at, radius)})`}>{text}</text>;
 }
 
-/** Those that keep this distance from all before them. */
+/** Keeps the items that are at least `distance` away from every item kept so far. */
 function apart<T extends { readonly at: number }>(all: readonly T[], distance: number): T[] {
   const kept: T[] = [];
   for (const one of all)
@@ -94,7 +94,7 @@ function pointAt(share: number, radius: number): string {
   return `${(radius * Math.sin(angle)).toFixed(2)} ${(-radius * Math.cos(angle)).toFixed(2)}`;
 }
 
-/** Clockwise, in two halves: one arc of SVG cannot be a whole circle. */
+/** Returns a clockwise arc in two halves, because a single SVG arc cannot form a full circle. */
 function arcOf(from: number, to: number): string {
   const length = to > from ? to - from : to - from + 1;
   const halves = [from + length / 2, to].map((end) => `A${RADIUS} ${RADIUS} 0 0 1 ${pointAt(end, RADIUS)}`);

@@ -13,17 +13,17 @@ import { useOfRun, useRun } from '../app/view-context.js';
 
 const ALL = '*';
 const CHANGES_MAX = 12;
-/** Events that concern no node at all come in no longer rows than this. */
+/** How many events to search backwards for one that involves a node. */
 const LOOK_BACK_MAX = 500;
 
-/** Every node's state at the cursor, and what the last step changed in it. */
+/** The state panel: each node's state at the cursor, and the changes made by the last step. */
 export function StatePanel(): JSX.Element {
   const { model, player, pinnedNode, stateView } = useRun();
   const followed = useOfRun(() => nodeOfInterest(model, player.cursor.value));
   const shown = pinnedNode.value ?? followed.value;
   const views = stateViews(model);
   const choice = (
-    <div class="segmented" role="group" aria-label="Show states as">
+    <div class="segmented" role="group" aria-label="State view">
       {views.map((name) => (
         <button
           type="button"
@@ -60,7 +60,7 @@ export function StatePanel(): JSX.Element {
             checked={pinnedNode.value === null}
             onChange={(event) => (pinnedNode.value = event.currentTarget.checked ? null : shown)}
           />{' '}
-          follow the event
+          follow event
         </label>
       </header>
       <NodeTabs shown={shown} />
@@ -133,7 +133,10 @@ function NodeTabs(props: { readonly shown: string }): JSX.Element {
   );
 }
 
-/** Where the event happened. A client has no state to show: whom it asked, or who answered it, is of interest then. */
+/**
+ * Returns the node at which the current event happened. Clients have no state, so for a client event it returns the
+ * node that the client talked to.
+ */
 function nodeOfInterest(model: RunModel, cursor: number): string {
   for (let at = cursor; at >= Math.max(0, cursor - LOOK_BACK_MAX); at -= 1) {
     const event = model.events[at];
@@ -144,17 +147,17 @@ function nodeOfInterest(model: RunModel, cursor: number): string {
   return model.nodes[0] ?? '';
 }
 
-/** Says why there is nothing to see, and the line that gives it. */
+/** Explains that the run was recorded without states, and shows the command that records them. */
 function NoStates(): JSX.Element {
   const { model } = useRun();
   const { header, reproduce } = model.record;
   return (
     <p class="quiet" data-testid="no-states">
-      This run was recorded at level “{header.level}”: what happened, but not the nodes’ states or roles.
+      This run was recorded at trace level “{header.level}”, which omits node states and roles.
       {reproduce === undefined ? null : (
         <>
           {' '}
-          To get them: <code>{reproduce} --html run.html</code>
+          To record them, run: <code>{reproduce} --html run.html</code>
         </>
       )}
     </p>
@@ -201,7 +204,7 @@ function statusWords(image: NodeImage | undefined, termName: string): string {
   }
 }
 
-/** What a step changed. The whole state that a node starts with is no change worth marking. */
+/** Returns the changes made by a step, excluding the initial state of a starting node. */
 function stepChanges(event: TraceEvent): readonly Change[] {
   return (event.changes ?? []).filter(({ path }) => path.length > 1);
 }

@@ -9,7 +9,7 @@ interface ViewProps {
   readonly view: EvidenceView;
 }
 
-/** A verdict, what was found, and the whole history behind it. */
+/** The check result page: the verdict, the violations and the full history. */
 export function App({ view }: ViewProps): JSX.Element {
   const { verdict, title, bars, lanes } = view.data;
   return (
@@ -25,15 +25,15 @@ export function App({ view }: ViewProps): JSX.Element {
       </header>
       <main>
         <Findings view={view} />
-        <section class="panel history" aria-label="The history">
+        <section class="panel history" aria-label="History">
           <Legend data={view.data} />
           <TimeLine view={view} />
           <p id="details" role="status" aria-live="polite">
             {view.selected.value === null ? '' : view.describe(view.selected.value)}
           </p>
           <p id="help" class="quiet">
-            In the picture: left and right, the operation before and after; up and down, another client; + and −, closer
-            and farther; 0, all; n, the next thing found. Drag to move, Ctrl and the wheel to zoom.
+            Left and right arrows: previous or next operation. Up and down arrows: previous or next client. + and −:
+            zoom. 0: show all. n: next violation. Drag to pan, and hold Ctrl while scrolling to zoom.
           </p>
         </section>
       </main>
@@ -56,14 +56,14 @@ function KeyChoice({ view: { data, key } }: ViewProps): JSX.Element | null {
   );
 }
 
-/** Only of what there is. */
+/** Lists only the outcomes that occur in the history. */
 function Legend({ data: { bars, findings } }: { readonly data: EvidenceData }): JSX.Element {
   const has = (outcome: EvidenceBar['outcome']): boolean => bars.some((bar) => bar.outcome === outcome);
   const items = [
     { name: 'ok', says: 'answered', isThere: has('ok') },
     { name: 'failed', says: '⊘ failed', isThere: has('failed') },
-    { name: 'unknown', says: '? may have happened', isThere: has('unknown') },
-    { name: 'nowhere', says: '✗ fits nowhere', isThere: findings.some(({ fitsNowhere }) => fitsNowhere !== -1) },
+    { name: 'unknown', says: '? unknown outcome', isThere: has('unknown') },
+    { name: 'nowhere', says: '✗ inconsistent', isThere: findings.some(({ fitsNowhere }) => fitsNowhere !== -1) },
   ];
   return (
     <ul class="legend" aria-label="Operations">

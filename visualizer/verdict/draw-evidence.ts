@@ -10,7 +10,10 @@ import { AXIS, NAMES, STRIP, type EvidenceView } from './evidence-view.js';
 const TICK_WIDTH = 110;
 const OUTCOMES = { ok: 'ok', failed: 'fail', unknown: 'unknown' } as const;
 
-/** Times, leaders and faults, and a bar for each operation; of a finding with its arrows, of a proof with the moments of its order. */
+/**
+ * Draws the time axis, leaders, faults and operations. A violation adds dependency arrows, and a certificate adds
+ * linearization points.
+ */
 export function drawEvidence(context: CanvasRenderingContext2D, view: EvidenceView, theme: Theme): void {
   const { width, height, head } = view;
   context.fillStyle = theme['--panel'];
@@ -28,7 +31,7 @@ export function drawEvidence(context: CanvasRenderingContext2D, view: EvidenceVi
   });
 }
 
-/** Around the chosen bar, and around the one below the pointer. */
+/** Outlines the selected and hovered bars. */
 export function drawChosen(context: CanvasRenderingContext2D, view: EvidenceView, theme: Theme): void {
   const { selected, hovered, head, width, height } = view;
   clipped(context, [NAMES - 4, head, width - NAMES + 4, height - head], () => {
@@ -73,7 +76,7 @@ function drawTimes(context: CanvasRenderingContext2D, view: EvidenceView, theme:
   }
 }
 
-/** Strips with a name; a fault also as a shade over the bars. */
+/** Draws labelled strips for leaders and faults. A fault also shades the operations below it. */
 function drawBands(context: CanvasRenderingContext2D, view: EvidenceView, theme: Theme): void {
   const { data, width, height, head, strips } = view;
   context.textAlign = 'left';
@@ -103,7 +106,9 @@ function drawNames(context: CanvasRenderingContext2D, view: EvidenceView, theme:
   });
 }
 
-/** What is no part of the finding is pale. Of bars that are closer than a pixel, one is drawn. */
+/**
+ * Dims the operations that are not part of the violation, and skips bars that end within a pixel of the previous one.
+ */
 function drawLane(
   context: CanvasRenderingContext2D,
   view: EvidenceView,
@@ -135,7 +140,7 @@ function drawLane(
   context.globalAlpha = 1;
 }
 
-/** A point on each bar, where the operation took effect; joined where there is one order alone. */
+/** Draws each operation's linearization point. The points are connected if there is only one order. */
 function drawOrder(context: CanvasRenderingContext2D, view: EvidenceView, order: EvidenceOrder, theme: Theme): void {
   const { operations, moments } = order;
   if (moments === null) return;

@@ -1,47 +1,50 @@
 import { batch, computed, signal } from '@preact/signals';
 import type { EvidenceBar, EvidenceData, EvidenceFinding, EvidenceOrder } from '../../checkers/report/evidence-data.js';
 
-/** Room for the names of clients. */
+/** The width of the column of client names. */
 export const NAMES = 70;
 export const AXIS = 24;
 export const STRIP = 18;
 const STRIPS_MAX = 8;
 const ROW = 30;
-/** Between rows there is room for an arrow and its name. */
+/** A taller row leaves space for an arrow and its label. */
 const ROW_WITH_ARROWS = 48;
 const RIGHT = 12;
 
-/** What the page of a verdict shows at the moment: a stretch of the history, and what was chosen in it. Times are those of the bars. */
+/**
+ * The view state of a check result page: the visible range of the history and the selection. Times use the same unit as
+ * the bars.
+ */
 export class EvidenceView {
-  /** In the order of their calls. */
+  /** Sorted by invocation time. */
   readonly bars: readonly EvidenceBar[];
   readonly byId: ReadonlyMap<number, EvidenceBar>;
   readonly strips: number;
   readonly row: number;
-  /** Rows begin here, below the times and the strips of leaders and faults. */
+  /** The y coordinate of the first row, below the axis and the strips for leaders and faults. */
   readonly head: number;
-  /** The height of everything. */
+  /** The total height, in pixels. */
   readonly tall: number;
 
-  /** The stretch in view, and how far the rows are scrolled. */
+  /** The visible time range and the vertical scroll offset. */
   readonly from = signal(0);
   readonly to = signal(1);
   readonly top = signal(0);
-  /** By their places in the data; -1 for none. */
+  /** Indexes into `data`, or -1 for none. */
   readonly key = signal(-1);
   readonly findingAt = signal(-1);
   readonly orderAt = signal(0);
   readonly selected = signal<EvidenceBar | null>(null);
   readonly hovered = signal<EvidenceBar | null>(null);
   readonly lanes = computed(() => this.lanesOf(this.key.value));
-  /** The operations that the finding is about. */
+  /** The operations involved in the selected violation. */
   readonly part = computed(() => new Set(this.finding?.operations));
-  /** The number of each operation in the order that is shown: one that fits, or those that prove the verdict. */
+  /** Each operation's position in the displayed order: a valid prefix for a violation, or the certificate. */
   readonly numbers = computed(() =>
     numbered(this.finding?.orders[this.orderAt.value], this.finding ? [] : this.orders),
   );
 
-  /** Of the drawing, in pixels. */
+  /** The canvas size, in pixels. */
   width = 800;
   height = 400;
   private readonly end: number;
@@ -63,7 +66,7 @@ export class EvidenceView {
     return this.data.findings[this.findingAt.value];
   }
 
-  /** The orders that prove the verdict: all, or that of the chosen key. */
+  /** The orders in the certificate, filtered by the selected key. */
   get orders(): readonly EvidenceOrder[] {
     const { orders = [], keys } = this.data;
     return this.key.value === -1 ? orders : orders.filter(({ of }) => of === keys[this.key.value]);
@@ -77,12 +80,12 @@ export class EvidenceView {
     return this.from.value + ((x - NAMES) / (this.width - NAMES - RIGHT)) * (this.to.value - this.from.value);
   }
 
-  /** The top of a row. */
+  /** Returns the y coordinate of the top of a row. */
   y(lane: number): number {
     return this.head + lane * this.row - this.top.value;
   }
 
-  /** What may never have returned reaches to the end. */
+  /** An operation without a response extends to the end of the history. */
   endOf(bar: EvidenceBar): number {
     return bar.to ?? Math.max(this.end, bar.from);
   }
@@ -93,18 +96,18 @@ export class EvidenceView {
     return lane.findLast((bar) => this.x(bar.from) - 3 <= x && this.x(this.endOf(bar)) + 3 >= x) ?? null;
   }
 
-  /** An operation in a sentence or two. */
+  /** Describes an operation for the details line and the tooltip. */
   describe(bar: EvidenceBar): string {
     const { data, finding } = this;
     const clock = (at: number): string => (data.timed ? `${(at / 1e6).toFixed(6)} s` : `event ${at}`);
-    const end = { ok: `returned at ${clock(bar.to ?? bar.from)}`, failed: 'failed', unknown: 'was never answered' };
+    const end = { ok: `returned at ${clock(bar.to ?? bar.from)}`, failed: 'failed', unknown: 'received no response' };
     const number = finding === undefined ? this.numbers.value.get(bar.id) : undefined;
-    const place = finding?.fitsNowhere === bar.id ? ' It fits nowhere.' : '';
-    const order = number === undefined ? '' : ` In the order found it is number ${number}.`;
-    return `${data.lanes[bar.lane]}: ${bar.text}. Called at ${clock(bar.from)}, ${end[bar.outcome]}.${place}${order}`;
+    const place = finding?.fitsNowhere === bar.id ? ' It is inconsistent with the rest of the history.' : '';
+    const order = number === undefined ? '' : ` It is number ${number} in the valid order.`;
+    return `${data.lanes[bar.lane]}: ${bar.text}. Invoked at ${clock(bar.from)}, ${end[bar.outcome]}.${place}${order}`;
   }
 
-  /** The first thing that was found, or the whole history. */
+  /** Shows the first violation, or the whole history if there is none. */
   open(): void {
     if (this.data.findings.length > 0) this.showFinding(0);
     else this.fit(this.bars);
@@ -133,7 +136,7 @@ export class EvidenceView {
     });
   }
 
-  /** So many operations on, or back. */
+  /** Moves the selection by this many operations; a negative number moves back. */
   step(by: number): void {
     const shown = this.bars.filter((bar) => this.isShown(bar));
     if (shown.length === 0) return;
@@ -141,7 +144,7 @@ export class EvidenceView {
     this.select(shown[Math.max(0, Math.min(shown.length - 1, now + by))]!);
   }
 
-  /** The nearest operation of the next client, or of the one before. */
+  /** Selects the nearest operation of the next or previous client. */
   stepLane(by: 1 | -1): void {
     const now = this.selected.value;
     if (now === null) return this.step(1);
@@ -154,7 +157,7 @@ export class EvidenceView {
     }
   }
 
-  /** @param factor below 1 shows less. @param around stays where it is. */
+  /** Scales the window by `factor` (below 1 zooms in), keeping the time `around` fixed. */
   zoom(factor: number, around = (this.from.value + this.to.value) / 2): void {
     const span = Math.max(1, (this.to.value - this.from.value) * factor);
     const share = (around - this.from.value) / (this.to.value - this.from.value);
@@ -169,7 +172,7 @@ export class EvidenceView {
     this.top.value = Math.max(0, Math.min(top, this.tall - this.height));
   }
 
-  /** Everything that is shown. */
+  /** Zooms to fit all operations of the selected key. */
   fitAll(): void {
     this.fit(this.bars.filter((bar) => this.isShown(bar)));
   }
@@ -209,7 +212,7 @@ export class EvidenceView {
   }
 }
 
-/** An operation of several orders has its number in the first. */
+/** An operation that appears in several orders gets its number from the first. */
 function numbered(
   chosen: Pick<EvidenceOrder, 'operations'> | undefined,
   proof: readonly EvidenceOrder[],

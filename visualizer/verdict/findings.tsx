@@ -9,13 +9,13 @@ interface ViewProps {
   readonly view: EvidenceView;
 }
 
-/** What was found, one thing after the other; where nothing was, the proof. */
+/** Lists the violations, or shows the certificate if there are none. */
 export function Findings({ view }: ViewProps): JSX.Element {
   const { data, findingAt, finding } = view;
   return (
-    <aside class="panel" aria-label="What was found">
-      <h2>Found</h2>
-      {data.findings.length === 0 ? <p>Nothing was found.</p> : null}
+    <aside class="panel" aria-label="Violations">
+      <h2>Violations</h2>
+      {data.findings.length === 0 ? <p>No violations found.</p> : null}
       <ul class="choices">
         {data.findings.map(({ title }, i) => (
           <li>
@@ -45,14 +45,14 @@ function About({ view, finding }: ViewProps & { readonly finding: EvidenceFindin
               </li>
             ))}
           </ol>
-          <p>So the first would come before itself.</p>
+          <p>These dependencies form a cycle, so no valid order exists.</p>
         </>
       )}
       <ul class="choices">
         {orders.map((order, i) => (
           <li>
             <button type="button" aria-pressed={view.orderAt.value === i} onClick={() => (view.orderAt.value = i)}>
-              An order that fits: {textOf(view, order.operations)}; then the state is {order.state}
+              Valid prefix: {textOf(view, order.operations)}; resulting state: {order.state}
             </button>
           </li>
         ))}
@@ -66,7 +66,10 @@ function textOf({ byId }: EvidenceView, operations: readonly number[]): string {
   return texts.length === 0 ? 'nothing' : `${operations.length > ORDER_TOLD ? '…, ' : ''}${texts.join(', ')}`;
 }
 
-/** What a verdict `ok` rests on: assumptions, and an order of all operations, or of each key's. */
+/**
+ * The certificate for an `ok` verdict: its assumptions, and a valid order of all operations or of each key's
+ * operations.
+ */
 function Proof({ view }: ViewProps): JSX.Element {
   const { data, orders, byId } = view;
   const [order] = orders;
@@ -77,14 +80,14 @@ function Proof({ view }: ViewProps): JSX.Element {
       ))}
       {order === undefined ? null : (
         <>
-          <h2>An order that explains what was seen</h2>
+          <h2>A valid order of operations</h2>
           <p>
             {orders.some(({ moments }) => moments === null)
-              ? 'Operations are numbered, and have no points: the order is not that of the times in the history.'
-              : 'Each operation takes effect at its point, between its call and its return.'}
+              ? 'Operations are numbered but have no linearization points, because the order does not follow real time.'
+              : 'Each operation takes effect at its linearization point, between its invocation and its response.'}
           </p>
           {orders.length > 1 ? (
-            <p>{orders.length} keys have one each: choose a key to see its own.</p>
+            <p>{orders.length} keys each have their own order. Choose a key to see it.</p>
           ) : (
             <ol>
               {order.operations.slice(0, LISTED_MAX).map((id) => (
@@ -97,7 +100,7 @@ function Proof({ view }: ViewProps): JSX.Element {
             </ol>
           )}
           {orders.length === 1 && order.operations.length > LISTED_MAX ? (
-            <p>and {order.operations.length - LISTED_MAX} more, numbered in the picture</p>
+            <p>and {order.operations.length - LISTED_MAX} more, numbered in the diagram</p>
           ) : null}
         </>
       )}

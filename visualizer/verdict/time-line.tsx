@@ -5,7 +5,7 @@ import { useLayers, useSize } from '../canvas/use-canvas.js';
 import { drawChosen, drawEvidence } from './draw-evidence.js';
 import type { EvidenceView } from './evidence-view.js';
 
-/** Pixels that a pointer may wander and still have clicked. */
+/** The maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_SLACK = 4;
 
 const KEYS: Readonly<Record<string, (view: EvidenceView) => void>> = {
@@ -23,7 +23,7 @@ const KEYS: Readonly<Record<string, (view: EvidenceView) => void>> = {
   n: (view) => view.nextFinding(),
 };
 
-/** The operations over time. */
+/** The timeline of operations. */
 export function TimeLine({ view }: { readonly view: EvidenceView }): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
   const base = useRef<HTMLCanvasElement>(null);
@@ -77,7 +77,10 @@ export function TimeLine({ view }: { readonly view: EvidenceView }): JSX.Element
   );
 }
 
-/** A drag moves the picture, Ctrl and the wheel zoom at the pointer, the wheel alone scrolls where there are more rows than fit. */
+/**
+ * Installs the gestures: dragging pans, Ctrl+wheel zooms at the pointer, and the wheel alone scrolls if the rows do not
+ * fit.
+ */
 function useGestures(frame: RefObject<HTMLDivElement | null>, view: EvidenceView): void {
   useEffect(() => {
     const element = frame.current!;
@@ -104,7 +107,7 @@ function useGestures(frame: RefObject<HTMLDivElement | null>, view: EvidenceView
     const onWheel = (event: WheelEvent): void => {
       const [x] = place(event);
       const isSideways = event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);
-      // The page itself scrolls where everything is in view.
+      // Let the page scroll when all rows are visible.
       if (!event.ctrlKey && !isSideways && view.tall <= view.height) return;
       event.preventDefault();
       if (event.ctrlKey) view.zoom(event.deltaY > 0 ? 1.25 : 0.8, view.timeAt(x));

@@ -3,13 +3,13 @@ import { LESSON_ELEMENT_ID, RUN_ELEMENT_ID, type OwnLesson } from '../report/emb
 import { readEmbeddedRun } from './source/embedded-run.js';
 import { EngineInPage } from './source/engine-in-page.js';
 import { askedFor } from './source/address.js';
-import { makeShown, Page } from './app/page.js';
+import { makePageState, Page } from './app/page.js';
 
 async function start(root: HTMLElement): Promise<void> {
   const embedded = await readEmbeddedRun(document, RUN_ELEMENT_ID);
   const lesson = ownLesson(document);
   const own = lesson === null ? (embedded?.ok === true ? embedded.record.own : undefined) : programOf(lesson);
-  const shown = makeShown(new EngineInPage(document, own), embedded);
+  const shown = makePageState(new EngineInPage(document, own), embedded);
   // Use the URL from the event, because the view may have overwritten `location` in the meantime.
   addEventListener('hashchange', ({ newURL }) => void shown.follow(new URL(newURL).hash));
   render(<Page shown={shown} />, root);

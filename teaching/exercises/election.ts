@@ -102,9 +102,9 @@ export const protocol = defineProtocol<Election>({
         ...{ nodes: 5, until: '10s', network, properties },
         // Every node crashes once, so the leader does too. The last two stay down.
         faults: [
-          { do: 'crash', whom: ['n1', 'n2'], at: '2s', for: '1500ms' },
-          { do: 'crash', whom: ['n3', 'n4'], at: '4s', for: '1500ms' },
-          { do: 'crash', whom: ['n5', 'n1'], at: '6s' },
+          { do: 'crash', target: ['n1', 'n2'], at: '2s', for: '1500ms' },
+          { do: 'crash', target: ['n3', 'n4'], at: '4s', for: '1500ms' },
+          { do: 'crash', target: ['n5', 'n1'], at: '6s' },
         ],
       },
     },
@@ -116,7 +116,7 @@ export const protocol = defineProtocol<Election>({
           { do: 'link', rule: { duplicate: 1 }, at: 0, for: '15s' },
           // Candidates on both sides of n3 compete for its vote, and paused leaders return with heartbeats of old terms.
           { do: 'partition', shape: { bridge: 'n3' }, at: 0, for: '1s' },
-          { do: 'pause', whom: 'subject', when: leads, for: '250ms', times: 10 },
+          { do: 'pause', target: 'subject', when: leads, for: '250ms', times: 10 },
           // Round trips outlast election timeouts, so votes arrive in later terms. Isolating each winner keeps elections coming.
           { do: 'link', rule: { latency: { uniform: ['1ms', '200ms'] } }, at: '3s', for: '4s' },
           { do: 'link', rule: { loss: 1 }, at: '3s', for: '300ms' },
@@ -136,12 +136,12 @@ export const protocol = defineProtocol<Election>({
           // n1 and n2 cannot reach each other. Their voters restart between receiving the two vote requests of one
           // term.
           { do: 'link', from: 'n1', to: 'n2', bothWays: true, rule: { loss: 1 }, at: 0, for: '2s' },
-          { do: 'crash', whom: ['n3', 'n4'], when: leads, for: '5ms' },
+          { do: 'crash', target: ['n3', 'n4'], when: leads, for: '5ms' },
           { do: 'link', rule: { latency: { uniform: ['1ms', '60ms'] } }, at: '2s', for: '3s' },
-          { do: 'crash', whom: { random: 1 }, at: '2s', for: '5ms', times: 24, every: '120ms' },
+          { do: 'crash', target: { random: 1 }, at: '2s', for: '5ms', times: 24, every: '120ms' },
           // All nodes restart twice. After the first restart, two halves hold elections for the same term and neither
           // has a majority. After the second, all vote requests are lost.
-          { do: 'crash', whom: 'all', at: '6s', for: '5ms', times: 2, every: '2s' },
+          { do: 'crash', target: 'all', at: '6s', for: '5ms', times: 2, every: '2s' },
           { do: 'partition', shape: { halves: true }, at: '6s', for: '1s' },
           { do: 'link', rule: { loss: 1 }, at: '8s', for: '1s' },
         ],

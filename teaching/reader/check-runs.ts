@@ -17,24 +17,24 @@ import { missingIn } from './missing.js';
  * @throws UsageError listing every problem with its file and line.
  */
 export function checkRuns({ steps }: Lesson, file: string): void {
-  const wrong: string[] = [];
+  const errors: string[] = [];
   /** Null marks a run that failed to start, so that its error is reported only once. */
   const models = new Map<string, RunModel | null>();
   let shown = '';
   for (const step of steps) {
     shown = step.run ?? shown;
-    const tell = (what: string): void => void wrong.push(`${file}:${step.line}:1: ${what}`);
+    const report = (what: string): void => void errors.push(`${file}:${step.line}:1: ${what}`);
     try {
       if (!models.has(shown)) models.set(shown, modelOf(shown));
       const model = models.get(shown);
-      if (model) missingIn(model, step).forEach(tell);
+      if (model) missingIn(model, step).forEach(report);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       models.set(shown, null);
-      tell(error.hint === undefined ? error.message : `${error.message} (${error.hint})`);
+      report(error.hint === undefined ? error.message : `${error.message} (${error.hint})`);
     }
   }
-  if (wrong.length > 0) throw new UsageError('lesson', wrong.join('\n'));
+  if (errors.length > 0) throw new UsageError('lesson', errors.join('\n'));
 }
 
 function modelOf(run: string): RunModel {

@@ -1,5 +1,5 @@
 import type { MessageAction, PageAction } from '../../report/model/page-action.js';
-import type { Words } from './words.js';
+import type { TextNode } from './rich-text.js';
 
 /** A step-by-step walkthrough of one or more runs, written in Markdown (see docs/guides/lessons.md). */
 export interface Lesson {
@@ -16,7 +16,7 @@ export interface Step {
   readonly title: string;
   /** The line in the lesson file where the step's YAML block starts. */
   readonly line: number;
-  readonly text: readonly Words[];
+  readonly text: readonly TextNode[];
   /** The repro to show, as JSON text. Null keeps the previous step's run. */
   readonly run: string | null;
   /**
@@ -32,9 +32,9 @@ export interface Step {
 
 /** An intervention for the student to perform. */
 export interface Task {
-  readonly says: readonly Words[];
+  readonly says: readonly TextNode[];
   /** Feedback shown when the task is complete. */
-  readonly done: readonly Words[];
+  readonly done: readonly TextNode[];
   readonly check: Check;
   /** A sample solution, shown on request and run by the tests. */
   readonly solution: readonly Solution[];
@@ -43,7 +43,7 @@ export interface Task {
 /** The conditions for completing a task. Every condition that is present must hold. */
 export interface Check {
   /** An event search that must match the student's intervention. */
-  readonly hand?: string | undefined;
+  readonly action?: string | undefined;
   /** An event search that must match an event after the intervention. */
   readonly then?: string | undefined;
   readonly verdict?: 'ok' | 'violation' | 'undecided' | undefined;
@@ -56,6 +56,10 @@ export type Solution =
 
 /** A multiple-choice question, asked before the outcome is shown. */
 export interface Question {
-  readonly asks: readonly Words[];
-  readonly answers: readonly { readonly says: string; readonly reply: readonly Words[]; readonly isRight: boolean }[];
+  readonly asks: readonly TextNode[];
+  readonly answers: readonly {
+    readonly says: string;
+    readonly reply: readonly TextNode[];
+    readonly isRight: boolean;
+  }[];
 }

@@ -1,5 +1,5 @@
 import type { RunModel } from '../../report/model/run-model.js';
-import { actionOf, placeOf } from './follow.js';
+import { actionOf, placeOf } from './evaluate-step.js';
 import { PANELS, type Step } from './lesson.js';
 
 /** Returns an error message for each event, node or message that a step refers to but its run does not contain. */

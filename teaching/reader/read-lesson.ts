@@ -1,11 +1,12 @@
 import { lexer, type Token, type Tokens } from 'marked';
+import { withWhomKey } from '../../scenarios/schema/fault-target.js';
 import { UsageError } from '../../engine/index.js';
 import { LocatedDocument } from '../../scenarios/schema/located-document.js';
 import { parseWith } from '../../scenarios/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../scenarios/schema/repro-schema.js';
 import type { Lesson, Question, Solution, Step, Task } from './lesson.js';
 import { stepSchema, type StepInput } from './schema.js';
-import { wordsIn, wordsOf, type Words } from './words.js';
+import { inlineRichText, richTextOf, type TextNode } from './rich-text.js';
 
 /** A second-level heading and the content under it. */
 interface Section {
@@ -27,30 +28,30 @@ type RunInput = Pick<StepInput, 'scenario' | 'seed' | 'bug' | 'set'>;
  */
 export function readLesson(text: string, file: string, name = file): Lesson {
   const { title, sections } = sectionsOf(text.replaceAll(/\r\n?/g, '\n').replace(/^\uFEFF/, ''));
-  const wrong: string[] = [];
+  const errors: string[] = [];
   const fail = (line: number, column: number, message: string): void => {
-    wrong.push(`${file}:${line}:${column}: ${message}`);
+    errors.push(`${file}:${line}:${column}: ${message}`);
   };
   if (title === null) fail(1, 1, 'a lesson must start with a title, such as "# Why majorities"');
   if (sections.length === 0) fail(1, 1, 'a lesson needs at least one step, such as "## Two of three are enough"');
   let run: RunInput = {};
-  let isBlockWrong = false;
+  let hasInvalidBlock = false;
   const steps = sections.map((section): Step => {
-    const mistakes = wrong.length;
+    const errorsBefore = errors.length;
     const input = readBlock(section.block, fail);
-    isBlockWrong ||= wrong.length > mistakes;
+    hasInvalidBlock ||= errors.length > errorsBefore;
     const names = input.scenario !== undefined || input.seed !== undefined || input.bug !== undefined || !!input.set;
     // Settings and bugs are specific to a scenario, so a new scenario inherits nothing.
     run = { ...(input.scenario === undefined ? run : {}), ...pickRun(input) };
     const shows = names || input.until !== undefined;
     const line = section.block?.line ?? section.line;
     // An earlier block that failed to parse may have named the scenario.
-    if (shows && run.scenario === undefined && !isBlockWrong)
+    if (shows && run.scenario === undefined && !hasInvalidBlock)
       fail(line, 1, 'scenario is missing (name a scenario in this step or an earlier one)');
     return {
       title: section.title,
       line,
-      text: wordsOf(section.body),
+      text: richTextOf(section.body),
       run: shows ? reproText(run) : null,
       until: input.until ?? null,
       focus: input.focus ?? [],
@@ -58,13 +59,13 @@ export function readLesson(text: string, file: string, name = file): Lesson {
       question: questionOf(input, (message) => fail(line, 1, message)),
     };
   });
-  if (wrong.length > 0) throw new UsageError('lesson', wrong.join('\n'));
+  if (errors.length > 0) throw new UsageError('lesson', errors.join('\n'));
   return { name, title: title!, steps };
 }
 
 /** Parses Markdown that has no steps. */
-export function readText(markdown: string): readonly Words[] {
-  return wordsOf(lexer(markdown));
+export function readText(markdown: string): readonly TextNode[] {
+  return richTextOf(lexer(markdown));
 }
 
 function sectionsOf(text: string): { readonly title: string | null; readonly sections: readonly Section[] } {
@@ -111,13 +112,17 @@ function reproText({ scenario, seed = '1', bug, set }: RunInput): string {
 function taskOf(input: StepInput, fail: (message: string) => void): Task | null {
   const { try: says, check, solution, done } = input;
   if ([says, check, solution, done].every((given) => given === undefined)) return null;
-  if (says === undefined) fail('try is missing (a step with check, solution or done needs instructions for the student)');
+  if (says === undefined)
+    fail('try is missing (a step with check, solution or done needs instructions for the student)');
   if (check === undefined) fail('check is missing (a task needs a condition that shows it is complete)');
+  const { hand, action = hand, ...conditions } = check ?? {};
+  // A fault may name its nodes with `target` or `whom`, but a request has a `target` field of its own.
+  const actions = (solution ?? []).map((one) => (one.do === 'request' ? one : withWhomKey(one)));
   return {
-    says: wordsIn(says ?? ''),
-    done: wordsIn(done ?? ''),
-    check: check ?? {},
-    solution: (solution ?? []) as readonly unknown[] as readonly Solution[],
+    says: inlineRichText(says ?? ''),
+    done: inlineRichText(done ?? ''),
+    check: { action, ...conditions },
+    solution: actions as readonly unknown[] as readonly Solution[],
   };
 }
 
@@ -128,10 +133,10 @@ function questionOf(input: StepInput, fail: (message: string) => void): Question
   else if (right === undefined || !Object.hasOwn(answers, right))
     fail(`right: expected one of the answers, got ${right === undefined ? 'nothing' : JSON.stringify(right)}`);
   return {
-    asks: wordsIn(question),
+    asks: inlineRichText(question),
     answers: Object.entries(answers).map(([says, reply]) => ({
       says,
-      reply: wordsIn(reply),
+      reply: inlineRichText(reply),
       isRight: says === right,
     })),
   };

@@ -4,7 +4,8 @@ const text = z.string();
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 
 const check = z.strictObject({
-  hand: text.optional().describe("An event search that must match the student's intervention"),
+  action: text.optional().describe("An event search that must match the student's intervention"),
+  hand: text.optional().describe('An older name for `action`'),
   then: text.optional().describe('An event search that must match a later event'),
   verdict: z.enum(['ok', 'violation', 'undecided']).optional(),
 });
@@ -18,7 +19,7 @@ export const stepSchema = z.strictObject({
   until: scalar.optional().describe('A time or an event search; "before …" stops just before the event'),
   focus: z.union([text.transform((one) => [one]), z.array(text)]).optional(),
   try: text.optional().describe('Instructions for the student'),
-  check: z.union([text.transform((hand) => ({ hand })), check]).optional(),
+  check: z.union([text.transform((action): z.infer<typeof check> => ({ action })), check]).optional(),
   solution: z
     .array(z.looseObject({ do: text }))
     .optional()

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { actionOf, isDone, placeOf } from '../../teaching/reader/follow.js';
+import { actionOf, isDone, placeOf } from '../../teaching/reader/evaluate-step.js';
 import { PANELS, type Step } from '../../teaching/reader/lesson.js';
 import { readLesson } from '../../teaching/reader/read-lesson.js';
-import { plainText } from '../../teaching/reader/words.js';
+import { plainText } from '../../teaching/reader/rich-text.js';
 import { LiveEngine, type LiveRecord } from '../../visualizer/live/live-engine.js';
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 

@@ -4,7 +4,7 @@ import { UsageError } from '../../engine/index.js';
 import { lessonToStart } from '../../cli/templates/new-lesson.js';
 import { checkRuns } from '../../teaching/reader/check-runs.js';
 import { readLesson } from '../../teaching/reader/read-lesson.js';
-import { plainText } from '../../teaching/reader/words.js';
+import { plainText } from '../../teaching/reader/rich-text.js';
 
 const RUN = 'scenario: raft/happy-path';
 const lesson = (...block: readonly string[]): string =>

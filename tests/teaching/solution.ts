@@ -34,14 +34,14 @@ export type Mistake = keyof typeof MISTAKES;
 interface Election {
   durable: { term: number; votedFor: string | null };
   volatile: { role: 'follower' | 'candidate' | 'leader'; votes: string[] };
-  messages: { VoteForMe: { term: number }; Yes: { term: number }; IAmHere: { term: number } };
-  timers: { patience: void; heartbeat: void };
+  messages: { RequestVote: { term: number }; Vote: { term: number }; Heartbeat: { term: number } };
+  timers: { election: void; heartbeat: void };
   bugs: Mistake;
 }
 
-function waitForALeader(node: Node<Election>): void {
+function resetElectionTimer(node: Node<Election>): void {
   if (node.bug('never-again') && node.durable.term > 0) return;
-  node.setTimer('patience', ms(node.bug('fixed-timeout') ? 200 : node.random.integer('patience', 150, 300)));
+  node.setTimer('election', ms(node.bug('fixed-timeout') ? 200 : node.random.integer('timeout', 150, 300)));
 }
 
 function follow(node: Node<Election>, term: number): void {
@@ -57,7 +57,7 @@ function follow(node: Node<Election>, term: number): void {
   } else if (node.bug('heartbeat-clears-vote')) durable.votedFor = null;
   else if (node.bug('ignores-heartbeats')) return;
   volatile.role = 'follower';
-  waitForALeader(node);
+  resetElectionTimer(node);
 }
 
 function votesNeeded(node: Node<Election>): number {
@@ -79,45 +79,46 @@ export const protocol = defineProtocol<Election>({
   onStart(node) {
     if (node.bug('forgets-vote') || node.bug('forgets-term')) node.durable.votedFor = null;
     if (node.bug('forgets-term')) node.durable.term = 0;
-    if (!node.bug('never-elects')) waitForALeader(node);
+    if (!node.bug('never-elects')) resetElectionTimer(node);
   },
   onTimer: {
-    patience(node) {
+    election(node) {
       const { durable, volatile } = node;
       durable.term += 1;
       durable.votedFor = node.bug('own-vote-unrecorded') ? null : node.id;
       volatile.role = 'candidate';
       if (!node.bug('keeps-old-tally') || volatile.votes.length === 0) volatile.votes = [node.id];
-      node.broadcast({ type: 'VoteForMe', term: durable.term });
-      if (!node.bug('never-retries')) waitForALeader(node);
+      node.broadcast({ type: 'RequestVote', term: durable.term });
+      if (!node.bug('never-retries')) resetElectionTimer(node);
     },
     heartbeat(node) {
-      node.broadcast({ type: 'IAmHere', term: node.durable.term });
+      node.broadcast({ type: 'Heartbeat', term: node.durable.term });
       node.setTimer('heartbeat', ms(50));
     },
   },
   onMessage: {
-    VoteForMe(node, { term }, from) {
+    RequestVote(node, { term }, from) {
       const { durable } = node;
       if (term > durable.term) follow(node, term);
-      if (term < durable.term && node.bug('answers-old-requests')) node.send(from, { type: 'Yes', term: durable.term });
+      if (term < durable.term && node.bug('answers-old-requests'))
+        node.send(from, { type: 'Vote', term: durable.term });
       const isFree = durable.votedFor === null || durable.votedFor === from || node.bug('two-votes');
       if (term !== durable.term || !isFree) return;
       durable.votedFor = from;
-      node.send(from, { type: 'Yes', term });
+      node.send(from, { type: 'Vote', term });
     },
-    Yes(node, { term }, from) {
+    Vote(node, { term }, from) {
       const { durable, volatile } = node;
       if (volatile.role !== 'candidate' || (term !== durable.term && !node.bug('counts-old-votes'))) return;
       if (!volatile.votes.includes(from) || node.bug('counts-twice')) volatile.votes.push(from);
       if (volatile.votes.length < votesNeeded(node)) return;
       volatile.role = 'leader';
       node.mark('became-leader', { term: durable.term });
-      if (!node.bug('leader-stands-again')) node.cancelTimer('patience');
-      node.broadcast({ type: 'IAmHere', term: durable.term });
+      if (!node.bug('leader-stands-again')) node.cancelTimer('election');
+      node.broadcast({ type: 'Heartbeat', term: durable.term });
       if (!node.bug('no-heartbeats')) node.setTimer('heartbeat', ms(50));
     },
-    IAmHere(node, { term }) {
+    Heartbeat(node, { term }) {
       if (term >= node.durable.term || node.bug('follows-old-leaders')) follow(node, term);
     },
   },

@@ -13,7 +13,8 @@ return seen;`;
 
 it('tells each time that a loop goes round, and changes nothing else', () => {
   const lines: number[] = [];
-  const run = (program: string): unknown => new Function('goesRound', program)((line: number) => lines.push(line));
+  const run = (program: string): unknown =>
+    new Function('onLoopIteration', program)((line: number) => lines.push(line));
   const before = run(PROGRAM);
   expect(lines).toEqual([]);
   expect(run(countLoops(PROGRAM))).toEqual(before);

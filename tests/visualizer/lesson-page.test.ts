@@ -28,9 +28,9 @@ describe.skipIf(browserMissing)('a lesson in the page', () => {
     await page.getByRole('heading', { name: 'Ask' }).waitFor();
     await page.getByRole('radio', { name: 'Nothing works any more' }).focus();
     await page.keyboard.press('Space');
-    expect(await page.locator('.asked [role=status]').innerText()).toContain('✗ Three of five');
+    expect(await page.locator('.question [role=status]').innerText()).toContain('✗ Three of five');
     await page.keyboard.press('ArrowDown');
-    expect(await page.locator('.asked [role=status]').innerText()).toContain('✓ Right.');
+    expect(await page.locator('.question [role=status]').innerText()).toContain('✓ Right.');
 
     await page.keyboard.press('PageDown');
     await page.getByRole('heading', { name: 'Let them try' }).waitFor();
@@ -53,8 +53,8 @@ describe.skipIf(browserMissing)('a lesson in the page', () => {
     // The run is as it was again, and what was answered is still there.
     await press('back');
     await page.getByRole('heading', { name: 'Ask' }).waitFor();
-    expect(await page.locator('.way-list').count()).toBe(0);
-    expect(await page.locator('.asked [role=status]').innerText()).toContain('✓ Right.');
+    expect(await page.locator('.branch-list').count()).toBe(0);
+    expect(await page.locator('.question [role=status]').innerText()).toContain('✓ Right.');
     expect(new URL(page.url()).hash).toBe('#lesson=mine.md&step=2');
   });
 
@@ -70,7 +70,7 @@ describe.skipIf(browserMissing)('a lesson in the page', () => {
     const states = page.locator('.state .scroll-y');
     await page.getByRole('heading', { name: 'Two writes' }).waitFor({ timeout: 30_000 });
     expect(await states.isVisible()).toBe(false);
-    await page.locator('.asked label').last().click();
+    await page.locator('.question label').last().click();
     expect(await states.innerText()).toContain('x=1');
     // The answer that was clicked does not keep the keys of the page.
     const time = page.locator('.clock');

@@ -45,31 +45,31 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
   });
   afterAll(() => browser.close());
 
-  const ways = (page: Page): Promise<string[]> => page.locator('.way-list button').allInnerTexts();
+  const branches = (page: Page): Promise<string[]> => page.locator('.branch-list button').allInnerTexts();
   /** Until the engine has run, and the page shows what came of it. */
   const changed = async (page: Page, count: number): Promise<void> => {
-    await expect.poll(() => page.locator('.way-list button').count(), { timeout: 30_000 }).toBe(count);
+    await expect.poll(() => page.locator('.branch-list button').count(), { timeout: 30_000 }).toBe(count);
     await settle(page);
   };
 
-  it('a click on a node, and a key, crash it; the saved way replays to the same digest', async () => {
+  it('a click on a node, and a key, crash it; the saved branch replays to the same digest', async () => {
     const { page, complaints } = opened;
     const before = await digestIn(page);
     await page.getByRole('button', { name: /^n3: / }).click();
     await page.keyboard.press('c');
     await changed(page, 2);
     expect(await digestIn(page)).not.toBe(before);
-    expect((await ways(page))[1]).toContain('crash n3');
+    expect((await branches(page))[1]).toContain('crash n3');
     expect(await page.getByRole('button', { name: /^n3: / }).getAttribute('aria-label')).toContain('down');
 
     const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'save this way' }).click();
+    await page.getByRole('button', { name: 'save this branch' }).click();
     const repro = readRepro(await readFile(await (await saved).path(), 'utf8'), 'saved.json');
     expect(runRepro(scenario, repro).result.digest).toBe(await digestIn(page));
     expect(complaints).toEqual([]);
   });
 
-  it('the menu saves the way as a test for vitest', async () => {
+  it('the menu saves the branch as a test for vitest', async () => {
     const { page } = opened;
     await page.getByRole('button', { name: 'export', exact: true }).click();
     const saved = page.waitForEvent('download');
@@ -82,19 +82,19 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
 
   it('a line through the cluster parts it', async () => {
     const { page } = opened;
-    const box = (await page.locator('.cut rect').boundingBox())!;
+    const box = (await page.locator('.partition-line rect').boundingBox())!;
     await page.mouse.move(box.x + 0.02 * box.width, box.y + 0.5 * box.height);
     await page.mouse.down();
     await page.mouse.move(box.x + 0.98 * box.width, box.y + 0.5 * box.height, { steps: 4 });
     await page.mouse.up();
     await changed(page, 3);
-    expect((await ways(page))[2]).toContain('partition {n1} | {n2 n3}');
+    expect((await branches(page))[2]).toContain('partition {n1} | {n2 n3}');
   });
 
-  it('the old way is there, and can be compared', async () => {
+  it('the old branch is there, and can be compared', async () => {
     const { page } = opened;
     await page.getByRole('button', { name: 'compare with before' }).click();
-    expect(await page.getByRole('region', { name: 'The way before the change' }).isVisible()).toBe(true);
+    expect(await page.getByRole('region', { name: 'The branch before the change' }).isVisible()).toBe(true);
     await page.getByRole('button', { name: 'as it was' }).click();
     await settle(page);
     expect(await page.getByTestId('verdict').innerText()).toContain('violation');
@@ -110,7 +110,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await opened.close();
   });
 
-  it('all panels go on with the new way', async () => {
+  it('all panels go on with the new branch', async () => {
     const { page, complaints, close } = await openPage(browser, pageOfRun(html, '2'));
     const [from, to] = await Promise.all(
       [/^n2: leader/, /^n1: leader/].map((name) => page.getByRole('button', { name }).boundingBox()),
@@ -120,7 +120,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.mouse.move(to!.x + to!.width, to!.y + to!.height / 2, { steps: 6 });
     await page.mouse.up();
     await changed(page, 2);
-    expect((await ways(page))[1]).toContain('partition {n1 n2} | {n3}');
+    expect((await branches(page))[1]).toContain('partition {n1 n2} | {n3}');
     expect(await page.evaluate(() => document.activeElement === document.body)).toBe(true);
     expect(await page.locator('.story-line[aria-current]').innerText()).toContain('partition {n1 n2} | {n3}');
 
@@ -128,8 +128,8 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.getByRole('button', { name: 'ask …' }).click();
     await page.getByRole('button', { name: 'ask', exact: true }).click();
     await changed(page, 3);
-    expect((await ways(page))[2]).toContain('c1 asks for write x 1');
-    const compared = page.getByRole('region', { name: 'The way before the change' });
+    expect((await branches(page))[2]).toContain('c1 asks for write x 1');
+    const compared = page.getByRole('region', { name: 'The branch before the change' });
     expect(await compared.isVisible()).toBe(true);
     await page.getByRole('button', { name: 'as it was' }).click();
     await settle(page);
@@ -156,7 +156,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.keyboard.press('2');
     await page.keyboard.press(key);
     await changed(page, 2);
-    expect((await ways(page))[1]).toContain(says);
+    expect((await branches(page))[1]).toContain(says);
     await close();
   });
 
@@ -168,7 +168,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.keyboard.press('e');
     const digests = new Set([await digestIn(page)]);
     for (const [i, name] of ['twice', 'lose', 'now'].entries()) {
-      await page.locator('.upcoming').getByRole('button', { name }).last().click();
+      await page.locator('.pending-events').getByRole('button', { name }).last().click();
       await changed(page, i + 2);
       digests.add(await digestIn(page));
       await page.getByRole('button', { name: 'as it was' }).click();
@@ -195,7 +195,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.mouse.up();
     await changed(page, 2);
     const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'save this way' }).click();
+    await page.getByRole('button', { name: 'save this branch' }).click();
     const { interventions } = readRepro(await readFile(await (await saved).path(), 'utf8'), 'saved.json');
     expect(interventions).toMatchObject([{ do: 'delay', message: expect.stringContaining('RequestVote') as string }]);
     expect(Math.abs((interventions![0] as { until: number }).until - time - 8_000)).toBeLessThan(100);
@@ -231,7 +231,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.keyboard.press('t');
     await settle(page);
     const [panel, picture, buttons] = await Promise.all(
-      ['.cluster', '.cluster > svg', '.by-hand'].map((part) => page.locator(part).boundingBox()),
+      ['.cluster', '.cluster > svg', '.manual-controls'].map((part) => page.locator(part).boundingBox()),
     );
     expect(picture!.height).toBeGreaterThan(150);
     expect(buttons!.y + buttons!.height).toBeLessThanOrEqual(panel!.y + panel!.height);
@@ -248,18 +248,18 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
         await touch.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: [along(share)] });
       await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
     };
-    const box = (await page.locator('.cut rect').boundingBox())!;
+    const box = (await page.locator('.partition-line rect').boundingBox())!;
     const middle = box.y + 0.5 * box.height;
     await swipe((share) => ({ x: box.x + (0.05 + 0.9 * share) * box.width, y: middle }));
     await changed(page, 2);
-    expect((await ways(page))[1]).toContain('partition {n1} | {n2 n3}');
+    expect((await branches(page))[1]).toContain('partition {n1} | {n2 n3}');
     await swipe((share) => ({ x: box.x + 0.5 * box.width, y: middle - 200 * share }));
     await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(50);
-    expect(await page.locator('.way-list button').count()).toBe(2);
+    expect(await page.locator('.branch-list button').count()).toBe(2);
     await close();
   });
 
-  it("runs a protocol of one's own, and the saved way replays", async () => {
+  it("runs a protocol of one's own, and the saved branch replays", async () => {
     const place = new Workplace();
     await place.run(['new', 'my-register']);
     await place.run(['run', 'my-register/scenario.ts', '--html', 'own.html']);
@@ -267,11 +267,11 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.getByRole('button', { name: /^n2: / }).click();
     await page.keyboard.press('c');
     await changed(page, 2);
-    expect((await ways(page))[1]).toContain('crash n2');
+    expect((await branches(page))[1]).toContain('crash n2');
     const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'save this way' }).click();
-    place.write('way.json', await readFile(await (await saved).path(), 'utf8'));
-    expect((await place.run(['replay', 'way.json'])).stdout).toContain('my-register');
+    await page.getByRole('button', { name: 'save this branch' }).click();
+    place.write('branch.json', await readFile(await (await saved).path(), 'utf8'));
+    expect((await place.run(['replay', 'branch.json'])).stdout).toContain('my-register');
     expect(complaints).toEqual([]);
     await close();
     await place.remove();

@@ -9,7 +9,7 @@ async function shown(page: Page): Promise<unknown> {
   const pressed = await page.locator('button[aria-pressed=true]').allInnerTexts();
   const [clock, selected] = [
     await page.locator('.clock').innerText(),
-    await page.locator('.by-hand strong').innerText(),
+    await page.locator('.manual-controls strong').innerText(),
   ];
   const picture = await page
     .locator('.space-time canvas')

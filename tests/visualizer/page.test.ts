@@ -59,7 +59,7 @@ describe.skipIf(browserMissing)('the page', () => {
     await close();
   });
 
-  it('steps both ways by keyboard, and shows each state and what just changed', async () => {
+  it('steps both branches by keyboard, and shows each state and what just changed', async () => {
     const { page, close } = await open(record);
     await page.getByRole('button', { name: 'fields' }).click();
     await page.keyboard.press('Home');

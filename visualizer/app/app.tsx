@@ -12,10 +12,10 @@ import { EventPanel } from '../events/event-panel.js';
 import { Help } from './help.js';
 import { ClientHistory } from '../history/history.js';
 import { handleKey } from './keys.js';
-import type { LiveRun, Way } from '../interactive/live-run.js';
+import type { LiveRun, Branch } from '../interactive/live-run.js';
 import { LessonPanel } from '../lesson-panel/lesson-panel.js';
 import { stepOfRun, type LessonPlayer } from '../lesson-panel/lesson-player.js';
-import { leaveRoomAfter, openOnWhatMatters, openStep } from './opening.js';
+import { leaveRoomAfter, showPointOfInterest, openStep } from './initial-view.js';
 import { createPlayer } from './player.js';
 import { About, RunHeader, Violations } from './run-header.js';
 import { Scrubber } from './scrubber.js';
@@ -23,9 +23,9 @@ import { SpaceTime } from '../space-time/space-time.js';
 import { StatePanel } from '../state/state-panel.js';
 import { stateViews } from '../state/state-views.js';
 import { StoryPanel } from '../events/story-panel.js';
-import { keepAddress, openAddress } from './view-address.js';
+import { syncAddress, openAddress } from './view-address.js';
 import { RunContext, useRun, useRunEffect, type ViewContext } from './view-context.js';
-import { Ways } from '../interactive/branches.js';
+import { Branches } from '../interactive/branches.js';
 
 export interface AppProps {
   readonly record: PageRecord;
@@ -45,13 +45,13 @@ const BESIDE_CLUSTER: ReadonlySet<string> = new Set(['messages', 'clients', 'sta
 /** The root component for viewing one run. */
 export function App(props: AppProps): JSX.Element {
   const { live, address, lesson, back } = props;
-  const way = live?.shown.value;
-  const record = way?.record ?? props.record;
-  const before = live?.compares.value === true ? way?.departs?.from : undefined;
+  const branch = live?.shown.value;
+  const record = branch?.record ?? props.record;
+  const before = live?.compares.value === true ? branch?.fork?.from : undefined;
   const latest = useRef<ViewContext | null>(null);
   const view = useMemo(() => {
     const before = latest.current;
-    return (latest.current = before === null ? firstView(record, live, lesson) : nextView(way!, before));
+    return (latest.current = before === null ? firstView(record, live, lesson) : nextView(branch!, before));
   }, [record]);
   const missing = useMemo(() => (address === null ? [] : openAddress(view, address.view)), [address]);
   const notices = [...missing, ...props.notices];
@@ -62,7 +62,7 @@ export function App(props: AppProps): JSX.Element {
   useLayoutEffect(() => listenToKeys(view, lesson), [view]);
   useEffect(() => keepPlaying(view), [view]);
   // Lessons and exercises manage the URL themselves.
-  useEffect(() => (lesson === undefined && back === undefined ? keepAddress(view) : undefined), [view]);
+  useEffect(() => (lesson === undefined && back === undefined ? syncAddress(view) : undefined), [view]);
   return (
     <RunContext.Provider value={view}>
       {back === undefined ? null : (
@@ -77,7 +77,7 @@ export function App(props: AppProps): JSX.Element {
           <Violations />
         </section>
       ) : null}
-      <Ways areExpected={lesson !== undefined && lesson.step.value.task !== null} />
+      <Branches areExpected={lesson !== undefined && lesson.step.value.task !== null} />
       {notices.length > 0 ? (
         <ul class="notices" role="status">
           {notices.slice(0, 5).map((notice) => (
@@ -92,7 +92,7 @@ export function App(props: AppProps): JSX.Element {
         </div>
         <div class="column column-middle">
           <SpaceTime />
-          {before === undefined ? <ClientHistory /> : <OtherWay way={before} />}
+          {before === undefined ? <ClientHistory /> : <ParentBranch branch={before} />}
         </div>
         <div class="column column-right">
           {lesson === undefined ? null : <LessonPanel player={lesson} />}
@@ -116,11 +116,11 @@ function lessonAttributes({ step, isAsking }: LessonPlayer): Readonly<Record<str
 }
 
 /** The space-time diagram of another branch, synchronized with the current cursor and time window. */
-function OtherWay(props: { readonly way: Way }): JSX.Element {
+function ParentBranch(props: { readonly branch: Branch }): JSX.Element {
   const view = useRun();
   const other = useMemo(
-    () => ({ ...viewOf(props.way.record, null, view.tellsAhead, view.model), differsAt: view.differsAt }),
-    [props.way, view],
+    () => ({ ...viewOf(props.branch.record, null, view.showsFuture, view.model), differsAt: view.differsAt }),
+    [props.branch, view],
   );
   useRunEffect(() => {
     const { axis, player } = view;
@@ -140,20 +140,20 @@ function OtherWay(props: { readonly way: Way }): JSX.Element {
 
 function firstView(record: PageRecord, live: LiveRun | null, lesson: LessonPlayer | undefined): ViewContext {
   const view = viewOf(record, live, lesson === undefined);
-  openOnWhatMatters(view);
+  showPointOfInterest(view);
   if (lesson !== undefined)
     openStep(view, stepOfRun(lesson.lesson, lesson.index.peek())?.until ?? null, lesson.step.peek().focus);
   return view;
 }
 
 /** Creates the view for another branch. A new branch opens at its intervention; otherwise the current time is kept. */
-function nextView({ record, departs }: Way, before: ViewContext): ViewContext {
-  const { pinnedNode, stateView, foldsHeartbeats, showsCones, byHand, player, axis, live } = before;
-  const isChange = departs?.from.record === before.model.record;
-  const shared = { pinnedNode, stateView, foldsHeartbeats, showsCones, byHand, differsAt: departs?.sameEvents ?? null };
+function nextView({ record, fork }: Branch, before: ViewContext): ViewContext {
+  const { pinnedNode, stateView, foldsHeartbeats, showsCones, openTool, player, axis, live } = before;
+  const isChange = fork?.from.record === before.model.record;
+  const shared = { pinnedNode, stateView, foldsHeartbeats, showsCones, openTool, differsAt: fork?.sameEvents ?? null };
   // Event IDs are identical up to the intervention, so the message stays selected and can be delayed again.
   const view = {
-    ...viewOf(record, live, before.tellsAhead, before.model),
+    ...viewOf(record, live, before.showsFuture, before.model),
     ...shared,
     ...(isChange ? { pinnedMessage: before.pinnedMessage } : {}),
   };
@@ -161,14 +161,14 @@ function nextView({ record, departs }: Way, before: ViewContext): ViewContext {
   view.axis.show(axis.from.value, axis.to.value);
   view.player.speed.value = player.speed.value;
   if (isChange) {
-    view.player.goTo(departs.changedEvents - 1);
-    leaveRoomAfter(view.axis, view.axis.of(departs.changedEvents - 1));
+    view.player.goTo(fork.changedEvents - 1);
+    leaveRoomAfter(view.axis, view.axis.of(fork.changedEvents - 1));
   } else view.player.seek(player.now.value);
   return view;
 }
 
 /** @param like the model of another branch, so that message types keep their colours */
-function viewOf(record: PageRecord, live: LiveRun | null, tellsAhead: boolean, like?: RunModel): ViewContext {
+function viewOf(record: PageRecord, live: LiveRun | null, showsFuture: boolean, like?: RunModel): ViewContext {
   const model = buildRunModel(record, like?.messages.types);
   const player = createPlayer(model);
   const announcement = computed(() => {
@@ -179,16 +179,16 @@ function viewOf(record: PageRecord, live: LiveRun | null, tellsAhead: boolean, l
     model,
     player,
     // When future events are hidden, devote more of the window to the past.
-    axis: createAxis(model, tellsAhead ? undefined : 0.8),
+    axis: createAxis(model, showsFuture ? undefined : 0.8),
     pinnedNode: signal(null),
     pinnedMessage: signal(null),
     stateView: signal(stateViews(model)[0]!),
     helpOpen: signal(false),
     foldsHeartbeats: signal(true),
     showsCones: signal(false),
-    tellsAhead,
+    showsFuture,
     live,
-    byHand: signal(null),
+    openTool: signal(null),
     differsAt: null,
     announcement,
   };
@@ -196,7 +196,7 @@ function viewOf(record: PageRecord, live: LiveRun | null, tellsAhead: boolean, l
 
 function listenToKeys(view: ViewContext, lesson: LessonPlayer | undefined): () => void {
   const onKey = (event: KeyboardEvent): void => {
-    if (lesson !== undefined && turnsPage(event, lesson)) return event.preventDefault();
+    if (lesson !== undefined && handleLessonKey(event, lesson)) return event.preventDefault();
     if (!event.defaultPrevented && handleKey(event, view)) event.preventDefault();
   };
   // Remove focus from a clicked button. Otherwise the space bar would press it again instead of starting playback.
@@ -213,7 +213,7 @@ function listenToKeys(view: ViewContext, lesson: LessonPlayer | undefined): () =
 }
 
 /** Handles Page Down and Page Up, the keys that presentation remotes send. Returns true if the key was handled. */
-function turnsPage({ key }: KeyboardEvent, lesson: LessonPlayer): boolean {
+function handleLessonKey({ key }: KeyboardEvent, lesson: LessonPlayer): boolean {
   const by = { PageDown: 1, PageUp: -1 }[key];
   if (by !== undefined) lesson.goTo(lesson.index.value + by);
   return by !== undefined;

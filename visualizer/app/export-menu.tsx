@@ -29,8 +29,8 @@ export function ExportMenu(): JSX.Element {
             <li key={form.says}>
               <button
                 type="button"
-                disabled={isEmptyFor(form, view.model, stretchOf(view))}
-                onClick={() => save(form.ending, form.type, form.text(view.model, stretchOf(view)))}
+                disabled={isEmptyFor(form, view.model, visibleRange(view))}
+                onClick={() => save(form.ending, form.type, form.text(view.model, visibleRange(view)))}
               >
                 .{form.ending} <span>{form.says}</span>
               </button>
@@ -79,7 +79,7 @@ function testOf(repro: string): string | null {
 }
 
 /** Returns the time range that the diagrams currently show. */
-function stretchOf({ axis, model }: ViewContext): Stretch {
+function visibleRange({ axis, model }: ViewContext): Stretch {
   const [from, until] = [axis.from.value, axis.to.value].map((place) => Math.round(axis.toTime(place)));
   return { from: Math.max(0, from!), until: axis.to.value >= axis.end.value ? model.endTime : until! };
 }
@@ -94,7 +94,7 @@ const PNG_SCALE = 2;
 
 async function pngOf(view: ViewContext): Promise<Blob> {
   const image = new Image();
-  image.src = `data:image/svg+xml,${encodeURIComponent(EXPORTS.svg.text(view.model, stretchOf(view)))}`;
+  image.src = `data:image/svg+xml,${encodeURIComponent(EXPORTS.svg.text(view.model, visibleRange(view)))}`;
   await image.decode();
   const canvas = document.createElement('canvas');
   [canvas.width, canvas.height] = [image.naturalWidth * PNG_SCALE, image.naturalHeight * PNG_SCALE];

@@ -1,6 +1,6 @@
 import { goTo } from './go-to.js';
-import { actionsNow, doNow, toggleByHand } from '../interactive/manual-actions.js';
-import { isTheatre } from './presentation-mode.js';
+import { actionsNow, intervene, toggleTool } from '../interactive/manual-actions.js';
+import { isPresenting } from './presentation-mode.js';
 import type { ViewContext } from './view-context.js';
 
 const PAGE = 50;
@@ -58,7 +58,7 @@ export function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
       view.showsCones.value = !view.showsCones.value;
       return true;
     case 't':
-      isTheatre.value = !isTheatre.value;
+      isPresenting.value = !isPresenting.value;
       return true;
     case 'n':
       jump(view, model.story.find((item) => item.at > player.cursor.value)?.at);
@@ -89,11 +89,11 @@ function changeByKey(key: string, view: ViewContext): boolean {
     return true;
   }
   if (key === 'e' || (key === 'a' && model.clients.length > 0)) {
-    toggleByHand(view, key === 'e' ? 'upcoming' : 'ask');
+    toggleTool(view, key === 'e' ? 'pending' : 'request');
     return true;
   }
   const action = actionsNow(view).find((one) => one.key === key);
-  if (action !== undefined) doNow(view, action.does);
+  if (action !== undefined) intervene(view, action.does);
   return action !== undefined;
 }
 

@@ -11,7 +11,7 @@ import { App } from './app.js';
 import { Catalogue } from './catalogue.js';
 import { HistoryVerdict } from '../history/history-verdict.js';
 import { makeLiveRun } from '../interactive/live-run.js';
-import type { Content } from '../events/content.js';
+import type { Content } from './content.js';
 import { Playground } from '../lesson-panel/playground.js';
 import { Teaching, type Attempt } from '../lesson-panel/teaching.js';
 import { Problem } from './problem.js';
@@ -21,7 +21,7 @@ import { CATALOGUE } from './run-header.js';
 const LIVE_EVENTS_MAX = 200_000;
 
 /** The top-level state: an embedded run, a run named by the URL, a dropped file, or the catalogue. */
-export interface Shown {
+export interface PageState {
   readonly content: ReadonlySignal<Content | null>;
   readonly isBusy: ReadonlySignal<boolean>;
   /** Shows the content that a URL fragment refers to. */
@@ -30,13 +30,13 @@ export interface Shown {
 }
 
 /** @param embedded the run embedded in the HTML file, or null if there is none */
-export function makeShown(engine: EngineInPage, embedded: RunReading | null): Shown {
+export function makePageState(engine: EngineInPage, embedded: RunReading | null): PageState {
   const content = signal<Content | null>(null);
   const isBusy = signal(false);
   let drops = 0;
 
   const showRun = (record: PageRecord, notices: readonly string[], address: Address | null): void => {
-    const live = canBeRepeated(record) ? makeLiveRun(engine, record) : null;
+    const live = isReplayable(record) ? makeLiveRun(engine, record) : null;
     content.value = { record, notices: [...notices, ...(record.notes ?? [])], live, address };
   };
   const showCatalogue = async (): Promise<void> => {
@@ -83,12 +83,12 @@ export function makeShown(engine: EngineInPage, embedded: RunReading | null): Sh
         const read = await engine.call('read', text, name);
         if ('events' in read) showRun(read, [], null);
         else
-          content.value = { history: { ...read, judge: (...by) => engine.call('judgeHistory', ...by) }, drop: ++drops };
+          content.value = { history: { ...read, judge: (...by) => engine.call('checkHistory', ...by) }, drop: ++drops };
       }),
   };
 }
 
-function canBeRepeated(record: PageRecord): record is LiveRecord {
+function isReplayable(record: PageRecord): record is LiveRecord {
   const { repro, own, header, events } = record;
   return repro !== undefined && (header.file === undefined || own !== undefined) && events.length <= LIVE_EVENTS_MAX;
 }
@@ -103,7 +103,7 @@ function isSameRun(text: string, { repro }: PageRecord): boolean {
   return asked === there;
 }
 
-export function Page(props: { readonly shown: Shown }): JSX.Element {
+export function Page(props: { readonly shown: PageState }): JSX.Element {
   const { shown } = props;
   useEffect(() => takeDroppedFiles((file) => void shown.read(file)), [shown]);
   const content = shown.content.value;

@@ -2,7 +2,7 @@ import { batch, computed, signal, type ReadonlySignal, type Signal } from '@prea
 import type { RunModel } from '../../report/model/run-model.js';
 import type { StoryItem } from '../../report/model/story.js';
 import type { ClusterImage } from '../../report/model/node-states.js';
-import { StoryTeller } from '../events/story-player.js';
+import { StoryPlayer } from '../events/story-player.js';
 
 /** Playback speeds. `rate` is in simulated microseconds per wall-clock second. */
 export const SPEEDS: readonly { readonly rate: number; readonly says: string }[] = [
@@ -46,7 +46,7 @@ export interface Player {
   /** The index of an event at which playback pauses once. */
   readonly stopsAt: Signal<number | null>;
   /** The story entry at which playback is currently waiting. */
-  readonly told: ReadonlySignal<StoryItem | null>;
+  readonly currentEntry: ReadonlySignal<StoryItem | null>;
   goTo(at: number): void;
   step(by: number): void;
   seek(time: number): void;
@@ -61,7 +61,7 @@ export function createPlayer(model: RunModel): Player {
   const playing = signal(false);
   const speed = signal(STORY);
   const stopsAt = signal<number | null>(null);
-  const story = new StoryTeller(model, SPEEDS[suitableSpeed(model)]!.rate);
+  const story = new StoryPlayer(model, SPEEDS[suitableSpeed(model)]!.rate);
   const last = model.events.length - 1;
 
   const goTo = (at: number): void => {
@@ -97,7 +97,7 @@ export function createPlayer(model: RunModel): Player {
     playing,
     speed,
     stopsAt,
-    told: story.told,
+    currentEntry: story.currentEntry,
     image: computed(() => model.states.at(cursor.value)),
     before: computed(() => model.states.at(cursor.value - 1)),
     chain: computed(() => (playing.value || cursor.value < 0 ? [] : model.chainOf(cursor.value))),

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 
 /** Presentation mode: large text and fewer panels, for a projector. The setting persists when another run is opened. */
-export const isTheatre = signal(false);
+export const isPresenting = signal(false);
 
-isTheatre.subscribe((isOn) => document.documentElement.classList.toggle('presenter', isOn));
+isPresenting.subscribe((isOn) => document.documentElement.classList.toggle('presenter', isOn));

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
-import type { Words } from '../../teaching/reader/words.js';
+import type { TextNode } from '../../teaching/reader/rich-text.js';
 
 /** Renders the rich text of a lesson. */
-export function Text(props: { readonly words: readonly Words[] }): JSX.Element {
+export function RichText(props: { readonly words: readonly TextNode[] }): JSX.Element {
   return (
     <>
       {props.words.map((one, index) => {
@@ -10,7 +10,7 @@ export function Text(props: { readonly words: readonly Words[] }): JSX.Element {
         const { tag: Tag, words, href } = one;
         return (
           <Tag key={index} {...(href === undefined ? {} : { href, rel: 'noreferrer' })}>
-            <Text words={words} />
+            <RichText words={words} />
           </Tag>
         );
       })}

@@ -3,7 +3,7 @@ import { useMemo } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type { RunModel } from '../../report/model/run-model.js';
 import { SPEEDS, STORY } from './player.js';
-import { clockText } from '../canvas/time-ticks.js';
+import { clockText } from '../canvas/clock-text.js';
 import { useRun, useRunEffect } from './view-context.js';
 
 /** The playback bar: transport buttons, clock, position slider and speed. */
@@ -87,13 +87,7 @@ function Transport(): JSX.Element {
       >
         <Icon path={player.playing.value ? 'M6 4h3v12H6zM11 4h3v12h-3z' : 'M6 3.5 16 10 6 16.5z'} />
       </button>
-      <button
-        type="button"
-        class="icon"
-        aria-label="Next event"
-        title="Next event (→)"
-        onClick={() => player.step(1)}
-      >
+      <button type="button" class="icon" aria-label="Next event" title="Next event (→)" onClick={() => player.step(1)}>
         <Icon path="M6 4l8 6-8 6z" />
       </button>
       <button

@@ -2,14 +2,14 @@ import { effect } from '@preact/signals';
 import { formatDuration } from '../../engine/index.js';
 import { writeAddress, type AddressedView } from '../source/address.js';
 import { stateViews } from '../state/state-views.js';
-import { isTheatre } from './presentation-mode.js';
+import { isPresenting } from './presentation-mode.js';
 import type { ViewContext } from './view-context.js';
 
 /** Debounce interval for URL updates, which browsers rate-limit. */
 const ADDRESS_MS = 400;
 
 /** Keeps the URL in sync with the run and the view, so that it can be shared as a link. */
-export function keepAddress(view: ViewContext): () => void {
+export function syncAddress(view: ViewContext): () => void {
   const { repro } = view.model.record;
   if (repro === undefined) return () => {};
   let timer = 0;
@@ -30,7 +30,11 @@ function addressOf(view: ViewContext): AddressedView {
   const at = Math.floor(player.now.value);
   const cursor = player.cursor.value;
   const [node, message, state] = [view.pinnedNode.value, view.pinnedMessage.value, view.stateView.value];
-  const switches = { heartbeats: !view.foldsHeartbeats.value, cones: view.showsCones.value, theatre: isTheatre.value };
+  const switches = {
+    heartbeats: !view.foldsHeartbeats.value,
+    cones: view.showsCones.value,
+    presentation: isPresenting.value,
+  };
   const show = Object.entries(switches).flatMap(([name, isOn]) => (isOn ? [name] : []));
   return {
     at,
@@ -55,7 +59,8 @@ export function openAddress(view: ViewContext, asked: AddressedView): readonly s
   const switches = show.split(',');
   view.foldsHeartbeats.value = !switches.includes('heartbeats');
   view.showsCones.value = switches.includes('cones');
-  if (switches.includes('theatre')) isTheatre.value = true;
+  // Older links use the name `theatre`.
+  if (switches.includes('presentation') || switches.includes('theatre')) isPresenting.value = true;
   if (state !== undefined && stateViews(view.model).includes(state)) view.stateView.value = state;
   else if (state !== undefined) missing.push(`the state view ${state}, which this run does not have`);
   return missing.map((what) => `the link refers to ${what}`);

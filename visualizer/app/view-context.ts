@@ -23,11 +23,11 @@ export interface ViewContext {
   /** True if the causal past and future of the current event are highlighted. */
   readonly showsCones: Signal<boolean>;
   /** True if the diagrams show events after the cursor. Lessons hide them so that students can predict what happens. */
-  readonly tellsAhead: boolean;
+  readonly showsFuture: boolean;
   /** Null if the run cannot be re-executed in the browser and is therefore read-only. */
   readonly live: LiveRun | null;
   /** The tool that is open below the cluster: the request form or the list of pending events. */
-  readonly byHand: Signal<'ask' | 'upcoming' | null>;
+  readonly openTool: Signal<'request' | 'pending' | null>;
   /** The index of the first event that differs from the parent branch, or null for the original run. */
   readonly differsAt: number | null;
   /** The text announced to screen readers. */
@@ -46,7 +46,7 @@ export function useRun(): ViewContext {
  * Like `useComputed`, but recreated when the run changes. Each branch has its own signals, and `useComputed` would keep
  * tracking those of the previous branch.
  */
-export function useOfRun<T>(compute: () => T): ReadonlySignal<T> {
+export function useRunComputed<T>(compute: () => T): ReadonlySignal<T> {
   const view = useRun();
   return useMemo(() => computed(compute), [view]);
 }

@@ -12,14 +12,14 @@ import {
   type Place,
   type Point,
 } from './cluster-layout.js';
-import { ByHand } from '../interactive/manual-controls.js';
-import { carrying } from './drag-node.js';
-import { CutLine } from './partition-line.js';
+import { ManualControls } from '../interactive/manual-controls.js';
+import { nodeDragHandlers } from './drag-node.js';
+import { PartitionLine } from './partition-line.js';
 import { Shape } from './shapes.js';
-import { lostLately, Traffic } from './traffic.js';
+import { recentLosses, Traffic } from './traffic.js';
 import { useRun } from '../app/view-context.js';
 
-const LOSSES_TOLD_MAX = 2;
+const LOSSES_SHOWN_MAX = 2;
 /** Smaller nodes are labelled only when they are selected or handle the current event. */
 const NAMED_RADIUS_MIN = 9;
 
@@ -35,12 +35,8 @@ export function Cluster(): JSX.Element {
         <h2 id="cluster-title">Cluster</h2>
         <RoleLegend />
       </header>
-      <svg
-        viewBox={`0 0 ${CLUSTER_WIDTH} ${CLUSTER_HEIGHT}`}
-        role="group"
-        aria-label="Nodes and messages in flight"
-      >
-        <CutLine places={places} />
+      <svg viewBox={`0 0 ${CLUSTER_WIDTH} ${CLUSTER_HEIGHT}`} role="group" aria-label="Nodes and messages in flight">
+        <PartitionLine places={places} />
         <Partitions faults={faults} places={places} />
         {model.clients.map((client) => (
           <ClientDot key={client} name={client} place={places.get(client)} />
@@ -58,7 +54,7 @@ export function Cluster(): JSX.Element {
         <Traffic places={places} />
       </svg>
       <Caption faults={faults} />
-      <ByHand />
+      <ManualControls />
     </section>
   );
 }
@@ -107,9 +103,9 @@ function Partitions(props: {
 /** Lists the active faults and the reasons for recent message losses. */
 function Caption(props: { readonly faults: readonly FaultBand[] }): JSX.Element {
   const { model, player } = useRun();
-  const losses = lostLately(model, player.cursor.value, player.now.value).slice(0, LOSSES_TOLD_MAX);
-  const told = player.told.value;
-  if (told !== null) return <p class={`told ${told.kind}`}>{told.text}</p>;
+  const losses = recentLosses(model, player.cursor.value, player.now.value).slice(0, LOSSES_SHOWN_MAX);
+  const currentEntry = player.currentEntry.value;
+  if (currentEntry !== null) return <p class={`story-caption ${currentEntry.kind}`}>{currentEntry.text}</p>;
   return (
     <ul class="caption" aria-label="Active faults and lost messages">
       {props.faults.length + losses.length === 0 ? <li class="none">no active faults</li> : null}
@@ -143,13 +139,13 @@ function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
   const view = useRun();
   const { model, pinnedNode, pinnedMessage } = view;
   const { name, place, image, touched, troubled } = props;
-  const carried = useSignal<Point | null>(null);
-  const hand = useMemo(
-    () => (view.live === null || place === undefined ? {} : carrying(view, name, place, carried)),
+  const dragPosition = useSignal<Point | null>(null);
+  const dragHandlers = useMemo(
+    () => (view.live === null || place === undefined ? {} : nodeDragHandlers(view, name, place, dragPosition)),
     [view, name, place],
   );
   if (place === undefined) return null;
-  const { x, y } = carried.value ?? place;
+  const { x, y } = dragPosition.value ?? place;
   const status = image?.status ?? 'unstarted';
   const role = image?.role ?? null;
   const style = role === null ? undefined : model.roles.get(role.name);
@@ -173,7 +169,7 @@ function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
       onClick={choose}
       // Remove focus after a click, as for buttons, so that the space bar starts playback.
       onMouseUp={(event) => event.currentTarget.blur()}
-      {...hand}
+      {...dragHandlers}
       onKeyDown={(event) => {
         if (event.key !== 'Enter' && event.key !== ' ') return;
         event.preventDefault();

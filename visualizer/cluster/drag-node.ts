@@ -3,13 +3,13 @@ import type { Signal } from '@preact/signals';
 import { activeAt } from '../../report/model/faults.js';
 import { placeAll, type Place, type Point } from './cluster-layout.js';
 import { pointOf } from './partition-line.js';
-import { doNow } from '../interactive/manual-actions.js';
+import { intervene } from '../interactive/manual-actions.js';
 import type { ViewContext } from '../app/view-context.js';
 
 /** A shorter drag counts as a click. */
 const CLICK_SLACK = 12;
 /** A node must be dragged at least this far to change the partition. */
-const AWAY = 55;
+const REGROUP_DISTANCE = 55;
 
 type PointerOnNode = TargetedEvent<SVGGElement, PointerEvent>;
 
@@ -25,10 +25,15 @@ interface Handlers {
  * Returns handlers for dragging a node into another group of a partition. If there is no partition, dragging isolates
  * the node.
  */
-export function carrying(view: ViewContext, node: string, place: Place, carried: Signal<Point | null>): Handlers {
+export function nodeDragHandlers(
+  view: ViewContext,
+  node: string,
+  place: Place,
+  dragPosition: Signal<Point | null>,
+): Handlers {
   const distance = ({ x, y }: Point): number => Math.hypot(x - place.x, y - place.y);
   let isHeld = false;
-  let wasCarried = false;
+  let wasDragged = false;
   return {
     onPointerDown(event) {
       event.currentTarget.setPointerCapture(event.pointerId);
@@ -36,22 +41,22 @@ export function carrying(view: ViewContext, node: string, place: Place, carried:
     },
     onPointerMove(event) {
       const point = pointOf(event);
-      if (isHeld && (carried.value !== null || distance(point) > CLICK_SLACK)) carried.value = point;
+      if (isHeld && (dragPosition.value !== null || distance(point) > CLICK_SLACK)) dragPosition.value = point;
     },
     onPointerUp() {
-      const point = carried.value;
+      const point = dragPosition.value;
       isHeld = false;
-      carried.value = null;
-      wasCarried = point !== null;
-      if (point !== null && distance(point) > AWAY) regroup(view, node, point);
+      dragPosition.value = null;
+      wasDragged = point !== null;
+      if (point !== null && distance(point) > REGROUP_DISTANCE) regroup(view, node, point);
     },
     onPointerCancel() {
       isHeld = false;
-      carried.value = null;
+      dragPosition.value = null;
     },
     onClickCapture(event) {
-      if (wasCarried) event.stopPropagation();
-      wasCarried = false;
+      if (wasDragged) event.stopPropagation();
+      wasDragged = false;
     },
   };
 }
@@ -59,7 +64,7 @@ export function carrying(view: ViewContext, node: string, place: Place, carried:
 function regroup(view: ViewContext, node: string, to: Point): void {
   const { model, player } = view;
   const cut = activeAt(model.faults, player.cursor.value).findLast(({ groups }) => groups.length > 0);
-  if (cut === undefined) return doNow(view, { do: 'partition', shape: { isolate: node } });
+  if (cut === undefined) return intervene(view, { do: 'partition', shape: { isolate: node } });
   const places = placeAll(model.nodes, model.clients);
   const others = model.nodes.filter((other) => other !== node);
   const nearest = others.reduce((best, other) => (apart(places, other, to) < apart(places, best, to) ? other : best));
@@ -67,8 +72,8 @@ function regroup(view: ViewContext, node: string, to: Point): void {
     .map((group) => [...group.filter((other) => other !== node), ...(group.includes(nearest) ? [node] : [])])
     .filter((group) => group.length > 0);
   const heal = { do: 'heal' } as const;
-  if (groups.length < 2) doNow(view, heal);
-  else doNow(view, heal, { do: 'partition', shape: { groups } });
+  if (groups.length < 2) intervene(view, heal);
+  else intervene(view, heal, { do: 'partition', shape: { groups } });
 }
 
 function apart(places: ReadonlyMap<string, Place>, node: string, { x, y }: Point): number {

@@ -1,8 +1,9 @@
 import type { JSX, TargetedEvent } from 'preact';
 import { useSignal } from '@preact/signals';
 import { CLUSTER_HEIGHT, CLUSTER_WIDTH, type Place, type Point } from './cluster-layout.js';
-import { doNow } from '../interactive/manual-actions.js';
+import { intervene } from '../interactive/manual-actions.js';
 import { useRun } from '../app/view-context.js';
+import { updateSignal } from '../app/update-signal.js';
 
 /** A shorter line counts as a click. */
 const SHORTEST = 30;
@@ -16,7 +17,7 @@ interface Line {
  * The background of the cluster panel. Drawing a line across it partitions the nodes on one side from those on the
  * other.
  */
-export function CutLine(props: { readonly places: ReadonlyMap<string, Place> }): JSX.Element | null {
+export function PartitionLine(props: { readonly places: ReadonlyMap<string, Place> }): JSX.Element | null {
   const view = useRun();
   const line = useSignal<Line | null>(null);
   if (view.live === null) return null;
@@ -25,10 +26,10 @@ export function CutLine(props: { readonly places: ReadonlyMap<string, Place> }):
     line.value = null;
     if (drawn === null || Math.hypot(drawn.to.x - drawn.from.x, drawn.to.y - drawn.from.y) < SHORTEST) return;
     const groups = sidesOf(drawn, view.model.nodes, props.places);
-    if (groups.every((group) => group.length > 0)) doNow(view, { do: 'partition', shape: { groups } });
+    if (groups.every((group) => group.length > 0)) intervene(view, { do: 'partition', shape: { groups } });
   };
   return (
-    <g class="cut">
+    <g class="partition-line">
       <rect
         width={CLUSTER_WIDTH}
         height={CLUSTER_HEIGHT}
@@ -38,7 +39,9 @@ export function CutLine(props: { readonly places: ReadonlyMap<string, Place> }):
           line.value = { from, to: from };
         }}
         onPointerMove={(event) => {
-          if (line.value !== null) line.value = { ...line.value, to: pointOf(event) };
+          updateSignal(line, (drawn) => {
+            if (drawn !== null) drawn.to = pointOf(event);
+          });
         }}
         onPointerUp={cut}
         onPointerCancel={() => (line.value = null)}

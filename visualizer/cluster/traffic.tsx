@@ -149,11 +149,11 @@ function trafficAt(model: RunModel, cursor: number, now: number): TrafficNow {
     const full = leg.outcome === 'delivered' ? 1 : 0.9;
     moving.push({ leg, share: length <= 0 ? 0 : full * Math.min(1, (now - begin) / length) });
   });
-  return { moving, lost: lostLately(model, cursor, now), hidden };
+  return { moving, lost: recentLosses(model, cursor, now), hidden };
 }
 
 /** Returns the messages lost within one typical message latency before `now`, including a loss at the cursor. */
-export function lostLately(model: RunModel, cursor: number, now: number): readonly MessageLeg[] {
+export function recentLosses(model: RunModel, cursor: number, now: number): readonly MessageLeg[] {
   const lost: MessageLeg[] = [];
   for (let at = cursor; at >= 0 && lost.length < CROSSES_MAX && cursor - at < 500; at -= 1) {
     if (now - model.timeOf(at) > model.flightUs) break;

@@ -1,11 +1,12 @@
 import type { JSX } from 'preact';
+import { formatSeconds } from '../../engine/time.js';
 import { refusalBehind } from '../../report/model/refusals.js';
 import { describeEvent } from '../../report/model/sentences.js';
-import { clockText, secondsText } from '../canvas/time-ticks.js';
+import { clockText } from '../canvas/clock-text.js';
 import { goTo } from '../app/go-to.js';
 import { PlainTree } from '../state/plain-tree.js';
 import { SearchBox } from '../app/search-box.js';
-import { useOfRun, useRun } from '../app/view-context.js';
+import { useRunComputed, useRun } from '../app/view-context.js';
 
 const NO_PATHS: ReadonlySet<string> = new Set();
 /** A longer causal chain is truncated, with a button that jumps to its start. */
@@ -48,7 +49,7 @@ export function EventPanel(): JSX.Element {
                 <PlainTree value={content} name="content" path="" changed={NO_PATHS} open />
               </div>
             )}
-            <Why />
+            <CausalChain />
           </>
         )}
       </div>
@@ -56,17 +57,19 @@ export function EventPanel(): JSX.Element {
   );
 }
 
-function Why(): JSX.Element {
+function CausalChain(): JSX.Element {
   const view = useRun();
   const { model, player } = view;
-  const links = useOfRun(() => player.chain.value.slice(1));
+  const links = useRunComputed(() => player.chain.value.slice(1));
   if (player.playing.value) return <p class="quiet">Pause to see the causal chain.</p>;
   const all = links.value;
   if (all.length === 0)
-    return <p class="quiet">This event has no earlier cause: it was scheduled, injected manually, or starts the run.</p>;
+    return (
+      <p class="quiet">This event has no earlier cause: it was scheduled, injected manually, or starts the run.</p>
+    );
   const first = all.at(-1);
-  const told = withoutRepeats(all, (at) => describeEvent(model.events[at]!));
-  const shown = told.slice(0, LINKS_MAX);
+  const causes = withoutRepeats(all, (at) => describeEvent(model.events[at]!));
+  const shown = causes.slice(0, LINKS_MAX);
   return (
     <div class="why">
       <h3>Causal chain</h3>
@@ -83,15 +86,15 @@ function Why(): JSX.Element {
                   because {describeEvent(event)}
                   {times > 1 ? `, ${times} times in a row` : ''}
                 </span>
-                <time>{secondsText(event.time)}</time>
+                <time>{formatSeconds(event.time)}</time>
               </button>
             </li>
           );
         })}
       </ol>
-      {told.length > LINKS_MAX && first !== undefined ? (
+      {causes.length > LINKS_MAX && first !== undefined ? (
         <button type="button" class="link-row" onClick={() => goTo(view, first)}>
-          … {told.length - LINKS_MAX} earlier causes; go to the first
+          … {causes.length - LINKS_MAX} earlier causes; go to the first
         </button>
       ) : null}
     </div>

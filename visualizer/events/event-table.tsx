@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
+import { formatSeconds } from '../../engine/time.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { goTo } from '../app/go-to.js';
-import { secondsText } from '../canvas/time-ticks.js';
 import { useRun } from '../app/view-context.js';
 
 const AROUND = 12;
@@ -18,7 +18,7 @@ export function EventTable(): JSX.Element {
       <table>
         <thead>
           <tr>
-            <th>number</th>
+            <th>ID</th>
             <th>time</th>
             <th>event</th>
           </tr>
@@ -27,7 +27,7 @@ export function EventTable(): JSX.Element {
           {events.map((event, index) => (
             <tr key={event.id} aria-current={first + index === cursor ? 'true' : undefined}>
               <td>{event.id}</td>
-              <td>{secondsText(event.time)}</td>
+              <td>{formatSeconds(event.time)}</td>
               <td>
                 <button type="button" tabIndex={-1} onClick={() => goTo(view, first + index)}>
                   {describeEvent(event)}

@@ -1,13 +1,14 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
+import { formatSeconds } from '../../engine/time.js';
 import { nodesTogether, type StoryItem, type StoryKind } from '../../report/model/story.js';
 import { goTo } from '../app/go-to.js';
-import { secondsText } from '../canvas/time-ticks.js';
-import { useOfRun, useRun } from '../app/view-context.js';
+import { useRunComputed, useRun } from '../app/view-context.js';
+import { updateSignal } from '../app/update-signal.js';
 
 const KINDS: readonly { readonly kind: StoryKind; readonly says: string; readonly sign: string }[] = [
-  { kind: 'published', says: 'published', sign: '❝' },
+  { kind: 'published', says: 'incident report', sign: '❝' },
   { kind: 'fault', says: 'faults', sign: '⚡' },
   { kind: 'role', says: 'roles', sign: '◆' },
   { kind: 'mark', says: 'marks', sign: '⚑' },
@@ -21,8 +22,8 @@ const LINES_MAX = 120;
 export function StoryPanel(): JSX.Element {
   const { model, player } = useRun();
   const hidden = useSignal<ReadonlySet<StoryKind>>(new Set());
-  const items = useOfRun(() => nodesTogether(model.story.filter((item) => !hidden.value.has(item.kind))));
-  const here = useOfRun(() => items.value.findLastIndex((item) => item.at <= player.cursor.value));
+  const items = useRunComputed(() => nodesTogether(model.story.filter((item) => !hidden.value.has(item.kind))));
+  const here = useRunComputed(() => items.value.findLastIndex((item) => item.at <= player.cursor.value));
   const start = Math.max(0, Math.min(items.value.length - LINES_MAX, here.value - LINES_MAX / 2));
   const shown = items.value.slice(start, start + LINES_MAX);
   const list = useRef<HTMLDivElement>(null);
@@ -34,11 +35,10 @@ export function StoryPanel(): JSX.Element {
     resized.observe(box);
     return () => resized.disconnect();
   }, [here.value, items.value]);
-  const toggle = (kind: StoryKind): void => {
-    const next = new Set(hidden.value);
-    if (!next.delete(kind)) next.add(kind);
-    hidden.value = next;
-  };
+  const toggle = (kind: StoryKind): void =>
+    updateSignal(hidden, (kinds) => {
+      if (!kinds.delete(kind)) kinds.add(kind);
+    });
   return (
     <section class="panel story" aria-labelledby="story-title">
       <header class="panel-head">
@@ -60,9 +60,7 @@ export function StoryPanel(): JSX.Element {
         </div>
       </header>
       <div class="scroll-y" ref={list} tabIndex={0} role="group" aria-label="Key events in chronological order">
-        {shown.length === 0 ? (
-          <p class="quiet">No faults, role changes, marks or violations to show.</p>
-        ) : null}
+        {shown.length === 0 ? <p class="quiet">No faults, role changes, marks or violations to show.</p> : null}
         {start > 0 ? <p class="quiet">… {start} earlier</p> : null}
         <ol class="story-list">
           {shown.map((item, index) => (
@@ -107,7 +105,7 @@ function StoryLine(props: {
         {...(current ? { 'aria-current': 'step' as const } : {})}
         onClick={() => goTo(view, item.at)}
       >
-        <time>{secondsText(model.timeOf(item.at))}</time>
+        <time>{formatSeconds(model.timeOf(item.at))}</time>
         <span class="sign" aria-hidden="true">
           {KINDS.find(({ kind }) => kind === item.kind)?.sign}
         </span>

@@ -8,7 +8,7 @@ const LINE_SECONDS = 1;
 const LETTER_SECONDS = 0.035;
 
 /** Drives playback in story mode: it fast-forwards through idle periods and pauses at each story entry. */
-export class StoryTeller {
+export class StoryPlayer {
   private readonly line = signal<StoryItem | null>(null);
   private toRead = 0;
   private slowUntil = 0;
@@ -20,7 +20,7 @@ export class StoryTeller {
   ) {}
 
   /** The entry at which playback is waiting, if any. */
-  get told(): ReadonlySignal<StoryItem | null> {
+  get currentEntry(): ReadonlySignal<StoryItem | null> {
     return this.line;
   }
 

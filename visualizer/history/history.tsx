@@ -24,7 +24,7 @@ interface Tip {
 
 /** The client history panel: one row per process, and one bar per operation from invocation to response. */
 export function ClientHistory(): JSX.Element {
-  const { model, player, tellsAhead } = useRun();
+  const { model, player, showsFuture } = useRun();
   const keys = useMemo(
     () => [
       ...new Set(
@@ -37,7 +37,7 @@ export function ClientHistory(): JSX.Element {
   );
   const key = useSignal(EVERY_KEY);
   const marked = model.operations.filter(
-    ({ invoke, endsAt }) => model.marked.has(invoke) && (tellsAhead || endsAt <= player.cursor.value),
+    ({ invoke, endsAt }) => model.marked.has(invoke) && (showsFuture || endsAt <= player.cursor.value),
   );
   const rows = useMemo(
     () =>
@@ -81,11 +81,7 @@ export function ClientHistory(): JSX.Element {
         ) : null}
       </header>
       <MarkedOperations marked={marked} />
-      {rows.length === 0 ? (
-        <p class="quiet">This run has no client operations.</p>
-      ) : (
-        <HistoryCanvas rows={rows} />
-      )}
+      {rows.length === 0 ? <p class="quiet">This run has no client operations.</p> : <HistoryCanvas rows={rows} />}
     </section>
   );
 }
@@ -119,8 +115,8 @@ function MarkedOperations({ marked }: { readonly marked: readonly Operation[] })
 
 function HistoryCanvas(props: { readonly rows: ReturnType<typeof historyRows> }): JSX.Element {
   const { rows } = props;
-  const { model, player, axis, tellsAhead } = useRun();
-  const until = (): number => (tellsAhead ? Infinity : player.cursor.value);
+  const { model, player, axis, showsFuture } = useRun();
+  const until = (): number => (showsFuture ? Infinity : player.cursor.value);
   const scroller = useRef<HTMLDivElement>(null);
   const surface = useRef<HTMLDivElement>(null);
   const base = useRef<HTMLCanvasElement>(null);
@@ -145,7 +141,8 @@ function HistoryCanvas(props: { readonly rows: ReturnType<typeof historyRows> })
       watch: () => void [player.now.value, player.cursor.value],
       draw(context) {
         const x = frame.current?.x(cursorCoordinate(model, axis, player)) ?? 0;
-        if (frame.current !== null && !tellsAhead) coverAhead(context, model, axis, player, frame.current, theme.value);
+        if (frame.current !== null && !showsFuture)
+          coverAhead(context, model, axis, player, frame.current, theme.value);
         if (x < GUTTER) return;
         context.fillStyle = theme.value['--accent'];
         context.fillRect(x - 1, 0, 2, size.height);
@@ -185,12 +182,12 @@ function useHandlers(
   frame: RefObject<HistoryFrame | null>,
   tip: Signal<Tip | null>,
 ): RefObject<GestureHandlers | null> {
-  const { model, player, axis, tellsAhead } = useRun();
+  const { model, player, axis, showsFuture } = useRun();
   const handlers = useRef<GestureHandlers | null>(null);
   const hit = (x: number, y: number): Operation | undefined => {
     const top = scroller.current?.scrollTop ?? 0;
     const found = frame.current === null ? undefined : operationAt(rows, axis, frame.current, x, y - top);
-    return tellsAhead || (found !== undefined && found.endsAt <= player.cursor.value) ? found : undefined;
+    return showsFuture || (found !== undefined && found.endsAt <= player.cursor.value) ? found : undefined;
   };
   handlers.current = {
     scrubBelow: 0,
@@ -222,9 +219,7 @@ function OperationTip(props: { readonly operation: Operation }): JSX.Element {
   const { model } = useRun();
   const { operation } = props;
   const begin = model.timeOf(operation.beginsAt);
-  const words = { ok: 'acknowledged', fail: 'failed, with no effect', unknown: 'outcome unknown' }[
-    operation.outcome
-  ];
+  const words = { ok: 'succeeded', fail: 'failed, with no effect', unknown: 'outcome unknown' }[operation.outcome];
   return (
     <>
       <strong>{describeOperation(operation)}</strong>

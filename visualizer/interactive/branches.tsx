@@ -1,38 +1,38 @@
 import type { JSX } from 'preact';
+import { MARKS } from '../../report/html/verdict-marks.js';
+import { formatSeconds } from '../../engine/time.js';
 import type { Repro } from '../../search/index.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { goTo } from '../app/go-to.js';
-import type { Departure, LiveRun, Way } from './live-run.js';
+import type { Fork, LiveRun, Branch } from './live-run.js';
 import { nameOfRun, saveFile } from '../app/save-file.js';
-import { secondsText } from '../canvas/time-ticks.js';
 import { useRun } from '../app/view-context.js';
-
-const SIGNS = { ok: '✓', violation: '✗', undecided: '?' } as const;
 
 /**
  * The branch bar, with one button per branch. It appears once there are two branches.
  *
  * @param props.areExpected show the bar from the start, so that the first intervention does not shift the layout
  */
-export function Ways(props: { readonly areExpected: boolean }): JSX.Element | null {
+export function Branches(props: { readonly areExpected: boolean }): JSX.Element | null {
   const { live } = useRun();
-  if (live === null || (live.ways.value.length < 2 && !props.areExpected)) return null;
+  if (live === null || (live.branches.value.length < 2 && !props.areExpected)) return null;
   const shown = live.shown.value;
   return (
-    <section class="ways" aria-label="Branches of this run">
-      <div role="group" aria-label="Way" class="way-list">
-        {live.ways.value.map((way, index) => (
+    <section class="branches" aria-label="Branches of this run">
+      <div role="group" aria-label="Branch" class="branch-list">
+        {live.branches.value.map((branch, index) => (
           <button
             type="button"
-            key={way.record.repro}
-            aria-pressed={way === shown}
-            onClick={() => (live.shown.value = way)}
+            key={branch.record.repro}
+            aria-pressed={branch === shown}
+            onClick={() => (live.shown.value = branch)}
           >
-            <span aria-label={way.record.footer.verdict}>{SIGNS[way.record.footer.verdict]}</span> {wayText(way, index)}
+            <span aria-label={branch.record.footer.verdict}>{MARKS[branch.record.footer.verdict]}</span>{' '}
+            {branchLabel(branch, index)}
           </button>
         ))}
       </div>
-      {shown.departs === null ? null : <Comparison live={live} departs={shown.departs} />}
+      {shown.fork === null ? null : <Comparison live={live} fork={shown.fork} />}
       <button
         type="button"
         onClick={() => save(shown)}
@@ -44,13 +44,13 @@ export function Ways(props: { readonly areExpected: boolean }): JSX.Element | nu
   );
 }
 
-function Comparison(props: { readonly live: LiveRun; readonly departs: Departure }): JSX.Element {
+function Comparison(props: { readonly live: LiveRun; readonly fork: Fork }): JSX.Element {
   const view = useRun();
-  const { live, departs } = props;
+  const { live, fork } = props;
   return (
     <>
-      <button type="button" onClick={() => goTo(view, departs.sameEvents)}>
-        first difference: event {view.model.events[departs.sameEvents]?.id ?? 'none'}
+      <button type="button" onClick={() => goTo(view, fork.sameEvents)}>
+        first difference: event {view.model.events[fork.sameEvents]?.id ?? 'none'}
       </button>
       <button
         type="button"
@@ -63,24 +63,26 @@ function Comparison(props: { readonly live: LiveRun; readonly departs: Departure
   );
 }
 
-function wayText({ record, departs }: Way, index: number): string {
-  if (departs === null) return 'original run';
-  const done = record.events.slice(departs.sameEvents, departs.changedEvents);
+function branchLabel({ record, fork }: Branch, index: number): string {
+  if (fork === null) return 'original run';
+  const done = record.events.slice(fork.sameEvents, fork.changedEvents);
   // Use the last fault, because dragging a node to another group first heals the old partition.
   const event = done.findLast(({ kind }) => kind === 'fault') ?? done[0];
-  return event === undefined ? laterText(record.repro, index) : `${describeEvent(event)}, ${secondsText(event.time)}`;
+  return event === undefined
+    ? queuedLabel(record.repro, index)
+    : `${describeEvent(event)}, ${formatSeconds(event.time)}`;
 }
 
 /**
  * Labels an intervention that produced no event yet. A client that is waiting for a response sends its next request
  * afterwards.
  */
-function laterText(repro: string, index: number): string {
+function queuedLabel(repro: string, index: number): string {
   const { interventions = [] } = JSON.parse(repro) as Pick<Repro, 'interventions'>;
   const last = interventions.at(-1);
   return last?.do === 'request' ? `${last.client} queues ${last.request}` : `branch ${index}`;
 }
 
-function save({ record }: Way): void {
-  saveFile(nameOfRun(record.header, 'by-hand.json'), new Blob([record.repro], { type: 'application/json' }));
+function save({ record }: Branch): void {
+  saveFile(nameOfRun(record.header, 'branch.json'), new Blob([record.repro], { type: 'application/json' }));
 }

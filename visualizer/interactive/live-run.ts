@@ -1,30 +1,32 @@
 import { batch, signal, type ReadonlySignal, type Signal } from '@preact/signals';
+import { castDraft, freeze } from 'immer';
 import type { PendingLook, Place } from '../../engine/index.js';
 import type { LiveRecord, SeedVerdict } from '../live/live-engine.js';
 import type { PageAction } from '../../report/model/page-action.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
+import { updateSignal } from '../app/update-signal.js';
 
 /**
  * The point where a branch forks from its parent: `sameEvents` events are shared, and there are `changedEvents` just
  * after the intervention.
  */
-export interface Departure {
-  readonly from: Way;
+export interface Fork {
+  readonly from: Branch;
   readonly sameEvents: number;
   readonly changedEvents: number;
 }
 
 /** One branch of an interactive run. */
-export interface Way {
+export interface Branch {
   readonly record: LiveRecord;
   /** Null for the original run. */
-  readonly departs: Departure | null;
+  readonly fork: Fork | null;
 }
 
 /** An interactive run. Every intervention creates a new branch, and earlier branches remain available. */
 export interface LiveRun {
-  readonly ways: ReadonlySignal<readonly Way[]>;
-  readonly shown: Signal<Way>;
+  readonly branches: ReadonlySignal<readonly Branch[]>;
+  readonly shown: Signal<Branch>;
   /** True if the parent branch is drawn below the current one. */
   readonly compares: Signal<boolean>;
   /** True while the engine is executing an intervention. */
@@ -41,8 +43,8 @@ export interface LiveRun {
 }
 
 export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
-  const first: Way = { record, departs: null };
-  const ways = signal<readonly Way[]>([first]);
+  const first = freeze<Branch>({ record, fork: null });
+  const branches = signal<readonly Branch[]>([first]);
   const shown = signal(first);
   const isBusy = signal(false);
   const problem = signal<string | null>(null);
@@ -54,11 +56,13 @@ export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
     const { digest } = (await engine.call('open', record.repro)).footer;
     // A run that stopped early at a violation runs to completion here, so its digest differs.
     if (record.footer.ending !== 'stopped' && digest !== record.footer.digest)
-      throw new Error(`re-running this run gives a different digest (${digest}); it was recorded with another version of splitbrain`);
+      throw new Error(
+        `re-running this run gives a different digest (${digest}); it was recorded with another version of splitbrain`,
+      );
     isChecked = true;
   };
   return {
-    ways,
+    branches,
     shown,
     compares: signal(false),
     isBusy,
@@ -74,10 +78,11 @@ export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
         await checkDigest();
         const changed = await engine.call('change', from.record.repro, place, actions);
         const { record, ...events } = changed;
-        const way = { record, departs: { from, ...events } };
+        // A shallow freeze keeps immer from walking every event of the run.
+        const branch = freeze({ record, fork: { from, ...events } });
         batch(() => {
-          ways.value = [...ways.value, way];
-          shown.value = way;
+          updateSignal(branches, (all) => all.push(castDraft(branch)));
+          shown.value = branch;
         });
       } catch (error) {
         problem.value = (error as Error).message;

@@ -7,17 +7,17 @@ import type { RunModel } from '../../report/model/run-model.js';
 import type { ViewContext } from '../app/view-context.js';
 
 /** An intervention on the selected node or message, triggered by a button or a key. */
-export interface HandAction {
+export interface ManualAction {
   readonly key: string;
   readonly says: string;
   readonly does: PageAction;
 }
 
-const JUMP = seconds(1);
+const CLOCK_JUMP = seconds(1);
 /** How long the `delay` action postpones a message. */
-export const LATER = ms(100);
+export const DELAY = ms(100);
 
-export function nodeActions(node: string, status: NodeStatus): readonly HandAction[] {
+export function nodeActions(node: string, status: NodeStatus): readonly ManualAction[] {
   if (status === 'down') return [{ key: 'c', says: 'restart', does: { do: 'restart', whom: node } }];
   if (status === 'unstarted') return [{ key: 'c', says: 'start', does: { do: 'start', whom: node } }];
   return [
@@ -26,7 +26,7 @@ export function nodeActions(node: string, status: NodeStatus): readonly HandActi
       ? { key: 'f', says: 'resume', does: { do: 'resume', whom: node } }
       : { key: 'f', says: 'pause', does: { do: 'pause', whom: node } },
     { key: 'x', says: 'isolate', does: { do: 'partition', shape: { isolate: node } } },
-    { key: 'j', says: 'clock +1 s', does: { do: 'clock', whom: node, jump: JUMP } },
+    { key: 'j', says: 'clock +1 s', does: { do: 'clock', whom: node, jump: CLOCK_JUMP } },
     { key: 'w', says: 'crash and wipe disk', does: { do: 'crash', whom: node, disk: 'wiped' } },
   ];
 }
@@ -36,14 +36,14 @@ export function senderOf({ messages, events }: RunModel, leg: MessageLeg): Trace
   return events[messages.sends.get(leg.msg) ?? leg.sentAt]!;
 }
 
-export function messageActions({ model, player }: ViewContext, leg: MessageLeg): readonly HandAction[] {
+export function messageActions({ model, player }: ViewContext, leg: MessageLeg): readonly ManualAction[] {
   const sentBy = senderOf(model, leg).id;
   const due = Math.max(model.timeOf(leg.endedAt), player.now.value);
   return [
     { key: 'd', says: 'deliver now', does: { do: 'deliver', sentBy } },
     { key: 'l', says: 'drop', does: { do: 'lose', sentBy } },
     { key: 'b', says: 'duplicate', does: { do: 'double', sentBy } },
-    { key: 'k', says: 'delay 100 ms', does: { do: 'delay', sentBy, until: Math.ceil(due) + LATER } },
+    { key: 'k', says: 'delay 100 ms', does: { do: 'delay', sentBy, until: Math.ceil(due) + DELAY } },
   ];
 }
 
@@ -56,7 +56,7 @@ export function pinnedLeg({ model, player, pinnedMessage }: ViewContext): Messag
 }
 
 /** Returns the actions available for the selection and for the network. */
-export function actionsNow(view: ViewContext): readonly HandAction[] {
+export function actionsNow(view: ViewContext): readonly ManualAction[] {
   const { model, player, pinnedNode } = view;
   const leg = pinnedLeg(view);
   const node = pinnedNode.value;
@@ -68,8 +68,8 @@ export function actionsNow(view: ViewContext): readonly HandAction[] {
 }
 
 /** Opens or closes a tool below the cluster. */
-export function toggleByHand({ byHand }: ViewContext, which: 'ask' | 'upcoming'): void {
-  byHand.value = byHand.value === which ? null : which;
+export function toggleTool({ openTool }: ViewContext, which: 'request' | 'pending'): void {
+  openTool.value = openTool.value === which ? null : which;
 }
 
 /** Returns the current position in the run: just after an event, or at a time between two events. */
@@ -85,7 +85,7 @@ export function placeOfEvent(event: TraceEvent | undefined, instant: number): Pl
 }
 
 /** Applies one or more actions at the current position. */
-export function doNow(view: ViewContext, ...actions: readonly PageAction[]): void {
+export function intervene(view: ViewContext, ...actions: readonly PageAction[]): void {
   view.player.playing.value = false;
   void view.live?.change(placeNow(view), actions);
 }

@@ -1,14 +1,14 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { AskForm } from './request-form.js';
-import { actionsNow, doNow, pinnedLeg, toggleByHand } from './manual-actions.js';
-import { Upcoming } from './upcoming.js';
+import { RequestForm } from './request-form.js';
+import { actionsNow, intervene, pinnedLeg, toggleTool } from './manual-actions.js';
+import { PendingEvents } from './pending-events.js';
 import { useRun } from '../app/view-context.js';
 
 /** The buttons for intervening in the run at the current position. */
-export function ByHand(): JSX.Element | null {
+export function ManualControls(): JSX.Element | null {
   const view = useRun();
-  const { live, model, pinnedNode, player, byHand } = view;
+  const { live, model, pinnedNode, player, openTool } = view;
   const leg = pinnedLeg(view);
   const selected = leg === null ? pinnedNode.value : `${leg.type} ${leg.from} → ${leg.to}`;
   // An error applies only to the position and selection at which it occurred.
@@ -17,7 +17,7 @@ export function ByHand(): JSX.Element | null {
   }, [view, player.cursor.value, selected]);
   if (live === null) return null;
   return (
-    <div class="by-hand" role="group" aria-label="Interventions">
+    <div class="manual-controls" role="group" aria-label="Interventions">
       <div class="actions">
         {selected === null ? (
           <span class="quiet">Click a node or a message, or draw a line to partition the network.</span>
@@ -25,7 +25,7 @@ export function ByHand(): JSX.Element | null {
           <strong>{selected}</strong>
         )}
         {actionsNow(view).map(({ key, says, does }) => (
-          <button type="button" key={says} title={`${says} (${key})`} onClick={() => doNow(view, does)}>
+          <button type="button" key={says} title={`${says} (${key})`} onClick={() => intervene(view, does)}>
             {says}
           </button>
         ))}
@@ -33,8 +33,8 @@ export function ByHand(): JSX.Element | null {
           <button
             type="button"
             title="send a client request (a)"
-            aria-expanded={byHand.value === 'ask'}
-            onClick={() => toggleByHand(view, 'ask')}
+            aria-expanded={openTool.value === 'request'}
+            onClick={() => toggleTool(view, 'request')}
           >
             send request …
           </button>
@@ -42,14 +42,14 @@ export function ByHand(): JSX.Element | null {
         <button
           type="button"
           title="list pending events (e)"
-          aria-expanded={byHand.value === 'upcoming'}
-          onClick={() => toggleByHand(view, 'upcoming')}
+          aria-expanded={openTool.value === 'pending'}
+          onClick={() => toggleTool(view, 'pending')}
         >
           pending events
         </button>
       </div>
-      {byHand.value === 'ask' ? <AskForm /> : null}
-      {byHand.value === 'upcoming' ? <Upcoming /> : null}
+      {openTool.value === 'request' ? <RequestForm /> : null}
+      {openTool.value === 'pending' ? <PendingEvents /> : null}
       {live.isBusy.value ? (
         <p role="status" class="quiet">
           running …{' '}

@@ -4,13 +4,13 @@ import { useSignal } from '@preact/signals';
 import type { Plain } from '../../engine/index.js';
 import { isObject } from '../../report/model/json-object.js';
 import type { RunModel } from '../../report/model/run-model.js';
-import { doNow } from './manual-actions.js';
+import { intervene } from './manual-actions.js';
 import { useRun } from '../app/view-context.js';
 
 const REQUEST = 'request:';
 
 /** A form for sending a client request. Requests already in the run serve as templates. */
-export function AskForm(): JSX.Element {
+export function RequestForm(): JSX.Element {
   const view = useRun();
   const { model, live } = view;
   const patterns = useMemo(() => requestsIn(model), [model]);
@@ -30,10 +30,10 @@ export function AskForm(): JSX.Element {
       return;
     }
     const to = target.value === '' ? {} : { target: target.value };
-    doNow(view, { do: 'request', client: client.value, request: request.value, args, ...to });
+    intervene(view, { do: 'request', client: client.value, request: request.value, args, ...to });
   };
   return (
-    <form class="ask" onSubmit={submit}>
+    <form class="request-form" onSubmit={submit}>
       <Choice says="client" value={client} among={[...model.clients, newClient]} />
       <label>
         to{' '}

@@ -1,13 +1,14 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
+import { MARKS } from '../../report/html/verdict-marks.js';
 import type { SeedVerdict } from '../live/live-engine.js';
 import { writeAddress } from '../source/address.js';
 import { useMenu } from '../app/use-menu.js';
 import { useRun } from '../app/view-context.js';
+import { updateSignal } from '../app/update-signal.js';
 
 const SEEDS = 60;
-const SIGNS = { ok: '✓', violation: '✗', undecided: '?' } as const;
 
 /** A menu with the verdicts of the same scenario for other seeds. Clicking a seed opens its run. */
 export function SeedGrid(): JSX.Element | null {
@@ -16,15 +17,15 @@ export function SeedGrid(): JSX.Element | null {
   const verdicts = useSignal<readonly SeedVerdict[]>([]);
   useEffect(() => {
     if (!isOpen.value || live === null) return;
-    let isPast = false;
+    let isCancelled = false;
     void (async () => {
-      for (let seed = 1; seed <= SEEDS && !isPast; seed += 1) {
+      for (let seed = 1; seed <= SEEDS && !isCancelled; seed += 1) {
         const verdict = await live.judge(String(seed));
-        if (!isPast) verdicts.value = [...verdicts.value, verdict];
+        if (!isCancelled) updateSignal(verdicts, (all) => all.push(verdict));
       }
     })().catch((error: unknown) => (live.problem.value = (error as Error).message));
     return () => {
-      isPast = true;
+      isCancelled = true;
       verdicts.value = [];
     };
   }, [isOpen.value, live]);
@@ -45,7 +46,7 @@ export function SeedGrid(): JSX.Element | null {
                 aria-label={`seed ${seed}: ${verdict}${says === null ? '' : `, ${says}`}`}
                 title={says ?? verdict}
               >
-                {SIGNS[verdict]} {seed}
+                {MARKS[verdict]} {seed}
               </a>
             </li>
           ))}

@@ -1,15 +1,16 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { missingIn } from '../../teaching/reader/missing.js';
-import { actionOf, isDone, outcomeOf, placeOf, type Done } from '../../teaching/reader/follow.js';
+import { actionOf, isDone, outcomeOf, placeOf, type Attempt } from '../../teaching/reader/evaluate-step.js';
 import type { Question, Step, Task } from '../../teaching/reader/lesson.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { placeOfEvent } from '../interactive/manual-actions.js';
 import type { LessonPlayer } from './lesson-player.js';
-import type { Way } from '../interactive/live-run.js';
+import type { Branch } from '../interactive/live-run.js';
 import { LessonSheet } from './lesson-sheet.js';
 import { useRun } from '../app/view-context.js';
-import { Text } from '../app/rich-text.js';
+import { RichText } from '../app/rich-text.js';
+import { updateSignal } from '../app/update-signal.js';
 
 /** The lesson panel: the current step's text, question and task. */
 export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Element {
@@ -39,11 +40,11 @@ export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Eleme
           {step.title}
         </h3>
         <div class="lesson-text">
-          <Text words={step.text} />
+          <RichText words={step.text} />
         </div>
         <Missing step={step} file={lesson.name} />
-        {step.question === null ? null : <Asked key={index} question={step.question} player={player} />}
-        {step.task === null ? null : <ToDo key={index} task={step.task} until={step.until} />}
+        {step.question === null ? null : <QuestionForm key={index} question={step.question} player={player} />}
+        {step.task === null ? null : <TaskBox key={index} task={step.task} until={step.until} />}
       </div>
       <nav aria-label="Lesson steps">
         <button type="button" disabled={index === 0} onClick={() => player.goTo(index - 1)}>
@@ -78,7 +79,7 @@ export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Eleme
 /** Shows an alert if a step refers to something that the original run does not contain. */
 function Missing({ step, file }: { readonly step: Step; readonly file: string }): JSX.Element | null {
   const { live, model } = useRun();
-  if (live?.ways.value[0]?.record !== model.record) return null;
+  if (live?.branches.value[0]?.record !== model.record) return null;
   const missing = missingIn(model, step);
   return missing.length === 0 ? null : (
     <p role="alert" class="bad-text">
@@ -87,15 +88,15 @@ function Missing({ step, file }: { readonly step: Step; readonly file: string })
   );
 }
 
-function Asked(props: { readonly question: Question; readonly player: LessonPlayer }): JSX.Element {
+function QuestionForm(props: { readonly question: Question; readonly player: LessonPlayer }): JSX.Element {
   const { question, player } = props;
   const index = player.index.value;
   const given = player.answers.value.get(index);
   const chosen = question.answers.find(({ says }) => says === given);
   return (
-    <fieldset class="asked">
+    <fieldset class="question">
       <legend>
-        <Text words={question.asks} />
+        <RichText words={question.asks} />
       </legend>
       {question.answers.map(({ says }) => (
         // After a click, remove focus so that the global shortcuts work. Keyboard users keep focus on the radio group.
@@ -104,7 +105,7 @@ function Asked(props: { readonly question: Question; readonly player: LessonPlay
             type="radio"
             name={`answer-${index}`}
             checked={says === given}
-            onChange={() => (player.answers.value = new Map(player.answers.value).set(index, says))}
+            onChange={() => updateSignal(player.answers, (answers) => answers.set(index, says))}
           />
           {says}
         </label>
@@ -112,7 +113,7 @@ function Asked(props: { readonly question: Question; readonly player: LessonPlay
       <p role="status" class={chosen?.isRight === true ? 'right' : ''}>
         {chosen === undefined ? null : (
           <>
-            {chosen.isRight ? '✓' : '✗'} <Text words={chosen.reply} />
+            {chosen.isRight ? '✓' : '✗'} <RichText words={chosen.reply} />
           </>
         )}
       </p>
@@ -120,14 +121,14 @@ function Asked(props: { readonly question: Question; readonly player: LessonPlay
   );
 }
 
-function ToDo({ task, until }: { readonly task: Task } & Pick<Step, 'until'>): JSX.Element {
+function TaskBox({ task, until }: { readonly task: Task } & Pick<Step, 'until'>): JSX.Element {
   const view = useRun();
   const { live, model } = view;
   const { says, check, solution, done } = task;
-  const ways = live?.ways.value ?? [];
-  const doneIn = ({ record, departs }: Way): Done | null =>
-    departs === null ? null : { events: record.events, verdict: record.footer.verdict, ...departs };
-  const isMet = ways.map(doneIn).some((done) => done !== null && isDone(check, done));
+  const branches = live?.branches.value ?? [];
+  const doneIn = ({ record, fork }: Branch): Attempt | null =>
+    fork === null ? null : { events: record.events, verdict: record.footer.verdict, ...fork };
+  const isMet = branches.map(doneIn).some((done) => done !== null && isDone(check, done));
   useEffect(() => {
     const done = live === null ? null : doneIn(live.shown.value);
     // Pause playback at the event that shows the task's effect.
@@ -137,13 +138,13 @@ function ToDo({ task, until }: { readonly task: Task } & Pick<Step, 'until'>): J
    * Applies the sample solution at the step's starting position, even if the user has moved on or made other changes.
    */
   const show = (): void => {
-    const asItWas = ways[0]!;
-    const run = asItWas.record === model.record ? model : buildRunModel(asItWas.record);
+    const original = branches[0]!;
+    const run = original.record === model.record ? model : buildRunModel(original.record);
     const begin = until === null ? null : placeOf(run, until);
     if (begin === null) return;
     const actions = solution.map((one) => actionOf(one, run, begin.at));
     view.player.playing.value = false;
-    live!.shown.value = asItWas;
+    live!.shown.value = original;
     void live!.change(
       placeOfEvent(run.events[begin.at], begin.time),
       actions.filter((action) => action !== null),
@@ -152,12 +153,12 @@ function ToDo({ task, until }: { readonly task: Task } & Pick<Step, 'until'>): J
   return (
     <div class={`task ${isMet ? 'is-met' : ''}`}>
       <p>
-        <strong>{isMet ? '✓ Done.' : 'Try it:'}</strong> {isMet ? null : <Text words={says} />}
+        <strong>{isMet ? '✓ Done.' : 'Try it:'}</strong> {isMet ? null : <RichText words={says} />}
       </p>
       <p role="status">
         {isMet ? (
-          <Text words={done} />
-        ) : ways.length > 1 ? (
+          <RichText words={done} />
+        ) : branches.length > 1 ? (
           <>
             Not yet. Use <em>reset</em> to start this step again.
           </>

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Lesson } from '../../teaching/reader/lesson.js';
-import { Text } from '../app/rich-text.js';
+import { RichText } from '../app/rich-text.js';
 
 /**
  * The printable worksheet: the first step, all questions and tasks, and the answers on a separate page. Purely
@@ -17,11 +17,11 @@ export function LessonSheet(props: { readonly lesson: Lesson }): JSX.Element {
       {active.map((step) => (
         <section key={step.title}>
           <h2>{step.title}</h2>
-          <Text words={step.text} />
+          <RichText words={step.text} />
           {step.question === null ? null : (
             <>
               <p>
-                <strong>{++number}.</strong> <Text words={step.question.asks} />
+                <strong>{++number}.</strong> <RichText words={step.question.asks} />
               </p>
               <ul>
                 {step.question.answers.map(({ says }) => (
@@ -32,7 +32,7 @@ export function LessonSheet(props: { readonly lesson: Lesson }): JSX.Element {
           )}
           {step.task === null ? null : (
             <p>
-              Task: <Text words={step.task.says} />
+              Task: <RichText words={step.task.says} />
             </p>
           )}
         </section>
@@ -44,12 +44,12 @@ export function LessonSheet(props: { readonly lesson: Lesson }): JSX.Element {
             const right = answers.find(({ isRight }) => isRight);
             return (
               <li key={index}>
-                <strong>{right?.says}</strong> <Text words={right?.reply ?? []} />
+                <strong>{right?.says}</strong> <RichText words={right?.reply ?? []} />
               </li>
             );
           })}
         </ol>
-        <Text words={steps.at(-1)!.text} />
+        <RichText words={steps.at(-1)!.text} />
       </section>
     </article>
   );

@@ -7,10 +7,11 @@ import { StudentEngine } from '../source/student-engine.js';
 import { replaceCode, typeCode } from './code-keys.js';
 import { Brand } from '../app/run-header.js';
 import { saveFile } from '../app/save-file.js';
-import { Text } from '../app/rich-text.js';
+import { RichText } from '../app/rich-text.js';
+import { updateSignal } from '../app/update-signal.js';
 
 /** Progress on one goal: the number of seeds that passed, and the first seed that failed. */
-interface Judged {
+interface GoalResult {
   readonly reached: number;
   readonly missed: SeedVerdict | null;
 }
@@ -18,14 +19,14 @@ interface Judged {
 /** A student's code and results, preserved while one of the runs is being viewed. */
 export interface StudentWork {
   readonly code: Signal<string>;
-  readonly judged: Signal<readonly Judged[]>;
+  readonly judged: Signal<readonly GoalResult[]>;
   /** The engine that has loaded the most recently tested code. */
   readonly student: Signal<StudentEngine | null>;
 }
 
 /** Restores the code saved in this browser, or starts from the exercise's starter code. */
 export function resumeWork({ name, start }: ShownExercise): StudentWork {
-  return { code: signal(keptCode(name) ?? start), judged: signal([]), student: signal(null) };
+  return { code: signal(savedCode(name) ?? start), judged: signal([]), student: signal(null) };
 }
 
 export interface PlaygroundProps {
@@ -48,7 +49,7 @@ export function Playground(props: PlaygroundProps): JSX.Element {
     isBusy.value = true;
     problem.value = null;
     try {
-      await judgeAll(exercise, engine, work);
+      await testAllGoals(exercise, engine, work);
     } catch (error) {
       problem.value = (error as Error).message;
     } finally {
@@ -64,7 +65,7 @@ export function Playground(props: PlaygroundProps): JSX.Element {
       </header>
       <section class="panel" aria-label="Task">
         <div class="lesson-text">
-          <Text words={exercise.task} />
+          <RichText words={exercise.task} />
         </div>
         <h2 ref={goals}>Goals</h2>
         <p class="quiet">
@@ -120,7 +121,7 @@ function Editor(
         code={code.value}
         change={(text) => {
           code.value = text;
-          keep(exercise.name, text);
+          saveCode(exercise.name, text);
         }}
         run={() => void judge()}
       />
@@ -190,18 +191,19 @@ function CodeField({ field, code, change, run }: CodeFieldProps): JSX.Element {
 }
 
 /** Tests each goal with every seed, stopping at the first seed that fails. */
-async function judgeAll(exercise: ShownExercise, engine: EngineInPage, work: StudentWork): Promise<void> {
+async function testAllGoals(exercise: ShownExercise, engine: EngineInPage, work: StudentWork): Promise<void> {
   const { code, judged, student } = work;
   judged.value = [];
   student.value?.stop();
   const one = new StudentEngine(document, await engine.call('programOf', exercise.name, code.value));
   student.value = one;
-  for (const { run } of exercise.goals) {
-    const before = judged.value;
+  for (const [goal, { run }] of exercise.goals.entries()) {
     for (let seed = 1; seed <= exercise.seeds; seed++) {
-      const verdict = await one.judgeInTime(run, String(seed));
+      const verdict = await one.checkWithTimeout(run, String(seed));
       const isReached = verdict.verdict === 'ok';
-      judged.value = [...before, { reached: isReached ? seed : seed - 1, missed: isReached ? null : verdict }];
+      updateSignal(judged, (results) => {
+        results[goal] = { reached: isReached ? seed : seed - 1, missed: isReached ? null : verdict };
+      });
       if (!isReached) break;
     }
   }
@@ -243,7 +245,7 @@ function Goals({ exercise, work, look }: PlaygroundProps): JSX.Element {
 }
 
 /** Saves the code locally. Some browsers deny `localStorage` to `file:` pages. */
-function keep(exercise: string, code: string): void {
+function saveCode(exercise: string, code: string): void {
   try {
     localStorage.setItem(`splitbrain exercise ${exercise}`, code);
   } catch {
@@ -251,7 +253,7 @@ function keep(exercise: string, code: string): void {
   }
 }
 
-function keptCode(exercise: string): string | null {
+function savedCode(exercise: string): string | null {
   try {
     return localStorage.getItem(`splitbrain exercise ${exercise}`);
   } catch {

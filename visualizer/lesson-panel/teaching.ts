@@ -2,7 +2,7 @@ import { batch, type Signal } from '@preact/signals';
 import type { Lesson } from '../../teaching/reader/lesson.js';
 import { lessonAddress, slideParts } from '../source/address.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
-import type { Content } from '../events/content.js';
+import type { Content } from '../app/content.js';
 import { makeLessonPlayer, stepOfRun, type LessonPlayer } from './lesson-player.js';
 import { makeLiveRun } from '../interactive/live-run.js';
 import { resumeWork, type PlaygroundProps } from './playground.js';

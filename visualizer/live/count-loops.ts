@@ -1,7 +1,7 @@
 import { parse, type Node } from 'acorn';
 
 /**
- * Instruments a program so that every loop iteration calls `goesRound` with the loop's line number.
+ * Instruments a program so that every loop iteration calls `onLoopIteration` with the loop's line number.
  *
  * @throws SyntaxError if the program does not parse.
  */
@@ -10,7 +10,7 @@ export function countLoops(program: string): string {
   const options = { ecmaVersion: 'latest', locations: true, allowReturnOutsideFunction: true } as const;
   visit(parse(program, options) as Node, ({ type, loc, body }) => {
     if (body === undefined || !/^(For|While|DoWhile)/.test(type)) return;
-    const call = `goesRound(${loc!.start.line});`;
+    const call = `onLoopIteration(${loc!.start.line});`;
     if (body.type === 'BlockStatement') added.push({ at: body.start + 1, text: call });
     else added.push({ at: body.start, text: `{${call}` }, { at: body.end, text: '}' });
   });

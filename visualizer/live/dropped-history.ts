@@ -26,7 +26,7 @@ export interface HistoryChoices {
 /** The number of events used to test whether a model accepts the history's operations. */
 const TRIED_EVENTS = 1_000;
 /** After this time the verdict is `undecided`. The CLI can check for longer. */
-const JUDGING_MS_MAX = 20_000;
+const CHECK_MS_MAX = 20_000;
 
 /** A history file dropped onto the visualizer, checked in the same way as by `splitbrain check`. */
 export class DroppedHistory {
@@ -63,7 +63,7 @@ export class DroppedHistory {
 
   /** `model` and `level` come from `choices()`; pass an empty string if the list is empty. */
   evidence(model: string, level: string): EvidenceData {
-    const end = performance.now() + JUDGING_MS_MAX;
+    const end = performance.now() + CHECK_MS_MAX;
     const judged = this.judge(this.read, model, level, () => performance.now() > end);
     return evidenceOf(judged, this.read.history);
   }

@@ -26,7 +26,7 @@ interface Scope {
   /** Registers a student's protocol. */
   ownProtocol(modules: readonly OwnModule[], exercise: string): void;
   /** Called on every loop iteration in a student's protocol, with the loop's line number. */
-  goesRound(line: number): void;
+  onLoopIteration(line: number): void;
   /** Lesson sources by name, appended to this script by the build. */
   lessons?: Readonly<Record<string, string>>;
   /** The script for check result pages, also appended by the build. */
@@ -37,7 +37,7 @@ interface Scope {
  * The limit on loop iterations per run. An election needs less than a thousandth of this, and a runaway loop that
  * exhausts memory would crash the tab.
  */
-const ROUNDS_MAX = 10_000_000;
+const ITERATIONS_MAX = 10_000_000;
 const LOOPS_MS_MAX = 2_000;
 
 const scope = self as unknown as Scope;
@@ -53,14 +53,14 @@ scope.ownText = (yaml, file) => engineOf().learn(readYamlScenario(yaml, file));
 scope.ownProtocol = (modules, exercise) => {
   for (const scenario of scenariosOf(modules, exercise)) engineOf().learn(scenario);
 };
-let [rounds, began] = [0, Infinity];
-scope.goesRound = (line) => {
-  rounds += 1;
-  if (rounds > ROUNDS_MAX || (rounds % 64 === 0 && performance.now() - began > LOOPS_MS_MAX))
+let [iterations, began] = [0, Infinity];
+scope.onLoopIteration = (line) => {
+  iterations += 1;
+  if (iterations > ITERATIONS_MAX || (iterations % 64 === 0 && performance.now() - began > LOOPS_MS_MAX))
     throw new Error(`the loop on line ${line} does not terminate`);
 };
 scope.onmessage = ({ data: { number, method, given } }) => {
-  [rounds, began] = [0, performance.now()];
+  [iterations, began] = [0, performance.now()];
   try {
     const engine = engineOf();
     const call = engine[method] as (...given: readonly unknown[]) => unknown;

@@ -38,7 +38,7 @@ import { DroppedHistory, type HistoryChoices } from './dropped-history.js';
 import { exerciseNamed, programOf } from './student-code.js';
 import type { Lesson } from '../../teaching/reader/lesson.js';
 import { readLesson, readText } from '../../teaching/reader/read-lesson.js';
-import type { Words } from '../../teaching/reader/words.js';
+import type { TextNode } from '../../teaching/reader/rich-text.js';
 
 /** The run that results from an intervention. */
 export interface ChangedRun {
@@ -68,7 +68,7 @@ export interface ListedLesson {
 export interface ShownExercise {
   readonly name: string;
   readonly title: string;
-  readonly task: readonly Words[];
+  readonly task: readonly TextNode[];
   readonly start: string;
   /** Each goal must be reached with the seeds from 1 to this number. */
   readonly seeds: number;
@@ -81,7 +81,7 @@ export interface ListedScenario {
 }
 
 /** One branch of the current run. */
-interface Way {
+interface Branch {
   readonly run: LiveRun;
   readonly repro: Repro;
   readonly future: number;
@@ -94,7 +94,7 @@ interface Way {
  */
 export class LiveEngine {
   /** Branches, keyed by repro. */
-  private readonly ways = new Map<string, Way>();
+  private readonly branches = new Map<string, Branch>();
   /** Scenarios loaded from user files. */
   private readonly own = new Map<string, Scenario>();
   /** The most recently read history. */
@@ -162,10 +162,10 @@ export class LiveEngine {
   open(text: string): LiveRecord {
     const { scenario, repro } = this.readRun(text);
     const run = openRun(scenario, { ...runOptionsOf(repro), trace: 'states', speed: 'recorded' });
-    this.ways.clear();
-    const way = { run, repro, future: 0 };
-    this.ways.set(text, way);
-    return this.finished(way);
+    this.branches.clear();
+    const branch = { run, repro, future: 0 };
+    this.branches.set(text, branch);
+    return this.finished(branch);
   }
 
   /**
@@ -177,7 +177,11 @@ export class LiveEngine {
     if (text.startsWith('{') && text.slice(0, 100).includes(TRACE_FORMAT)) return ofTrace(readTrace(text.split('\n')));
     if (text.includes(REPRO_FORMAT)) return this.open(text);
     if (/\.m?[jt]s$/i.test(file))
-      throw new UsageError('scenario-file', 'the visualizer cannot load source files, because it cannot resolve their imports', `npx splitbrain open ${file}`);
+      throw new UsageError(
+        'scenario-file',
+        'the visualizer cannot load source files, because it cannot resolve their imports',
+        `npx splitbrain open ${file}`,
+      );
     if (!/\.ya?ml$/i.test(file)) {
       this.history = new DroppedHistory(text, file);
       return this.history.choices();
@@ -193,7 +197,7 @@ export class LiveEngine {
    *
    * @throws UsageError if the history does not match the model.
    */
-  judgeHistory(model: string, level: string): string {
+  checkHistory(model: string, level: string): string {
     if (this.history === null) throw new Error('the history is no longer loaded; drop the file again');
     return verdictPage(this.history.evidence(model, level), this.verdictProgram);
   }
@@ -242,11 +246,11 @@ export class LiveEngine {
     return { scenario: scenarioOf(withSettings(known, repro.settings ?? {}), repro), repro };
   }
 
-  private goTo(text: string, place: Place): Way {
-    if (!this.ways.has(text)) this.open(text);
-    const way = this.ways.get(text)!;
-    way.run.simulation.goTo(place, way.future);
-    return way;
+  private goTo(text: string, place: Place): Branch {
+    if (!this.branches.has(text)) this.open(text);
+    const branch = this.branches.get(text)!;
+    branch.run.simulation.goTo(place, branch.future);
+    return branch;
   }
 
   private named({ sentBy, ...action }: MessageAction, pending: readonly PendingLook[]): HandAction {
@@ -255,11 +259,11 @@ export class LiveEngine {
     return { ...action, message: message.what } as HandAction;
   }
 
-  private finished({ run, repro, future }: Way): LiveRecord {
+  private finished({ run, repro, future }: Branch): LiveRecord {
     const judged = run.finish();
     const { settings = {} } = repro;
     const parts = pageParts(judged, settings, repro);
-    this.ways.set(parts.repro, { run, repro, future });
+    this.branches.set(parts.repro, { run, repro, future });
     return {
       header: traceHeader(judged, settings, 'states'),
       events: [...judged.result.trace!.events()],

@@ -1,6 +1,6 @@
 import type { Change, Micros, Plain, Role, TraceEvent, TraceKind } from '../../engine/index.js';
 import { isMessage, type EventContent } from '../../report/embed/packed-events.js';
-import { decodePlain } from './decode.js';
+import { fromJson } from '../../engine/content/plain.js';
 
 /** The number of chunks kept in parsed form. */
 const PARSED_MAX = 8;
@@ -21,7 +21,7 @@ export class EventContents {
     if (recent.push(this) > PARSED_MAX) recent.shift()!.parsed = null;
     const contents = JSON.parse(this.text) as readonly EventContent[];
     // Most runs contain no maps or sets, so skip decoding when possible.
-    return this.text.includes('"#') ? (decodePlain(contents) as readonly EventContent[]) : contents;
+    return this.text.includes('"#') ? (fromJson(contents) as readonly EventContent[]) : contents;
   }
 }
 

@@ -11,11 +11,11 @@ import {
 import { TRACE_FORMAT, TRACE_VERSION } from '../../engine/trace/record.js';
 import { KINDS } from '../../engine/trace/log.js';
 import type { PageRecord, Published } from '../../report/embed/embed-run.js';
-import { decodePlain } from './decode.js';
+import { fromJson } from '../../engine/content/plain.js';
 import { isObject, isStrings, type JsonObject } from '../../report/model/json-object.js';
 import { PackedEvent, type EventContents } from './packed-event.js';
 import type { RunReading } from './run-reading.js';
-import { EventPiece } from './unpack.js';
+import { EventChunk } from './unpack.js';
 
 const KNOWN_KINDS: ReadonlySet<string> = new Set(KINDS);
 
@@ -38,8 +38,7 @@ export function readRun(data: unknown): RunReading {
       `This page reads trace format version ${TRACE_VERSION}, but the run uses version ${String(header['version'])}.`,
     );
   }
-  if (!Array.isArray(data['events']))
-    return broken('The embedded run has no events', 'The list of events is missing.');
+  if (!Array.isArray(data['events'])) return broken('The embedded run has no events', 'The list of events is missing.');
   const notices: string[] = [];
   const events = readEvents(data['events'] as readonly unknown[], notices);
   const history = data['history'] === undefined ? historyOf(events) : readHistory(data['history'], notices);
@@ -155,7 +154,7 @@ function readEvents(list: readonly unknown[], notices: string[]): readonly Trace
     events.push(event);
   };
   for (const item of list) {
-    if (item instanceof EventPiece) item.outlines.forEach((outline, place) => read(outline, item.contents, place));
+    if (item instanceof EventChunk) item.outlines.forEach((outline, place) => read(outline, item.contents, place));
     else read(item);
   }
   if (backwards > 0) {
@@ -179,7 +178,7 @@ function readEvent(item: JsonObject): TraceEvent {
     if (key in event && typeof event[key] !== 'string') delete event[key];
   }
   if ('msg' in event && typeof event['msg'] !== 'number') delete event['msg'];
-  if ('body' in item) event['body'] = decodePlain(item['body']);
+  if ('body' in item) event['body'] = fromJson(item['body']);
   if (Array.isArray(item['changes'])) event['changes'] = item['changes'].filter(isChange).map(readChange);
   else delete event['changes'];
   if (!isObject(item['role']) || typeof item['role']['name'] !== 'string') delete event['role'];
@@ -192,7 +191,7 @@ function isChange(change: unknown): change is JsonObject {
 
 function readChange(change: JsonObject): Change {
   const path = change['path'] as readonly (string | number)[];
-  return 'to' in change ? { path, to: decodePlain(change['to']) } : { path };
+  return 'to' in change ? { path, to: fromJson(change['to']) } : { path };
 }
 
 function readHistory(list: unknown, notices: string[]): readonly HistoryEvent[] {
@@ -207,7 +206,7 @@ function readHistory(list: unknown, notices: string[]): readonly HistoryEvent[] 
   if (kept.length < list.length)
     notices.push(`${list.length - kept.length} entries of the client history could not be read.`);
   return kept.map(
-    (item) => ({ ...item, f: String(item['f']), value: decodePlain(item['value']) }) as unknown as HistoryEvent,
+    (item) => ({ ...item, f: String(item['f']), value: fromJson(item['value']) }) as unknown as HistoryEvent,
   );
 }
 

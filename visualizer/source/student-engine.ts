@@ -10,7 +10,7 @@ export class StudentEngine extends EngineInPage {
    * Rejects if the run times out. Infinite loops are caught earlier, with a line number; this timeout covers all other
    * hangs.
    */
-  async judgeInTime(run: string, seed: string): Promise<SeedVerdict> {
+  async checkWithTimeout(run: string, seed: string): Promise<SeedVerdict> {
     const timer = setTimeout(() => this.stop(`the code did not terminate (seed ${seed})`), RUN_MS_MAX);
     try {
       return await this.call('judge', run, seed);

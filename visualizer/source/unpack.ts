@@ -1,23 +1,23 @@
 import { EventContents } from './packed-event.js';
 
 /** A chunk of a run: the events without their contents, and the contents as unparsed text. */
-export class EventPiece {
+export class EventChunk {
   constructor(
     readonly outlines: readonly unknown[],
     readonly contents: EventContents,
   ) {}
 }
 
-/** Reverses `packedEvents`: replaces each string in a list of events with an `EventPiece`. */
+/** Reverses `packedEvents`: replaces each string in a list of events with an `EventChunk`. */
 export async function unpackEvents(events: readonly unknown[]): Promise<readonly unknown[]> {
   const unpacked: unknown[] = [];
-  for (const item of events) unpacked.push(typeof item === 'string' ? toPiece(await inflate(item)) : item);
+  for (const item of events) unpacked.push(typeof item === 'string' ? toChunk(await inflate(item)) : item);
   return unpacked;
 }
 
-function toPiece(text: string): EventPiece {
+function toChunk(text: string): EventChunk {
   const end = text.indexOf('\n');
-  return new EventPiece(JSON.parse(text.slice(0, end)) as readonly unknown[], new EventContents(text.slice(end + 1)));
+  return new EventChunk(JSON.parse(text.slice(0, end)) as readonly unknown[], new EventContents(text.slice(end + 1)));
 }
 
 /** Decodes base64 and decompresses raw deflate. */

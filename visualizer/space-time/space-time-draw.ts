@@ -2,7 +2,7 @@ import type { RunModel } from '../../report/model/run-model.js';
 import type { MessageLeg } from '../../report/model/messages.js';
 import { firstAbove } from '../../report/model/interval-index.js';
 import type { Axis } from '../canvas/axis.js';
-import { drawFaults, drawLanes, drawLaneWords, drawTicks } from './space-time-lanes.js';
+import { drawFaults, drawLanes, drawLaneLabels, drawTicks } from './space-time-lanes.js';
 import { drawHeartbeats } from './heartbeat-bands.js';
 import { GUTTER, legSegment, type Geometry } from './space-time-geometry.js';
 import { messageColourName, type ColourName, type Theme } from '../app/theme.js';
@@ -52,7 +52,7 @@ export function drawSpaceTime(
   drawLanes(context, model, axis, geometry, theme);
   const drawn = drawMessages(context, model, axis, geometry, theme, foldsHeartbeats);
   drawPoints(context, model, axis, geometry, theme);
-  drawLaneWords(context, model, axis, geometry, theme);
+  drawLaneLabels(context, model, axis, geometry, theme);
   if (differsAt !== null) drawDifference(context, geometry.x(axis.of(differsAt)), geometry, theme);
   context.restore();
   return drawn;

@@ -173,7 +173,7 @@ function drawRoles(
 }
 
 /** Draws the role and status labels on the lanes. Call this last, so that no line crosses them. */
-export function drawLaneWords(
+export function drawLaneLabels(
   context: CanvasRenderingContext2D,
   model: RunModel,
   axis: Axis,
@@ -192,7 +192,7 @@ export function drawLaneWords(
       const left = Math.max(geometry.x(axis.of(span.from)), GUTTER);
       const room = Math.min(geometry.x(axis.of(span.to)), geometry.width) - left;
       context.font = `650 12px ${theme.sans}`;
-      words(context, `${span.role.name}${term}`, left + 8, y, room - 10, theme[style.colour], theme['--on-role']);
+      drawLabel(context, `${span.role.name}${term}`, left + 8, y, room - 10, theme[style.colour], theme['--on-role']);
     }
     for (const span of model.lanes.get(node)?.statuses ?? []) {
       if (span.to < geometry.first || span.from > geometry.last) continue;
@@ -200,12 +200,12 @@ export function drawLaneWords(
       const left = Math.max(geometry.x(axis.of(span.from)), GUTTER);
       const room = Math.min(geometry.x(axis.of(span.to)), geometry.width) - left;
       context.font = `12px ${theme.sans}`;
-      words(context, span.status, left + 10, y, room - 12, theme['--panel'], theme['--ink-2']);
+      drawLabel(context, span.status, left + 10, y, room - 12, theme['--panel'], theme['--ink-2']);
     }
   }
 }
 
-function words(
+function drawLabel(
   context: CanvasRenderingContext2D,
   text: string,
   x: number,

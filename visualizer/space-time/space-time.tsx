@@ -7,7 +7,7 @@ import { geometryOf, GUTTER, LANE_MIN, lanesHeight, type Geometry } from './spac
 import { drawCones } from './draw-cones.js';
 import { drawSpaceTime, type Drawn } from './space-time-draw.js';
 import { coverAhead, drawOverlay, hitTest, type Hit } from './space-time-overlay.js';
-import { drawHeld, holdMessage, type HeldMessage } from '../cluster/held-message.js';
+import { drawDraggedMessage, dragMessage, type DraggedMessage } from './drag-message.js';
 import { messageColourName, theme } from '../app/theme.js';
 import { useLayers, useSize } from '../canvas/use-canvas.js';
 import { useAxisGestures, type GestureHandlers } from '../canvas/use-axis-gestures.js';
@@ -26,13 +26,13 @@ interface Tip {
  */
 export function SpaceTime(props: { readonly title?: string; readonly isSecond?: boolean }): JSX.Element {
   const { title = 'Messages over time', isSecond = false } = props;
-  const { model, player, axis, foldsHeartbeats, showsCones, tellsAhead, differsAt } = useRun();
+  const { model, player, axis, foldsHeartbeats, showsCones, showsFuture, differsAt } = useRun();
   const surface = useRef<HTMLDivElement>(null);
   const base = useRef<HTMLCanvasElement>(null);
   const over = useRef<HTMLCanvasElement>(null);
   const size = useSize(surface);
   const tip = useSignal<Tip | null>(null);
-  const held = useSignal<HeldMessage | null>(null);
+  const dragged = useSignal<DraggedMessage | null>(null);
   const drawn = useSignal<Drawn>({ stride: 1, messages: 0, folded: 0 });
   const geometry = useRef<Geometry | null>(null);
 
@@ -52,17 +52,17 @@ export function SpaceTime(props: { readonly title?: string; readonly isSecond?: 
     {
       canvas: over,
       watch: () =>
-        void [player.now.value, player.cursor.value, player.playing.value, tip.value, held.value, showsCones.value],
+        void [player.now.value, player.cursor.value, player.playing.value, tip.value, dragged.value, showsCones.value],
       draw(context) {
         if (geometry.current === null) return;
-        if (!tellsAhead) coverAhead(context, model, axis, player, geometry.current, theme.value);
+        if (!showsFuture) coverAhead(context, model, axis, player, geometry.current, theme.value);
         if (showsCones.value) drawCones(context, model, axis, player, geometry.current, theme.value);
         drawOverlay(context, model, axis, player, geometry.current, theme.value, tip.value?.hit ?? null);
-        if (held.value !== null) drawHeld(context, axis, geometry.current, theme.value, held.value);
+        if (dragged.value !== null) drawDraggedMessage(context, axis, geometry.current, theme.value, dragged.value);
       },
     },
   );
-  useAxisGestures(surface, axis, useHandlers(geometry, drawn, tip, held));
+  useAxisGestures(surface, axis, useHandlers(geometry, drawn, tip, dragged));
 
   return (
     <section class="panel space-time" aria-label={title}>
@@ -89,7 +89,8 @@ export function SpaceTime(props: { readonly title?: string; readonly isSecond?: 
       </div>
       {drawn.value.stride > 1 ? (
         <p class="footnote" role="status">
-          {drawn.value.messages.toLocaleString('en')} messages in view; showing 1 in {drawn.value.stride} . Zoom in to see all of them.
+          {drawn.value.messages.toLocaleString('en')} messages in view; showing 1 in {drawn.value.stride} . Zoom in to
+          see all of them.
         </p>
       ) : null}
     </section>
@@ -101,15 +102,15 @@ function useHandlers(
   geometry: RefObject<Geometry | null>,
   drawn: Signal<Drawn>,
   tip: Signal<Tip | null>,
-  held: Signal<HeldMessage | null>,
+  dragged: Signal<DraggedMessage | null>,
 ): RefObject<GestureHandlers | null> {
   const view = useRun();
-  const { model, player, axis, tellsAhead } = view;
+  const { model, player, axis, showsFuture } = view;
   const handlers = useRef<GestureHandlers | null>(null);
   const hit = (x: number, y: number): Hit | null => {
     const found = geometry.current === null ? null : hitTest(model, axis, geometry.current, x, y, drawn.value);
     const isAhead = found !== null && (found.leg?.sentAt ?? found.at) > player.cursor.value;
-    return isAhead && !tellsAhead ? null : found;
+    return isAhead && !showsFuture ? null : found;
   };
   const seek = (x: number): void => {
     player.playing.value = false;
@@ -131,7 +132,8 @@ function useHandlers(
     onLeave() {
       tip.value = null;
     },
-    onGrab: (x, y) => (geometry.current === null ? null : holdMessage(view, geometry.current, hit(x, y), x, y, held)),
+    onGrab: (x, y) =>
+      geometry.current === null ? null : dragMessage(view, geometry.current, hit(x, y), x, y, dragged),
   };
   return handlers;
 }

@@ -152,7 +152,7 @@ function Cells({ row: { name, cells } }: { readonly row: FigureRow }): JSX.Eleme
 function Cell(props: { readonly cell: FigureCell; readonly number?: number; readonly style?: string }): JSX.Element {
   const { cell, number, style } = props;
   const { text, group, isFinal = false } = cell;
-  const title = [number, group === undefined ? null : `(${group})`, text, isFinal ? '' : 'not final yet'];
+  const title = [number, group === undefined ? null : `(${group})`, text, isFinal ? '' : 'not final'];
   return (
     <li
       class={`cell ${isFinal ? 'is-final' : ''} group-${colourOf(group)}`}

@@ -9,7 +9,7 @@ import { Overview } from './overview.js';
 import { PlainTree, pathKey } from './plain-tree.js';
 import { RoleGlyph } from '../cluster/shapes.js';
 import { FIELDS, FIGURE, stateViews } from './state-views.js';
-import { useOfRun, useRun } from '../app/view-context.js';
+import { useRunComputed, useRun } from '../app/view-context.js';
 
 const ALL = '*';
 const CHANGES_MAX = 12;
@@ -19,7 +19,7 @@ const LOOK_BACK_MAX = 500;
 /** The state panel: each node's state at the cursor, and the changes made by the last step. */
 export function StatePanel(): JSX.Element {
   const { model, player, pinnedNode, stateView } = useRun();
-  const followed = useOfRun(() => nodeOfInterest(model, player.cursor.value));
+  const followed = useRunComputed(() => nodeOfInterest(model, player.cursor.value));
   const shown = pinnedNode.value ?? followed.value;
   const views = stateViews(model);
   const choice = (
@@ -170,7 +170,7 @@ function NodeState(props: { readonly node: string; readonly named: boolean }): J
   const image = player.image.value.get(node);
   const event = model.events[player.cursor.value];
   const changes = event?.node === node ? stepChanges(event) : [];
-  const changed = useOfRun(() => {
+  const changed = useRunComputed(() => {
     const now = model.events[player.cursor.value];
     return changedPaths(now?.node === node ? stepChanges(now) : []);
   });

@@ -3,7 +3,7 @@ import type { EvidenceBar, EvidenceData } from '../../checkers/report/evidence-d
 import { MARKS } from '../../report/html/verdict-marks.js';
 import type { EvidenceView } from './evidence-view.js';
 import { Findings } from './findings.js';
-import { TimeLine } from './time-line.js';
+import { Timeline } from './timeline.js';
 
 interface ViewProps {
   readonly view: EvidenceView;
@@ -27,7 +27,7 @@ export function App({ view }: ViewProps): JSX.Element {
         <Findings view={view} />
         <section class="panel history" aria-label="History">
           <Legend data={view.data} />
-          <TimeLine view={view} />
+          <Timeline view={view} />
           <p id="details" role="status" aria-live="polite">
             {view.selected.value === null ? '' : view.describe(view.selected.value)}
           </p>
@@ -60,7 +60,7 @@ function KeyChoice({ view: { data, key } }: ViewProps): JSX.Element | null {
 function Legend({ data: { bars, findings } }: { readonly data: EvidenceData }): JSX.Element {
   const has = (outcome: EvidenceBar['outcome']): boolean => bars.some((bar) => bar.outcome === outcome);
   const items = [
-    { name: 'ok', says: 'answered', isThere: has('ok') },
+    { name: 'ok', says: 'ok', isThere: has('ok') },
     { name: 'failed', says: '⊘ failed', isThere: has('failed') },
     { name: 'unknown', says: '? unknown outcome', isThere: has('unknown') },
     { name: 'nowhere', says: '✗ inconsistent', isThere: findings.some(({ fitsNowhere }) => fitsNowhere !== -1) },

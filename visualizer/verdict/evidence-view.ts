@@ -1,4 +1,5 @@
 import { batch, computed, signal } from '@preact/signals';
+import { formatSeconds } from '../../engine/time.js';
 import type { EvidenceBar, EvidenceData, EvidenceFinding, EvidenceOrder } from '../../checkers/report/evidence-data.js';
 
 /** The width of the column of client names. */
@@ -99,7 +100,7 @@ export class EvidenceView {
   /** Describes an operation for the details line and the tooltip. */
   describe(bar: EvidenceBar): string {
     const { data, finding } = this;
-    const clock = (at: number): string => (data.timed ? `${(at / 1e6).toFixed(6)} s` : `event ${at}`);
+    const clock = (at: number): string => (data.timed ? formatSeconds(at, 6) : `event ${at}`);
     const end = { ok: `returned at ${clock(bar.to ?? bar.from)}`, failed: 'failed', unknown: 'received no response' };
     const number = finding === undefined ? this.numbers.value.get(bar.id) : undefined;
     const place = finding?.fitsNowhere === bar.id ? ' It is inconsistent with the rest of the history.' : '';

@@ -3,7 +3,7 @@ import type { EvidenceFinding } from '../../checkers/report/evidence-data.js';
 import type { EvidenceView } from './evidence-view.js';
 
 const LISTED_MAX = 300;
-const ORDER_TOLD = 8;
+const PREFIX_SHOWN_MAX = 8;
 
 interface ViewProps {
   readonly view: EvidenceView;
@@ -26,7 +26,7 @@ export function Findings({ view }: ViewProps): JSX.Element {
         ))}
       </ul>
       <div id="about">{finding === undefined ? null : <About view={view} finding={finding} />}</div>
-      <Proof view={view} />
+      <Certificate view={view} />
     </aside>
   );
 }
@@ -62,15 +62,17 @@ function About({ view, finding }: ViewProps & { readonly finding: EvidenceFindin
 }
 
 function textOf({ byId }: EvidenceView, operations: readonly number[]): string {
-  const texts = operations.slice(-ORDER_TOLD).map((id) => byId.get(id)?.text ?? '');
-  return texts.length === 0 ? 'nothing' : `${operations.length > ORDER_TOLD ? '…, ' : ''}${texts.join(', ')}`;
+  const texts = operations.slice(-PREFIX_SHOWN_MAX).map((id) => byId.get(id)?.text ?? '');
+  return texts.length === 0
+    ? 'no operations'
+    : `${operations.length > PREFIX_SHOWN_MAX ? '…, ' : ''}${texts.join(', ')}`;
 }
 
 /**
  * The certificate for an `ok` verdict: its assumptions, and a valid order of all operations or of each key's
  * operations.
  */
-function Proof({ view }: ViewProps): JSX.Element {
+function Certificate({ view }: ViewProps): JSX.Element {
   const { data, orders, byId } = view;
   const [order] = orders;
   return (

@@ -1,4 +1,4 @@
-import { placeOf } from '../../teaching/reader/follow.js';
+import { placeOf } from '../../teaching/reader/evaluate-step.js';
 import type { Step } from '../../teaching/reader/lesson.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
@@ -23,7 +23,7 @@ const PAUSE_MAX = 0.3;
  * Moves the cursor to the most interesting point of a run: the violation, or just before the first fault or first
  * leader, or the first mark. If events cluster at a few instants, the axis switches to one step per event.
  */
-export function openOnWhatMatters({ model, player, axis }: ViewContext): void {
+export function showPointOfInterest({ model, player, axis }: ViewContext): void {
   if (isCrowded(model)) axis.setMode('steps');
   const { story, roles, events } = model;
   const violation = story.find(({ kind }) => kind === 'violation');

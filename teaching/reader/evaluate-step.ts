@@ -6,7 +6,7 @@ import { parseSearch } from '../../report/model/search.js';
 import type { Check, Solution } from './lesson.js';
 
 /** How long a solution's `delay` action postpones a message. */
-const LATER_US = 100_000;
+const DELAY_US = 100_000;
 const BEFORE = /^before\s+/;
 
 /**
@@ -23,7 +23,7 @@ export function placeOf(model: RunModel, until: string): { readonly at: number; 
 }
 
 /** The outcome of a student's intervention. */
-export interface Done {
+export interface Attempt {
   readonly events: readonly TraceEvent[];
   /** The number of events before the intervention, and the number just after it was applied. */
   readonly sameEvents: number;
@@ -32,16 +32,16 @@ export interface Done {
 }
 
 /** Returns the index of the first event after the intervention that matches the check's `then`, or null. */
-export function outcomeOf({ then }: Check, { events, changedEvents }: Done): number | null {
+export function outcomeOf({ then }: Check, { events, changedEvents }: Attempt): number | null {
   return then === undefined ? null : firstMatch(events, then, changedEvents);
 }
 
 /** True if the intervention completes the task. */
-export function isDone(check: Check, done: Done): boolean {
-  const { hand, then, verdict } = check;
+export function isDone(check: Check, done: Attempt): boolean {
+  const { action, then, verdict } = check;
   const { events, sameEvents, changedEvents } = done;
   return (
-    (hand === undefined || firstMatch(events.slice(0, changedEvents), hand, sameEvents) !== null) &&
+    (action === undefined || firstMatch(events.slice(0, changedEvents), action, sameEvents) !== null) &&
     (then === undefined || outcomeOf(check, done) !== null) &&
     (verdict === undefined || verdict === done.verdict)
   );
@@ -60,7 +60,7 @@ export function actionOf(solution: Solution, model: RunModel, at: number): PageA
     if (found !== null || sentAt > at || endedAt <= at || search?.(event, event.body) !== true) return;
     found =
       does === 'delay'
-        ? { do: does, sentBy: event.id, until: Math.ceil(model.timeOf(endedAt)) + LATER_US }
+        ? { do: does, sentBy: event.id, until: Math.ceil(model.timeOf(endedAt)) + DELAY_US }
         : { do: does, sentBy: event.id };
   });
   return found;

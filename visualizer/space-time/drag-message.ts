@@ -2,13 +2,13 @@ import type { Signal } from '@preact/signals';
 import type { MessageLeg } from '../../report/model/messages.js';
 import type { Axis } from '../canvas/axis.js';
 import { senderOf } from '../interactive/manual-actions.js';
-import { legSegment, type Geometry } from '../space-time/space-time-geometry.js';
-import type { Hit } from '../space-time/space-time-overlay.js';
+import { legSegment, type Geometry } from './space-time-geometry.js';
+import type { Hit } from './space-time-overlay.js';
 import type { Theme } from '../app/theme.js';
 import type { ViewContext } from '../app/view-context.js';
 
 /** A message whose arrowhead is being dragged to a new delivery time. */
-export interface HeldMessage {
+export interface DraggedMessage {
   readonly leg: MessageLeg;
   /** The pointer position, in pixels. */
   readonly x: number;
@@ -21,13 +21,13 @@ const REACH = 9;
  * Starts dragging a message by its arrowhead. Releasing it creates a branch in which the message is delivered at that
  * time.
  */
-export function holdMessage(
+export function dragMessage(
   { model, axis, live, player }: ViewContext,
   geometry: Geometry,
   hit: Hit | null,
   x: number,
   y: number,
-  held: Signal<HeldMessage | null>,
+  dragged: Signal<DraggedMessage | null>,
 ): ((x: number, isOver: boolean) => void) | null {
   const leg = hit?.leg ?? (hit === null ? undefined : model.messages.endedBy.get(hit.at));
   const segment = leg === undefined ? undefined : legSegment(geometry, axis, leg);
@@ -35,7 +35,7 @@ export function holdMessage(
   if (leg.outcome !== 'delivered' || Math.hypot(segment.x1 - x, segment.y1 - y) > REACH) return null;
   const begun = model.events[leg.sentAt]!;
   return (to, isOver) => {
-    held.value = isOver ? null : { leg, x: Math.max(segment.x0, to) };
+    dragged.value = isOver ? null : { leg, x: Math.max(segment.x0, to) };
     if (!isOver) return;
     player.playing.value = false;
     const until = Math.max(begun.time, Math.round(axis.toTime(geometry.coordinate(to))));
@@ -43,12 +43,12 @@ export function holdMessage(
   };
 }
 
-export function drawHeld(
+export function drawDraggedMessage(
   context: CanvasRenderingContext2D,
   axis: Axis,
   geometry: Geometry,
   theme: Theme,
-  { leg, x }: HeldMessage,
+  { leg, x }: DraggedMessage,
 ): void {
   const segment = legSegment(geometry, axis, leg);
   if (segment === undefined) return;

@@ -24,7 +24,7 @@ const KEYS: Readonly<Record<string, (view: EvidenceView) => void>> = {
 };
 
 /** The timeline of operations. */
-export function TimeLine({ view }: { readonly view: EvidenceView }): JSX.Element {
+export function Timeline({ view }: { readonly view: EvidenceView }): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
   const base = useRef<HTMLCanvasElement>(null);
   const over = useRef<HTMLCanvasElement>(null);

@@ -3,7 +3,7 @@ import { Lexer, type Token, type Tokens } from 'marked';
 /**
  * A node of rich text: a string, or an element with children. The visualizer renders this tree and never parses HTML.
  */
-export type Words = string | { readonly tag: Tag; readonly href?: string; readonly words: readonly Words[] };
+export type TextNode = string | { readonly tag: Tag; readonly href?: string; readonly words: readonly TextNode[] };
 
 export type Tag = 'p' | 'ul' | 'ol' | 'li' | 'pre' | 'blockquote' | 'em' | 'strong' | 'code' | 'a';
 
@@ -16,8 +16,8 @@ const TAGS: Readonly<Record<string, Tag>> = {
 };
 
 /** Converts Markdown tokens to rich text. Embedded HTML is treated as plain text. */
-export function wordsOf(tokens: readonly Token[]): readonly Words[] {
-  return tokens.flatMap((token): readonly Words[] => {
+export function richTextOf(tokens: readonly Token[]): readonly TextNode[] {
+  return tokens.flatMap((token): readonly TextNode[] => {
     switch (token.type) {
       case 'space':
         return [];
@@ -27,16 +27,16 @@ export function wordsOf(tokens: readonly Token[]): readonly Words[] {
         return [{ tag: 'code', words: [(token as Tokens.Codespan).text] }];
       case 'list': {
         const { ordered, items } = token as Tokens.List;
-        return [{ tag: ordered ? 'ol' : 'ul', words: wordsOf(items) }];
+        return [{ tag: ordered ? 'ol' : 'ul', words: richTextOf(items) }];
       }
       case 'link': {
         const { href, tokens: inner } = token as Tokens.Link;
-        const words = wordsOf(inner);
+        const words = richTextOf(inner);
         return /^(https?:|#)/.test(href) ? [{ tag: 'a', href, words }] : words;
       }
       default: {
         const tag = TAGS[token.type];
-        const inner = 'tokens' in token && token.tokens !== undefined ? wordsOf(token.tokens) : [token.raw];
+        const inner = 'tokens' in token && token.tokens !== undefined ? richTextOf(token.tokens) : [token.raw];
         return tag === undefined ? inner : [{ tag, words: inner }];
       }
     }
@@ -44,10 +44,10 @@ export function wordsOf(tokens: readonly Token[]): readonly Words[] {
 }
 
 /** Converts inline Markdown to rich text. */
-export function wordsIn(sentence: string): readonly Words[] {
-  return wordsOf(Lexer.lexInline(sentence));
+export function inlineRichText(sentence: string): readonly TextNode[] {
+  return richTextOf(Lexer.lexInline(sentence));
 }
 
-export function plainText(words: readonly Words[]): string {
+export function plainText(words: readonly TextNode[]): string {
   return words.map((one) => (typeof one === 'string' ? one : plainText(one.words))).join('');
 }

@@ -1,0 +1,6 @@
+import { formatSeconds } from '../../engine/time.js';
+
+/** Formats a time to the microsecond, with fixed decimals so that a running clock does not jitter: `1.204 317 s`. */
+export function clockText(us: number): string {
+  return formatSeconds(Math.floor(us), 6).replace(/\d{3} s$/, ' $&');
+}

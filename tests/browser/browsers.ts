@@ -4,14 +4,14 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** A browser that can be started without a window, on a folder of its own for what it keeps. */
+/** A browser that can be started headless with its own profile directory. */
 export interface InstalledBrowser {
   readonly name: string;
   readonly path: string;
   readonly arguments: (profile: string, url: string) => readonly string[];
 }
 
-/** What Firefox would otherwise look for on the network, and ask the user. */
+/** Preferences that stop Firefox from using the network or prompting the user. */
 const FIREFOX_SETTINGS = [
   ['app.update.enabled', false],
   ['browser.shell.checkDefaultBrowser', false],
@@ -51,12 +51,12 @@ const FIREFOX: InstalledBrowser = {
 
 export const BROWSERS = [CHROMIUM, FIREFOX] as const;
 
-/** Without it, its tests are skipped on a developer's machine, never where the project is checked. */
+/** True if the browser's tests should be skipped. They are never skipped in CI. */
 export function isMissing({ path }: InstalledBrowser): boolean {
   return !existsSync(path) && process.env['CI'] === undefined;
 }
 
-/** Opens a page. @returns how to end the browser and remove what it kept. */
+/** Opens a URL. Returns a function that stops the browser and removes its profile. */
 export async function open(browser: InstalledBrowser, url: string): Promise<() => Promise<void>> {
   const folder = await mkdtemp(join(tmpdir(), 'splitbrain-browser-'));
   const profile = join(folder, 'profile');
@@ -67,7 +67,8 @@ export async function open(browser: InstalledBrowser, url: string): Promise<() =
   if (browser === FIREFOX) await writeFile(join(profile, 'user.js'), settings.join('\n'));
   const child = spawn(browser.path, browser.arguments(profile, url), {
     stdio: 'ignore',
-    // Firefox keeps things in the home folder, too. A group of its own, as both start helpers that must end with them.
+    // Firefox also writes to the home directory. Use a process group, so that helper processes are killed with the
+    // browser.
     env: { ...process.env, HOME: folder },
     detached: true,
   });

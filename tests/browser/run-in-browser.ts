@@ -1,14 +1,16 @@
 import { openRun, runScenario, scenarioNamed, type Scenario } from '../../scenarios/index.js';
 
-/** So many of the runs are also changed by hand, and so many run at both speeds and in a worker; the others run once. */
+/**
+ * The first `LIVE` runs are also tested with an intervention, and the first `WHOLE` in both execution modes and in a
+ * worker.
+ */
 export const LIVE = 2;
 export const WHOLE = 5;
 
-/** One run, and what it came to. */
 export type Speed = 'direct' | 'recorded' | 'live';
 export type Run = readonly [name: string, seed: string, speed: Speed];
 
-/** What both sides of the comparison compute. */
+/** Returns the verdict, digest and event count of a run. Node and the browser both call this function. */
 export function digestOf(...[name, seed, speed]: Run): string {
   const scenario = scenarioNamed(name);
   if (scenario.kind === 'experiment') throw new Error(`${name} is an experiment`);
@@ -17,7 +19,7 @@ export function digestOf(...[name, seed, speed]: Run): string {
   return `${verdict} ${result.digest} ${result.events}`;
 }
 
-/** Of a run that went back to its middle, lost a node there, and went on. */
+/** Rewinds a run to its midpoint, crashes a node there, and runs to the end. */
 function digestAfterChange(scenario: Scenario, seed: string): string {
   const { simulation, finish } = openRun(scenario, { seed });
   const { events } = simulation.run();
@@ -27,7 +29,7 @@ function digestAfterChange(scenario: Scenario, seed: string): string {
   return `${verdict} ${result.digest} ${result.events}`;
 }
 
-// The same bundle serves as page script and as worker. Types of browsers do not exist here, so what is used is named.
+// The same bundle is the page script and the worker. DOM types are not available here, so declare what is needed.
 interface WorkerLike {
   onmessage: ((event: { data: string }) => void) | null;
   onerror: ((error: { message: string }) => void) | null;
@@ -39,7 +41,7 @@ interface Scope {
   postMessage(digest: string): void;
   fetch(url: string, request: { method: string; body: string }): Promise<unknown>;
   Worker: new (url: string, options: { type: 'module' }) => WorkerLike;
-  /** The page says what to run. */
+  /** The runs to execute, set by the test page. */
   RUNS?: readonly (readonly [name: string, seed: string])[];
 }
 

@@ -16,14 +16,14 @@ const CHOSEN: readonly (readonly [name: string, seed: string])[] = [
   ['two-generals/last-messenger', '1'],
 ];
 
-/** … and the first scenario of each protocol; with `SOAK=2`, every scenario. */
+/** The first scenario of each protocol, or every scenario with `SOAK=2`. */
 const scenarios = catalogue.filter(({ kind }) => kind === 'scenario');
 const others = scenarios.filter(
   ({ protocol }, place) => SOAK > 1 || scenarios.findIndex((one) => one.protocol === protocol) === place,
 );
 const RUNS = [...CHOSEN, ...others.map(({ name }): [string, string] => [name, '1'])];
 
-/** Of each run: in the page at the direct and at the recorded speed, in a worker, and for the first ones there once more, changed by hand. */
+/** The results for each run: direct mode, recorded mode and in a worker, plus an intervention for the first few. */
 interface Report {
   readonly digests?: readonly (readonly string[])[];
   readonly error?: string;
@@ -37,7 +37,7 @@ async function bundle(): Promise<string> {
   const bundled = await build({
     logLevel: 'error',
     configFile: false,
-    // Every bundler for pages does this; immer asks for it.
+    // immer reads this variable, which web bundlers normally define.
     define: { 'process.env.NODE_ENV': '"production"' },
     build: {
       write: false,
@@ -79,10 +79,11 @@ async function reportOf(browser: InstalledBrowser): Promise<Report> {
 }
 
 describe.each(BROWSERS)('$name and Node', (browser) => {
-  if (isMissing(browser)) console.warn(`not compared with Node: there is no ${browser.name} at ${browser.path}`);
+  if (isMissing(browser))
+    console.warn(`skipping the comparison with Node: ${browser.name} not found at ${browser.path}`);
 
   test.skipIf(isMissing(browser))(
-    'come to the same digests, at both speeds and in a worker',
+    'produce the same digests in both execution modes and in a worker',
     { timeout: 120_000 * SOAK },
     async () => {
       const { error, digests } = await reportOf(browser);
@@ -97,7 +98,7 @@ describe.each(BROWSERS)('$name and Node', (browser) => {
   );
 });
 
-test('another seed gives another digest: the comparison is worth something', () => {
+test('a different seed gives a different digest, so the comparison is meaningful', () => {
   for (const [name, seed] of CHOSEN)
     expect(digestOf(name, `${seed}0`, 'direct')).not.toBe(digestOf(name, seed, 'direct'));
 });

@@ -11,7 +11,7 @@ const [ELECTS, SURVIVES, NEVER_TWO, CRASHES] = election.goals as [Goal, Goal, Go
 const SAFETY = 'one leader per term';
 const LIVENESS = 'there is exactly one leader';
 
-/** For each mistake, a goal that it misses and the property that it breaks there. */
+/** For each mistake, a goal that it fails and the property that it violates there. */
 const FOUND_BY: Readonly<Record<Mistake, readonly [Goal, string]>> = {
   'never-elects': [ELECTS, LIVENESS],
   'fixed-timeout': [ELECTS, LIVENESS],
@@ -40,7 +40,9 @@ const FOUND_BY: Readonly<Record<Mistake, readonly [Goal, string]>> = {
   'never-retries': [CRASHES, LIVENESS],
 };
 
-/** The broken property, or the reason for an undecided verdict, of the first seed that misses the goal; null if none does. */
+/**
+ * Returns the violated property, or the reason for an undecided verdict, of the first failing seed; null if all pass.
+ */
 function firstMiss(goal: Goal, solution: AnyProtocol, seeds: number, bug?: string): string | null {
   const scenario = scenarioOfGoal(election, goal, solution);
   for (let seed = 1; seed <= seeds; seed++) {
@@ -64,7 +66,7 @@ describe('the election exercise', () => {
     expect(firstMiss(goal, protocol, GOAL_SEEDS / 10, mistake)).toBe(property);
   });
 
-  it('gives no goal to a solution that does nothing', () => {
+  it('fails every goal for a solution that does nothing', () => {
     for (const goal of election.goals) expect(firstMiss(goal, protocol, 1, 'never-elects')).toBe(LIVENESS);
   });
 });

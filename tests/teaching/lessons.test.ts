@@ -11,8 +11,8 @@ const FOLDER = new URL('../../teaching/lessons/', import.meta.url);
 
 const files = readdirSync(FOLDER).filter((file) => file.endsWith('.md'));
 
-describe('lessons that ship', () => {
-  it('are twelve at least', () => expect(files.length).toBeGreaterThanOrEqual(12));
+describe('built-in lessons', () => {
+  it('number at least twelve', () => expect(files.length).toBeGreaterThanOrEqual(12));
 
   describe.each(files)('%s', (file) => {
     const { steps } = readLesson(readFileSync(new URL(file, FOLDER), 'utf8'), file);
@@ -27,7 +27,7 @@ describe('lessons that ship', () => {
       return made;
     };
 
-    it('begins with a run', () => expect(steps[0]!.run).not.toBeNull());
+    it('starts with a run', () => expect(steps[0]!.run).not.toBeNull());
 
     it.each(steps.map((step): [string, Step] => [step.title, step]))('%s', (_, step) => {
       const { run, until, focus, task, question, text } = step;
@@ -48,9 +48,9 @@ describe('lessons that ship', () => {
       const changed = engine.change(shown, where, actions);
       const { events, footer } = changed.record;
       const done = { events, verdict: footer.verdict, ...changed };
-      const byHand = events.slice(changed.sameEvents, changed.changedEvents);
-      expect(isDone(task.check, done), JSON.stringify([byHand.slice(0, 4), footer.verdict])).toBe(true);
-      // Nothing was done by hand in the run as it was.
+      const intervention = events.slice(changed.sameEvents, changed.changedEvents);
+      expect(isDone(task.check, done), JSON.stringify([intervention.slice(0, 4), footer.verdict])).toBe(true);
+      // The original run, without an intervention, must not complete the task.
       const untouched = { events: record.events, verdict: footer.verdict, sameEvents: at + 1, changedEvents: at + 1 };
       expect(isDone(task.check, untouched)).toBe(false);
     });

@@ -10,11 +10,11 @@ interface Election {
 interface Style {
   readonly timeoutMs: readonly [min: number, max: number];
   readonly heartbeatMs: number;
-  /** Refusals are answered too, which tells a stale node the current term. */
+  /** Also reply when rejecting a vote, which tells a stale node the current term. */
   readonly refuses?: boolean;
   /** A follower ignores candidates until its own election timeout has passed. */
   readonly loyal?: boolean;
-  /** A constant, as the task allows: three votes are a majority of four and of five. */
+  /** A constant quorum size, which the task allows: three is a majority of both four and five. */
   readonly quorum?: number;
 }
 
@@ -61,7 +61,7 @@ function election({ timeoutMs, heartbeatMs, refuses = false, loyal = false, quor
         if (!granted || term !== durable.term || !volatile.voters.includes(node.id)) return;
         volatile.voters = [...new Set([...volatile.voters, from])];
         if (volatile.voters.length < (quorum ?? (node.members.length + 1) / 2)) return;
-        // Marks again for each further vote, which is harmless.
+        // Repeats the mark for each additional vote, which is harmless.
         node.mark('became-leader', { term });
         volatile.leads = true;
         beat(node);
@@ -80,7 +80,12 @@ function election({ timeoutMs, heartbeatMs, refuses = false, loyal = false, quor
 export const otherSolutions: Readonly<Record<string, AnyProtocol>> = {
   'a constant quorum': election({ timeoutMs: [150, 300], heartbeatMs: 100, quorum: 3 }),
   'explicit refusals': election({ timeoutMs: [150, 300], heartbeatMs: 50, refuses: true }),
-  'loyal followers': election({ timeoutMs: [150, 300], heartbeatMs: 50, refuses: true, loyal: true }),
+  'followers that ignore early candidates': election({
+    timeoutMs: [150, 300],
+    heartbeatMs: 50,
+    refuses: true,
+    loyal: true,
+  }),
   'short timeouts': election({ timeoutMs: [50, 100], heartbeatMs: 20 }),
   'long timeouts': election({ timeoutMs: [500, 1000], heartbeatMs: 200 }),
 };

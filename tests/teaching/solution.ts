@@ -1,6 +1,6 @@
 import { defineProtocol, ms, type Node } from '../../engine/index.js';
 
-/** Plausible mistakes of students. Each one is a planted bug of the solution below. */
+/** Mistakes that students are likely to make. Each is a planted bug in the solution below. */
 const MISTAKES = {
   'never-elects': 'Never starts an election.',
   'never-again': 'Elects only one leader.',

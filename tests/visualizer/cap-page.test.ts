@@ -10,7 +10,7 @@ const EVIL = '</pre></title><script>window.broken = 1</script><img src=x onerror
 const half = { asked: 10, ok: 0.5, failed: 0.3 };
 const answered = { reads: half, writes: { asked: 10, ok: 1, failed: 0 } };
 
-/** Every word of it that is free looks like markup. */
+/** A report in which every free-text field contains markup. */
 const REPORT: CapReport = {
   store: EVIL,
   configuration: `" onclick="window.broken = 3" ${EVIL}`,
@@ -37,14 +37,14 @@ const REPORT: CapReport = {
   runs: 1,
 };
 
-describe.skipIf(browserMissing)('the page of cap --html', () => {
+describe.skipIf(browserMissing)('the cap --html page', () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();
   });
   afterAll(() => browser.close());
 
-  it('shows names and evidence as text, whatever they hold, and asks nobody for anything', async () => {
+  it('escapes names and evidence, and makes no network requests', async () => {
     const opened = await openPage(browser, capPage([REPORT]));
     const { page } = opened;
     await page.locator('summary').click();
@@ -56,7 +56,7 @@ describe.skipIf(browserMissing)('the page of cap --html', () => {
     await opened.close();
   });
 
-  it('tells errors and silence apart, every node, and how much was judged', async () => {
+  it('shows errors and timeouts separately, per-node results, and the number of operations checked', async () => {
     const opened = await openPage(browser, capPage([REPORT]));
     const figures = (await opened.page.locator('details table').textContent())!;
     expect(figures).toContain('n1 50/100, n2 50/100');

@@ -11,7 +11,7 @@ do seen.push('while (true)');
 while (seen.length < 12)
 return seen;`;
 
-it('tells each time that a loop goes round, and changes nothing else', () => {
+it('reports every loop iteration without changing the result', () => {
   const lines: number[] = [];
   const run = (program: string): unknown =>
     new Function('onLoopIteration', program)((line: number) => lines.push(line));

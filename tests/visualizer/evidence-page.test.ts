@@ -11,7 +11,7 @@ import { browserMissing, launchBrowser, openPage, settle, shippedVerdictProgram 
 const program = await shippedVerdictProgram();
 const EVIL = '<script>window.broken = 1</script><img src=x onerror="window.broken = 2">';
 
-/** A stale read of a key, and with a value, that look like markup; a fault and a leader beside it. */
+/** A stale read whose key and value contain markup, plus a fault and a leader. */
 const STALE: HistoryEvent[] = [
   { index: 0, time: 0, type: 'info', process: 'nemesis', f: 'leader', value: 'n1' },
   { index: 1, time: 1_000, type: 'invoke', process: 0, f: 'write', key: EVIL, value: EVIL },
@@ -26,14 +26,14 @@ function staleData() {
   return evidenceData({ history: STALE, model: kv, linearizability: linearizable(STALE, kv, { evidence: true }) });
 }
 
-describe('the data of a picture', () => {
+describe('evidence data', () => {
   it('has bands for faults and leaders', () => {
     expect(staleData().bands).toEqual([
       { from: 0, to: null, text: 'leader n1', kind: 'leader', row: 0 },
       { from: 2_500, to: 5_000, text: 'start-partition "</script>"', kind: 'fault', row: 1 },
     ]);
   });
-  it('has two leaders at once in two rows, and each fault with its own end', () => {
+  it('puts concurrent leaders in separate rows, and matches each fault with its own end', () => {
     const note = (time: number, f: string, of: string): HistoryEvent => ({
       ...{ index: time, time, type: 'info', process: 'nemesis', f },
       value: { says: of, of },
@@ -49,12 +49,12 @@ describe('the data of a picture', () => {
       ...['fault 1 2–5 in 2', 'fault 2 4–8 in 3'],
     ]);
   });
-  it('has the operation that fits nowhere, and the orders that fit', () => {
+  it('includes the inconsistent operation and the valid prefixes', () => {
     const [finding] = staleData().findings;
     expect(finding).toMatchObject({ fitsNowhere: 4, operations: [1, 4] });
     expect(finding?.orders[0]?.operations).toEqual([1]);
   });
-  it('has the circles of levels and of transactions', () => {
+  it('includes the cycles found by the consistency and transaction checkers', () => {
     const { history } = readHistory(`[{:type :invoke, :process 0, :f :txn, :value [[:r :x nil] [:append :y 1]]}
 {:type :invoke, :process 1, :f :txn, :value [[:r :y nil] [:append :x 2]]}
 {:type :ok, :process 0, :f :txn, :value [[:r :x nil] [:append :y 1]]}
@@ -67,15 +67,15 @@ describe('the data of a picture', () => {
   });
 });
 
-describe('the picture as SVG', () => {
-  it('marks what fits nowhere, draws arrows, and holds no markup of the history', () => {
+describe('evidence as SVG', () => {
+  it('highlights the inconsistent operation and escapes markup in the history', () => {
     const svg = evidenceSvg(staleData());
     expect(svg).toContain('stroke="#d55e00" stroke-width="2"');
     expect(svg).not.toContain('<script');
     expect(svg).not.toContain('<img');
     expect(svg).not.toMatch(/NaN|undefined|Infinity/);
   });
-  it('keeps every name of an arrow inside the picture, and says what failed', () => {
+  it('keeps arrow labels inside the image, and labels failed operations', () => {
     const { history } = readHistory(`[{:type :invoke, :process 0, :f :txn, :value [[:append :x 1]]}
 {:type :fail, :process 0, :f :txn, :value [[:append :x 1]]}
 {:type :invoke, :process 1, :f :txn, :value [[:r :x nil] [:append :y 1]]}
@@ -91,7 +91,7 @@ describe('the picture as SVG', () => {
     for (const y of names) expect(y > 10 && y < height).toBe(true);
     expect(svg).toContain('append x 1 (failed)');
   });
-  it('shows a history in which nothing was found', () => {
+  it('draws a history without violations', () => {
     const fine = randomHistory({ operations: 20, processes: 3, names: ['read', 'write'], values: 0, lost: 0.1 }, 1);
     const svg = evidenceSvg(evidenceData({ history: fine, model: kv, linearizability: linearizable(fine, kv) }));
     expect(svg).toContain('✓ linearizable');
@@ -102,18 +102,18 @@ describe('the picture as SVG', () => {
   });
 });
 
-describe.skipIf(browserMissing)('the page of check --html', () => {
+describe.skipIf(browserMissing)('the check --html page', () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();
   });
   afterAll(() => browser.close());
 
-  it('shows what was found, by mouse and by keyboard, and asks nobody for anything', async () => {
+  it('can be navigated by mouse and keyboard, and makes no network requests', async () => {
     const opened = await openPage(browser, verdictPage(staleData(), program));
     const { page } = opened;
     const details = page.locator('#details');
-    expect(await details.textContent()).toContain('It fits nowhere.');
+    expect(await details.textContent()).toContain('It is inconsistent with the rest of the history.');
     expect(await page.getByRole('button', { name: /not linearizable/ }).getAttribute('aria-pressed')).toBe('true');
     await page.locator('#time-line').focus();
     await page.keyboard.press('ArrowLeft');
@@ -121,7 +121,7 @@ describe.skipIf(browserMissing)('the page of check --html', () => {
     await page.keyboard.press('ArrowDown');
     expect(await details.textContent()).toContain('p1: read');
     for (const key of ['+', '-', '0', 'n', 'End', 'Home']) await page.keyboard.press(key);
-    // The first operation, in the first row below the times and two strips.
+    // Hover over the first operation, in the first row below the axis and two strips.
     await page.locator('#time-line').hover({ position: { x: 200, y: 80 } });
     await settle(page);
     expect(await page.locator('.time-line').getAttribute('title')).toContain('p0: write');
@@ -132,7 +132,7 @@ describe.skipIf(browserMissing)('the page of check --html', () => {
     await opened.close();
   });
 
-  it('has a picture in place of the history on paper, and without scripts', async () => {
+  it('falls back to a static image in print and without JavaScript', async () => {
     const opened = await openPage(browser, verdictPage(staleData(), program), { colorScheme: 'dark' });
     const { page } = opened;
     const seen = async (): Promise<boolean[]> =>
@@ -149,7 +149,7 @@ describe.skipIf(browserMissing)('the page of check --html', () => {
     await context.close();
   });
 
-  it.each(['light', 'dark'] as const)('has no accessibility violations when it is %s', async (colorScheme) => {
+  it.each(['light', 'dark'] as const)('has no accessibility violations in %s mode', async (colorScheme) => {
     const opened = await openPage(browser, verdictPage(staleData(), program));
     await opened.page.emulateMedia({ colorScheme });
     const { violations } = await new AxeBuilder({ page: opened.page }).analyze();
@@ -157,7 +157,7 @@ describe.skipIf(browserMissing)('the page of check --html', () => {
     await opened.close();
   });
 
-  it('draws anew in the colours of the scheme when that changes', async () => {
+  it('redraws when the colour scheme changes', async () => {
     const opened = await openPage(browser, verdictPage(staleData(), program));
     const corner = async (colorScheme: 'light' | 'dark'): Promise<unknown> => {
       await opened.page.emulateMedia({ colorScheme });
@@ -168,7 +168,7 @@ describe.skipIf(browserMissing)('the page of check --html', () => {
     };
     expect(await corner('dark')).toEqual([24, 30, 38, 255]);
     expect(await corner('light')).toEqual([255, 255, 255, 255]);
-    // Times above.
+    // The time axis at the top must be drawn in dark ink.
     const inked = await opened.page.evaluate(`(() => {
       const { width } = document.getElementById('time-line');
       const above = document.getElementById('time-line').getContext('2d').getImageData(80, 0, width - 80, 20).data;
@@ -178,7 +178,7 @@ describe.skipIf(browserMissing)('the page of check --html', () => {
     await opened.close();
   });
 
-  it('takes 10,000 operations in a few megabytes, and answers every key', async () => {
+  it('fits 10,000 operations in under 3 MB and stays responsive to keys', async () => {
     const large = randomHistory({ operations: 10_000, processes: 20, names: ['read', 'write'], values: 0, keys: 5 }, 3);
     const html = verdictPage(
       evidenceData({ history: large, model: kv, linearizability: linearizable(large, kv) }),

@@ -12,7 +12,7 @@ const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: EVIL, s
 const crash = { fault: { do: 'crash', whom: 'n2' }, says: EVIL } as const;
 const share = (event: number, failed: number) => ({ event, failed, runs: 60 });
 
-/** Every word of it that is free looks like markup. */
+/** An explanation in which every free-text field contains markup. */
 const EXPLANATION: Explanation = {
   file: EVIL,
   property: EVIL,
@@ -28,14 +28,14 @@ const EXPLANATION: Explanation = {
   mistake: { summary: EVIL, step: { event: 9, time: 2_000, says: EVIL }, withBug: [EVIL], withoutBug: [EVIL] },
 };
 
-describe.skipIf(browserMissing)('the page of explain --html', () => {
+describe.skipIf(browserMissing)('the explain --html page', () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();
   });
   afterAll(() => browser.close());
 
-  it.each(['light', 'dark'] as const)('tells everything as text, for everyone, when it is %s', async (colorScheme) => {
+  it.each(['light', 'dark'] as const)('escapes all text and is accessible in %s mode', async (colorScheme) => {
     const opened = await openPage(browser, explainPage(EXPLANATION, repro), { colorScheme });
     const { page } = opened;
     expect(await page.locator('script, img').count()).toBe(0);
@@ -56,7 +56,7 @@ describe.skipIf(browserMissing)('the page of explain --html', () => {
     await opened.close();
   });
 
-  it('fits a phone', async () => {
+  it('fits a phone screen', async () => {
     const opened = await openPage(browser, explainPage(EXPLANATION, repro), { viewport: { width: 390, height: 800 } });
     expect(await opened.page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     await opened.close();

@@ -5,7 +5,7 @@ import { lessonToStart } from '../../cli/templates/new-lesson.js';
 import { embedLesson } from '../../report/embed/embed-run.js';
 import { browserMissing, launchBrowser, openPage, shippedPage, type OpenedPage } from './page-browser.js';
 
-describe.skipIf(browserMissing)('a lesson in the page', () => {
+describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
   let browser: Browser;
   let opened: OpenedPage;
   let page: Page;
@@ -19,7 +19,7 @@ describe.skipIf(browserMissing)('a lesson in the page', () => {
   });
   afterAll(() => browser.close());
 
-  it('can be done with the keyboard alone', async () => {
+  it('can be completed using only the keyboard', async () => {
     const press = async (name: string): Promise<void> => {
       await page.getByRole('button', { name, exact: true }).last().focus();
       await page.keyboard.press('Enter');
@@ -35,22 +35,22 @@ describe.skipIf(browserMissing)('a lesson in the page', () => {
     await page.keyboard.press('PageDown');
     await page.getByRole('heading', { name: 'Let them try' }).waitFor();
     expect(await page.locator('.task').innerText()).toContain('Try it:');
-    // Something else was done, and the run went on: the task can still be shown from its beginning.
+    // The solution must still work after a different intervention and after moving the cursor.
     await page.keyboard.press('1');
     await page.keyboard.press('f');
     await expect.poll(() => page.locator('.task').innerText(), { timeout: 30_000 }).toContain('Not yet.');
     await page.keyboard.press('End');
-    await press('show me');
+    await press('show solution');
     await expect
       .poll(() => page.locator('.task').innerText(), { timeout: 30_000 })
       .toMatch(/✓ Done\.\n+Say here what there is to see now/);
-    // Played on, it stops where the task finds something: a later leader.
+    // Playback pauses at the event that the task's check looks for: a new leader.
     await page.keyboard.press('Space');
     await expect
       .poll(() => page.locator('.event-sentence').innerText(), { timeout: 30_000 })
       .toContain('became-leader');
     expect(await page.getByRole('button', { name: 'Play', exact: true }).count()).toBe(1);
-    // The run is as it was again, and what was answered is still there.
+    // Going back restores the original run but keeps the answers.
     await press('back');
     await page.getByRole('heading', { name: 'Ask' }).waitFor();
     expect(await page.locator('.branch-list').count()).toBe(0);
@@ -58,32 +58,32 @@ describe.skipIf(browserMissing)('a lesson in the page', () => {
     expect(new URL(page.url()).hash).toBe('#lesson=mine.md&step=2');
   });
 
-  it('has no serious accessibility violations, and asks for nothing on the network', async () => {
+  it('has no serious accessibility violations and makes no network requests', async () => {
     const { violations } = await new AxeBuilder({ page }).include('.lesson').analyze();
     expect(violations.filter(({ impact }) => impact === 'serious' || impact === 'critical')).toEqual([]);
     expect(opened.complaints).toEqual([]);
     expect(opened.requests.filter((url) => !/^(file|data|blob):/.test(url))).toEqual([]);
   });
 
-  it('shows no states that would answer a question, before somebody has answered it', async () => {
+  it('hides node states until the question is answered', async () => {
     await page.evaluate(() => (location.hash = '#lesson=clocks-lie'));
     const states = page.locator('.state .scroll-y');
     await page.getByRole('heading', { name: 'Two writes' }).waitFor({ timeout: 30_000 });
     expect(await states.isVisible()).toBe(false);
     await page.locator('.question label').last().click();
     expect(await states.innerText()).toContain('x=1');
-    // The answer that was clicked does not keep the keys of the page.
+    // A clicked answer must not capture the keyboard shortcuts.
     const time = page.locator('.clock');
     const before = await time.innerText();
     await page.keyboard.press('ArrowRight');
     await expect.poll(() => time.innerText()).not.toBe(before);
   });
 
-  it('shows a question and the panel that it is about in front of a class', async () => {
+  it('shows the question and the focused panel in presentation mode', async () => {
     await page.setViewportSize({ width: 1280, height: 720 });
     await page.keyboard.press('t');
     await page.evaluate(() => (location.hash = '#lesson=a-commit&step=2'));
-    await page.getByRole('heading', { name: 'The leader writes it down' }).waitFor({ timeout: 30_000 });
+    await page.getByRole('heading', { name: 'The leader appends it to its log' }).waitFor({ timeout: 30_000 });
     expect(await page.locator('.state').isVisible()).toBe(true);
     expect(await page.locator('.space-time').isVisible()).toBe(false);
     const [box, last] = [page.locator('.lesson'), page.getByRole('radio', { name: 'No' })];

@@ -29,12 +29,12 @@ function recordOfRun(seed: string): PageRecord {
   return { ...record, footer: traceFooter(run), ...pageParts(run, {}) };
 }
 
-/** The page of a run, as the command writes it. */
+/** Returns the HTML for a run, as the CLI writes it. */
 function pageOfRun(html: string, seed: string): string {
   return embedRun(html, recordOfRun(seed));
 }
 
-describe.skipIf(browserMissing)('a page that runs its run again', () => {
+describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
   let browser: Browser;
   let html: string;
   let opened: OpenedPage;
@@ -46,13 +46,13 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
   afterAll(() => browser.close());
 
   const branches = (page: Page): Promise<string[]> => page.locator('.branch-list button').allInnerTexts();
-  /** Until the engine has run, and the page shows what came of it. */
+  /** Waits until there are `count` branches and the newest is drawn. */
   const changed = async (page: Page, count: number): Promise<void> => {
     await expect.poll(() => page.locator('.branch-list button').count(), { timeout: 30_000 }).toBe(count);
     await settle(page);
   };
 
-  it('a click on a node, and a key, crash it; the saved branch replays to the same digest', async () => {
+  it('crashes a selected node by key, and the saved branch replays to the same digest', async () => {
     const { page, complaints } = opened;
     const before = await digestIn(page);
     await page.getByRole('button', { name: /^n3: / }).click();
@@ -63,24 +63,24 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     expect(await page.getByRole('button', { name: /^n3: / }).getAttribute('aria-label')).toContain('down');
 
     const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'save this branch' }).click();
+    await page.getByRole('button', { name: 'save branch' }).click();
     const repro = readRepro(await readFile(await (await saved).path(), 'utf8'), 'saved.json');
     expect(runRepro(scenario, repro).result.digest).toBe(await digestIn(page));
     expect(complaints).toEqual([]);
   });
 
-  it('the menu saves the branch as a test for vitest', async () => {
+  it('exports the branch as a Vitest test', async () => {
     const { page } = opened;
     await page.getByRole('button', { name: 'export', exact: true }).click();
     const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'test for vitest' }).click();
+    await page.getByRole('button', { name: 'Vitest test' }).click();
     const code = await readFile(await (await saved).path(), 'utf8');
     expect((await saved).suggestedFilename()).toMatch(/\.test\.ts$/);
     expect(code).toContain(`scenarioNamed('${scenario.name}')`);
     expect(code).toMatch(/interventions: \[\n.*'crash'/);
   });
 
-  it('a line through the cluster parts it', async () => {
+  it('partitions the cluster along a drawn line', async () => {
     const { page } = opened;
     const box = (await page.locator('.partition-line rect').boundingBox())!;
     await page.mouse.move(box.x + 0.02 * box.width, box.y + 0.5 * box.height);
@@ -91,26 +91,26 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     expect((await branches(page))[2]).toContain('partition {n1} | {n2 n3}');
   });
 
-  it('the old branch is there, and can be compared', async () => {
+  it('keeps the original run and compares a branch with its parent', async () => {
     const { page } = opened;
-    await page.getByRole('button', { name: 'compare with before' }).click();
-    expect(await page.getByRole('region', { name: 'The branch before the change' }).isVisible()).toBe(true);
-    await page.getByRole('button', { name: 'as it was' }).click();
+    await page.getByRole('button', { name: 'compare with parent' }).click();
+    expect(await page.getByRole('region', { name: 'Parent branch' }).isVisible()).toBe(true);
+    await page.getByRole('button', { name: 'original run' }).click();
     await settle(page);
     expect(await page.getByTestId('verdict').innerText()).toContain('violation');
   });
 
-  it('says in a sentence what cannot be done', async () => {
+  it('shows an error for invalid request arguments', async () => {
     const { page } = opened;
-    await page.getByRole('button', { name: 'ask …' }).click();
+    await page.getByRole('button', { name: 'send request …' }).click();
     const given = page.getByRole('textbox', { name: 'Arguments, as JSON' });
     await given.fill('{ x');
-    await page.getByRole('button', { name: 'ask', exact: true }).click();
-    expect(await page.getByRole('alert').innerText()).toBe('the arguments are no JSON: { x');
+    await page.getByRole('button', { name: 'send', exact: true }).click();
+    expect(await page.getByRole('alert').innerText()).toBe('the arguments are not valid JSON: { x');
     await opened.close();
   });
 
-  it('all panels go on with the new branch', async () => {
+  it('updates all panels for a new branch', async () => {
     const { page, complaints, close } = await openPage(browser, pageOfRun(html, '2'));
     const [from, to] = await Promise.all(
       [/^n2: leader/, /^n1: leader/].map((name) => page.getByRole('button', { name }).boundingBox()),
@@ -124,14 +124,14 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     expect(await page.evaluate(() => document.activeElement === document.body)).toBe(true);
     expect(await page.locator('.story-line[aria-current]').innerText()).toContain('partition {n1 n2} | {n3}');
 
-    await page.getByRole('button', { name: 'compare with before' }).click();
-    await page.getByRole('button', { name: 'ask …' }).click();
-    await page.getByRole('button', { name: 'ask', exact: true }).click();
+    await page.getByRole('button', { name: 'compare with parent' }).click();
+    await page.getByRole('button', { name: 'send request …' }).click();
+    await page.getByRole('button', { name: 'send', exact: true }).click();
     await changed(page, 3);
     expect((await branches(page))[2]).toContain('c1 asks for write x 1');
-    const compared = page.getByRole('region', { name: 'The branch before the change' });
+    const compared = page.getByRole('region', { name: 'Parent branch' });
     expect(await compared.isVisible()).toBe(true);
-    await page.getByRole('button', { name: 'as it was' }).click();
+    await page.getByRole('button', { name: 'original run' }).click();
     await settle(page);
     expect(await compared.count()).toBe(0);
 
@@ -151,7 +151,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     ['x', 'partition {n2} | {n1 n3}'],
     ['j', 'clock'],
     ['w', 'crash n2'],
-  ])('the key %s does to a node what its button says', async (key, says) => {
+  ])('key %s applies its action to the selected node', async (key, says) => {
     const { page, close } = await openPage(browser, pageOfRun(html, '2'));
     await page.keyboard.press('2');
     await page.keyboard.press(key);
@@ -160,27 +160,27 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await close();
   });
 
-  it('a message of those that come next arrives at once, never, or twice', async () => {
+  it('delivers, drops or duplicates a pending message', async () => {
     const { page, close } = await openPage(browser, pageOfRun(html, '2'));
     await page.keyboard.press('Home');
     await page.getByRole('searchbox').fill('RequestVote kind:send');
     await page.getByRole('button', { name: 'next', exact: true }).click();
     await page.keyboard.press('e');
     const digests = new Set([await digestIn(page)]);
-    for (const [i, name] of ['twice', 'lose', 'now'].entries()) {
+    for (const [i, name] of ['duplicate', 'drop', 'deliver'].entries()) {
       await page.locator('.pending-events').getByRole('button', { name }).last().click();
       await changed(page, i + 2);
       digests.add(await digestIn(page));
-      await page.getByRole('button', { name: 'as it was' }).click();
+      await page.getByRole('button', { name: 'original run' }).click();
     }
     expect(digests.size).toBe(4);
     await close();
   });
 
-  it('a message whose head is dragged arrives where it is let go', async () => {
+  it('delays a message to the time where its arrowhead is dropped', async () => {
     const { result } = openRun(scenario, { seed: '2', trace: 'events' }).finish();
     const { time, node } = [...result.trace!.events(['deliver'])].find(({ name }) => name === 'RequestVote')!;
-    // The arrival is in the middle of a window of 20 ms.
+    // Centre a 20 ms window on the delivery.
     const view = `at=${time}&axis=time&from=${time - 10_000}&to=${time + 10_000}`;
     const { page, close } = await openAddress(browser, `#scenario=${scenario.name}&seed=2&${view}`);
     const box = (await page.locator('.space-time canvas').last().boundingBox())!;
@@ -195,14 +195,14 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.mouse.up();
     await changed(page, 2);
     const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'save this branch' }).click();
+    await page.getByRole('button', { name: 'save branch' }).click();
     const { interventions } = readRepro(await readFile(await (await saved).path(), 'utf8'), 'saved.json');
     expect(interventions).toMatchObject([{ do: 'delay', message: expect.stringContaining('RequestVote') as string }]);
     expect(Math.abs((interventions![0] as { until: number }).until - time - 8_000)).toBeLessThan(100);
     await close();
   });
 
-  it('other seeds have the verdicts that Node gives them, and open', async () => {
+  it('shows the same verdicts as Node for other seeds, and opens them', async () => {
     const { page, close } = await openPage(browser, pageOfRun(html, '2'));
     await page.getByRole('button', { name: 'other seeds' }).click();
     const third = page.getByRole('link', { name: /^seed 3: / });
@@ -213,7 +213,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await close();
   });
 
-  it('menus stay in the window of a phone, and close; the theatre shows the cluster', async () => {
+  it('keeps menus on a phone screen and closes them; presentation mode shows the cluster', async () => {
     const { page, close } = await openPage(browser, pageOfRun(html, '2'), { viewport: { width: 390, height: 844 } });
     for (const [name, menu] of [
       ['export', '.menu ul'],
@@ -238,7 +238,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await close();
   });
 
-  it('a finger across the cluster of a phone cuts it, and one that moves up scrolls', async () => {
+  it('partitions on a horizontal swipe and scrolls on a vertical one', async () => {
     const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
     const { page, close } = await openPage(browser, pageOfRun(html, '2'), phone);
     const touch = await page.context().newCDPSession(page);
@@ -259,7 +259,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await close();
   });
 
-  it("runs a protocol of one's own, and the saved branch replays", async () => {
+  it("runs a user's protocol, and the saved branch replays", async () => {
     const place = new Workplace();
     await place.run(['new', 'my-register']);
     await place.run(['run', 'my-register/scenario.ts', '--html', 'own.html']);
@@ -269,7 +269,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await changed(page, 2);
     expect((await branches(page))[1]).toContain('crash n2');
     const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'save this branch' }).click();
+    await page.getByRole('button', { name: 'save branch' }).click();
     place.write('branch.json', await readFile(await (await saved).path(), 'utf8'));
     expect((await place.run(['replay', 'branch.json'])).stdout).toContain('my-register');
     expect(complaints).toEqual([]);
@@ -277,7 +277,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await place.remove();
   });
 
-  it('without a run, shows the catalogue; the address of a run opens it at the same instant', async () => {
+  it('shows the catalogue without a run, and restores the time from a link', async () => {
     const { page, close } = await openPage(browser, html);
     await page.getByRole('searchbox').fill('two-generals lossy');
     await page.getByRole('link', { name: 'two-generals/lossy-messengers' }).click();
@@ -294,7 +294,7 @@ describe.skipIf(browserMissing)('a page that runs its run again', () => {
     await page.goto(`${address.replace(/at=\d+/, 'at=99000000')}&node=n9`);
     await expect
       .poll(() => page.locator('.notices').allInnerTexts(), { timeout: 30_000 })
-      .toEqual([expect.stringMatching(/99 s into the run, which is over.*\n.*node n9, which this run does not have/)]);
+      .toEqual([expect.stringMatching(/time 99 s, but this run ends at.*\n.*node n9, which this run does not have/)]);
     await page.goto(`${address.split('#')[0]!}#scenario=raft/no-such-thing`);
     await expect
       .poll(() => page.locator('main').innerText(), { timeout: 30_000 })

@@ -3,25 +3,25 @@ import { cellsIn, columnsOf, rowsWithNumbers } from '../../visualizer/state/log-
 
 const log = (first: number, ...texts: string[]) => ({ first, cells: texts.map((text) => ({ text })) });
 
-describe('logs below each other', () => {
+describe('aligned log columns', () => {
   const [old, leader, follower] = [log(1, 'a', 'b'), log(3, 'c', 'd', 'e', 'f'), log(3, 'c', 'x')];
   const rows = [old, leader, follower];
-  // A column is 0.45 rem a letter, three at least, and 0.975 rem for what is around it.
+  // A column takes 0.45 rem per character (at least three), plus 0.975 rem of padding and gap.
   const columns = columnsOf(rows, 3 * (0.45 * 3 + 0.975));
   const texts = (row: typeof old) => cellsIn(row, columns.get('')!).cells.map((cell) => cell?.text ?? null);
 
-  it('show the last entries that any node has, those of one number in one column', () => {
+  it('show the highest indexes on any node, one index per column', () => {
     expect(columns.get('')).toMatchObject({ first: 4, last: 6 });
     expect(texts(leader)).toEqual(['d', 'e', 'f']);
     expect(texts(follower)).toEqual(['x', null, null]);
   });
 
-  it('a log that ends before them shows its own end, and the numbers stand above the next', () => {
+  it('show the end of a log that lags behind, and put the indexes above the next log', () => {
     expect(cellsIn(old, columns.get('')!)).toMatchObject({ first: 2, cells: [{ text: 'b' }], isBehind: true });
     expect([...rowsWithNumbers(rows, columns)]).toEqual([leader]);
   });
 
-  it('rows of other names are other logs, and rows without numbers none', () => {
+  it('treat differently named rows as separate logs, and ignore unnumbered rows', () => {
     const names = columnsOf([{ name: 'p0', ...leader }, { name: 'p1', ...old }, { cells: [] }], 20);
     expect([...names]).toMatchObject([
       ['p0', { first: 3, last: 6 }],

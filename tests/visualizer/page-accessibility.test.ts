@@ -7,7 +7,7 @@ import { recordedRun } from './recorded-run.js';
 
 const record = recordedRun();
 
-describe.skipIf(browserMissing)('the page for everybody', () => {
+describe.skipIf(browserMissing)('visualizer accessibility', () => {
   let browser: Browser;
   let html: string;
 

@@ -4,7 +4,7 @@ import { browserMissing, launchBrowser, openAddress } from './page-browser.js';
 
 const RUN = '#scenario=raft/bug-stale-read&seed=2';
 
-/** What a person would compare, without the picture's dots. */
+/** Returns the visible state of the view, for comparing two pages. */
 async function shown(page: Page): Promise<unknown> {
   const pressed = await page.locator('button[aria-pressed=true]').allInnerTexts();
   const [clock, selected] = [
@@ -18,14 +18,14 @@ async function shown(page: Page): Promise<unknown> {
   return { pressed, clock, selected, picture };
 }
 
-describe.skipIf(browserMissing)('the address of a run', () => {
+describe.skipIf(browserMissing)('links to a run', () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();
   });
   afterAll(() => browser.close());
 
-  it('opens the same event of an instant, the same message and the same view', async () => {
+  it('restore the event, the selected message and the view', async () => {
     const first = await openAddress(browser, RUN);
     const { page } = first;
     await page.keyboard.press('Home');
@@ -42,20 +42,30 @@ describe.skipIf(browserMissing)('the address of a run', () => {
     await Promise.all([first, second, third].map(({ close }) => close()));
   });
 
-  it('says what the run does not have', async () => {
+  it('warn about parameters that do not match the run', async () => {
     const { page, close } = await openAddress(browser, `${RUN}&event=99999&message=1&state=ring`);
     expect(await page.locator('.notices li').allInnerTexts()).toEqual([
-      'the address names event 99999, which this run does not have',
-      'the address names the message of event 1, and in this run that event sends none',
-      'the address names the view ring of states, which this run does not have',
+      'the link refers to event 99999, which this run does not have',
+      'the link refers to a message sent by event 1, but in this run that event sends no message',
+      'the link refers to the state view ring, which this run does not have',
     ]);
     await close();
   });
 
-  it('opens the ring of a quorum store, and the graph of its siblings', async () => {
+  it('accept `theatre` as the older name of `presentation`', async () => {
+    const { page, close } = await openAddress(browser, `${RUN}&show=theatre`);
+    await expect.poll(() => page.url(), { timeout: 10_000 }).toMatch(/&show=presentation$/);
+    const again = await openAddress(browser, new URL(page.url()).hash);
+    expect(await again.page.locator('html').getAttribute('class')).toBe('presenter');
+    await Promise.all([close(), again.close()]);
+  });
+
+  it("open a quorum store's hash ring and version graph", async () => {
     const { page, complaints, close } = await openAddress(browser, '#scenario=quorum/siblings&seed=1&state=ring');
     await page.keyboard.press('End');
-    expect(await page.locator('.ring svg').getAttribute('aria-label')).toMatch(/^A ring with \d+ places of n1, n2/);
+    expect(await page.locator('.ring svg').getAttribute('aria-label')).toMatch(
+      /^Hash ring with \d+ virtual nodes of n1, n2/,
+    );
     await page.getByRole('button', { name: 'versions' }).click();
     expect(await page.locator('.graph line').count()).toBeGreaterThan(1);
     expect(complaints).toEqual([]);

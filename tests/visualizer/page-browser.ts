@@ -7,17 +7,17 @@ import { chromium, type Browser, type BrowserContextOptions, type Page } from 'p
 
 const CHROMIUM = process.env['CHROMIUM_PATH'] ?? '/usr/bin/chromium';
 
-/** Without a browser these tests are skipped on a developer's machine, never where the project is checked. */
+/** True if the browser tests should be skipped. They are never skipped in CI. */
 export const browserMissing = !existsSync(CHROMIUM) && process.env['CI'] === undefined;
 
-if (browserMissing) console.warn(`tests of the page are skipped: no browser at ${CHROMIUM}`);
+if (browserMissing) console.warn(`skipping visualizer tests: no browser found at ${CHROMIUM}`);
 
-/** The page as it ships. The tests' global setup builds it where its sources changed. */
+/** Returns the built visualizer. The global test setup rebuilds it if its sources changed. */
 export function shippedPage(): Promise<string> {
   return readFile(new URL('../../dist/visualizer/page.html', import.meta.url), 'utf8');
 }
 
-/** What the page of a verdict runs, as it ships. */
+/** Returns the built script for check result pages. */
 export function shippedVerdictProgram(): Promise<string> {
   return readFile(new URL('../../dist/visualizer/verdict.js', import.meta.url), 'utf8');
 }
@@ -44,7 +44,7 @@ export function settle(page: Page): Promise<void> {
   );
 }
 
-/** Opens the page without a run at an address, such as `#scenario=raft/happy-path`, and waits until that is shown. */
+/** Opens the visualizer at a URL fragment such as `#scenario=raft/happy-path`, and waits until it is shown. */
 export async function openAddress(browser: Browser, address: string): Promise<OpenedPage> {
   const opened = await openPage(browser, await shippedPage(), {}, address);
   await opened.page.locator('h1').waitFor();
@@ -52,7 +52,7 @@ export async function openAddress(browser: Browser, address: string): Promise<Op
   return opened;
 }
 
-/** The digest of the run that a page shows. */
+/** Returns the digest of the displayed run. */
 export function digestIn(page: Page): Promise<string | null> {
   return page
     .getByRole('button', { name: 'Copy the digest' })
@@ -61,7 +61,7 @@ export function digestIn(page: Page): Promise<string | null> {
     .getAttribute('title');
 }
 
-/** A page opened from a file, with everything that it complained of or asked the network for. */
+/** A page opened from a file, with its console errors, warnings and network requests. */
 export interface OpenedPage {
   readonly page: Page;
   readonly complaints: readonly string[];
@@ -88,7 +88,7 @@ export async function openPage(
   page.on('pageerror', (error) => complaints.push(String(error)));
   page.on('request', (request) => requests.push(request.url()));
   await page.goto(pathToFileURL(file).href + address);
-  // The page of a run makes itself; others are there at once.
+  // The visualizer renders asynchronously into `#app`; static reports are ready immediately.
   await page.locator('#app > *, body:not(:has(#app)) > *').first().waitFor({ state: 'attached' });
   await settle(page);
   return {

@@ -19,7 +19,7 @@ async function drop(page: Page, name: string, content: string | Uint8Array): Pro
   );
 }
 
-describe.skipIf(browserMissing)('files and the page', () => {
+describe.skipIf(browserMissing)('exporting and dropping files', () => {
   let browser: Browser;
   let opened: OpenedPage;
   let place: Workplace;
@@ -55,15 +55,15 @@ describe.skipIf(browserMissing)('files and the page', () => {
     ['ShiViz', 'shiviz'],
     ['Apalache', 'itf'],
     ['etcd-io', 'etcd-trace'],
-  ])('the menu saves %s as the command writes it', async (name, form) => {
+  ])('exports %s exactly as the CLI does', async (name, form) => {
     await place.run(['export', 'run.jsonl', '--to', form, '--out', form]);
     expect(String(await exported(name))).toBe(textOf(form));
   });
 
-  it('the menu saves a picture in dots, a repro, and a page that opens the same run', async () => {
+  it('exports a PNG, a repro, and an HTML page that opens the same run', async () => {
     const png = await exported('.png');
     expect([png.toString('latin1', 1, 4), png.readUInt32BE(16)]).toEqual(['PNG', 1_800]);
-    place.write('saved.json', String(await exported('a repro')));
+    place.write('saved.json', String(await exported('repro for the command line')));
     expect((await place.run(['replay', 'saved.json'])).stdout).toContain(digest);
     const again = await openPage(browser, String(await exported('.html')));
     expect(await digestIn(again.page)).toBe(digest);
@@ -71,7 +71,7 @@ describe.skipIf(browserMissing)('files and the page', () => {
     await again.close();
   });
 
-  it('shows a scenario, a trace in gzip, and a repro in UTF-16 that are dropped on it', async () => {
+  it('opens a dropped scenario, gzipped trace and UTF-16 repro', async () => {
     const { page } = opened;
     const scenario = 'name: dropped\nsummary: Three servers.\nprotocol: raft\nnodes: 3\nuntil: 1s\n';
     await place.run(['export', 'run.jsonl', '--to', 'repro', '--out', 'run.json']);
@@ -87,11 +87,11 @@ describe.skipIf(browserMissing)('files and the page', () => {
     }
   });
 
-  it('judges a history that is dropped on it, by the model and the level that are chosen', async () => {
+  it('checks a dropped history against the chosen model and level', async () => {
     const { page, complaints } = opened;
     const verdict = (): Promise<string> => page.frameLocator('iframe').locator('h1').innerText();
     await drop(page, 'seen.edn', textOf('seen.edn'));
-    await page.getByText('which one is meant?').waitFor();
+    await page.getByText('Several models match these operations').waitFor();
     await page.getByLabel('model').selectOption('kv');
     await expect.poll(verdict, SOON).toMatch(/^✗ .*not linearizable/);
     expect(await page.getByLabel('model').locator('option').allInnerTexts()).not.toContain('queue');
@@ -100,7 +100,7 @@ describe.skipIf(browserMissing)('files and the page', () => {
     expect(complaints).toEqual([]);
   });
 
-  it('the values of a history stay text', async () => {
+  it('escapes markup in history values', async () => {
     const { page, complaints } = opened;
     const value = '</script><img src=x onerror=alert(1)>';
     const events = [
@@ -122,12 +122,12 @@ describe.skipIf(browserMissing)('files and the page', () => {
     [
       'odd.jsonl',
       '{"type":"invoke","process":0,"f":"fly","value":1}',
-      'no model takes the operations of odd.jsonl: fly',
+      'no model supports the operations in odd.jsonl: fly',
     ],
-    ['latin.yaml', Uint8Array.of(0x61, 0xe4, 0x62), 'no text in UTF-8'],
-    ['cut.gz', gzipSync('name: x').subarray(0, 14), 'damaged or cut off'],
+    ['latin.yaml', Uint8Array.of(0x61, 0xe4, 0x62), 'not valid UTF-8 text'],
+    ['cut.gz', gzipSync('name: x').subarray(0, 14), 'corrupt or truncated'],
     ['mine.ts', 'export {}', 'npx splitbrain open mine.ts'],
-  ])('says why %s cannot be shown', async (name, content, says) => {
+  ])('explains why %s cannot be opened', async (name, content, says) => {
     await drop(opened.page, name, content);
     await expect.poll(() => opened.page.locator('main').innerText(), SOON).toContain(says);
   });

@@ -4,7 +4,7 @@ import type { Browser } from 'playwright-core';
 import { browserMissing, launchBrowser, openPage, settle, shippedPage } from './page-browser.js';
 import { packedPage, recordedRun } from './recorded-run.js';
 
-describe.skipIf(browserMissing)('the page with a long run', () => {
+describe.skipIf(browserMissing)('visualizer performance', () => {
   let browser: Browser;
   let html: string;
 
@@ -13,12 +13,12 @@ describe.skipIf(browserMissing)('the page with a long run', () => {
   });
   afterAll(() => browser.close());
 
-  it('needs at most 100 kB of script, compressed, before it shows something', () => {
+  it('loads at most 100 kB of gzipped script at start-up', () => {
     const script = /<script type="module"[^>]*>(.*?)<\/script>/s.exec(html)![1]!;
     expect(gzipSync(script).length).toBeLessThan(100_000);
   });
 
-  it('keeps working through 200 scripted steps and jumps of a run of 20,000 events', async () => {
+  it('handles 200 scripted steps and jumps in a run of 20,000 events', async () => {
     const { page, complaints, close } = await openPage(browser, packedPage(html, recordedRun({}, { until: '40s' })));
     await page.keyboard.press('Home');
     const frames = await page.evaluate(async () => {
@@ -37,7 +37,7 @@ describe.skipIf(browserMissing)('the page with a long run', () => {
       return times.sort((a, b) => a - b);
     });
     const at = (share: number): string => `${(frames[Math.floor(share * (frames.length - 1))] ?? 0).toFixed(0)} ms`;
-    console.log(`20,000 events, from one frame to the next: median ${at(0.5)}, 95 % ${at(0.95)}, most ${at(1)}`);
+    console.log(`20,000 events, frame time: median ${at(0.5)}, p95 ${at(0.95)}, max ${at(1)}`);
     const eventNumber = (): Promise<string> => page.getByTestId('event-number').innerText();
     expect(await eventNumber()).toMatch(/^event \d+ of 20\d\d\d$/);
     await page.keyboard.press('End');

@@ -7,7 +7,7 @@ import { recordedRun } from './recorded-run.js';
 const record = recordedRun();
 const eventsInAll = record.events.length;
 
-describe.skipIf(browserMissing)('the page', () => {
+describe.skipIf(browserMissing)('the visualizer', () => {
   let browser: Browser;
   let html: string;
 
@@ -20,19 +20,19 @@ describe.skipIf(browserMissing)('the page', () => {
   const sentence = (page: Page): Promise<string> => page.getByTestId('event-sentence').innerText();
   const eventNumber = (page: Page): Promise<string> => page.getByTestId('event-number').innerText();
 
-  it('loads from a file without complaints and without the network', async () => {
+  it('loads from a file without console errors or network requests', async () => {
     const { page, complaints, requests, close } = await open(record);
     await expect.poll(() => page.title()).toContain('raft/stale-read');
     expect(await page.getByTestId('verdict').innerText()).toMatch(/violation.*linearizable/s);
     await page.getByRole('button', { name: 'Play' }).click();
     await page.waitForTimeout(300);
     expect(complaints).toEqual([]);
-    // The page itself is the one file that it reads.
+    // The only request is for the page itself.
     expect(requests).toHaveLength(1);
     await close();
   });
 
-  it('opens a failing run where it fails, and tells what led there', async () => {
+  it('opens a failing run at its violation and shows the causal chain', async () => {
     const { page, close } = await open(record);
     expect(await sentence(page)).toBe('c2 is answered: read x 1');
     const why = await page.locator('.why li .grow').allInnerTexts();
@@ -46,7 +46,7 @@ describe.skipIf(browserMissing)('the page', () => {
     await close();
   });
 
-  it('on a narrow screen gives every panel its height, and nothing runs out of it', async () => {
+  it('limits panel heights on a narrow screen and does not overflow', async () => {
     const { page, close } = await openPage(browser, embedRun(html, record), {
       viewport: { width: 390, height: 844 },
     });
@@ -59,7 +59,7 @@ describe.skipIf(browserMissing)('the page', () => {
     await close();
   });
 
-  it('steps both branches by keyboard, and shows each state and what just changed', async () => {
+  it('steps forward and back by keyboard, showing each state and its changes', async () => {
     const { page, close } = await open(record);
     await page.getByRole('button', { name: 'fields' }).click();
     await page.keyboard.press('Home');
@@ -102,10 +102,10 @@ describe.skipIf(browserMissing)('the page', () => {
     await close();
   });
 
-  it('marks the operation that fits nowhere, in words and in the picture', async () => {
+  it('highlights the inconsistent operation in text and in the diagram', async () => {
     const { page, close } = await open(record);
     const marked = page.getByTestId('marked-operations');
-    expect(await marked.innerText()).toMatch(/read x → 1 by c2 fits nowhere/);
+    expect(await marked.innerText()).toMatch(/read x → 1 by c2 is inconsistent/);
     await page.keyboard.press('Home');
     await marked.getByRole('button').click();
     await settle(page);
@@ -136,7 +136,7 @@ describe.skipIf(browserMissing)('the page', () => {
     await close();
   });
 
-  it('shows the role that a node had at the end', async () => {
+  it("shows a node's final role", async () => {
     const { page, complaints, close } = await open(record);
     await page.keyboard.press('End');
     await page.getByRole('button', { name: 'fields' }).click();
@@ -148,15 +148,17 @@ describe.skipIf(browserMissing)('the page', () => {
     await close();
   });
 
-  it('offers the command that it came with, also to get states where a run was recorded without them', async () => {
+  it('shows the reproduce command, and how to record missing states', async () => {
     const reproduce = "npx splitbrain replay 'my repro.json'";
     const { page, close } = await open({ ...recordedRun({ trace: 'events' }), reproduce });
     expect(await page.locator('.run-copy').innerText()).toContain(reproduce);
-    expect(await page.getByTestId('no-states').innerText()).toContain(`To get them: ${reproduce} --html run.html`);
+    expect(await page.getByTestId('no-states').innerText()).toContain(
+      `To record them, run: ${reproduce} --html run.html`,
+    );
     await close();
   });
 
-  it('explains a broken run and another version; leaves unknown kinds out with a notice', async () => {
+  it('reports corrupt runs and version mismatches, and skips unknown event kinds with a notice', async () => {
     const title = async (page: string): Promise<string> => {
       const opened = await openPage(browser, page);
       const text = await opened.page.getByRole('heading', { level: 1 }).innerText();
@@ -164,9 +166,7 @@ describe.skipIf(browserMissing)('the page', () => {
       await opened.close();
       return text;
     };
-    expect(await title(embedRun(html, record).replace('"footer"', '"footer'))).toBe(
-      'The run in this page cannot be read',
-    );
+    expect(await title(embedRun(html, record).replace('"footer"', '"footer'))).toBe('The embedded run cannot be read');
     const later = { ...record, header: { ...record.header, version: 99 } };
     expect(await title(embedRun(html, later))).toBe('This run was written by another version of splitbrain');
 
@@ -175,29 +175,27 @@ describe.skipIf(browserMissing)('the page', () => {
       events: [...record.events, { ...record.events[0]!, id: 5_000, time: 4e6, kind: 'teleport' }],
     };
     const opened = await open(odd as unknown as PageRecord);
-    expect(await opened.page.locator('.notices').innerText()).toContain(
-      '1 event of the unknown kind “teleport” left out',
-    );
+    expect(await opened.page.locator('.notices').innerText()).toContain('Skipped 1 event of unknown kind “teleport”');
     expect(await eventNumber(opened.page)).toContain(`of ${eventsInAll}`);
     await opened.close();
   });
 });
 
-/** How many pixels of the history have the colour that marks an operation, at full strength. */
+/** Counts the opaque pixels in the history canvas that have the highlight colour. */
 function markPixels(page: Page): Promise<number> {
   return page.evaluate(() => {
     const canvas = document.querySelector<HTMLCanvasElement>('.history canvas')!;
     const { data } = canvas.getContext('2d')!.getImageData(0, 0, canvas.width, canvas.height);
     let count = 0;
     for (let at = 0; at < data.length; at += 4) {
-      // #d55e00, as the style sheet has it for light.
+      // #d55e00 is the highlight colour of the light theme.
       if (data[at] === 0xd5 && data[at + 1] === 0x5e && data[at + 2] === 0 && data[at + 3] === 255) count += 1;
     }
     return count;
   });
 }
 
-/** The same run with a node of another name. */
+/** Returns a copy of the run with one node renamed. */
 function renamed(record: PageRecord, old: string, name: string): PageRecord {
   return {
     ...record,

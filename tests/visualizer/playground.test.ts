@@ -9,7 +9,7 @@ const SOLUTION = readFileSync(new URL('../teaching/solution.ts', import.meta.url
   'splitbrain',
 );
 
-describe.skipIf(browserMissing)('an exercise in the page', () => {
+describe.skipIf(browserMissing)('the exercise playground', () => {
   let browser: Browser;
   let page: Page;
 
@@ -28,7 +28,7 @@ describe.skipIf(browserMissing)('an exercise in the page', () => {
   };
   const goals = (): Promise<string[]> => page.locator('.goals li').allInnerTexts();
 
-  it('is written with lines that keep their place', async () => {
+  it('indents code automatically', async () => {
     const code = page.getByRole('textbox', { name: 'Code' });
     await code.fill('onStart(node) {');
     await code.press('End');
@@ -38,50 +38,50 @@ describe.skipIf(browserMissing)('an exercise in the page', () => {
     expect(await code.evaluate((field) => field === document.activeElement)).toBe(false);
   });
 
-  it('is missed by what it begins with, and the run that shows it can be looked at', async () => {
+  it('fails the starter code and opens the failing run', async () => {
     await write(election.start);
     await expect.poll(goals, { timeout: 60_000 }).toContainEqual(expect.stringMatching(/^✗ nor after crashes/));
-    await page.getByRole('button', { name: 'look' }).first().click();
+    await page.getByRole('button', { name: 'view run' }).first().click();
     await page.getByRole('region', { name: 'Messages over time' }).waitFor({ timeout: 30_000 });
     await page.getByRole('button', { name: 'back to the exercise' }).click();
     expect(await page.getByRole('textbox', { name: 'Code' }).inputValue()).toBe(election.start);
     expect((await goals())[0]).toMatch(/^✗ elects a leader/);
   });
 
-  it('is reached by a solution', async () => {
+  it('passes a correct solution', async () => {
     await write(SOLUTION);
     await expect
       .poll(() => page.locator('.playground [role=status]').innerText(), { timeout: 60_000 })
-      .toBe('✓ All goals are reached.');
+      .toBe('✓ All goals reached.');
   });
 
-  it('is missed by a solution that counts votes of earlier terms', async () => {
+  it('fails a solution that counts votes from earlier terms', async () => {
     await write(SOLUTION.replace("node.bug('counts-old-votes')", 'true'));
     await expect.poll(async () => (await goals())[2], { timeout: 60_000 }).toMatch(/^✗[^]*one leader per term/);
     // The next test must not start while this run is still going.
     await expect.poll(() => page.locator('.playground [role=status]').innerText(), { timeout: 60_000 }).toBe('');
   });
 
-  it('names the line of a mistake, of a loop that never ends, and of one that fills the memory', async () => {
+  it('reports the line of a syntax error, an infinite loop, and a loop that exhausts memory', async () => {
     await write('export const protocol = {\n  name: ,\n};');
     await expect
       .poll(() => page.locator('.playground [role=alert]').innerText(), { timeout: 30_000 })
       .toMatch(/^line 2: /);
     for (const loop of ['for (;;) {}', 'for (const all = []; ; ) all.push(new Array(1000).fill(0));']) {
-      const code = election.start.replace('// Nobody leads.', `${loop} // Nobody leads.`);
+      const code = election.start.replace('// Election timeout.', `${loop} // Election timeout.`);
       const line = code.slice(0, code.indexOf(loop)).split('\n').length;
       await write(code);
       await expect
         .poll(async () => (await goals())[3], { timeout: 40_000 })
-        .toContain(`the loop in line ${line} does not come to an end`);
+        .toContain(`the loop on line ${line} does not terminate`);
     }
   });
 
-  it('opens a file, and takes it back', async () => {
+  it('opens a file, and can undo that', async () => {
     const code = page.getByRole('textbox', { name: 'Code' });
     await code.fill('mine');
     await page
-      .getByLabel('open a file')
+      .getByLabel('open file')
       .setInputFiles({ name: 'election.ts', mimeType: 'text/plain', buffer: Buffer.from('theirs') });
     await expect.poll(() => code.inputValue()).toBe('theirs');
     await page.keyboard.press('Control+z');

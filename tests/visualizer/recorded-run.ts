@@ -20,7 +20,7 @@ const SCRIPT = [
   { at: '420ms', client: 'c2', target: 'n2', request: 'read', args: { key: 'x' } },
   { at: '520ms', client: 'c3', target: 'n2', request: 'write', args: { key: 'y', value: 7 } },
   { at: '700ms', client: 'c1', target: 'n2', request: 'read', args: { key: 'y' } },
-  // n2 is cut off by now: nobody knows what becomes of this one, and the read of c2 is stale.
+  // n2 is isolated by now, so this operation has an unknown outcome and c2's read is stale.
   { at: '960ms', client: 'c3', target: 'n2', request: 'write', args: { key: 'y', value: 8 } },
   { at: '1250ms', client: 'c1', target: 'n4', request: 'write', args: { key: 'x', value: 2 } },
   { at: '1450ms', client: 'c2', target: 'n2', request: 'read', args: { key: 'x' } },
@@ -31,14 +31,15 @@ const SCRIPT = [
 ];
 
 /**
- * Has everything that a page must draw: two elections, a partition during which the old leader still answers a read, a crash
- * with a restart, lost and doubled messages, and clients. From 3 s on these only read, for as long as the run goes on.
+ * A scenario with everything that the visualizer must draw: two elections, a partition during which the old leader
+ * serves a read, a crash and restart, lost and duplicated messages, and clients. After 3 s the clients only read, until
+ * the run ends.
  */
 export const staleRead = defineScenario({
   ...oneCourse,
   protocol: raft,
   name: 'raft/stale-read',
-  summary: 'A leader that was cut off is asked for a value; later a follower crashes.',
+  summary: 'An isolated leader serves a read, and later a follower crashes.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n2: 150, n4: 300 }),
   until: '3200ms',
@@ -61,12 +62,15 @@ export const staleRead = defineScenario({
   ],
 });
 
-/** A run of it with the planted bug that makes the read stale. Settings are those of `--set`: `until` makes it longer. */
+/**
+ * Runs the scenario with the planted bug that causes the stale read. `settings` are as for `--set`; `until` extends the
+ * run.
+ */
 export function recordedRun(options: Partial<RunOptions> = {}, settings: Settings = {}): RunRecord {
   return recordedSimulation(staleRead, { seed: '4', bug: 'reads-local', ...options }, settings).record;
 }
 
-/** A run as the command puts it into the page, and the simulation as it was at the end. */
+/** Returns the run record that the CLI would embed, and the simulation in its final state. */
 export function recordedSimulation(
   scenario: Scenario,
   options: RunOptions,
@@ -85,7 +89,7 @@ export function recordedSimulation(
   return { simulation, record };
 }
 
-/** The page as the command writes it. */
+/** Returns the HTML with packed events, as the CLI writes it. */
 export function packedPage(pageHtml: string, { header, events, footer }: RunRecord): string {
   const pack = (text: string): string => deflateRawSync(text).toString('base64');
   return [...embedLongRun(pageHtml, { header, events, footer }, pack)].join('');

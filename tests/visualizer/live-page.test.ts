@@ -128,7 +128,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await page.getByRole('button', { name: 'send request …' }).click();
     await page.getByRole('button', { name: 'send', exact: true }).click();
     await changed(page, 3);
-    expect((await branches(page))[2]).toContain('c1 asks for write x 1');
+    expect((await branches(page))[2]).toContain('c1 invokes write x 1');
     const compared = page.getByRole('region', { name: 'Parent branch' });
     expect(await compared.isVisible()).toBe(true);
     await page.getByRole('button', { name: 'original run' }).click();

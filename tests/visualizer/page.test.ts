@@ -34,14 +34,14 @@ describe.skipIf(browserMissing)('the visualizer', () => {
 
   it('opens a failing run at its violation and shows the causal chain', async () => {
     const { page, close } = await open(record);
-    expect(await sentence(page)).toBe('c2 is answered: read x 1');
+    expect(await sentence(page)).toBe('c2 completes read x 1');
     const why = await page.locator('.why li .grow').allInnerTexts();
     expect(why).toEqual([
       'because c2 receives reply:ok from n2',
       'because n2 sends reply:ok to c2',
       'because n2 receives request:read from c2',
       'because c2 sends request:read to n2',
-      'because c2 asks for read x',
+      'because c2 invokes read x',
     ]);
     await close();
   });
@@ -109,7 +109,7 @@ describe.skipIf(browserMissing)('the visualizer', () => {
     await page.keyboard.press('Home');
     await marked.getByRole('button').click();
     await settle(page);
-    expect(await sentence(page)).toBe('c2 is answered: read x 1');
+    expect(await sentence(page)).toBe('c2 completes read x 1');
     expect(await markPixels(page)).toBeGreaterThan(20);
     await close();
 

@@ -3,45 +3,46 @@ import type { Bully } from './shape.js';
 
 export const bugs: { readonly [K in Bully['bugs']]: PlantedBug } = {
   'answers-nobody': {
-    summary: 'Nodes handle messages but never answer, so every node takes all nodes above it for dead.',
+    summary: 'Nodes handle messages but never respond, so every node concludes that all higher nodes have failed.',
     property: 'one coordinator',
-    source: 'Garcia-Molina 1982: a node that is up always answers in time',
+    source: 'Garcia-Molina 1982: a live node always responds in time',
     scenario: 'bully/coordinator-crash',
   },
   'halts-nobody': {
     summary:
-      'The new coordinator announces itself without first halting the nodes below it, and they accept any coordinator.',
+      'The new coordinator announces itself without first halting the lower nodes, and they accept any coordinator.',
     property: 'one coordinator',
     source: 'Garcia-Molina 1982: why Halt comes before NewCoordinator (Assertion 1)',
     scenario: 'bully/returning-coordinator',
   },
   'halts-lowest-first': {
     summary:
-      'Nodes are halted from the lowest up: one that will be halted last wins back, by a Halt on its way, one halted before.',
+      'Nodes are halted from lowest to highest, so a rival that is halted last can take back an already halted node with a Halt that is still in flight.',
     property: 'one coordinator',
     source:
-      'Garcia-Molina 1982, Election, step 2: Halt goes from i − 1 down; why that matters was found here by fuzzing',
+      'Garcia-Molina 1982, Election, step 2: Halt is sent from i − 1 downwards; fuzzing showed why the order matters',
     scenario: 'bully/late-halt',
   },
   'never-checks': {
-    summary: 'The coordinator never checks that all nodes follow it, so a low node that recovers has no coordinator.',
+    summary:
+      'The coordinator never checks that all nodes follow it, so a low-priority node that recovers is left without a coordinator.',
     property: 'everybody settles',
     source: 'Garcia-Molina 1982: the procedure Check, and Assertion 2',
     scenario: 'bully/low-node-recovers',
   },
   'forgets-next-check': {
     summary:
-      'A check that is due while an election has begun is left out, and none is due again: the coordinator never learns that it is alone.',
+      'A check that falls due during an election is skipped and never rescheduled, so the coordinator never finds out that it is isolated.',
     property: 'one coordinator',
-    source: 'a mistake that this protocol had, found with elections that a client asked for',
+    source: 'an earlier bug in this implementation, found with client-requested elections',
     scenario: 'bully/bug-forgotten-check',
   },
   'waits-for-itself': {
     summary:
-      'A coordinator whose reorganization has failed leaves the next election to a higher node, and does not notice if ' +
-      'that node fails, too.',
+      'After a failed reorganization, the coordinator leaves the next election to a higher node and does not notice if ' +
+      'that node also fails.',
     property: 'everybody settles',
-    source: 'a mistake that this protocol had, found by reading which branches begin nothing anew',
+    source: 'an earlier bug in this implementation, found by reviewing the branches that never restart an election',
     scenario: 'bully/bug-unfinished-reorganization',
   },
 };

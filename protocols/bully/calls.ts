@@ -3,21 +3,21 @@ import type { Bully, Calls, Phase } from './shape.js';
 
 export type Site = Node<Bully>;
 
-/** More than a node makes in one life. */
+/** An upper bound on the number of calls that a node makes in one incarnation. */
 const CALLS_A_LIFE = 1_000_000_000;
 
 type Called = 'AreYouThere' | 'AreYouNormal' | 'Halt' | 'NewCoordinator' | 'Ready';
 
 /**
- * The paper's `CALL proc(j, …), ONTIMEOUT …`, for several nodes at once: it is over when all have answered, or after
- * `callMs`. A new call ends the one before it: a node does one thing at a time.
+ * The paper's `CALL proc(j, …), ONTIMEOUT …`, sent to several nodes in parallel. The call completes when all targets
+ * have responded, or after `callMs`. A node has only one call in progress, so a new call replaces the previous one.
  */
 export function call(node: Site, phase: Phase, type: Called, whom: readonly NodeId[]): void {
   const number = begin(node, phase, whom, whom.length === 0 ? 0 : node.options.callMs);
   for (const peer of whom) node.send(peer, { type, call: number });
 }
 
-/** Waits without expecting a `Response`. */
+/** Waits for `forMs` milliseconds without expecting a `Response`. */
 export function wait(node: Site, phase: Phase, forMs: number): void {
   begin(node, phase, [], forMs);
 }
@@ -34,21 +34,21 @@ export function respond(node: Site, to: NodeId, number: number, yes: boolean): v
   node.send(to, { type: 'Response', call: number, yes });
 }
 
-/** An answer has come. @returns the calls, when they are over with it. */
+/** Records a response. Returns the call if this response completes it, otherwise null. */
 export function answer(node: Site, from: NodeId, number: number, yes: boolean): Calls | null {
   const { calls } = node.volatile;
-  if (calls?.number !== number || !calls.awaited.includes(from)) return null; // Too late, or the second copy.
+  if (calls?.number !== number || !calls.awaited.includes(from)) return null; // A late or duplicated response.
   calls.awaited = calls.awaited.filter((peer) => peer !== from);
   (yes ? calls.yes : calls.no).push(from);
   return calls.awaited.length > 0 ? null : end(node);
 }
 
-/** Time is up. @returns the calls that are over with it, unless they were over before. */
+/** Handles a call timeout. Returns the call, or null if it had already completed. */
 export function timedOut(node: Site, number: number): Calls | null {
   return node.volatile.calls?.number === number ? end(node) : null;
 }
 
-/** Ends what is under way: nobody's answer is awaited any more. */
+/** Ends the call in progress and returns it. Later responses are ignored. */
 export function end(node: Site): Calls | null {
   const { calls } = node.volatile;
   node.volatile.calls = null;

@@ -2,19 +2,19 @@ import { ms, type NodeId } from '../../engine/index.js';
 import { call, end, wait, type Site } from './calls.js';
 import type { Calls } from './shape.js';
 
-/** Election(i), step 1: are all nodes above this one silent? */
+/** Election(i), step 1: checks whether any higher node is alive. */
 export function election(node: Site): void {
   node.mark('election');
   call(node, 'AreYouThere', 'AreYouThere', above(node));
 }
 
-/** Halt(i, j): "stop the election procedure, if it is being executed", and wait for what j will say. */
+/** Halt(i, j): "stop the election procedure, if it is being executed", and wait for further instructions from j. */
 export function halt(node: Site, by: NodeId): void {
   end(node);
   Object.assign(node.volatile, { s: 'Election', c: null, h: by, toHalt: [] });
 }
 
-/** NewCoordinator(i, j): only whoever has halted this node last may lead it. */
+/** NewCoordinator(i, j): a node accepts as coordinator only the node that halted it most recently. */
 export function newCoordinator(node: Site, from: NodeId): boolean {
   const { s, h } = node.volatile;
   if ((s !== 'Election' || h !== from) && !node.bug('halts-nobody')) return false;
@@ -22,7 +22,7 @@ export function newCoordinator(node: Site, from: NodeId): boolean {
   return true;
 }
 
-/** Ready(i, j, x). The task x that the paper hands over here is none of ours. */
+/** Ready(i, j, x). The paper's task description x is not modelled. */
 export function ready(node: Site, from: NodeId): boolean {
   if (node.volatile.c !== from || node.volatile.s !== 'Reorganization') return false;
   node.volatile.s = 'Normal';
@@ -30,11 +30,12 @@ export function ready(node: Site, from: NodeId): boolean {
 }
 
 /**
- * Check(i): the coordinator asks whether all are with it. A node that has just recovered is not, and a new election brings it in.
+ * Check(i): the coordinator verifies that every node follows it. A node that has just recovered does not, so the
+ * coordinator starts a new election to include it.
  *
- * A coordinator that leads checks whenever it is time to, whatever else it has begun: with the quorum its lease ends unless a
- * check confirms it. Say a client's `elect` has just made n2 ask n3 whether it is there. The check takes the place of that
- * question, and loses nothing by it: it asks n3 as well, and calls an election if n3 is not with n2.
+ * The check runs on schedule even if another call is in progress, because with `quorum` the lease expires unless a
+ * check renews it. For example, suppose a client's `elect` has just made n2 send AreYouThere to n3. The check can
+ * safely replace that call: it also contacts n3, and starts an election if n3 does not follow n2.
  */
 export function check(node: Site): void {
   const { s, c, calls } = node.volatile;
@@ -43,11 +44,11 @@ export function check(node: Site): void {
   call(node, 'AreYouNormal', 'AreYouNormal', node.peers);
 }
 
-/** All have answered a call of this procedure, or had their time. */
+/** Continues the election after a call has completed or timed out. */
 export function settled(node: Site, calls: Calls): void {
   switch (calls.phase) {
     case 'AreYouThere':
-      return calls.yes.length > 0 ? undefined : haltAllBelow(node); // Whoever is above and alive will see to it.
+      return calls.yes.length > 0 ? undefined : haltAllBelow(node); // A live higher node will run the election.
     case 'Halt':
       node.volatile.up.push(...calls.yes);
       return haltNext(node);
@@ -63,11 +64,11 @@ export function settled(node: Site, calls: Calls): void {
     case 'IsCoordinatorThere':
     case 'Election':
     case 'Announcement':
-      return; // What follows from these is said where both variants are known.
+      return; // These phases are handled in protocol.ts, which knows both variants.
   }
 }
 
-/** Step 2. */
+/** Election(i), step 2: halts all lower nodes. */
 function haltAllBelow(node: Site): void {
   const lower = node.bug('halts-lowest-first') ? below(node) : below(node).reverse();
   const halts = !node.bug('halts-nobody');
@@ -77,8 +78,9 @@ function haltAllBelow(node: Site): void {
 }
 
 /**
- * One at a time, from the highest down. The order matters: once the next highest has been halted it makes nobody its
- * follower, and so a Halt of it that is still on its way, to somebody whom this node has halted, can do no more than delay.
+ * Halts the lower nodes one at a time, from highest to lowest. The order matters: once the next-highest node is halted,
+ * it stops recruiting followers. If one of its Halt messages is still in flight to a node that this node has already
+ * halted, the message can only delay the election.
  */
 function haltNext(node: Site): void {
   const next = node.volatile.toHalt.shift();
@@ -88,13 +90,13 @@ function haltNext(node: Site): void {
   else lead(node);
 }
 
-/** Step 3: this is the new coordinator. */
+/** Election(i), step 3: announces this node as the new coordinator. */
 function lead(node: Site): void {
   Object.assign(node.volatile, { s: 'Reorganization', c: node.id });
   call(node, 'NewCoordinator', 'NewCoordinator', node.volatile.up);
 }
 
-/** Step 4. */
+/** Election(i), step 4: returns to normal operation. */
 function reorganized(node: Site): void {
   node.volatile.s = 'Normal';
   node.mark('became-coordinator', { up: node.volatile.up });
@@ -104,18 +106,18 @@ function reorganized(node: Site): void {
 function checked(node: Site, { no, yes }: Calls): void {
   if (!hasQuorum(node, yes)) return stepDown(node, 'no quorum');
   if (no.length === 0) return node.setTimer('check', ms(node.options.checkMs));
-  // The lease is of those who follow; it is given back before they are halted.
+  // The lease depends on the current followers, so give it up before halting them.
   if (node.options.quorum) stepDown(node, 'not all are normal');
   election(node);
 }
 
-/** It leads no longer; its next time-out is another attempt. */
+/** Gives up the coordinator role. The next timeout starts a new election. */
 function stepDown(node: Site, why: string): void {
   if (node.volatile.s === 'Normal') node.mark('stepped-down', { why }, why);
   Object.assign(node.volatile, { s: 'Election', c: null });
 }
 
-/** The paper starts anew when one that had been halted does not follow, or has failed meanwhile. */
+/** True if every halted node has accepted. The paper restarts the election if any of them refuses or has failed. */
 function hasAll(node: Site, { yes }: Calls): boolean {
   return yes.length === node.volatile.up.length;
 }
@@ -125,14 +127,14 @@ function hasQuorum(node: Site, followers: readonly NodeId[]): boolean {
 }
 
 /**
- * How long an earlier coordinator may still believe that it leads, counted from its last call that a majority answered: until
- * that call, the pause and the next call are over. A tenth more, for clocks that are not alike.
+ * The longest time for which a previous coordinator may still believe that it leads, measured from its last call that
+ * reached a majority. The time covers that call, the pause and the next call, plus 10% for clock drift.
  */
 function leaseMs({ options: { checkMs, callMs } }: Site): number {
   return Math.ceil((checkMs + 2 * callMs) * 1.1);
 }
 
-/** Priorities are the order of members: the last is the highest. */
+/** Returns the nodes with a higher priority. Priority follows the order of `members`, and the last is the highest. */
 export function above(node: Site): NodeId[] {
   return node.members.slice(node.members.indexOf(node.id) + 1);
 }

@@ -1,7 +1,7 @@
 import type { FigureOf } from '../parts/figure.js';
 import type { Bully } from './shape.js';
 
-/** The status, the coordinator, and whom a node has halted to become it. */
+/** Shows a node's status, its coordinator, and the nodes that it has halted. */
 export const bullyFigure: FigureOf<Bully> = ({ volatile }) => ({
   facts:
     volatile === null

@@ -11,16 +11,16 @@ import { timeoutMsMin, type Bully } from './shape.js';
 
 type View = NodeView<Bully>;
 
-/** Five times the longest that nobody need be impatient. */
+/** Nodes must settle within this many times the minimum failure-detector timeout (`timeoutMsMin`). */
 const SETTLING = 5;
 
 /**
- * Assertion 1. With the quorum only coordinators are compared: on the smaller side of a partition followers learn late that
- * theirs leads no longer, and nobody leads them meanwhile.
+ * Assertion 1. With `quorum`, only coordinators are compared: followers on the minority side of a partition are slow to
+ * learn that their coordinator has stepped down, but no node acts as their coordinator in the meantime.
  */
 const oneCoordinator: Invariant<Bully> = invariant({
   name: 'one coordinator',
-  says: 'Any two nodes that are Normal or in Reorganization have the same coordinator.',
+  says: 'Any two nodes in state Normal or Reorganization have the same coordinator.',
   source: 'Garcia-Molina 1982, Assertion 1',
   memory: () => ({ hasCoordinator: false }),
   vacuous: ({ hasCoordinator }) => (hasCoordinator ? null : 'no node had a coordinator'),
@@ -41,33 +41,36 @@ function counts({ id, options, volatile: { s, c } }: View): boolean {
 }
 
 const everybodySettles = atRest('everybody settles', {
-  says: 'Some time after the last failure every node that is up is Normal, with a coordinator that is up.',
+  says: 'Eventually after the last failure, every live node is in state Normal and has a live coordinator.',
   source: 'Garcia-Molina 1982, Assertion 2',
   broken(view, world) {
     const { s, c } = view.volatile;
-    if (s !== 'Normal') return `${view.id} is in ${s}`;
+    if (s !== 'Normal') return `${view.id} is in state ${s}`;
     return c !== null && world.node(c)?.up === true ? null : `${view.id} follows ${c}, which is down`;
   },
 });
 
 const highestLeads = atRest('the highest leads', {
-  says: 'Some time after the last failure the coordinator is the highest node that is up.',
+  says: 'Eventually after the last failure, the coordinator is the highest live node.',
   source: 'Garcia-Molina 1982, section III: the node with the highest number',
   broken(view, world) {
     const highest = view.members.findLast((id) => world.node(id)?.up === true);
     const { c } = view.volatile;
-    return c === null || c === highest ? null : `${view.id} follows ${c}, while ${highest} is up`;
+    return c === null || c === highest ? null : `${view.id} follows ${c}, but the higher node ${highest} is up`;
   },
 });
 
 interface AtRest {
   readonly says: string;
   readonly source: string;
-  /** What is wrong with a node that is up. */
+  /** Returns a violation message for a live node, or null if the node is in the expected state. */
   broken(view: View, world: World<Bully>): string | null;
 }
 
-/** Judged when the run is over, where the scenario says since when nothing failed, and time was left since then. */
+/**
+ * Builds a liveness property that is checked at the end of the run. The check applies only if the scenario sets
+ * `repairedAfterMs` and the nodes have had enough time to settle since then.
+ */
 function atRest(name: string, { says, source, broken }: AtRest): Invariant<Bully> {
   return invariant({
     name,
@@ -82,7 +85,7 @@ function atRest(name: string, { says, source, broken }: AtRest): Invariant<Bully
       const up = world.nodes.filter((node) => node.up);
       const since = repairedAt(up[0]!);
       const told = up.map((node) => broken(node, world)).find((sentence) => sentence !== null);
-      return told === undefined ? null : `${told}, though nothing has failed since ${formatDuration(since)}`;
+      return told === undefined ? null : `${told}, although there have been no failures since ${formatDuration(since)}`;
     },
   });
 }
@@ -91,7 +94,7 @@ function repairedAt({ options }: View): Micros {
   return ms(options.repairedAfterMs ?? 0);
 }
 
-/** The reason why the nodes need not have settled at the end of the run, or null. */
+/** Returns the reason why the nodes cannot be expected to have settled by the end of the run, or null. */
 function whyNotAtRest(world: World<Bully>): string | null {
   const up = world.nodes.filter((node) => node.up);
   const first = up[0];

@@ -12,7 +12,8 @@ export type { Bully } from './shape.js';
 export const bully = defineProtocol<Bully>({
   name: 'bully',
   source: 'Garcia-Molina 1982',
-  summary: 'Election by force: the highest node that answers in time halts all below it, and leads.',
+  summary:
+    'Leader election in which the highest node that responds in time halts all lower nodes and becomes coordinator.',
   options: {
     variant: 'garcia-molina',
     callMs: 25,
@@ -30,7 +31,7 @@ export const bully = defineProtocol<Bully>({
   durable: () => ({ lives: 0 }),
   volatile: () => ({ s: 'Down', c: null, h: null, up: [], calls: null, callsMade: 0, toHalt: [] }),
 
-  /** Recovery(i): who comes back knows nothing, and calls an election. */
+  /** Recovery(i): a restarted node has lost its volatile state and starts an election. */
   onStart(node) {
     node.durable.lives++;
     watch(node);
@@ -39,7 +40,7 @@ export const bully = defineProtocol<Bully>({
 
   requests: { elect: {} },
   onRequest: {
-    /** One election at a time; and a check under way calls one itself if it finds a reason. */
+    /** Does nothing if an election or a check is in progress. A check starts an election itself if one is needed. */
     elect(node, { ref }) {
       if (!isElecting(node)) callElection(node);
       node.reply(ref, true);
@@ -66,14 +67,15 @@ export const bully = defineProtocol<Bully>({
   onTimer: {
     onTimeout: (node, { number }) => proceed(node, timedOut(node, number)),
     check,
-    /** Timeout(i): is the coordinator there? And without one: is it time for an election? */
+    /** Timeout(i): probes the coordinator, or starts an election if there is none. */
     timeout(node) {
       watch(node);
       const { s, c, calls } = node.volatile;
-      if (calls !== null) return; // It is at work already.
+      if (calls !== null) return; // A call is already in progress.
       if (c === null || (s !== 'Normal' && s !== 'Reorganization')) return callElection(node);
       if (c !== node.id) return call(node, 'IsCoordinatorThere', 'AreYouThere', [c]);
-      // It had begun to lead, a follower failed, and a higher node was there to begin anew: that one has failed since.
+      // This node's reorganization was interrupted by a follower failure, and it deferred to a higher node that has
+      // since failed.
       if (s === 'Reorganization' && !node.bug('waits-for-itself')) callElection(node);
     },
   },
@@ -88,7 +90,7 @@ export const bully = defineProtocol<Bully>({
   bugs,
 });
 
-/** Goes on where calls are over. */
+/** Moves to the next phase after a call has completed. */
 function proceed(node: Site, over: Calls | null): void {
   if (over === null) return;
   if (over.phase === 'Election') return announce(node);
@@ -97,7 +99,9 @@ function proceed(node: Site, over: Calls | null): void {
   if (over.yes.length === 0) callElection(node);
 }
 
-/** Is it in an election, or in a check? To ask for its coordinator is neither, and an election takes its place. */
+/**
+ * True during an election or a check. Probing the coordinator does not count, and an election may replace the probe.
+ */
 function isElecting({ volatile: { calls } }: Site): boolean {
   return calls !== null && calls.phase !== 'IsCoordinatorThere';
 }
@@ -107,7 +111,10 @@ function callElection(node: Site): void {
   else election(node);
 }
 
-/** The paper asks for Normal alone; who is normal under somebody else must be won back too. */
+/**
+ * Deviation: the paper checks only for state Normal. A node that is Normal under another coordinator must also trigger
+ * an election.
+ */
 function follows({ volatile: { s, c } }: Site, coordinator: string): boolean {
   return s === 'Normal' && c === coordinator;
 }

@@ -1,9 +1,12 @@
 import type { NodeId } from '../../engine/index.js';
 
-/** `S(i).s` of the paper. */
+/** `S(i).s` in the paper. */
 export type Status = 'Down' | 'Election' | 'Reorganization' | 'Normal';
 
-/** What a node is waiting for answers to: calls of the paper; `Lease` for time alone; the last two are the textbook's. */
+/**
+ * The call that a node is waiting on. Most phases are procedures from the paper. `Lease` only waits for time to pass,
+ * and the last two belong to the textbook variant.
+ */
 export type Phase =
   | 'AreYouThere'
   | 'Halt'
@@ -15,10 +18,10 @@ export type Phase =
   | 'Election'
   | 'Announcement';
 
-/** One call of the paper, made to several nodes at once: who answers in time, and how. */
+/** A procedure call that was sent to several nodes in parallel, with the responses received so far. */
 export interface Calls {
   phase: Phase;
-  /** Answers carry it, so that those to an earlier call, or to an earlier life, are told apart. */
+  /** The call's ID. Responses echo it, so responses to an earlier call or incarnation can be ignored. */
   number: number;
   awaited: NodeId[];
   yes: NodeId[];
@@ -27,37 +30,50 @@ export interface Calls {
 
 export interface Bully {
   options: {
-    /** `garcia-molina`: the paper's. `textbook`: ELECTION, ANSWER, COORDINATOR. */
+    /**
+     * `garcia-molina` is the algorithm from the paper. `textbook` is the simplified ELECTION / ANSWER / COORDINATOR
+     * version.
+     */
     variant: 'garcia-molina' | 'textbook';
     /**
-     * The failure detector: who has not answered after so long has failed. The paper's assumptions make that true: it must be
-     * more than twice the longest latency.
+     * The failure-detector timeout: a node that has not responded after this long is assumed to have failed. The
+     * paper's assumptions require it to exceed twice the maximum latency.
      */
     callMs: number;
-    /** How often the coordinator calls Check, and who has a coordinator asks whether it is there (up to twice as long). */
+    /**
+     * The interval between the coordinator's Check calls. Followers probe the coordinator at up to twice this interval.
+     */
     checkMs: number;
-    /** Only who was followed by a majority leads, and only while it is: the repaired variant, for networks that part. */
+    /**
+     * If true, a node is coordinator only while a majority follows it. This makes the algorithm safe under partitions.
+     */
     quorum: boolean;
-    /** Does a node that starts call an election (Recovery)? `false`: only when a client says `elect`, or its detector does. */
+    /**
+     * If true, a node starts an election when it boots (Recovery). Otherwise it waits for an `elect` request or a
+     * timeout.
+     */
     electsAtStart: boolean;
-    /** From when on nothing fails any more in this scenario; that everybody settles is judged only where this is said. */
+    /**
+     * The time after which the scenario injects no more failures. The liveness properties are checked only if it is
+     * set.
+     */
     repairedAfterMs: number | null;
   };
   durable: {
-    /** Counts this node's lives, in the paper's stable storage. */
+    /** The incarnation number, kept in the paper's stable storage. */
     lives: number;
   };
   volatile: {
     s: Status;
     /** The coordinator. */
     c: NodeId | null;
-    /** Who has halted this node last. */
+    /** The node that halted this node most recently. */
     h: NodeId | null;
-    /** The nodes below that this node has halted, and would lead. */
+    /** The lower nodes that this node has halted and intends to lead. */
     up: NodeId[];
     calls: Calls | null;
     callsMade: number;
-    /** Still to be halted, one after the other, from the highest down. */
+    /** The nodes still to be halted, from highest to lowest. */
     toHalt: NodeId[];
   };
   messages: {
@@ -66,7 +82,7 @@ export interface Bully {
     Halt: { call: number };
     NewCoordinator: { call: number };
     Ready: { call: number };
-    /** The answer to a call. */
+    /** The response to a call. */
     Response: { call: number; yes: boolean };
     Election: object;
     Answer: object;
@@ -83,7 +99,7 @@ export interface Bully {
     | 'waits-for-itself';
 }
 
-/** Nobody is impatient before an election in which every call takes its time can be over. */
+/** The minimum failure-detector timeout. It is long enough for an election in which every call times out. */
 export function timeoutMsMin(node: {
   readonly members: readonly NodeId[];
   readonly options: { readonly checkMs: number; readonly callMs: number };

@@ -3,9 +3,9 @@ import { end, wait, type Site } from './calls.js';
 import { above, below } from './election.js';
 import { timeoutMsMin } from './shape.js';
 
-// The algorithm as textbooks tell it (Coulouris, Dollimore, Kindberg; Tanenbaum): without Halt, and so without Assertion 1.
+// The textbook version (Coulouris, Dollimore, Kindberg; Tanenbaum). It has no Halt step, so Assertion 1 does not hold.
 
-/** ELECTION to all above. Whoever is there answers, and calls an election of its own. */
+/** Sends ELECTION to all higher nodes. Each live recipient answers and starts its own election. */
 export function electionByTextbook(node: Site): void {
   if (isAtIt(node)) return;
   node.mark('election');
@@ -21,7 +21,7 @@ export function challenged(node: Site, from: NodeId): void {
   electionByTextbook(node);
 }
 
-/** Somebody above is there: its announcement will come. When it does not, this was not the last election. */
+/** A higher node is alive, so wait for its announcement. If none arrives, the election restarts. */
 export function answered(node: Site): void {
   if (node.volatile.calls?.phase === 'Election') wait(node, 'Announcement', timeoutMsMin(node));
 }
@@ -36,7 +36,7 @@ export function announce(node: Site): void {
   for (const peer of below(node)) node.send(peer, { type: 'Coordinator' });
 }
 
-/** What comes from below is a coordinator that does not know of this node: it is told so by an election. */
+/** Handles COORDINATOR. A lower sender does not know that this node is alive, so challenge it with an election. */
 export function announced(node: Site, from: NodeId): void {
   if (above(node).includes(from)) {
     end(node);

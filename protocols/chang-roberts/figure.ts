@@ -1,7 +1,7 @@
 import type { FigureOf } from '../parts/figure.js';
 import type { ChangRoberts } from './shape.js';
 
-/** The number of a node on the ring, and the leader's as far as it knows. */
+/** Shows a node's number and the leader's number, if known. */
 export const changRobertsFigure: FigureOf<ChangRoberts> = ({ durable: { identity }, volatile }) => ({
   facts: { number: identity, leader: volatile?.leader ?? null },
 });

@@ -11,7 +11,8 @@ type Process = Node<ChangRoberts>;
 export const changRoberts = defineProtocol<ChangRoberts>({
   name: 'chang-roberts',
   source: 'Chang, Roberts 1979',
-  summary: 'Election on a ring: each passes on the numbers larger than its own, so that only the largest comes back.',
+  summary:
+    'Ring election in which each process forwards only numbers larger than its own, so only the largest returns.',
   options: { placement: 'random', identities: [], starters: [], startWithinMs: 0 },
   validOptions: {
     ...validNumbering,
@@ -39,11 +40,11 @@ export const changRoberts = defineProtocol<ChangRoberts>({
         node.volatile.participating = true;
         return pass(node, 'Election', number);
       }
-      // A smaller number ends here. Who had not begun stands in for it with its own, which is larger.
+      // Discard a smaller number. A process that has not started yet sends its own, larger number instead.
       if (!node.bug('sleeper-swallows')) begin(node);
     },
     Elected(node, { number }) {
-      if (number === node.durable.identity) return; // Everybody has heard.
+      if (number === node.durable.identity) return; // The announcement has gone around the ring.
       node.volatile.status = 'non-leader';
       node.volatile.leader = number;
       node.volatile.participating = false;
@@ -60,16 +61,16 @@ export const changRoberts = defineProtocol<ChangRoberts>({
   bugs,
 });
 
-/** Sends its own number, unless it has done so, or passed on a larger one, or knows how it ended. */
+/** Sends this process's number, unless the process is already participating or knows the leader. */
 function begin(node: Process): void {
   if (node.volatile.participating || node.volatile.leader !== null) return;
   node.volatile.participating = true;
   pass(node, 'Election', node.durable.identity!);
 }
 
-/** Its own number has been all the way round: nobody has a larger one. */
+/** The process's own number has travelled around the ring, so it is the largest. */
 function elected(node: Process): void {
-  if (node.volatile.status === 'leader') return; // The network delivered it twice.
+  if (node.volatile.status === 'leader') return; // A duplicated message.
   node.volatile.status = 'leader';
   node.volatile.leader = node.durable.identity;
   node.volatile.participating = false;

@@ -3,15 +3,15 @@ import type { Numbering } from '../parts/identities.js';
 
 export interface ChangRoberts {
   options: Numbering & {
-    /** Who calls an election, everybody where none are named; the others join in when they hear of it. */
+    /** The nodes that start an election; empty means all. The others join when they receive a message. */
     starters: readonly string[];
-    /** Each starter begins within so long of the run's beginning; 0: all at once. */
+    /** Each starter begins at a random time within this many milliseconds. With 0, all start together. */
     startWithinMs: number;
   };
   durable: { identity: number | null };
   volatile: {
     status: ElectionStatus;
-    /** Has it sent its own number, or passed on a larger one? */
+    /** True once the process has sent its own number or forwarded a larger one. */
     participating: boolean;
     leader: number | null;
   };

@@ -5,20 +5,19 @@ export const bugs: { readonly [K in FloodMax['bugs']]: PlantedBug } = {
   'one-round-short': {
     summary: 'Nodes decide one round early, before the maximum has reached the farthest node.',
     property: 'the maximum leads',
-    source: 'Lynch 1996, section 4.1: information takes as many rounds as the diameter (off by one)',
+    source: 'Lynch 1996, section 4.1: flooding takes as many rounds as the diameter (off by one)',
     scenario: 'flood-max/far-ends',
   },
   'sends-own-only': {
-    summary: 'Every node sends its own UID in each round, not the largest that it has seen.',
+    summary: 'In each round, a node sends its own UID instead of the largest UID it has seen.',
     property: 'the maximum leads',
-    source: 'an obvious slip in the message function of Lynch 1996, section 4.1',
+    source: 'Lynch 1996, section 4.1, with a mistake in the message-generation function',
     scenario: 'flood-max/far-ends',
   },
   'speaks-once': {
-    summary:
-      'The optimised variant sends in the first round only: larger UIDs that a node learns later are not passed on.',
+    summary: 'The optimised variant sends only in the first round, so larger UIDs learned later are not forwarded.',
     property: 'the maximum leads',
-    source: 'Lynch 1996, section 4.1.3: a process speaks again whenever its maximum has risen',
+    source: 'Lynch 1996, section 4.1.3: a process sends again whenever its maximum increases',
     scenario: 'flood-max/optimised',
   },
 };

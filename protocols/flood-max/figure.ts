@@ -1,7 +1,7 @@
 import type { FigureOf } from '../parts/figure.js';
 import type { FloodMax } from './shape.js';
 
-/** The number of a node, and the largest one that it has heard of. */
+/** Shows a node's UID and the largest UID it has seen. */
 export const floodMaxFigure: FigureOf<FloodMax> = ({ durable: { identity }, volatile }) => ({
   facts: {
     number: identity,

@@ -12,7 +12,8 @@ type Process = Node<FloodMax>;
 export const floodMax = defineProtocol<FloodMax>({
   name: 'flood-max',
   source: 'Lynch 1996, section 4.1',
-  summary: 'Election on any synchronous network: the largest UID is flooded for as many rounds as the diameter.',
+  summary:
+    'Leader election on any synchronous network, by flooding the largest UID for as many rounds as the diameter.',
   options: {
     placement: 'random',
     identities: [],
@@ -89,7 +90,7 @@ export const floodMax = defineProtocol<FloodMax>({
   bugs,
 });
 
-/** The message-generating function of a round, and the clock that ends it. */
+/** The message-generation function. Also sets the timer that ends the round. */
 function msgs(node: Process): void {
   const { volatile, options } = node;
   const { round } = volatile.rounds;
@@ -100,7 +101,7 @@ function msgs(node: Process): void {
   for (const neighbour of volatile.neighbours) node.send(node.members[neighbour]!, { type: 'Max', round, uid });
 }
 
-/** After as many rounds as the diameter everybody has heard of the largest UID, and needs no report. */
+/** After `diameter` rounds every node has seen the largest UID, so no announcement is needed. */
 function decide(node: Process): void {
   const { volatile } = node;
   volatile.leader = volatile.maxUid;

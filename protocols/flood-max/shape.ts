@@ -6,14 +6,19 @@ import type { TopologyName } from '../parts/topology.js';
 export interface FloodMax {
   options: Numbering & {
     topology: TopologyName;
-    /** Of a random topology: edges beside those of a tree, and which graph. */
+    /** For a random topology: the number of edges added to a spanning tree. `graph` selects the random graph. */
     extraEdges: number;
     graph: number;
-    /** What the nodes believe the diameter to be; null: what it is. An upper bound does as well, at a price. */
+    /**
+     * The diameter that the nodes assume, or null for the true diameter. An upper bound works but costs extra rounds.
+     */
     diameter: number | null;
-    /** `basic`: everybody speaks in every round. `optimised`: only who has learned of a larger UID in the last one. */
+    /**
+     * `basic`: every node sends in every round. `optimised`: a node sends only if it learned a larger UID in the
+     * previous round.
+     */
     variant: 'basic' | 'optimised';
-    /** How long a round takes by each node's clock: more than any latency and any difference between two clocks. */
+    /** The length of a round on each node's clock. It must exceed the maximum latency plus the maximum clock skew. */
     roundMs: number;
   };
   durable: { identity: number | null };
@@ -21,12 +26,12 @@ export interface FloodMax {
     status: ElectionStatus;
     leader: number | null;
     maxUid: number;
-    /** Has `maxUid` risen in the last round? */
+    /** True if `maxUid` increased in the last round. */
     newInfo: boolean;
-    /** Positions of the neighbours among the members. */
+    /** The neighbours' indexes in `members`. */
     neighbours: readonly number[];
     diameter: number;
-    /** How many rounds are over. */
+    /** The number of completed rounds. */
     roundsDone: number;
     rounds: Rounds<number>;
   };

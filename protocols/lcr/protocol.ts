@@ -12,7 +12,7 @@ type Process = Node<Lcr>;
 export const lcr = defineProtocol<Lcr>({
   name: 'lcr',
   source: 'Lynch 1996, section 3.3, after Le Lann 1977 and Chang, Roberts 1979',
-  summary: 'Election on a synchronous ring: in each round the UIDs that are still in the race move on by one.',
+  summary: 'Leader election on a synchronous ring, where each surviving UID advances one hop per round.',
   options: { placement: 'random', identities: [], roundMs: 20 },
   validOptions: {
     ...validNumbering,
@@ -59,7 +59,7 @@ export const lcr = defineProtocol<Lcr>({
   bugs,
 });
 
-/** The message-generating function of a round, and the clock that ends it. */
+/** The message-generation function. Also sets the timer that ends the round. */
 function msgs(node: Process): void {
   const { volatile } = node;
   const { round } = volatile.rounds;
@@ -67,7 +67,7 @@ function msgs(node: Process): void {
   if (volatile.send !== null) node.send(next, { type: 'Uid', round, uid: volatile.send });
   if (volatile.report !== null) {
     node.send(next, { type: 'Report', round, uid: volatile.report });
-    if (volatile.status === 'non-leader') volatile.halted = true; // It has passed on all that there ever was to say.
+    if (volatile.status === 'non-leader') volatile.halted = true; // The report is the last message it sends.
   }
   if (volatile.halted) return;
   node.setTimer('round', restOfRound(volatile.rounds, ms(node.options.roundMs), node.monotonic()));
@@ -79,10 +79,10 @@ function trans(node: Process, { kind, uid }: Incoming, round: number): void {
   const own = node.durable.identity!;
   if (kind === 'report') {
     if (uid === own)
-      volatile.halted = true; // Everybody has heard.
+      volatile.halted = true; // The report has gone around the ring.
     else if (volatile.leader === null) learn(node, 'non-leader', uid, round);
   } else if (uid === own) {
-    if (volatile.leader !== null) return; // The network delivered it twice.
+    if (volatile.leader !== null) return; // A duplicated message.
     learn(node, 'leader', uid, round);
     node.mark('elected', { uid, round });
   } else if (uid > own || node.bug('relays-smaller')) {

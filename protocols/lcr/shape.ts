@@ -6,18 +6,18 @@ export type Incoming = { kind: 'uid' | 'report'; uid: number };
 
 export interface Lcr {
   options: Numbering & {
-    /** How long a round takes by each node's clock: more than any latency and any difference between two clocks. */
+    /** The length of a round on each node's clock. It must exceed the maximum latency plus the maximum clock skew. */
     roundMs: number;
   };
   durable: { identity: number | null };
   volatile: {
     status: ElectionStatus;
     leader: number | null;
-    /** The UID to be sent at the beginning of the next round. */
+    /** The UID to send at the start of the next round. */
     send: number | null;
-    /** The leader's UID, to be told in the next round. */
+    /** The leader's UID, to be reported in the next round. */
     report: number | null;
-    /** At the end of which round it learned who leads. */
+    /** The round at the end of which the process learned the leader. */
     learnedInRound: number | null;
     halted: boolean;
     rounds: Rounds<Incoming>;

@@ -3,9 +3,9 @@ import { compareBallots, laterBallot, sameBallot, showBallot, type Ballot } from
 import { armElectionTimer } from '../parts/election-timer.js';
 import type { MultiPaxos, MultiPaxosNode } from './shape.js';
 
-// A node that has promised a ballot refuses older ones, and gives way to newer ones.
+// A node that has promised a ballot rejects lower ballots and yields to higher ones.
 
-/** @returns true if this node has promised a newer ballot. It then tells the proposer so, and ignores the message. */
+/** Sends a Nack and returns true if this node has promised a higher ballot. The caller must then ignore the message. */
 export function refusesOlder(node: MultiPaxosNode, bal: Ballot, to: NodeId): boolean {
   const { maxBal } = node.durable;
   if (maxBal === null || compareBallots(bal, maxBal) >= 0) return false;
@@ -22,12 +22,12 @@ export function promise(node: MultiPaxosNode, bal: Ballot): void {
 
 export function onNack(node: MultiPaxosNode, { bal, maxBal }: MessageOfType<MultiPaxos, 'Nack'>): void {
   if (!sameBallot(bal, node.volatile.ballot)) return;
-  // The next ballot of this node must be above that one. Promising more than was asked for is safe.
+  // This node's next ballot must exceed `maxBal`. It is always safe to promise a higher ballot than requested.
   node.durable.maxBal = laterBallot(node.durable.maxBal, maxBal);
   yieldTo(node, maxBal);
 }
 
-/** Follows the leader that has sent a message of this ballot. Call it only for a ballot that is not older than the promised one. */
+/** Follows the leader of `bal`. The ballot must not be lower than the promised ballot. */
 export function followLeader(node: MultiPaxosNode, bal: Ballot): void {
   const { volatile } = node;
   if (bal.node === node.id) return;
@@ -36,7 +36,7 @@ export function followLeader(node: MultiPaxosNode, bal: Ballot): void {
   if (compareBallots(bal, volatile.following) > 0) volatile.following = bal;
 }
 
-/** Stops leading, or standing for leader, if this ballot is higher than the node's own. */
+/** Steps down as leader or candidate if `bal` is higher than the node's own ballot. */
 function yieldTo(node: MultiPaxosNode, bal: Ballot): void {
   const { ballot } = node.volatile;
   if (ballot !== null && compareBallots(bal, ballot) > 0) stepDown(node);

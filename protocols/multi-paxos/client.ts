@@ -6,7 +6,10 @@ import { propose } from './proposing.js';
 import { quorumProblem } from './quorums.js';
 import type { Entry, MultiPaxos, MultiPaxosNode } from './shape.js';
 
-/** Paxos Made Simple, section 3: the leader gives each command of a client the next number. Reads too: so they are in order. */
+/**
+ * Paxos Made Simple, section 3: the leader assigns each client command the next slot. Reads also take a slot, which
+ * orders them with respect to writes.
+ */
 export function onCommand(
   node: MultiPaxosNode,
   ref: RequestRef<MultiPaxos>,
@@ -30,7 +33,8 @@ function proposeFor(
   const { volatile } = node;
   const slot = volatile.nextSlot;
   if (!isWithinWindow(node, slot) && !node.bug('leaves-window')) return node.fail(ref, 'overloaded');
-  // What may have been chosen comes first; and of a new configuration nobody has promised yet.
+  // Commands that may already be chosen must be proposed first, and a new configuration must promise before it can
+  // vote.
   if (volatile.reported.size > 0 || !hasPromises(node, configurationOf(volatile, slot)))
     return node.redirect(ref, null);
   volatile.waiting.set(slot, ref);
@@ -39,8 +43,8 @@ function proposeFor(
 }
 
 /**
- * Section 3: the set of servers is part of the state, and a command changes it. Deviation: one change at a time, and none before
- * the last one is settled.
+ * Section 3: the set of servers is part of the state, and a command changes it. Deviation: a change is accepted only
+ * after the previous one has settled.
  */
 export function onReconfigure(
   node: MultiPaxosNode,

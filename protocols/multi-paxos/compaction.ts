@@ -4,16 +4,16 @@ import { copyKeyValueMachine } from '../parts/key-value.js';
 import { copyOfConfigurations, currentConfiguration, initialConfigurations } from './configuration.js';
 import type { MultiPaxosDurable, MultiPaxosNode, Snapshot } from './shape.js';
 
-// Snapshot and votes are two places on the disk, and a crash may find one written and not the other. So a snapshot is
-// written first, and the votes that it covers are cut in a later step.
+// The snapshot and the votes are separate fields on disk, and a crash may persist one without the other. The snapshot
+// is therefore written first, and the votes that it covers are discarded in a later step.
 
 export function snapshotSlot(durable: DeepReadonly<MultiPaxosDurable>): number {
   return durable.snapshot === null ? 0 : durable.snapshot.slot;
 }
 
 /**
- * Once enough slots are executed, the state that they led to takes their place. So it does where a configuration begins: who
- * comes back from a crash then need not ask the members of the one before, who may be gone.
+ * Takes a snapshot after `snapshotAfter` executed slots, and whenever a new configuration takes effect. The second rule
+ * means that a restarted node never depends on members of the previous configuration, which may have been shut down.
  */
 export function takeSnapshot(node: MultiPaxosNode): void {
   const { durable, volatile, options } = node;
@@ -32,13 +32,19 @@ export function takeSnapshot(node: MultiPaxosNode): void {
   forgetChosen(node, volatile.executed - options.snapshotAfter);
 }
 
-/** Some are kept behind the snapshot, for learners that are only a little late. Slots come in about their order. */
+/**
+ * Discards chosen entries up to `upTo`. The caller keeps some entries behind the snapshot for slightly lagging
+ * learners.
+ */
 function forgetChosen(node: MultiPaxosNode, upTo: number): void {
   const { chosen } = node.volatile;
   for (const slot of [...chosen.keys()]) if (slot <= upTo) chosen.delete(slot);
 }
 
-/** Cuts what an earlier step's snapshot covers. Called before a vote is noted, never in the step that writes the snapshot. */
+/**
+ * Discards the votes covered by the snapshot. Called before recording a vote, and never in the step that writes the
+ * snapshot.
+ */
 export function cutVotes(durable: MultiPaxosDurable): void {
   const upTo = snapshotSlot(durable);
   if (durable.votes.size === 0 || upTo === 0) return;
@@ -47,7 +53,7 @@ export function cutVotes(durable: MultiPaxosDurable): void {
   for (const slot of [...durable.votes.keys()]) if (slot <= upTo) durable.votes.delete(slot);
 }
 
-/** Takes over a state that is ahead of the own one. What the node has voted for above it stays. */
+/** Installs a snapshot that is ahead of this node's state. Votes for later slots are kept. */
 export function installSnapshot(node: MultiPaxosNode, snapshot: DeepReadonly<Snapshot>): void {
   const { durable, volatile } = node;
   if (snapshot.slot <= volatile.executed) return;
@@ -61,15 +67,16 @@ export function installSnapshot(node: MultiPaxosNode, snapshot: DeepReadonly<Sna
   volatile.machine = copyKeyValueMachine(snapshot.machine);
   volatile.executed = snapshot.slot;
   forgetChosen(node, snapshot.slot);
-  // Nobody can tell what became of these: their clients stay without an answer.
+  // The outcome of these requests is unknown, so their clients get no reply.
   for (const slot of [...volatile.waiting.keys()]) if (slot <= snapshot.slot) volatile.waiting.delete(slot);
   for (const slot of [...volatile.proposals.keys()]) if (slot <= snapshot.slot) volatile.proposals.delete(slot);
   node.mark('installed-snapshot', { slot: snapshot.slot });
 }
 
 /**
- * What a restart finds: the state of the snapshot, and votes. A crash may have kept either without its promise, which counts all
- * the same: who has learned from a ballot promises no older one.
+ * Restores the state from the snapshot and votes after a restart. A crash may have persisted either of them without the
+ * matching promise, so raise `maxBal` to cover both: a node that has learned from a ballot must never promise a lower
+ * one.
  */
 export function restore(node: MultiPaxosNode): void {
   const { durable, volatile } = node;

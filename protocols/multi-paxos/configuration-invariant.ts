@@ -5,11 +5,11 @@ import type { MultiPaxos, PlacedConfiguration } from './shape.js';
 type View = NodeView<MultiPaxos>;
 
 interface Memory {
-  /** By `from`: all that a node was ever seen to know, the newest of them. */
+  /** The most recent configurations seen on any node, sorted by `from`. */
   known: PlacedConfiguration[];
-  /** Up to here somebody has known who votes. */
+  /** The highest slot whose configuration any node has been able to determine. */
   horizon: number;
-  /** By node: what was looked at last. */
+  /** The last state examined for each node. */
   seen: Map<string, { readonly executed: number; readonly latest: number; readonly count: number }>;
   lastVoted: Map<string, number>;
 }
@@ -19,9 +19,9 @@ const REMEMBERED_CONFIGURATIONS_MAX = 50;
 export const slotConfiguration: Invariant<MultiPaxos> = invariant({
   name: 'Slot Configuration',
   says:
-    'All nodes that have executed slot i − α know the same configuration of slot i, and only its members vote there, ' +
-    'not before.',
-  source: 'Paxos Made Simple, section 3: instance i + α is executed by the servers that the state after i specifies',
+    'All nodes that have executed slot i − α agree on the configuration of slot i. Only members of that configuration vote in slot i, ' +
+    'and only after it is known.',
+  source: 'Paxos Made Simple, section 3: the state after command i specifies the servers that execute instance i + α',
   memory: (): Memory => ({ known: [], horizon: 0, seen: new Map(), lastVoted: new Map() }),
   vacuous: ({ lastVoted }) => (lastVoted.size > 0 ? null : 'no acceptor voted'),
   afterStep(memory, node) {
@@ -42,7 +42,7 @@ function differs(memory: Memory, view: View, { from: latest }: DeepReadonly<Plac
   const horizon = executed + options.alpha;
   for (const configuration of configurations) {
     if (note(memory, configuration) && configuration.from <= memory.horizon) {
-      return `${id} learns now that ${show(configuration)} vote from slot ${configuration.from} on: others could ask for votes already`;
+      return `${id} learned too late that configuration {${show(configuration)}} starts at slot ${configuration.from}: other nodes could already propose for that slot`;
     }
   }
   memory.horizon = Math.max(memory.horizon, horizon);
@@ -52,12 +52,12 @@ function differs(memory: Memory, view: View, { from: latest }: DeepReadonly<Plac
     if (known.from < configurations[0]!.from) break;
     const own = configurations.find(({ from }) => from === known.from);
     if (own !== undefined && sameMembers(own, known)) continue;
-    return `${id} has executed up to slot ${executed} and does not know that ${show(known)} vote from slot ${known.from} on`;
+    return `${id} has executed up to slot ${executed} but does not know that configuration {${show(known)}} starts at slot ${known.from}`;
   }
   return null;
 }
 
-/** @returns true where nobody knew of it. */
+/** Records a configuration. Returns true if it was not known before. */
 function note({ known }: Memory, configuration: DeepReadonly<PlacedConfiguration>): boolean {
   if (known.some(({ from }) => from === configuration.from)) return false;
   if (known.length === REMEMBERED_CONFIGURATIONS_MAX && configuration.from < known[0]!.from) return false;
@@ -75,12 +75,12 @@ function votesOutside(memory: Memory, { id, volatile: { lastVoted } }: View): st
   if (lastVoted === 0 || memory.lastVoted.get(id) === lastVoted) return null;
   memory.lastVoted.set(id, lastVoted);
   if (lastVoted > memory.horizon) {
-    return `${id} votes in slot ${lastVoted}, and nobody knows yet who is to: not beyond slot ${memory.horizon}`;
+    return `${id} voted in slot ${lastVoted}, but configurations are known only up to slot ${memory.horizon}`;
   }
   let inForce: PlacedConfiguration | undefined;
   for (const configuration of memory.known) if (configuration.from <= lastVoted) inForce = configuration;
   if (inForce === undefined || inForce.members.includes(id)) return null;
-  return `${id} votes in slot ${lastVoted}, which belongs to ${show(inForce)}`;
+  return `${id} voted in slot ${lastVoted}, but is not in that slot's configuration {${show(inForce)}}`;
 }
 
 function show({ members }: DeepReadonly<PlacedConfiguration>): string {

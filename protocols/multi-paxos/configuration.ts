@@ -9,13 +9,13 @@ import type {
 } from './shape.js';
 
 /*
- * Paxos Made Simple, section 3, at its end: the servers that execute instance i + α are specified by the state after the i-th
- * command. So whoever has executed i knows the configurations of the slots up to i + α, and of no later ones.
+ * Paxos Made Simple, end of section 3: the state after command i specifies the servers that execute instance i + α. A
+ * node that has executed slot i therefore knows the configuration of every slot up to i + α, but of no later slot.
  */
 
 type Volatile = DeepReadonly<MultiPaxosVolatile>;
 
-/** What a node believes before it has executed anything. */
+/** Returns the configurations known to a node that has not executed anything yet. */
 export function initialConfigurations(node: {
   readonly members: readonly NodeId[];
   readonly options: DeepReadonly<MultiPaxosOptions>;
@@ -24,23 +24,23 @@ export function initialConfigurations(node: {
   return [{ from: 1, members: [...(members ?? node.members)] }];
 }
 
-/** Who votes on this slot, as far as the node knows: right for slots from `executed` + 1 to `executed` + α. */
+/** Returns the configuration of `slot`. The result is reliable for slots from `executed` + 1 to `executed` + α. */
 export function configurationOf(
   { configurations }: Pick<Volatile, 'configurations'>,
   slot: number,
 ): PlacedConfiguration {
   let found = configurations[0];
   for (const configuration of configurations) if (configuration.from <= slot) found = configuration;
-  if (found === undefined) throw new Error('a node has a configuration from its start on');
+  if (found === undefined) throw new Error('expected at least one configuration, but the node has none');
   return found;
 }
 
-/** The one in force for the next slot to be executed. */
+/** Returns the configuration of the next slot to execute. */
 export function currentConfiguration(volatile: Volatile): PlacedConfiguration {
   return configurationOf(volatile, volatile.executed + 1);
 }
 
-/** Is there a configuration that is known, and not in force for the next slot? */
+/** True if a configuration has been chosen but does not yet apply to the next slot. */
 export function isOneToCome({ configurations, executed }: Volatile): boolean {
   const latest = configurations[configurations.length - 1];
   return latest !== undefined && latest.from > executed + 1;
@@ -50,13 +50,16 @@ export function isWithinWindow({ volatile, options }: MultiPaxosNode, slot: numb
   return slot <= volatile.executed + options.alpha;
 }
 
-/** May this leader ask votes for this slot? It must know who votes there, and have their promises. */
+/** True if the leader knows the configuration of `slot` and holds promises from a quorum of it. */
 export function mayPropose(node: MultiPaxosNode, slot: number): boolean {
   if (!isWithinWindow(node, slot) && !node.bug('leaves-window')) return false;
   return hasPromises(node, configurationOf(node.volatile, slot));
 }
 
-/** Promises are for all slots, but count only where those who gave them vote. */
+/**
+ * True if a phase 1 quorum of the configuration has promised. A promise covers all slots, but counts only for
+ * configurations that include its acceptor.
+ */
 export function hasPromises(node: MultiPaxosNode, { members }: PlacedConfiguration): boolean {
   const { role, promises } = node.volatile;
   if (role === 'leader' && node.bug('skips-new-promises')) return true;
@@ -65,15 +68,18 @@ export function hasPromises(node: MultiPaxosNode, { members }: PlacedConfigurati
   return count >= phase1Quorum(members, node.options);
 }
 
-// -- Who belongs to it --
+// -- Membership --
 
-/** Does it vote on slots that are still to be executed? */
+/** True if the node is a member of the current configuration or of a pending one. */
 export function isMember(id: NodeId, volatile: Volatile): boolean {
   const { from } = currentConfiguration(volatile);
   return volatile.configurations.some((one) => one.from >= from && one.members.includes(id));
 }
 
-/** A former member goes on until it is told that it is not needed: it may be the only one that knows of its successors. */
+/**
+ * True if the node may run for leader. A former member may do so until it has retired, because it may be the only node
+ * that knows about the new configuration.
+ */
 export function mayStand(node: {
   readonly id: NodeId;
   readonly durable: Pick<DeepReadonly<MultiPaxosDurable>, 'retired'>;
@@ -88,7 +94,9 @@ function isFormer(id: NodeId, { configurations }: Volatile): boolean {
   return configurations.some(({ members }) => members.includes(id));
 }
 
-/** Former, present and future members: whoever a leader makes itself heard to. */
+/**
+ * Returns the recipients of the leader's heartbeats: the members of the previous, current and pending configurations.
+ */
 export function audience({ id, volatile }: MultiPaxosNode): NodeId[] {
   const found: NodeId[] = [];
   for (const { members } of volatile.configurations) {
@@ -98,8 +106,8 @@ export function audience({ id, volatile }: MultiPaxosNode): NodeId[] {
 }
 
 /**
- * Has a quorum executed all that came before this configuration? They have it in a snapshot then (`takeSnapshot`), and need
- * nobody to tell them.
+ * True if a quorum of the current configuration has executed every slot before that configuration. Those members then
+ * have the state in a snapshot (see `takeSnapshot`) and no longer depend on the old members.
  */
 export function isSettled({ id, volatile, options }: MultiPaxosNode): boolean {
   const { from, members } = currentConfiguration(volatile);
@@ -112,7 +120,9 @@ export function isSettled({ id, volatile, options }: MultiPaxosNode): boolean {
   return count >= phase2Quorum(members, options);
 }
 
-/** @param settled as in a heartbeat. */
+/**
+ * Retires a former member once the new configuration has settled. `settled` is the value from the leader's heartbeat.
+ */
 export function retireIfNotNeeded(node: MultiPaxosNode, settled: number): void {
   const { id, durable, volatile } = node;
   const { from } = currentConfiguration(volatile);
@@ -121,13 +131,13 @@ export function retireIfNotNeeded(node: MultiPaxosNode, settled: number): void {
   node.mark('retired', { from });
 }
 
-// -- How it changes --
+// -- Reconfiguration --
 
 /**
- * Executes a reconfiguration: the state after this slot says who votes α slots later.
+ * Executes a reconfiguration command. The new configuration takes effect α slots after `slot`.
  *
- * @returns false where another one is yet to take effect: then nothing happens. By this no more than three configurations
- *   are ever remembered.
+ * @returns false, and changes nothing, if another configuration is still pending. This limits a node to three stored
+ *   configurations.
  */
 export function placeConfiguration(node: MultiPaxosNode, slot: number, members: readonly NodeId[]): boolean {
   const { volatile, options } = node;
@@ -137,12 +147,12 @@ export function placeConfiguration(node: MultiPaxosNode, slot: number, members: 
   const from = slot + (node.bug('reconfigures-at-once') ? 1 : options.alpha);
   volatile.configurations = [...configurations, { from, members: [...members] }];
   node.mark('placed-configuration', { from, members: [...members] });
-  // Their silence counts from now on.
+  // Start the check-quorum timeout for these members now.
   for (const member of members) if (member !== node.id) volatile.heardAt.set(member, node.monotonic());
   return true;
 }
 
-/** Forgets configurations that ended before the one that was in force until now. */
+/** Discards configurations older than the previous one. */
 export function forgetConfigurations({ volatile }: MultiPaxosNode): void {
   const { configurations, executed } = volatile;
   const third = configurations[2];

@@ -3,7 +3,7 @@ import { showBallot } from '../parts/ballot.js';
 import { commandText, type FigureCell, type FigureOf } from '../parts/figure.js';
 import type { MultiPaxos, MultiPaxosVolatile } from './shape.js';
 
-/** The votes of an acceptor by slot, with their ballots and with gaps: slots that it has executed have a solid line. */
+/** Shows an acceptor's votes by slot, with their ballots and any gaps. Executed slots are drawn with a solid line. */
 export const multiPaxosFigure: FigureOf<MultiPaxos> = ({ durable: { maxBal, votes, snapshot }, volatile }) => {
   const first = Math.min(...votes.keys());
   const cells: (FigureCell | null)[] = [];
@@ -28,9 +28,9 @@ export const multiPaxosFigure: FigureOf<MultiPaxos> = ({ durable: { maxBal, vote
 
 function waitsOf({ role, promises, proposals }: DeepReadonly<MultiPaxosVolatile>): string[] {
   if (role === 'candidate')
-    return [`does not lead: only ${promises.join(', ')} promised its ballot, and a majority must`];
+    return [`is not the leader yet: it needs promises from a majority and has them only from ${promises.join(', ')}`];
   const [oldest] = [...proposals].sort(([a], [b]) => a - b);
   if (role !== 'leader' || oldest === undefined) return [];
   const [slot, { voters }] = oldest;
-  return [`slot ${slot} is not chosen: only ${voters.join(', ')} voted for it, and a majority must`];
+  return [`slot ${slot} is not chosen: it needs votes from a majority and has them only from ${voters.join(', ')}`];
 }

@@ -8,7 +8,7 @@ import { askAgain, sendHeartbeats } from './proposing.js';
 import { phase2Quorum } from './quorums.js';
 import type { MultiPaxos, MultiPaxosNode } from './shape.js';
 
-// With every heartbeat the leader tells up to which slot it has executed, and repeats the requests that were not answered.
+// On each heartbeat, the leader announces its last executed slot and retransmits unanswered requests.
 
 export function onHeartbeatTimer(node: MultiPaxosNode): void {
   if (node.options.checkQuorum && !hearsQuorum(node)) {
@@ -31,9 +31,10 @@ function hearsQuorum(node: MultiPaxosNode): boolean {
 export function onHeartbeat(node: MultiPaxosNode, message: MessageOfType<MultiPaxos, 'Heartbeat'>, from: NodeId): void {
   const { bal, executed, settled } = message;
   if (refusesOlder(node, bal, from)) return;
-  // A node promises every ballot that it learns from. Suppose n3 learned from ballot 5 without promising it. It could then promise
-  // ballot 4 of n1, and send n1 a snapshot with commands that ballot 5 had chosen. n1 would announce these slots as executed. An acceptor
-  // that had voted there for another command, in ballot 4, would take that one for the chosen one (`learnUpTo`).
+  // A node must promise every ballot that it learns from. Suppose n3 learned from ballot 5 without promising it. It
+  // could then promise n1's ballot 4 and send n1 a snapshot containing commands chosen in ballot 5. n1 would announce
+  // those slots as executed, and an acceptor that had voted for a different command in ballot 4 would treat its own
+  // vote as chosen (see `learnUpTo`).
   if (!node.bug('learns-unpromised')) promise(node, bal);
   followLeader(node, bal);
   learnUpTo(node, bal, executed);

@@ -8,10 +8,10 @@ import type { Entry, MultiPaxos } from './shape.js';
 
 type View = NodeView<MultiPaxos>;
 
-/** How many of the newest slots an invariant remembers. What is older lies in everybody's snapshot long since. */
+/** The number of recent slots that an invariant remembers. Older slots have long been compacted into snapshots. */
 export const REMEMBERED_SLOTS_MAX = 20_000;
 
-/** Forgets what was noted first: that is about the oldest slot. */
+/** Evicts the first entry inserted, which is approximately the oldest slot. */
 function forgetOldest<K, V>(memory: Map<K, V>): void {
   if (memory.size <= REMEMBERED_SLOTS_MAX) return;
   const oldest = memory.keys().next().value;
@@ -27,13 +27,13 @@ interface Learned {
 
 interface AgreementMemory {
   learned: Map<number, Learned>;
-  /** How far each node was looked at. */
+  /** The last slot examined for each node. */
   upTo: Map<string, number>;
 }
 
 export const agreement: Invariant<MultiPaxos> = invariant({
   name: 'Agreement',
-  says: 'No two nodes learn different commands for one slot.',
+  says: 'No two nodes learn different commands for the same slot.',
   source: 'Paxos Made Simple, sections 2.1 and 3',
   memory: (): AgreementMemory => ({ learned: new Map(), upTo: new Map() }),
   vacuous: ({ learned }) => (learned.size > 0 ? null : 'no command was chosen'),
@@ -43,14 +43,14 @@ export const agreement: Invariant<MultiPaxos> = invariant({
     upTo.set(id, volatile.executed);
     for (let slot = Math.min(before, volatile.executed) + 1; slot <= volatile.executed; slot += 1) {
       const entry = volatile.chosen.get(slot);
-      if (entry === undefined) continue; // It came with a snapshot: see Same State.
+      if (entry === undefined) continue; // The slot arrived in a snapshot; Same State checks it.
       const known = learned.get(slot);
       if (known === undefined) {
         learned.set(slot, { entry: copyOfEntry(entry), at: id });
         forgetOldest(learned);
       } else if (!sameEntry(known.entry, entry)) {
         const [first, second] = showApart(known.entry, entry);
-        return `for slot ${slot} ${known.at} has learned ${first} and ${id} ${second}`;
+        return `two commands were learned for slot ${slot}: ${first} by ${known.at} and ${second} by ${id}`;
       }
     }
     return null;
@@ -74,7 +74,10 @@ function sameFields(a: object, b: object): boolean {
   return fields === 0;
 }
 
-/** Two attempts of a client have the same command, and differ in the names of their requests. */
+/**
+ * Formats two entries so that they can be distinguished. Retries have the same command and differ only in their request
+ * IDs.
+ */
 function showApart(a: Entry, b: Entry): string[] {
   const areAlike = showEntry(a) === showEntry(b);
   return [a, b].map((entry) => (areAlike ? `${showEntry(entry)} [${entry.ref}]` : showEntry(entry)));
@@ -98,7 +101,7 @@ function showEntry({ command }: Entry): string {
 // -- Same State --
 
 interface SnapshotMemory {
-  /** By slot: the data as the first node had it. */
+  /** The data in the first snapshot seen for each slot. */
   data: Map<number, { readonly data: ReadonlyMap<string, KeyValueDatum>; readonly at: string }>;
   latest: Map<string, number>;
   hasCompared: boolean;
@@ -108,7 +111,7 @@ const REMEMBERED_SNAPSHOTS_MAX = 20;
 
 export const sameState: Invariant<MultiPaxos> = invariant({
   name: 'Same State',
-  says: 'Snapshots of the same slot hold the same data.',
+  says: 'Snapshots taken at the same slot contain the same data.',
   source: 'Paxos Made Simple, section 3: the same commands in the same order',
   memory: (): SnapshotMemory => ({ data: new Map(), latest: new Map(), hasCompared: false }),
   vacuous: ({ hasCompared }) => (hasCompared ? null : 'no two snapshots covered the same slots'),
@@ -120,7 +123,9 @@ export const sameState: Invariant<MultiPaxos> = invariant({
     if (known !== undefined) {
       memory.hasCompared = true;
       const key = differingKey(known.data, snapshot.machine.data);
-      return key === null ? null : `at slot ${snapshot.slot} ${known.at} and ${id} hold different values of ${key}`;
+      return key === null
+        ? null
+        : `the snapshots of ${known.at} and ${id} at slot ${snapshot.slot} have different values for ${key}`;
     }
     data.set(snapshot.slot, { data: new Map(snapshot.machine.data), at: id });
     if (data.size > REMEMBERED_SNAPSHOTS_MAX) data.delete(data.keys().next().value!);
@@ -132,13 +137,13 @@ export const sameState: Invariant<MultiPaxos> = invariant({
 
 export const oneValuePerBallot: Invariant<MultiPaxos> = invariant({
   name: 'One Value Per Ballot',
-  says: 'In one ballot one command at most is proposed for a slot.',
+  says: 'At most one command is proposed for each slot in a ballot.',
   source: 'Paxos Made Simple, section 2.2: different proposals have different numbers',
   memory: () => ({ voted: new Map<string, Learned>(), latest: new Map<string, unknown>() }),
   vacuous: ({ voted }) => (voted.size > 0 ? null : 'no acceptor voted'),
   afterStep({ voted, latest }, { id, durable, volatile }) {
     const vote = durable.votes.get(volatile.lastVoted);
-    // Another vote is another object.
+    // Each new vote is a new object, so an identity check is enough.
     if (vote === undefined || latest.get(id) === vote) return null;
     latest.set(id, vote);
     const key = `${vote.slot}/${showBallot(vote.bal)}`;
@@ -148,8 +153,8 @@ export const oneValuePerBallot: Invariant<MultiPaxos> = invariant({
       forgetOldest(voted);
     } else if (!sameEntry(known.entry, vote.entry)) {
       return (
-        `in ballot ${showBallot(vote.bal)} ${known.at} has voted for ${showEntry(known.entry)} in slot ${vote.slot}` +
-        ` and ${id} for ${showEntry(vote.entry)}`
+        `two commands for slot ${vote.slot} in ballot ${showBallot(vote.bal)}: ${known.at} voted for ${showEntry(known.entry)}` +
+        ` and ${id} voted for ${showEntry(vote.entry)}`
       );
     }
     return null;
@@ -164,10 +169,10 @@ interface Life {
   readonly lastVoted: number;
 }
 
-/** Judged within a life: what a crash leaves of a disk that was not synced was never told to anybody. */
+/** Checked within one incarnation. A crash may lose unsynced state, but no other node can have observed that state. */
 export const ballotMonotonicity: Invariant<MultiPaxos> = invariant({
   name: 'Ballot Monotonicity',
-  says: 'While an acceptor runs, its ballot only rises, also above that of any leader it has followed, and it votes in none below.',
+  says: 'While an acceptor is up, its promised ballot never decreases, it never promises a ballot below that of a leader it has followed, and it never votes below its promise.',
   source: 'Paxos Made Simple, section 2.2, P1a',
   memory: () => new Map<string, Life>(),
   vacuous: (_, { nodes }) =>
@@ -187,18 +192,18 @@ export const ballotMonotonicity: Invariant<MultiPaxos> = invariant({
     }
     const vote = durable.votes.get(lastVoted);
     if (vote !== undefined && compareBallots(vote.bal, maxBal) > 0) {
-      return `${id} has voted in ballot ${showBallot(vote.bal)} and promised only ${showBallot(maxBal)}`;
+      return `${id} voted in ballot ${showBallot(vote.bal)} but has promised only ballot ${showBallot(maxBal)}`;
     }
     const { following } = volatile;
     if (before !== undefined && before.maxBal !== maxBal && compareBallots(following, maxBal) > 0) {
-      return `${id} has followed the leader of ballot ${showBallot(following)}, and now promises ${showBallot(maxBal)}`;
+      return `${id} followed the leader of ballot ${showBallot(following)} and then promised the lower ballot ${showBallot(maxBal)}`;
     }
     if (before === undefined || !isSameLife(before, node) || compareBallots(maxBal, before.maxBal) >= 0) return null;
-    return `${id} goes back from ballot ${showBallot(before.maxBal)} to ${showBallot(maxBal)}`;
+    return `the promised ballot of ${id} decreased from ${showBallot(before.maxBal)} to ${showBallot(maxBal)}`;
   },
 });
 
-/** Nothing volatile outlives a crash: then counters begin anew. */
+/** Detects a restart from the volatile counters, which a crash resets. */
 function isSameLife(before: Life, { volatile }: View): boolean {
   return volatile.promised >= before.promised && (volatile.promised > 0 || volatile.lastVoted > 0);
 }

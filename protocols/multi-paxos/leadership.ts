@@ -22,11 +22,11 @@ export function onElectionTimer(node: MultiPaxosNode): void {
 
 // -- Phase 1, once for all slots --
 
-/** Paxos Made Simple, section 3: the new leader executes phase 1 for all instances above those that it knows. */
+/** Paxos Made Simple, section 3: a new leader executes phase 1 for all instances above those it knows to be chosen. */
 function beginBallot(node: MultiPaxosNode): void {
   const { durable, volatile } = node;
   const bal: Ballot = { number: (durable.maxBal?.number ?? 0) + 1, node: node.id };
-  // The node promises its own ballot. That is on the disk before any message leaves, so that the number is never used again.
+  // The node promises its own ballot. The promise is synced before any message is sent, so the number is never reused.
   durable.maxBal = bal;
   volatile.role = 'candidate';
   volatile.ballot = bal;
@@ -38,7 +38,7 @@ function beginBallot(node: MultiPaxosNode): void {
   armElectionTimer(node);
 }
 
-/** Phase 1 (a), to the acceptors of every known configuration of which a quorum has not promised yet. */
+/** Phase 1 (a). Sends the request to the acceptors of every known configuration that lacks a quorum of promises. */
 export function askPromises(node: MultiPaxosNode): void {
   const { ballot, promises, configurations, executed } = node.volatile;
   if (ballot === null) return;
@@ -54,7 +54,7 @@ export function askPromises(node: MultiPaxosNode): void {
   }
 }
 
-/** Phase 1 (b), for all slots from `from` on. */
+/** Phase 1 (b), for all slots starting at `from`. */
 export function onPhase1a(node: MultiPaxosNode, { bal, from }: MessageOfType<MultiPaxos, 'Phase1a'>, to: NodeId): void {
   const { durable, volatile } = node;
   if (refusesOlder(node, bal, to)) return;
@@ -79,7 +79,10 @@ export function onPhase1b(node: MultiPaxosNode, message: MessageOfType<MultiPaxo
   leadOn(node);
 }
 
-/** May a reported vote still change what is proposed for this slot? Not once a leader has proposed there, or had enough promises to. */
+/**
+ * True if a reported vote can still affect the proposal for `slot`. It cannot once the leader has proposed for the slot
+ * or has enough promises to do so.
+ */
 function isOpen(node: MultiPaxosNode, slot: number): boolean {
   const { role, nextSlot } = node.volatile;
   if (role !== 'leader') return true;
@@ -94,14 +97,14 @@ export function onInstallSnapshot(
   leadOn(node);
 }
 
-/** A snapshot may bring new configurations. A candidate or leader then needs the promises of their acceptors too. */
+/** A snapshot may contain new configurations. A candidate or leader then needs promises from their acceptors too. */
 function install(node: MultiPaxosNode, snapshot: DeepReadonly<Snapshot>): void {
   const { configurations } = node.volatile;
   installSnapshot(node, snapshot);
   if (node.volatile.configurations !== configurations) askPromises(node);
 }
 
-/** P2c: for each slot the vote in the highest ballot counts. */
+/** P2c: for each slot, keep the vote with the highest ballot. */
 function noteReported(node: MultiPaxosNode, vote: Vote, from: NodeId): void {
   const { reported } = node.volatile;
   if (node.bug('ignores-promised-votes') && from !== node.id) return;
@@ -112,7 +115,10 @@ function noteReported(node: MultiPaxosNode, vote: Vote, from: NodeId): void {
 
 // -- Leading --
 
-/** Section 3: proposes the commands that may have been chosen, and no-ops in the gaps, so that later slots can be executed. */
+/**
+ * Section 3: re-proposes the commands that may have been chosen and fills gaps with no-ops, so that later slots can be
+ * executed.
+ */
 function becomeLeader(node: MultiPaxosNode, bal: Ballot): void {
   const { volatile } = node;
   volatile.role = 'leader';
@@ -127,7 +133,10 @@ function becomeLeader(node: MultiPaxosNode, bal: Ballot): void {
   sendHeartbeats(node);
 }
 
-/** To be called after new promises or executed slots. A candidate may now have a quorum and lead; a leader may propose further slots. */
+/**
+ * Call after receiving promises or executing slots. A candidate may now have a quorum, and a leader may be able to
+ * propose more slots.
+ */
 export function leadOn(node: MultiPaxosNode): void {
   const { volatile } = node;
   const { ballot, role, executed } = volatile;
@@ -144,8 +153,8 @@ export function leadOn(node: MultiPaxosNode): void {
 }
 
 /**
- * Proposes commands that may have been chosen, as far as the window and the promises allow. No-ops also fill the slots before a new
- * configuration, which need not wait for α commands of clients then.
+ * Re-proposes commands that may have been chosen, as far as the window and the promises allow. Also fills the slots
+ * before a pending configuration with no-ops, so that it takes effect without waiting for α client commands.
  */
 function proposeReported(node: MultiPaxosNode): void {
   const { volatile } = node;

@@ -9,9 +9,9 @@ import { askPromises, leadOn } from './leadership.js';
 import type { Entry, MultiPaxos, MultiPaxosNode, Reconfiguration } from './shape.js';
 
 /**
- * The leader of this ballot says that all slots up to `last` are chosen. If this node voted in the same ballot, its vote is for the
- * command that the leader proposed, which is the chosen one. A vote in another ballot may be for another command: the leader then sends
- * the chosen one (`catchUp`).
+ * Handles the announcement by the leader of `bal` that all slots up to `last` are chosen. A vote cast in the same
+ * ballot is for the leader's proposal, which is the chosen command. A vote from another ballot may be for a different
+ * command, so the node waits for the leader to send the chosen one (see `catchUp`).
  */
 export function learnUpTo(node: MultiPaxosNode, bal: Ballot, last: number): void {
   const { durable, volatile } = node;
@@ -24,7 +24,7 @@ export function learnUpTo(node: MultiPaxosNode, bal: Ballot, last: number): void
   executeChosen(node);
 }
 
-/** A copy, as the durable and the volatile half of a state share no objects, nor does the memory of an invariant with either. */
+/** Copies an entry. Durable state, volatile state and invariant memory must not share objects. */
 export function copyOfEntry({ command, session, ref }: Entry): Entry {
   return { command: copyOfCommand(command), session: session === null ? null : { ...session }, ref };
 }
@@ -42,7 +42,7 @@ function copyOfCommand(command: Entry['command']): Entry['command'] {
   }
 }
 
-/** Executes chosen commands in the order of their slots, up to the first gap, and answers the clients that wait here for them. */
+/** Executes chosen commands in slot order up to the first gap, and replies to the clients waiting at this node. */
 export function executeChosen(node: MultiPaxosNode): void {
   const { volatile } = node;
   const { executed: before, configurations } = volatile;
@@ -64,7 +64,7 @@ type Outcome = KeyValueResult | typeof REFUSED | undefined;
 
 const REFUSED = Symbol('refused');
 
-/** @returns undefined for a no-op, and for a request that its session has left behind: no client waits for either. */
+/** Returns undefined for a no-op or a stale session request, because no client is waiting for either. */
 function execute(node: MultiPaxosNode, slot: number, { command, session, ref }: Entry): Outcome {
   if (command.op === 'noop') return undefined;
   if (node.options.marksDeliveries) node.mark('delivered', { slot, command: commandName(session, ref) });
@@ -99,14 +99,14 @@ function answer(node: MultiPaxosNode, slot: number, entry: Entry, result: Outcom
     else if (result !== undefined) node.reply(waiting as RequestRef<MultiPaxos, 'cas'>, result as boolean);
     return;
   }
-  // Another command was chosen for the only slot that this one was ever proposed for.
+  // This command was proposed only for this slot, and another command was chosen, so the client can safely retry.
   node.mark('command-overtaken', { slot });
   node.redirect(waiting, volatile.following?.node ?? null);
 }
 
-// -- Learners that lag behind --
+// -- Lagging learners --
 
-/** Sends a learner the commands that were chosen from this slot on, or a snapshot if they are not kept any more. */
+/** Sends a learner the chosen commands starting at slot `from`, or a snapshot if they have been compacted. */
 export function catchUp(node: MultiPaxosNode, learner: NodeId, from: number): void {
   const { durable, volatile, options } = node;
   const entries: Entry[] = [];

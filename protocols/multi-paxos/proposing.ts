@@ -10,9 +10,12 @@ import {
 } from './configuration.js';
 import type { Entry, MultiPaxosNode, Proposal } from './shape.js';
 
-// The messages that a leader sends by itself: requests for votes (phase 2 (a)) and heartbeats.
+// Messages initiated by the leader: phase 2 (a) requests and heartbeats.
 
-/** Phase 2 (a) for the next slot, to the acceptors of its configuration. The leader's own acceptor is asked like the others. */
+/**
+ * Phase 2 (a) for the next slot. The request goes to every acceptor in the slot's configuration, including the leader's
+ * own.
+ */
 export function propose(node: MultiPaxosNode, entry: Entry): void {
   const { volatile } = node;
   const slot = volatile.nextSlot;
@@ -28,7 +31,7 @@ function askVote(node: MultiPaxosNode, acceptor: NodeId, slot: number, entry: En
   if (ballot !== null) node.send(acceptor, { type: 'Phase2a', bal: ballot, slot, entry, executed });
 }
 
-/** Repeats requests for votes that were not answered for a whole interval: the request or the vote may be lost. */
+/** Retransmits phase 2 (a) requests that have gone unanswered for a heartbeat interval. */
 export function askAgain(node: MultiPaxosNode): void {
   const now = node.monotonic();
   for (const [slot, proposal] of node.volatile.proposals) {
@@ -40,7 +43,7 @@ export function askAgain(node: MultiPaxosNode): void {
   }
 }
 
-/** Tells all members that there is a leader, and up to which slot it has executed. Sets the timer for the next heartbeats. */
+/** Sends all members a heartbeat with the last executed slot, and schedules the next heartbeat. */
 export function sendHeartbeats(node: MultiPaxosNode): void {
   const { ballot, executed } = node.volatile;
   if (ballot === null) return;

@@ -26,11 +26,13 @@ import { onPhase2a, onPhase2b } from './voting.js';
 export { quorumProblem } from './quorums.js';
 export type { MultiPaxos, MultiPaxosBug, MultiPaxosOptions } from './shape.js';
 
-/** Every node is proposer, acceptor and learner. The roles of one node also talk by messages. */
+/**
+ * Multi-Paxos. Every node is a proposer, an acceptor and a learner, and these roles use messages even within one node.
+ */
 export const multiPaxos = defineProtocol<MultiPaxos>({
   name: 'multi-paxos',
   source: 'Lamport, Paxos Made Simple, 2001, section 3; Howard, Malkhi, Spiegelman, Flexible Paxos, 2016',
-  summary: 'A replicated log, one instance of Paxos a slot, with phase 1 done once by a stable leader.',
+  summary: 'A replicated log with one Paxos instance per slot, where a stable leader runs phase 1 once for all slots.',
   options: {
     electionTimeoutMsMin: 150,
     electionTimeoutMsMax: 300,
@@ -62,7 +64,7 @@ export const multiPaxos = defineProtocol<MultiPaxos>({
     { slotsPerLearnMax: [1, 2] },
     { alpha: [1, 2] },
     { checkQuorum: [false] },
-    // The narrower the range, the more candidates split the vote: Raft, figure 16.
+    // A narrower range causes more split votes; see the Raft paper, Figure 16.
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50] },
   ],
   durable: () => ({ maxBal: null, votes: new Map(), snapshot: null, retired: 0 }),
@@ -88,7 +90,8 @@ export const multiPaxos = defineProtocol<MultiPaxos>({
   }),
   onStart(node, { damage }) {
     if (!acceptsQuorums(node)) return;
-    // The node may have lost promises and votes. If it answered without them, a second command could be chosen for a slot.
+    // The node may have lost promises and votes. Responding without them could let a second command be chosen for a
+    // slot.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     if (node.bug('forgets-promise')) node.durable.maxBal = null;
     restore(node);

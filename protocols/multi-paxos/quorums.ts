@@ -1,8 +1,8 @@
 import type { MultiPaxosNode } from './shape.js';
 
 /*
- * Howard, Malkhi, Spiegelman, Flexible Paxos, 2016: it is enough that every quorum of phase 1 meets every quorum of phase 2.
- * Two of phase 1, or two of phase 2, need not meet.
+ * Howard, Malkhi, Spiegelman, Flexible Paxos, 2016: it is enough for every phase 1 quorum to intersect every phase 2
+ * quorum. Two quorums of the same phase need not intersect.
  */
 
 interface QuorumOptions {
@@ -14,20 +14,20 @@ function majority(members: readonly unknown[]): number {
   return Math.floor(members.length / 2) + 1;
 }
 
-/** How many of these must promise. */
+/** Returns the number of promises required from `members`. */
 export function phase1Quorum(members: readonly unknown[], { q1 }: QuorumOptions): number {
   return q1 ?? majority(members);
 }
 
-/** How many of these must vote. */
+/** Returns the number of votes required from `members`. */
 export function phase2Quorum(members: readonly unknown[], { q2 }: QuorumOptions): number {
   return q2 ?? majority(members);
 }
 
 /**
- * What is wrong with quorums of these sizes?
+ * Checks that the quorum sizes `q1` and `q2` are in range and that the quorums intersect.
  *
- * @returns a sentence, or null where they are safe.
+ * @returns a description of the problem, or null if the sizes are safe.
  */
 export function quorumProblem({
   members,
@@ -45,7 +45,7 @@ export function quorumProblem({
     : `${q1} promises and ${q2} votes out of ${n} nodes need not meet: q1 + q2 must exceed ${n}`;
 }
 
-/** @returns false where the node was halted: unsafe quorums are refused before anything is promised. */
+/** Halts the node and returns false if the quorum sizes are unsafe. This runs before the node promises anything. */
 export function acceptsQuorums(node: MultiPaxosNode): boolean {
   const { options } = node;
   const problem = quorumProblem({ members: options.configuration ?? node.members, options });

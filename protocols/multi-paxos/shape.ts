@@ -3,124 +3,138 @@ import type { Ballot } from '../parts/ballot.js';
 import type { ElectionTimerState } from '../parts/election-timer.js';
 import type { KeyValueCommand, KeyValueMachine, KeyValueRequests } from '../parts/key-value.js';
 
-/** A command of the administrator: who votes on slots, from α slots later on. */
+/** An administrative command that changes the set of acceptors, effective α slots later. */
 export interface Reconfiguration {
   readonly op: 'reconfigure';
   readonly configuration: readonly NodeId[];
 }
 
-/** Who votes on the slots from `from` on, until another configuration begins. */
+/** The acceptors for the slots from `from` until the next configuration starts. */
 export interface PlacedConfiguration {
   readonly from: number;
   readonly members: readonly NodeId[];
 }
 
-/** What is proposed for a slot. The request that it came with tells two equal commands apart. */
+/** A proposal for a slot. The request reference distinguishes two otherwise equal commands. */
 export interface Entry {
   readonly command: KeyValueCommand | Reconfiguration | { readonly op: 'noop' };
   readonly session: Session | null;
   readonly ref: string | null;
 }
 
-/** The latest vote of an acceptor for a slot. */
+/** An acceptor's latest vote for a slot. */
 export interface Vote {
   readonly slot: number;
   readonly bal: Ballot;
   readonly entry: Entry;
 }
 
-/** Takes the place of all slots up to and including `slot`, all of which are chosen and executed. */
+/** Replaces all slots up to and including `slot`, which are all chosen and executed. */
 export interface Snapshot {
   slot: number;
-  /** The highest ballot that was promised by then: all that it holds was learned from this one or from older ones. */
+  /**
+   * The highest ballot promised when the snapshot was taken. Its contents were learned from this ballot or lower ones.
+   */
   bal: Ballot | null;
   machine: KeyValueMachine;
-  /** As in the volatile state. */
+  /** See `MultiPaxosVolatile.configurations`. */
   configurations: readonly PlacedConfiguration[];
 }
 
-/** A slot that the leader has asked votes for, until it is chosen. */
+/** A proposal that the leader has sent and that is not chosen yet. */
 export interface Proposal {
   entry: Entry;
   voters: NodeId[];
-  /** On the leader's monotonic clock. */
+  /** The time of the last transmission, on the leader's monotonic clock. */
   sentAt: Micros;
 }
 
 export type MultiPaxosRole = 'follower' | 'candidate' | 'leader';
 
 export interface MultiPaxosOptions {
-  /** Who hears no leader for a time drawn from [min, max] milliseconds begins a ballot. */
+  /** A node starts a ballot if it hears from no leader for a random time in [min, max] milliseconds. */
   electionTimeoutMsMin: number;
   electionTimeoutMsMax: number;
-  /** How often a leader makes itself heard; and after how long it asks again for votes that are missing. */
+  /** The interval between heartbeats, and between retransmissions of unanswered requests. */
   heartbeatMs: number;
-  /** How many promises make a leader, and how many votes choose a command. Null: a majority. Every q1 must meet every q2. */
+  /**
+   * The phase 1 quorum size (`q1`) and phase 2 quorum size (`q2`); null means a majority. Their sum must exceed the
+   * number of acceptors.
+   */
   q1: number | null;
   q2: number | null;
-  /** A leader that does not hear from q2 nodes for the longest election time-out steps down. */
+  /** If true, a leader steps down when it has not heard from `q2` nodes for the maximum election timeout. */
   checkQuorum: boolean;
-  /** Slots executed before a snapshot takes their place. */
+  /** The number of executed slots between snapshots. */
   snapshotAfter: number;
-  /** Slots told at once to a learner that lags behind. */
+  /** The maximum number of slots in one Learn message to a lagging learner. */
   slotsPerLearnMax: number;
   /**
-   * The configuration of slot i is what the state after slot i − α says. So a leader asks votes for α slots at most beyond
-   * the last executed one, and a reconfiguration takes effect α slots later.
+   * The pipeline window α. The state after slot i − α determines the configuration of slot i. A leader therefore
+   * proposes at most α slots beyond the last executed slot, and a reconfiguration takes effect α slots later.
    */
   alpha: number;
-  /** Who votes on the first slots. Null: all nodes. */
+  /** The initial acceptors; null means all nodes. */
   configuration: readonly string[] | null;
-  /** Clients whose last result is remembered. */
+  /** The maximum number of clients whose last result is cached. */
   sessionsMax: number;
-  /** Marks `broadcast` and `delivered` for every command of a client, so that properties of traces can judge their order. */
+  /**
+   * If true, emits `broadcast` and `delivered` marks for every client command, so that trace properties can check their
+   * order.
+   */
   marksDeliveries: boolean;
 }
 
 /**
- * The fields may be torn apart by a crash: a vote or a snapshot without its promise is repaired at the restart, and what a
- * snapshot covers is cut in a later step than the one that writes it.
+ * A crash may persist some of these fields but not others. A vote or snapshot without its promise is repaired on
+ * restart, and the votes covered by a snapshot are discarded in a later step than the one that writes the snapshot.
  */
 export interface MultiPaxosDurable {
-  /** For all slots at once: the highest ballot that this acceptor has promised or voted in. */
+  /** The highest ballot that this acceptor has promised or voted in, across all slots. */
   maxBal: Ballot | null;
   votes: Map<number, Vote>;
   snapshot: Snapshot | null;
-  /** The slot from which on a configuration is in force that gets on without this node, as it was told; or 0. */
+  /** The first slot of a settled configuration that excludes this node, or 0 if the node has not retired. */
   retired: number;
 }
 
 export interface MultiPaxosVolatile extends ElectionTimerState {
   role: MultiPaxosRole;
-  /** As candidate or leader. */
+  /** The node's own ballot, while it is a candidate or leader. */
   ballot: Ballot | null;
-  /** The highest ballot whose leader was heard: whom to send clients to. */
+  /** The highest ballot whose leader this node has heard from. Clients are redirected to that leader. */
   following: Ballot | null;
 
-  /** As candidate or leader: who has promised, and the highest vote that they told of for each slot not yet proposed. */
+  /**
+   * Candidate or leader only: the acceptors that have promised, and the highest vote they reported for each slot not
+   * yet proposed.
+   */
   promises: NodeId[];
   reported: Map<number, Vote>;
 
-  /** As leader. */
+  /** Leader state. */
   nextSlot: number;
   proposals: Map<number, Proposal>;
   heardAt: Map<NodeId, Micros>;
   executedBy: Map<NodeId, number>;
 
-  /** As learner: what is known to be chosen, from some slots behind `executed` on, perhaps with gaps after it. */
+  /**
+   * Learner state: the entries known to be chosen. It includes some slots before `executed` and may have gaps after it.
+   */
   chosen: Map<number, Entry>;
-  /** All up to here is executed. */
+  /** The last executed slot. */
   executed: number;
   machine: KeyValueMachine;
   /**
-   * By `from`: the one that is in force for slot `executed` + 1, the one before it, and one that is to come. Never changed in
-   * place.
+   * The previous, current (slot `executed` + 1) and pending configurations, sorted by `from`. Never mutated in place.
    */
   configurations: readonly PlacedConfiguration[];
-  /** Clients, by the slot that their command was proposed for. Kept after losing leadership: it may yet be chosen. */
+  /**
+   * Pending client requests, by slot. They are kept after losing leadership, because the command may still be chosen.
+   */
   waiting: Map<number, RequestRef<MultiPaxos>>;
 
-  /** How many Phase 1a were answered with a promise since the start. */
+  /** The number of promises sent since the node started. */
   promised: number;
   /** The slot of the latest vote. */
   lastVoted: number;
@@ -146,25 +160,25 @@ export interface MultiPaxos {
   durable: MultiPaxosDurable;
   volatile: MultiPaxosVolatile;
   messages: {
-    /** For all slots from this one on. */
+    /** Prepare, for all slots starting at `from`. */
     Phase1a: { bal: Ballot; from: number };
-    /** Of what lies below the acceptor's snapshot, the snapshot tells. */
+    /** Promise. `snapshot` stands in for the votes that the acceptor has compacted. */
     Phase1b: { bal: Ballot; votes: Vote[]; snapshot: Snapshot | null };
-    /** `executed`: all up to there is chosen. */
+    /** Accept. All slots up to `executed` are chosen. */
     Phase2a: { bal: Ballot; slot: number; entry: Entry; executed: number };
     Phase2b: { bal: Ballot; slot: number };
-    /** `bal` comes too late: the acceptor has promised `maxBal`. */
+    /** Rejects `bal`, because the acceptor has promised the higher ballot `maxBal`. */
     Nack: { bal: Ballot; maxBal: Ballot };
-    /** `settled`: from this slot on, a configuration is in force that no longer needs those before it; or 0. */
+    /** `settled` is the first slot of a configuration that no longer depends on earlier ones, or 0. */
     Heartbeat: { bal: Ballot; executed: number; settled: number };
     HeartbeatReply: { bal: Ballot; executed: number };
-    /** These were chosen for the slots from `from` on. */
+    /** The entries chosen for consecutive slots starting at `from`. */
     Learn: { from: number; entries: Entry[] };
     InstallSnapshot: { snapshot: Snapshot };
   };
   timers: { election: void; heartbeat: void };
   requests: KeyValueRequests & {
-    /** By the administrator. Answered when it is chosen: it takes effect α slots later. */
+    /** An administrative request. The reply is sent once the change is chosen; it takes effect α slots later. */
     reconfigure: { args: { configuration: readonly string[] }; result: null };
   };
   bugs: MultiPaxosBug;

@@ -7,7 +7,7 @@ import { executeChosen, learnUpTo } from './learning.js';
 import { phase2Quorum } from './quorums.js';
 import type { MultiPaxos, MultiPaxosNode } from './shape.js';
 
-// Phase 2, for each slot: an acceptor votes, and the leader counts.
+// Phase 2: for each slot, acceptors vote and the leader counts the votes.
 
 /** Phase 2 (b). */
 export function onPhase2a(node: MultiPaxosNode, message: MessageOfType<MultiPaxos, 'Phase2a'>, from: NodeId): void {
@@ -17,7 +17,7 @@ export function onPhase2a(node: MultiPaxosNode, message: MessageOfType<MultiPaxo
   promise(node, bal);
   followLeader(node, bal);
   cutVotes(durable);
-  // A slot that the snapshot covers is chosen, and the entry can only be the same one. The vote need not be kept.
+  // A slot covered by the snapshot is already chosen, so the entry must be the same and the vote need not be stored.
   if (slot > snapshotSlot(durable)) {
     durable.votes.set(slot, { slot, bal, entry });
     volatile.lastVoted = slot;
@@ -26,7 +26,9 @@ export function onPhase2a(node: MultiPaxosNode, message: MessageOfType<MultiPaxo
   learnUpTo(node, bal, executed);
 }
 
-/** The leader is the distinguished learner: a command is chosen when a quorum of acceptors has voted for it in its ballot. */
+/**
+ * The leader is the distinguished learner. A command is chosen when a quorum has voted for it in the leader's ballot.
+ */
 export function onPhase2b(
   node: MultiPaxosNode,
   { bal, slot }: MessageOfType<MultiPaxos, 'Phase2b'>,

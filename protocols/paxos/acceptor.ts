@@ -2,7 +2,7 @@ import type { MessageOfType, NodeId } from '../../engine/index.js';
 import { compareBallots, showBallot } from '../parts/ballot.js';
 import type { Paxos, PaxosNode } from './shape.js';
 
-/** Paxos Made Simple, section 2.2, Phase 1 (b): promise to take part in nothing below, and tell the latest vote. */
+/** Paxos Made Simple, section 2.2, Phase 1 (b): promise to reject lower ballots, and report the latest vote. */
 export function onPhase1a(node: PaxosNode, { bal }: MessageOfType<Paxos, 'Phase1a'>, from: NodeId): void {
   const { durable, volatile } = node;
   if (tellOutcome(node, from)) return;
@@ -11,14 +11,14 @@ export function onPhase1a(node: PaxosNode, { bal }: MessageOfType<Paxos, 'Phase1
     node.mark('refused-phase-1', undefined, `it has promised ballot ${showBallot(maxBal)}`);
     return node.send(from, { type: 'Nack', bal, maxBal });
   }
-  // The same ballot again is a message that came twice: the answer is the same, as it may have been lost.
+  // A repeated ballot is a duplicated message. Send the same response again, in case the first one was lost.
   durable.acceptor = { maxBal: bal, maxVBal, maxVal };
   volatile.promised += 1;
   node.mark('promised');
   node.send(from, { type: 'Phase1b', bal, maxVBal, maxVal });
 }
 
-/** Phase 2 (b): vote, unless a higher ballot has a promise. */
+/** Phase 2 (b): vote, unless the acceptor has promised a higher ballot. */
 export function onPhase2a(node: PaxosNode, { bal, val }: MessageOfType<Paxos, 'Phase2a'>, from: NodeId): void {
   const { durable } = node;
   const { maxBal } = durable.acceptor;
@@ -28,12 +28,12 @@ export function onPhase2a(node: PaxosNode, { bal, val }: MessageOfType<Paxos, 'P
   }
   durable.acceptor = { maxBal: bal, maxVBal: bal, maxVal: val };
   node.mark('voted');
-  // Section 2.3: whoever learns, this node included.
+  // Section 2.3: notify the learners, which may include this node.
   const learners = node.options.learners === 'all' ? node.members : [from];
   for (const learner of learners) node.send(learner, { type: 'Phase2b', bal, val });
 }
 
-/** Who knows the outcome need not take part in choosing it again. */
+/** If this node already knows the chosen value, sends it to the proposer and returns true. */
 function tellOutcome(node: PaxosNode, to: NodeId): boolean {
   const { outcome } = node.durable;
   if (outcome === null || to === node.id) return false;

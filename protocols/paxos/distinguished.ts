@@ -2,8 +2,8 @@ import { ms, type NodeId } from '../../engine/index.js';
 import type { PaxosNode } from './shape.js';
 
 /*
- * Section 2.4: progress needs a distinguished proposer. Which one it is may be guessed, as safety never depends on it: here
- * the first by name of those that were heard of late.
+ * Section 2.4: progress requires a distinguished proposer. Safety never depends on the choice, so a guess is enough.
+ * Each node picks the first name among itself and the peers that it has heard from recently.
  */
 
 const SILENT_HEARTBEATS = 3;
@@ -23,7 +23,7 @@ export function onAlive(node: PaxosNode, from: NodeId): void {
   node.volatile.heardAt.set(from, node.monotonic());
 }
 
-/** Null where everybody proposes for himself. */
+/** Returns the distinguished proposer as seen by this node, or null if every node proposes for itself. */
 export function distinguishedProposer(node: PaxosNode): NodeId | null {
   if (node.options.cure !== 'distinguished') return null;
   const since = node.monotonic() - SILENT_HEARTBEATS * ms(node.options.heartbeatMs);

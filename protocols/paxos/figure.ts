@@ -4,7 +4,7 @@ import type { FigureOf } from '../parts/figure.js';
 import { showValue } from '../parts/values.js';
 import type { Paxos, PaxosVolatile } from './shape.js';
 
-/** What an acceptor has promised and accepted, and what is chosen as far as it knows. */
+/** Shows an acceptor's promise, its accepted value, and the chosen value if known. */
 export const paxosFigure: FigureOf<Paxos> = ({ durable: { acceptor, outcome }, volatile }) => {
   const { maxBal, maxVBal, maxVal } = acceptor;
   const isProposing = volatile !== null && volatile.phase !== 'idle';
@@ -28,8 +28,8 @@ export const paxosFigure: FigureOf<Paxos> = ({ durable: { acceptor, outcome }, v
 };
 
 function waitOf({ phase, ballot, promises, votes, highestSeen }: DeepReadonly<PaxosVolatile>): string {
-  if (phase === 'abandoned') return `its ballot is lost: some acceptor has promised one with the number ${highestSeen}`;
+  if (phase === 'abandoned') return `its ballot was preempted: an acceptor has promised ballot number ${highestSeen}`;
   const voters = [...votes].filter(([, { bal }]) => sameBallot(bal, ballot)).map(([acceptor]) => acceptor);
   const [what, by] = phase === 'phase 1' ? ['promises', promises.map(({ from }) => from)] : ['votes', voters];
-  return `nothing is chosen: ballot ${showBallot(ballot)} needs ${what} from a majority, and has ${by.length === 0 ? 'none' : `those of ${by.join(', ')}`}`;
+  return `no value is chosen: ballot ${showBallot(ballot)} needs ${what} from a majority and has ${by.length === 0 ? 'none' : `them only from ${by.join(', ')}`}`;
 }

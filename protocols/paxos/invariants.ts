@@ -18,14 +18,14 @@ interface Chosen {
 }
 
 interface AgreementMemory {
-  /** All votes that any learner has received, by ballot. A ballot has one tally for each value. */
+  /** All votes received by any learner, by ballot, with one tally for each value. */
   tallies: Map<string, Tally[]>;
   chosen: Chosen | null;
 }
 
 /**
- * What counts are votes that have arrived somewhere: those that an acceptor has in memory may yet be lost with a crash, and
- * nobody was told of them.
+ * Counts only votes that a learner has received. A vote that exists only in an acceptor's memory may be lost in a crash
+ * before any other node sees it.
  */
 export const agreement: Invariant<Paxos> = invariant({
   name: 'Agreement',
@@ -64,7 +64,7 @@ function tallyOf({ tallies }: AgreementMemory, bal: Ballot, val: Value): Tally {
 function choose(memory: AgreementMemory, chosen: Chosen): string | null {
   memory.chosen ??= chosen;
   if (sameValue(memory.chosen.val, chosen.val)) return null;
-  return `${showValue(memory.chosen.val)} was ${memory.chosen.how}, and ${showValue(chosen.val)} is ${chosen.how}`;
+  return `${showValue(memory.chosen.val)} was ${memory.chosen.how}, but then ${showValue(chosen.val)} was ${chosen.how}`;
 }
 
 // -- Validity --
@@ -81,7 +81,7 @@ export const validity: Invariant<Paxos> = invariant({
     for (const val of [durable.acceptor.maxVal, durable.outcome]) {
       if (val === null) continue;
       memory.hasAccepted = true;
-      if (!wasProposed(val)) return `${id} has accepted or learned ${showValue(val)}, which nobody has proposed`;
+      if (!wasProposed(val)) return `${id} accepted or learned ${showValue(val)}, which was never proposed`;
     }
     return null;
   },
@@ -91,15 +91,15 @@ export const validity: Invariant<Paxos> = invariant({
 
 export const integrity: Invariant<Paxos> = invariant({
   name: 'Integrity',
-  says: 'A learner learns one value and never another.',
+  says: 'A learner never learns more than one value.',
   source: SOURCE,
   memory: () => new Map<string, Value>(),
   vacuous: (learned) => (learned.size > 0 ? null : 'no value was learned'),
   afterStep(learned, { id, durable: { outcome } }) {
     const before = learned.get(id);
-    // A crash may take an outcome that was not yet synced; learned again, it is the same.
+    // A crash may lose an unsynced outcome. The node must then learn the same value again.
     if (outcome === null || sameValue(outcome, before)) return null;
-    if (before !== undefined) return `${id} has learned ${showValue(before)} and then ${showValue(outcome)}`;
+    if (before !== undefined) return `${id} learned ${showValue(before)} and later learned ${showValue(outcome)}`;
     learned.set(id, outcome);
     return null;
   },
@@ -113,10 +113,10 @@ interface Life {
   promised: number;
 }
 
-/** Judged within a life: what a crash leaves of a disk that was not synced was never told to anybody. */
+/** Checked within one incarnation. A crash may lose unsynced state, but no other node can have observed that state. */
 export const ballotMonotonicity: Invariant<Paxos> = invariant({
   name: 'Ballot Monotonicity',
-  says: 'While an acceptor runs, its ballots only rise, and it votes in none below its promise.',
+  says: 'While an acceptor is up, its ballots never decrease and it never votes below its promise.',
   source: 'Paxos Made Simple, section 2.2, P1a',
   memory: () => new Map<string, Life>(),
   vacuous: (_, { nodes }) =>
@@ -128,21 +128,21 @@ export const ballotMonotonicity: Invariant<Paxos> = invariant({
     const alive = before !== undefined && isSameLife(before, node);
     lives.set(node.id, { maxBal, maxVBal, promised });
     if (compareBallots(maxVBal, maxBal) > 0) {
-      return `${node.id} has voted in ${showBallot(maxVBal)} and promised only ${showBallot(maxBal)}`;
+      return `${node.id} voted in ballot ${showBallot(maxVBal)} but has promised only ballot ${showBallot(maxBal)}`;
     }
     if (!alive) return null;
     if (compareBallots(maxBal, before.maxBal) < 0) {
-      return `${node.id} goes back from ballot ${showBallot(before.maxBal)} to ${showBallot(maxBal)}`;
+      return `the promised ballot of ${node.id} decreased from ${showBallot(before.maxBal)} to ${showBallot(maxBal)}`;
     }
     return null;
   },
 });
 
-/** Nothing of a node's volatile state outlives a crash: then its counter begins anew. */
+/** Detects a restart from the volatile counter, which a crash resets. */
 function isSameLife(before: Life, { volatile, durable }: NodeView<Paxos>): boolean {
   if (volatile.promised < before.promised) return false;
   return volatile.promised > 0 || sameBallot(durable.acceptor.maxVBal, before.maxVBal);
 }
 
-/** In the order in which they are asked: what was chosen twice is told before how that came to be. */
+/** Invariants are checked in this order, so a disagreement is reported ahead of its cause. */
 export const paxosInvariants: readonly Invariant<Paxos>[] = [agreement, validity, integrity, ballotMonotonicity];

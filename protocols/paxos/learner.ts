@@ -16,7 +16,7 @@ export function onPhase2b(node: PaxosNode, { bal, val }: MessageOfType<Paxos, 'P
   if (node.options.learners === 'distinguished') node.broadcast({ type: 'Learned', val });
 }
 
-/** Learns the outcome, and answers whoever waits for it. */
+/** Records the chosen value and replies to the waiting clients. */
 export function learn(node: PaxosNode, val: Value): void {
   const { durable, volatile } = node;
   if (durable.outcome !== null) return;

@@ -13,7 +13,7 @@ export function onPropose(node: PaxosNode, { ref, args }: Request<Paxos, 'propos
   bringForward(node, args.value);
 }
 
-/** A node that thinks it is not for it to propose has asked this one to. */
+/** Handles a value forwarded by a node that considers this node the distinguished proposer. */
 export function onForward(node: PaxosNode, { val }: MessageOfType<Paxos, 'Forward'>, from: NodeId): void {
   const { outcome } = node.durable;
   if (outcome !== null) return node.send(from, { type: 'Learned', val: outcome });
@@ -33,12 +33,12 @@ function tryToHaveItChosen(node: PaxosNode, proposal: Value): void {
   node.setTimer('retry', retryAfter(node));
 }
 
-/** Section 2.2, Phase 1 (a): a number that was never used before, to every acceptor, the own one included. */
+/** Section 2.2, Phase 1 (a): sends a fresh ballot number to every acceptor, including this node's own. */
 function beginBallot(node: PaxosNode): void {
   const { durable, volatile } = node;
   volatile.attempts += 1;
   const bal: Ballot = { number: nextNumber(node), node: node.id };
-  // On the disk before the first message leaves: the number would serve two values if it were used again after a crash.
+  // The number is synced before any message is sent. Reusing it after a crash could give one ballot two values.
   if (!node.bug('reuses-ballot')) durable.lastTried = bal.number;
   volatile.ballot = bal;
   volatile.phase = 'phase 1';
@@ -71,7 +71,7 @@ export function onRetry(node: PaxosNode): void {
 export function onPhase1b(node: PaxosNode, message: MessageOfType<Paxos, 'Phase1b'>, from: NodeId): void {
   const { volatile } = node;
   if (volatile.phase !== 'phase 1' || !sameBallot(message.bal, volatile.ballot)) return;
-  // A majority of acceptors, not of messages: the network may deliver one twice.
+  // Count acceptors rather than messages, because the network may duplicate a message.
   const known = volatile.promises.some((promise) => promise.from === from);
   if (known && !node.bug('counts-promises-not-promisers')) return;
   volatile.promises.push({ from, maxVBal: message.maxVBal, maxVal: message.maxVal });
@@ -83,7 +83,10 @@ export function onPhase1b(node: PaxosNode, message: MessageOfType<Paxos, 'Phase1
   for (const acceptor of node.members) node.send(acceptor, { type: 'Phase2a', bal: message.bal, val });
 }
 
-/** Phase 2 (a): the value of the highest-numbered ballot among the promises; any, if they tell of none. */
+/**
+ * Phase 2 (a): returns the value of the highest-numbered vote in the promises, or this node's proposal if there is
+ * none.
+ */
 function valueToPropose(node: PaxosNode): Value | null {
   const { promises, proposal } = node.volatile;
   if (node.bug('keeps-own-value')) return proposal;
@@ -98,7 +101,7 @@ function valueToPropose(node: PaxosNode): Value | null {
   return adopted.maxVal;
 }
 
-/** Section 2.2, near its end: a proposer that is told of a higher ballot abandons its own. */
+/** End of section 2.2: a proposer abandons its ballot when it learns of a higher one. */
 export function onNack(node: PaxosNode, { bal, maxBal }: MessageOfType<Paxos, 'Nack'>): void {
   const { volatile } = node;
   volatile.highestSeen = Math.max(volatile.highestSeen, maxBal.number);

@@ -11,11 +11,14 @@ import type { Paxos } from './shape.js';
 
 export type { Paxos, PaxosBug, PaxosOptions, Value } from './shape.js';
 
-/** Every node is proposer, acceptor and learner at once; what they say to one another within a node are messages too. */
+/**
+ * Single-decree Paxos. Every node is a proposer, an acceptor and a learner, and these roles use messages even within
+ * one node.
+ */
 export const paxos = defineProtocol<Paxos>({
   name: 'paxos',
   source: 'Lamport, The Part-Time Parliament, 1998; Paxos Made Simple, 2001',
-  summary: 'The Synod: nodes choose one value, for good, in ballots of two phases.',
+  summary: 'Single-decree Paxos (the Synod): nodes agree on one value using two-phase ballots.',
   options: { timeoutMs: 100, cure: 'back-off', heartbeatMs: 50, learners: 'all' },
   validOptions: {
     timeoutMs: POSITIVE,
@@ -39,7 +42,7 @@ export const paxos = defineProtocol<Paxos>({
   }),
   onStart(node, { damage }) {
     const { acceptor } = node.durable;
-    // What was promised or voted there is lost: to answer without it could choose a second value.
+    // The node may have lost a promise or a vote. Responding without it could let a second value be chosen.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     if (node.bug('forgets-promise')) node.durable.acceptor = { ...acceptor, maxBal: acceptor.maxVBal };
     watchPeers(node);

@@ -5,45 +5,52 @@ import type { KeyValueDatum } from '../parts/key-value.js';
 /** A value to be chosen: any JSON value except null, which stands for "no value yet". */
 export type Value = NonNullable<KeyValueDatum>;
 
-/** A value that an acceptor has accepted, and in which ballot. */
+/** A value that an acceptor has accepted, with its ballot. */
 export interface Vote {
   readonly bal: Ballot;
   readonly val: Value;
 }
 
 export interface PaxosOptions {
-  /** How long a proposer waits, from the begin of a ballot, until it begins the next. */
+  /** The time from the start of a ballot until the proposer starts the next one. */
   timeoutMs: number;
   /**
-   * What is done about proposers that overtake one another for ever. `none`: nothing, everybody tries again after
-   * `timeoutMs`. `back-off`: after a time drawn by chance, longer with each attempt. `distinguished`: only the first node
-   * (by name) that is heard proposes.
+   * The remedy for duelling proposers. `none`: every proposer retries after `timeoutMs`. `back-off`: proposers retry
+   * after a randomized, exponentially growing delay. `distinguished`: only the first reachable node, by name, proposes.
    */
   cure: 'none' | 'back-off' | 'distinguished';
-  /** With `cure: distinguished`: how often everybody makes itself heard; who is silent for three times as long is given up. */
+  /**
+   * The heartbeat interval for `cure: distinguished`. A node that is silent for three intervals is presumed to be down.
+   */
   heartbeatMs: number;
-  /** Whom acceptors tell of their votes: every learner, or the proposer alone, who then tells the others (section 2.3). */
+  /**
+   * Where acceptors send their votes: to all learners, or only to the proposer, which then notifies the others (section
+   * 2.3).
+   */
   learners: 'all' | 'distinguished';
 }
 
-/** What an acceptor must not forget. One field, as a crash may tear apart what is not: a vote implies a promise. */
+/**
+ * The acceptor's persistent state. It is a single field so that it is written atomically, because a vote implies a
+ * promise.
+ */
 export interface AcceptorState {
-  /** The highest ballot that it has answered: it takes part in none below. */
+  /** The highest ballot that the acceptor has responded to. It rejects all lower ballots. */
   maxBal: Ballot | null;
-  /** The highest ballot in which it has voted, and for what. */
+  /** The highest ballot in which the acceptor has voted. `maxVal` is the value of that vote. */
   maxVBal: Ballot | null;
   maxVal: Value | null;
 }
 
 export interface PaxosDurable {
-  /** The highest number that this node has ever begun a ballot with. */
+  /** The highest ballot number that this node has used. */
   lastTried: number;
   acceptor: AcceptorState;
-  /** What this node has learned to be chosen. */
+  /** The chosen value, once this node has learned it. */
   outcome: Value | null;
 }
 
-/** An answer to Phase 1a. */
+/** A response to Phase 1a. */
 export interface Promise1b {
   from: NodeId;
   maxVBal: Ballot | null;
@@ -51,22 +58,25 @@ export interface Promise1b {
 }
 
 export interface PaxosVolatile {
-  /** What this node proposes where it is free to: the first value that a client gave it. */
+  /** The first value that a client gave this node. The node proposes it unless a promise forces another value. */
   proposal: Value | null;
-  /** The ballot that it leads, and how far it is. `abandoned`: another one has a higher. */
+  /** The node's current ballot. `phase` is `abandoned` once the node learns of a higher ballot. */
   ballot: Ballot | null;
   phase: 'idle' | 'phase 1' | 'phase 2' | 'abandoned';
   promises: Promise1b[];
-  /** The highest number that it was refused for. */
+  /** The highest ballot number seen in a Nack. */
   highestSeen: number;
-  /** How many ballots it has begun since it started. */
+  /** The number of ballots begun since the node started. */
   attempts: number;
-  /** As learner: the latest vote of each acceptor that it was told of. */
+  /** Learner state: the latest vote received from each acceptor. */
   votes: Map<NodeId, Vote>;
   waiting: RequestRef<Paxos, 'propose'>[];
-  /** How many Phase 1a it has answered since it started. */
+  /** The number of promises sent since the node started. */
   promised: number;
-  /** When each peer was last heard, on this node's monotonic clock. Only with `cure: distinguished`. */
+  /**
+   * The time of the last heartbeat from each peer, on this node's monotonic clock. Used only with `cure:
+   * distinguished`.
+   */
   heardAt: Map<NodeId, Micros>;
 }
 
@@ -85,22 +95,25 @@ export interface Paxos {
   messages: {
     /** Prepare. */
     Phase1a: { bal: Ballot };
-    /** Promise, with the vote that the acceptor has cast in the highest ballot below. */
+    /** Promise, with the acceptor's highest-numbered vote so far. */
     Phase1b: { bal: Ballot; maxVBal: Ballot | null; maxVal: Value | null };
     /** Accept. */
     Phase2a: { bal: Ballot; val: Value };
     /** Accepted. */
     Phase2b: { bal: Ballot; val: Value };
-    /** `bal` comes too late: the acceptor has promised `maxBal`. */
+    /** Rejects `bal`, because the acceptor has promised the higher ballot `maxBal`. */
     Nack: { bal: Ballot; maxBal: Ballot };
     Learned: { val: Value };
-    /** Only with `cure: distinguished`: to have this proposed by the one who should; and a sign of life. */
+    /**
+     * Used only with `cure: distinguished`. `Forward` passes a value to the distinguished proposer, and `Alive` is the
+     * heartbeat.
+     */
     Forward: { val: Value };
     Alive: object;
   };
   timers: { retry: void; alive: void };
   requests: {
-    /** Have this value chosen, or learn which one is. */
+    /** Proposes a value. The result is the chosen value, which may be a different one. */
     propose: { args: { value: Value }; result: Value };
   };
   bugs: PaxosBug;

@@ -18,17 +18,17 @@ type AppendEntries = MessageOfType<Raft, 'AppendEntries'>;
 /** Figure 2, AppendEntries RPC, receiver. */
 export function onAppendEntries(node: RaftNode, message: AppendEntries, from: NodeId): void {
   const { durable } = node;
-  // 1. Refuse a request of an older term.
+  // 1. Reject a request from an older term.
   if (message.term < durable.currentTerm)
     return refuse(node, message, from, 0, null, 'the request is of an older term');
   followLeader(node, message.term, from);
-  // 2. Refuse if the log has no entry at prevLogIndex whose term is prevLogTerm.
+  // 2. Reject if the log has no entry at prevLogIndex whose term is prevLogTerm.
   const { prevLogIndex, prevLogTerm } = message;
   const last = lastLogIndex(durable);
   if (prevLogIndex > last) return refuse(node, message, from, last + 1, null, `its log ends at ${last}`);
   const kept = node.bug('keeps-conflicting-entry') ? entryAt(durable, prevLogIndex)?.term : undefined;
   const found = kept ?? termAt(durable, prevLogIndex);
-  // (Before the snapshot's last entry `found` is undefined. What is there is committed, so the leader has the same.)
+  // `found` is undefined for compacted entries. They are committed, so they match the leader's.
   if (found !== undefined && found !== prevLogTerm) {
     const why = `its entry ${prevLogIndex} is of term ${found}`;
     return refuse(node, message, from, firstIndexOfTerm(durable, found), found, why);
@@ -48,10 +48,10 @@ export function onAppendEntries(node: RaftNode, message: AppendEntries, from: No
 }
 
 /**
- * Section 5.3, the optimisation at its end: the refusal names the term of the conflicting entry and the first index
- * with that term, so that the leader can skip the whole term instead of going back entry by entry.
+ * The optimisation at the end of section 5.3: a rejection includes the term of the conflicting entry and the first
+ * index of that term, so that the leader can skip the whole term instead of backing up one entry at a time.
  *
- * @param conflictIndex 0 if the request was of an older term.
+ * @param conflictIndex 0 if the request was from an older term.
  */
 function refuse(
   node: RaftNode,
@@ -80,9 +80,9 @@ function appendNewEntries(node: RaftNode, message: AppendEntries): void {
   if (node.bug('truncates-unconditionally')) truncateFrom(node, message.prevLogIndex + 1);
   for (const entry of message.entries) {
     const existing = termAt(durable, entry.index);
-    // An entry that is there already stays, and so do those after it: a later message may have arrived before this one.
+    // Keep a matching entry and the entries after it, because a later message may have arrived before this one.
     if (existing === entry.term || entry.index <= lastIncludedIndex(durable)) continue;
-    // 3. If another entry is in its place, delete that one and all that follow it.
+    // 3. If an existing entry conflicts with the new one, delete it and all that follow it.
     if (existing !== undefined) truncateFrom(node, entry.index);
     // 4. Append entries that are not in the log yet.
     appendEntry(node, entry);

@@ -6,13 +6,11 @@ import { hasQuorumReached, reachedByQuorum } from './quorum.js';
 import { appendToOwnLog, beginRound, replicateNewEntries } from './replication.js';
 import type { PendingUpdate, Progress, Raft, RaftNode } from './shape.js';
 
-/*
- * Clients (section 8; thesis, chapter 6). Updates go through the log, reads do not.
- */
+/* Client interaction (section 8; thesis, chapter 6). Updates go through the log; reads do not. */
 
 // -- Updates --
 
-/** Figure 2, Leaders: append a client's command to the log, and answer after the entry has been applied. */
+/** Figure 2, Leaders: append a client's command to the log, and respond after the entry has been applied. */
 export function onUpdate(
   node: RaftNode,
   ref: PendingUpdate['ref'],
@@ -21,11 +19,11 @@ export function onUpdate(
 ): void {
   const { durable, volatile, options } = node;
   if (volatile.role !== 'leader') return node.redirect(ref, volatile.leader);
-  // Thesis, 3.10: a leader that hands over its leadership takes no new commands.
+  // Thesis, 3.10: a leader accepts no new commands during a leadership transfer.
   if (volatile.transfer !== null) return node.redirect(ref, volatile.transfer.to);
   if (lastLogIndex(durable) - volatile.commitIndex >= options.pendingMax) return node.fail(ref, 'overloaded');
   discardCovered(durable);
-  // This comes before appending, as a cluster of one commits and answers while it appends.
+  // Register the client first, because a single-node cluster commits and replies during the append.
   answerWhenApplied(node, lastLogIndex(durable) + 1, durable.currentTerm, ref);
   appendToOwnLog(node, command, session);
   replicateNewEntries(node);
@@ -34,11 +32,11 @@ export function onUpdate(
 // -- Reads --
 
 /**
- * Thesis, 6.4, ReadIndex: a leader answers a read when
- * - it has committed the no-op of its term, and with it all that earlier leaders have committed (step 1);
- * - a majority has answered a heartbeat that it sent after the read came, so no later leader can have written a newer
- *   value before that (step 3);
- * - it has applied all that was committed when the read came (steps 2 and 4).
+ * Thesis, 6.4, ReadIndex. A leader serves a read once all of these hold:
+ * - It has committed its term's no-op, and therefore everything that earlier leaders committed (step 1).
+ * - A majority has acknowledged a heartbeat sent after the read arrived, so no later leader can have written a newer
+ *   value before the read (step 3).
+ * - It has applied every entry that was committed when the read arrived (steps 2 and 4).
  */
 export function onRead(node: RaftNode, { ref, args }: Request<Raft, 'read'>): void {
   const { volatile, options } = node;
@@ -54,14 +52,14 @@ export function onRead(node: RaftNode, { ref, args }: Request<Raft, 'read'>): vo
   const readIndex = node.bug('reads-before-own-term-commit')
     ? volatile.commitIndex
     : Math.max(volatile.commitIndex, volatile.termStartIndex);
-  // One round of heartbeats serves many reads. Those that come while a round is under way wait for the next one.
+  // One heartbeat round serves many reads. Reads that arrive during a round wait for the next round.
   const underWay = waiting > 0 && confirmedRound(node) < volatile.round;
   volatile.reads.push({ ref, key: args.key, readIndex, round: volatile.round + 1 });
   if (!underWay) beginRound(node);
   serveReads(node);
 }
 
-/** The latest round of heartbeats that a majority has answered. */
+/** Returns the latest heartbeat round that a majority has acknowledged. */
 function confirmedRound(node: RaftNode): number {
   return reachedByQuorum(node, node.volatile.round, roundOf);
 }
@@ -71,15 +69,15 @@ function roundOf({ round }: DeepReadonly<Progress>): number {
 }
 
 /**
- * Answers the reads whose round is confirmed and whose index is applied. Both rise along the list, so the first read
- * that must wait ends it.
+ * Serves the reads whose round is confirmed and whose index has been applied. Both values increase along the queue, so
+ * the scan stops at the first read that must wait.
  */
 export function serveReads(node: RaftNode): void {
   const { volatile } = node;
   const { reads } = volatile;
   const [first] = reads;
   if (first === undefined) return;
-  // Until the round that the first read waits for is confirmed, or the one under way before it, nothing can go on.
+  // Nothing can proceed until the first read's round is confirmed, or the current round if that read's has not started.
   const awaited = Math.min(first.round, volatile.round);
   if (!hasQuorumReached(node, awaited, volatile.round, roundOf)) return;
   const confirmed = confirmedRound(node);
@@ -91,17 +89,17 @@ export function serveReads(node: RaftNode): void {
     served += 1;
   }
   if (served > 0) volatile.reads = reads.slice(served);
-  // The reads that came during this round need the next one. (A round whose messages are lost ends too: later
-  // heartbeats carry the same number.)
+  // Reads that arrived during this round need another round. A round completes even if its messages are lost, because
+  // later heartbeats carry the same round number.
   const latest = served < reads.length ? reads.at(-1) : undefined;
   if (latest !== undefined && latest.round > volatile.round && confirmed === volatile.round) beginRound(node);
 }
 
 /**
- * Thesis, 6.4.1: a follower that has answered a heartbeat votes for no other server during the shortest election
- * time-out after it. So no other leader can be elected until a majority's promises have run out. The lease is counted
- * from when the heartbeats were sent, and made shorter, in case the leader's clock is slow and the followers' clocks
- * are fast by `leaseDriftMax`.
+ * Thesis, 6.4.1: after acknowledging a heartbeat, a follower does not vote for another server for the minimum election
+ * timeout. No other leader can be elected until that time has passed on a majority. The lease starts when the
+ * heartbeats were sent. It is shortened to allow for the leader's clock running slow, and the followers' clocks running
+ * fast, by `leaseDriftMax`.
  */
 function holdsLease(node: RaftNode): boolean {
   const { volatile, options } = node;

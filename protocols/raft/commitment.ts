@@ -8,12 +8,12 @@ import { takeSnapshot } from './snapshot.js';
 // -- The commit index --
 
 /**
- * Figure 2, Leaders, last rule: entries that a majority has stored are committed, provided that the last of them is of
- * the leader's own term. An entry of an older term is not committed by counting (section 5.4.2): in Figure 8 (c) to (d)
- * such an entry is on a majority, and the next leader overwrites it all the same. It is committed together with the
- * first entry of the leader's term that follows it.
+ * Figure 2, Leaders, last rule: entries stored on a majority are committed, provided that the last of them is from the
+ * leader's own term. An entry from an older term is never committed by counting replicas (section 5.4.2): in Figure 8
+ * (c) and (d), such an entry is on a majority and the next leader still overwrites it. It is committed indirectly, with
+ * the first entry from the leader's term.
  *
- * @returns whether the commit index has risen
+ * @returns true if the commit index advanced.
  */
 export function advanceCommitIndex(node: RaftNode): boolean {
   const { durable, volatile } = node;
@@ -35,8 +35,8 @@ function matchIndexOf({ matchIndex }: DeepReadonly<Progress>): number {
 }
 
 /**
- * Figure 2, AppendEntries RPC, receiver 5: commitIndex = min(leaderCommit, index of last new entry). Entries after the
- * last new one may still differ from the leader's.
+ * Figure 2, AppendEntries RPC, receiver rule 5: commitIndex = min(leaderCommit, index of last new entry). Entries after
+ * the last new one may still differ from the leader's.
  */
 export function followCommitIndex(node: RaftNode, message: MessageOfType<Raft, 'AppendEntries'>): void {
   const { durable, volatile } = node;
@@ -50,12 +50,12 @@ export function followCommitIndex(node: RaftNode, message: MessageOfType<Raft, '
 
 // -- Applying --
 
-/** Figure 2, All servers: apply committed entries in order, and answer the clients that wait for them here. */
+/** Figure 2, All servers: apply committed entries in order, and reply to the clients waiting at this server. */
 function applyCommitted(node: RaftNode): void {
   const { durable, volatile } = node;
   while (volatile.lastApplied < volatile.commitIndex) {
     const entry = entryAt(durable, volatile.lastApplied + 1);
-    // The commit index is beyond the end of the log only with a planted bug.
+    // Only a planted bug can move the commit index beyond the end of the log.
     if (entry === undefined) return;
     volatile.lastApplied = entry.index;
     answer(node, entry, apply(node, entry));
@@ -63,21 +63,19 @@ function applyCommitted(node: RaftNode): void {
   takeSnapshot(node);
 }
 
-/**
- * @returns undefined if there is no client to answer: for a no-op, and if the client has sent a later command since.
- */
+/** Returns undefined if no client is waiting: the entry is a no-op, or its client has since sent a later command. */
 function apply(node: RaftNode, { index, command, session }: Entry): KeyValueResult | undefined {
   if (command.op === 'noop') return undefined;
-  // A configuration has been in force since it was appended.
+  // A configuration takes effect when it is appended, so there is nothing to apply.
   if (command.op === 'configuration') return null;
   const application = applyOnce(node.volatile.machine, command, session, index, node.options.sessionsMax);
   if (application.session !== 'new') node.mark('retried-session-request', { index, session: application.session });
   return application.session === 'stale' ? undefined : application.result;
 }
 
-// -- Answering --
+// -- Replying to clients --
 
-/** The client is answered when the entry of this term at this index has been applied. */
+/** Registers a client to be answered when the entry with this index and term has been applied. */
 export function answerWhenApplied(
   { volatile }: RaftNode,
   index: number,
@@ -100,9 +98,8 @@ function answer(node: RaftNode, entry: Entry, result: KeyValueResult | undefined
 }
 
 /**
- * If the applied entry is of another term than the client's was, it has replaced the client's. That one can never be
- * committed, so the client may safely ask again elsewhere. Deviation: in the thesis such a client runs into its
- * time-out.
+ * If the applied entry has a different term, it has overwritten the client's entry. The client's entry can then never
+ * commit, so the client may safely retry elsewhere. Deviation: in the thesis, the client simply times out.
  */
 function answerOne(node: RaftNode, entry: Entry, result: KeyValueResult | undefined, update: PendingUpdate): void {
   if (update.term !== entry.term) {

@@ -2,13 +2,13 @@ import type { DeepReadonly, NodeId } from '../../engine/index.js';
 import type { Configuration, Entry, PlacedConfiguration, RaftNode } from './shape.js';
 
 /*
- * Which servers are members. A configuration is an entry of the log, and a server uses the latest one in its log,
- * committed or not (thesis, 4.1; paper, section 6). Appending an entry may therefore put a new configuration into
- * force, and truncating the log may bring an old one back. `volatile.configurations` lists those in the log, so that
- * the log need not be searched.
+ * Cluster membership. A configuration is a log entry, and a server uses the latest one in its log, whether or not it is
+ * committed (thesis, 4.1; paper, section 6). Appending an entry may therefore activate a new configuration, and
+ * truncating the log may restore an old one. `volatile.configurations` caches the configurations in the log to avoid
+ * searching it.
  */
 
-// -- The configuration in force --
+// -- The current configuration --
 
 export function configuration(node: RaftNode): DeepReadonly<Configuration> {
   return latestConfiguration(node).configuration;
@@ -16,18 +16,19 @@ export function configuration(node: RaftNode): DeepReadonly<Configuration> {
 
 export function latestConfiguration({ volatile }: RaftNode): DeepReadonly<PlacedConfiguration> {
   const latest = volatile.configurations.at(-1);
-  if (latest === undefined) throw new Error('a server has a configuration as soon as it has started');
+  if (latest === undefined) throw new Error('expected at least one configuration, but the server has none');
   return latest;
 }
 
-/** Is this server a voter of C_new, or of C_old while the configuration is joint? */
+/** True if the server is a voter in C_new, or in C_old during joint consensus. */
 export function isVoter({ voters, oldVoters }: DeepReadonly<Configuration>, server: NodeId): boolean {
   return voters.includes(server) || (oldVoters !== null && oldVoters.includes(server));
 }
 
 /**
- * May this server start an election? Voters may. So may a server that the latest configuration removes, until that
- * configuration is committed (thesis, 4.2.2): the old voters may still need it as their leader. Learners may not.
+ * True if this server may start an election. Voters may, and learners may not. A server removed by the latest
+ * configuration may campaign until that configuration is committed (thesis, 4.2.2), because the old voters may still
+ * need it as leader.
  */
 export function mayStand({ id, volatile }: RaftNode): boolean {
   const { configurations, commitIndex } = volatile;
@@ -39,9 +40,9 @@ export function mayStand({ id, volatile }: RaftNode): boolean {
   return false;
 }
 
-// -- How it changes with the log --
+// -- Tracking changes to the log --
 
-/** When a server starts: the configuration of the snapshot, or of the options, and those in the log. */
+/** Rebuilds the list of configurations at start-up from the snapshot (or the options) and the log. */
 export function restoreConfigurations(node: RaftNode): void {
   const { durable, volatile } = node;
   volatile.configurations = [
@@ -52,21 +53,21 @@ export function restoreConfigurations(node: RaftNode): void {
 }
 
 /**
- * Deviation: all servers know the first configuration from their options. In the thesis (4.4) it is the first entry of
- * one log.
+ * Deviation: every server reads the initial configuration from its options. In the thesis (4.4), it is the first entry
+ * in one server's log.
  */
 function firstConfiguration({ options, members }: RaftNode): PlacedConfiguration {
-  // The list of members is one for all servers: of 5,000, each would otherwise have a copy of 40 KB.
+  // Share the `members` array. With 5,000 servers, a copy would cost 40 KB per server.
   const voters = options.voters.length === 0 ? members : ([...options.voters] as NodeId[]);
   return { index: 0, configuration: { voters, oldVoters: null, learners: [] } };
 }
 
-/** This entry was appended to the log. */
+/** Call after appending `entry` to the log. */
 export function noteAppended(node: RaftNode, entry: Entry): void {
   if (addConfiguration(node, entry)) updateOthers(node);
 }
 
-/** The entry at this index and all after it were removed from the log. */
+/** Call after removing the entries from `index` onwards. */
 export function noteTruncated(node: RaftNode, index: number): void {
   const { configurations } = node.volatile;
   let changed = false;
@@ -78,8 +79,8 @@ export function noteTruncated(node: RaftNode, index: number): void {
 }
 
 /**
- * The configuration as of this index, for a snapshot that ends there. Earlier ones can no longer come back, and are
- * forgotten.
+ * Returns the configuration as of `index`, for a snapshot that ends there. Also discards earlier configurations, which
+ * can no longer be restored.
  */
 export function configurationAt(node: RaftNode, index: number): PlacedConfiguration {
   const { configurations } = node.volatile;
@@ -87,7 +88,7 @@ export function configurationAt(node: RaftNode, index: number): PlacedConfigurat
   return copyOfPlaced(configurations[0] as PlacedConfiguration);
 }
 
-/** A snapshot with this configuration has replaced the log up to `lastIncludedIndex`. */
+/** Call after a snapshot with this configuration has replaced the log up to `lastIncludedIndex`. */
 export function installConfiguration(
   node: RaftNode,
   placed: DeepReadonly<PlacedConfiguration>,
@@ -99,7 +100,7 @@ export function installConfiguration(
   updateOthers(node);
 }
 
-/** @returns false if the entry is no configuration, or one that is known already (the log may overlap the snapshot). */
+/** Returns false if the entry is not a configuration or is already known (the log may overlap the snapshot). */
 function addConfiguration({ volatile }: RaftNode, { index, command }: Entry): boolean {
   if (command.op !== 'configuration') return false;
   const { configurations } = volatile;
@@ -108,7 +109,7 @@ function addConfiguration({ volatile }: RaftNode, { index, command }: Entry): bo
   return true;
 }
 
-/** A copy, because the log, the snapshot and the volatile state must not share memory. */
+/** Copies a configuration. The log, the snapshot and the volatile state must not share objects. */
 export function copyOfPlaced({ index, configuration }: DeepReadonly<PlacedConfiguration>): PlacedConfiguration {
   const { voters, oldVoters, learners } = configuration;
   return {
@@ -121,7 +122,7 @@ export function copyOfPlaced({ index, configuration }: DeepReadonly<PlacedConfig
   };
 }
 
-/** Works out `others` again, after the configuration or the servers that are catching up have changed. */
+/** Recomputes `others` after a change to the configuration or to the set of servers that are catching up. */
 export function updateOthers(node: RaftNode): void {
   const { id, volatile } = node;
   const { voters, oldVoters, learners } = configuration(node);

@@ -8,17 +8,15 @@ import { appendToOwnLog, heartbeatInterval, replicateToAll, trackFollowers } fro
 import { answerTransfer, observeTerm } from './roles.js';
 import type { Raft, RaftDurable, RaftNode } from './shape.js';
 
-/*
- * Elections (section 5.2), from the time-out of a follower to the first message of a new leader.
- */
+/* Leader election (section 5.2), from a follower's timeout to the new leader's first message. */
 
-// -- Standing for election --
+// -- Starting an election --
 
-/** Figure 2, Followers and Candidates: if the election time-out elapses, start an election. */
+/** Figure 2, Followers and Candidates: if the election timeout elapses, start an election. */
 export function onElectionTimer(node: RaftNode): void {
   if (node.volatile.role === 'leader' || !electionTimedOut(node)) return;
   if (!mayStand(node)) {
-    // This server has no vote, and waits to get one. It no longer redirects clients to a leader that it does not hear.
+    // A non-voter cannot campaign, but it stops redirecting clients to a leader that has gone silent.
     node.volatile.leader = null;
     armElectionTimer(node);
   } else if (node.options.preVote) {
@@ -28,7 +26,7 @@ export function onElectionTimer(node: RaftNode): void {
   }
 }
 
-/** Thesis, 9.6: before a server raises its term, it asks whether a majority would vote for it in the next one. */
+/** Thesis, 9.6: before incrementing its term, a server asks whether a majority would vote for it in the next term. */
 function startPreVote(node: RaftNode): void {
   const { durable, volatile } = node;
   volatile.role = 'pre-candidate';
@@ -50,10 +48,10 @@ function startPreVote(node: RaftNode): void {
 }
 
 /**
- * Figure 2, Candidates: on conversion to candidate, increment currentTerm, vote for self, reset election timer, send
- * RequestVote to all.
+ * Figure 2, Candidates: on conversion to candidate, increment currentTerm, vote for self, reset the election timer, and
+ * send RequestVote to all other servers.
  *
- * @param permission `mayDepose` if the leader itself asked for this election (thesis, 3.10).
+ * @param permission Contains `mayDepose` if the current leader requested this election (thesis, 3.10).
  */
 export function startElection(node: RaftNode, permission: { mayDepose?: true } = {}): void {
   const { durable, volatile } = node;
@@ -75,7 +73,7 @@ export function startElection(node: RaftNode, permission: { mayDepose?: true } =
   if (isQuorum(node, volatile.votes)) becomeLeader(node);
 }
 
-/** All but this server, and each once, although a server may be in both parts of a joint configuration. */
+/** Returns the other voters without duplicates. A server may be in both halves of a joint configuration. */
 function otherVoters(node: RaftNode): ReadonlySet<NodeId> {
   const { voters, oldVoters } = configuration(node);
   const others = new Set(oldVoters === null ? voters : [...voters, ...oldVoters]);
@@ -87,13 +85,13 @@ function otherVoters(node: RaftNode): ReadonlySet<NodeId> {
 
 /**
  * Figure 2, RequestVote RPC, receiver. A server also votes for candidates that are not in its configuration (thesis,
- * 4.1), and learners vote too. Example: n4 has just been made a voter and has not heard of it yet; the candidate has,
- * and may need its vote.
+ * 4.1), and learners vote too. For example, n4 may have been promoted to voter without knowing it yet, while the
+ * candidate knows and needs its vote.
  */
 export function onRequestVote(node: RaftNode, message: MessageOfType<Raft, 'RequestVote'>, from: NodeId): void {
   const { durable, options } = node;
-  // Thesis, 4.2.3: a server that hears a leader ignores the request, its term included, so that a removed server cannot
-  // depose the leader. Leases rest on the same promise (6.4.1).
+  // Thesis, 4.2.3: a server that has recently heard from a leader ignores the request and its term, so that a removed
+  // server cannot depose the leader. Leases rely on the same rule (6.4.1).
   const protectsLeader = (options.checkQuorum || options.readMode === 'lease') && message.mayDepose !== true;
   const ignored = protectsLeader && hearsLeader(node, from);
   if (!ignored) observeTerm(node, message.term);
@@ -114,7 +112,7 @@ const HEARS_LEADER = 'it hears a leader';
 const OLDER_TERM = 'the request is of an older term';
 const LOG_BEHIND = 'the log of the candidate is behind its own';
 
-/** Figure 2, RequestVote RPC, receiver 1 and 2: the rule that forbids the vote, null if none does. */
+/** Figure 2, RequestVote RPC, receiver rules 1 and 2. Returns the reason for denying the vote, or null to grant it. */
 function refusalOf(
   node: RaftNode,
   message: MessageOfType<Raft, 'RequestVote'>,
@@ -144,7 +142,7 @@ function isUpToDate(node: RaftNode, candidate: { lastLogIndex: number; lastLogTe
   return candidate.lastLogTerm > ownTerm || (candidate.lastLogTerm === ownTerm && candidate.lastLogIndex >= ownIndex);
 }
 
-/** Thesis, 9.6: answers how this server would vote. It binds itself to nothing, so no state changes. */
+/** Thesis, 9.6: reports how this server would vote. The reply is not binding, so no state changes. */
 export function onPreVote(node: RaftNode, message: MessageOfType<Raft, 'PreVote'>, from: NodeId): void {
   const { currentTerm } = node.durable;
   const refusal = preVoteRefusalOf(node, message, from);
@@ -161,9 +159,10 @@ function preVoteRefusalOf(node: RaftNode, message: MessageOfType<Raft, 'PreVote'
 }
 
 /**
- * Does this server lead, or has it heard a leader within the shortest election time-out? A leader that asks for a vote
- * itself does not count, as it has stepped down. Example: of n1, n2 and n3, n3 is gone. n1 leads, loses touch with n2
- * for a moment, steps down and stands again. It needs the vote of n2, which must not refuse it for the sake of n1.
+ * True if this server is the leader or has heard from one within the minimum election timeout. If that leader is the
+ * candidate, it has stepped down and does not count. For example, suppose n3 is down, and leader n1 briefly loses
+ * contact with n2, steps down and campaigns again. n2 must not deny n1 its vote in order to protect n1's old
+ * leadership.
  */
 function hearsLeader(node: RaftNode, candidate: NodeId): boolean {
   const { role, leader, leaderHeardAt } = node.volatile;
@@ -181,7 +180,7 @@ export function onPreVoteReply(node: RaftNode, message: MessageOfType<Raft, 'Pre
     return;
   }
   if (volatile.role !== 'pre-candidate' || message.term !== durable.currentTerm + 1) return;
-  // The answer to an earlier PreVote of the same term: the voter may have heard a leader since.
+  // Ignore a reply to an earlier PreVote in the same term, because the voter may have heard from a leader since then.
   if (message.askedAt !== volatile.preVoteAskedAt) return;
   countVote(node, from);
   if (isQuorum(node, volatile.votes)) startElection(node);
@@ -200,15 +199,15 @@ export function onRequestVoteReply(
   if (isQuorum(node, volatile.votes)) becomeLeader(node);
 }
 
-/** The network may deliver a reply twice, but each voter counts once. */
+/** Counts each voter once, because the network may duplicate a reply. */
 function countVote(node: RaftNode, from: NodeId): void {
   const { votes } = node.volatile;
   if (!votes.includes(from) || node.bug('counts-votes-not-voters')) votes.push(from);
 }
 
 /**
- * Figure 2, Leaders: upon election, send a message to each server. It carries a no-op, since the leader learns which
- * entries of earlier terms are committed only when it has committed one of its own (section 8).
+ * Figure 2, Leaders: upon election, send AppendEntries to each server. It carries a no-op, because the leader knows
+ * which entries from earlier terms are committed only after committing one of its own (section 8).
  */
 function becomeLeader(node: RaftNode): void {
   const { durable, volatile } = node;

@@ -2,11 +2,9 @@ import { plainEquals } from '../../engine/index.js';
 import { sameValue, showValue } from '../parts/values.js';
 import type { ConfigurationCommand, Entry } from './shape.js';
 
-/*
- * What the invariants do with entries: copy them, compare them, and describe them in messages.
- */
+/* Helpers that the invariants use to copy, compare and format log entries. */
 
-/** A copy to remember: the log that an invariant sees may change in the next step. */
+/** Copies an entry for an invariant to keep, because the log may change in the next step. */
 export function copyOfEntry({ index, term, command, session }: Entry): Entry {
   return { index, term, command: { ...command }, session: session === null ? null : { ...session } };
 }
@@ -20,7 +18,7 @@ function sameSession(a: Entry['session'], b: Entry['session']): boolean {
   return a.client === b.client && a.sequence === b.sequence;
 }
 
-/** Every entry of every log is compared, so the usual commands are compared field by field, which is faster. */
+/** Runs for every entry in every log, so the common commands have a fast field-by-field comparison. */
 function sameCommand(a: Entry['command'], b: Entry['command']): boolean {
   if (a.op === 'write' && b.op === 'write') return a.key === b.key && sameValue(a.value, b.value);
   if (a.op === 'cas' && b.op === 'cas') return a.key === b.key && sameValue(a.from, b.from) && sameValue(a.to, b.to);

@@ -2,7 +2,7 @@ import type { DeepReadonly, NodeId } from '../../engine/index.js';
 import { commandText, type FigureOf } from '../parts/figure.js';
 import type { Raft, RaftDurable, RaftVolatile } from './shape.js';
 
-/** The log of a server, as in Figure 6: terms as colours, committed entries with a solid line. */
+/** Shows a server's log as in Figure 6. Colours are terms, and committed entries have a solid line. */
 export const raftFigure: FigureOf<Raft> = ({ id, durable, volatile }) => {
   const { log, votedFor, snapshot, currentTerm } = durable;
   const cells = log.map(({ index, term, command }) => ({
@@ -23,7 +23,7 @@ export const raftFigure: FigureOf<Raft> = ({ id, durable, volatile }) => {
 function waitsOf(id: NodeId, durable: DeepReadonly<RaftDurable>, volatile: DeepReadonly<RaftVolatile>): string[] {
   const { role, votes, commitIndex, progress } = volatile;
   if (role === 'candidate' || role === 'pre-candidate')
-    return [`does not lead: only ${votes.join(', ')} voted for it, and a majority must`];
+    return [`is not the leader yet: it needs votes from a majority and has them only from ${votes.join(', ')}`];
   const next = durable.log.find(({ index }) => index > commitIndex);
   if (role !== 'leader' || next === undefined) return [];
   const { voters = [], oldVoters = null } = volatile.configurations.at(-1)?.configuration ?? {};
@@ -34,12 +34,12 @@ function waitsOf(id: NodeId, durable: DeepReadonly<RaftDurable>, volatile: DeepR
   const isOnMajorities = [voters, oldVoters ?? voters].every(
     (group) => 2 * holders(next.index).filter((holder) => group.includes(holder)).length > group.length,
   );
-  // Section 5.4.2, and Figure 8.
+  // Section 5.4.2 and Figure 8.
   if (isOnMajorities)
     return [
-      `entry ${next.index} is not committed: it is of term ${next.term}, and waits until an entry of term ${durable.currentTerm} is on a majority`,
+      `entry ${next.index} is not committed: it is from term ${next.term} and must wait until an entry from term ${durable.currentTerm} is on a majority`,
     ];
-  const group = oldVoters === null ? 'a majority' : 'a majority of the old and one of the new voters';
+  const group = oldVoters === null ? 'a majority' : 'a majority of both the old and the new voters';
   const known = holders(next.index).join(', ');
-  return [`entry ${next.index} is not committed: it is known to be on ${known}, and must be on ${group}`];
+  return [`entry ${next.index} is not committed: it must be stored on ${group} and is confirmed only on ${known}`];
 }

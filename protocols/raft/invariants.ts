@@ -12,16 +12,19 @@ import { entryIn, lastOf, logEnd, logStart, snapshotEnd, termIn } from './seen-l
 import type { Entry, Raft, Vote } from './shape.js';
 
 /*
- * The properties of Figure 3, and that a server votes once in a term. Each is checked after every step, against what
- * the invariant remembers of earlier steps, so that it costs only what the step has changed.
+ * The safety properties of Figure 3, plus one vote per term. Each is checked incrementally after every step against a
+ * record of earlier steps, so the cost is proportional to what the step changed.
  */
 
 type View = NodeView<Raft>;
 
-/** How many indices (or terms) an invariant remembers. By then all servers have older entries in their snapshots. */
+/**
+ * The number of recent indexes (or terms) that an invariant remembers. Older entries have been compacted on all
+ * servers.
+ */
 export const REMEMBERED_ENTRIES_MAX = 20_000;
 
-/** Forgets the key that was noted first, which is about the lowest. */
+/** Evicts the first key inserted, which is approximately the lowest. */
 function forgetOldest<V>(memory: Map<number, V>): void {
   if (memory.size <= REMEMBERED_ENTRIES_MAX) return;
   const oldest = memory.keys().next().value;
@@ -32,7 +35,7 @@ function forgetOldest<V>(memory: Map<number, V>): void {
 
 export const electionSafety: Invariant<Raft> = invariant({
   name: 'Election Safety',
-  says: 'A term has at most one leader.',
+  says: 'At most one leader is elected in a term.',
   source: 'Raft paper, Figure 3',
   memory: () => ({ leaders: new Map<number, string>() }),
   vacuous: ({ leaders }) => (leaders.size > 0 ? null : 'no leader was elected'),
@@ -41,7 +44,7 @@ export const electionSafety: Invariant<Raft> = invariant({
     const term = node.durable.currentTerm;
     const leader = leaders.get(term);
     if (leader === node.id) return;
-    if (leader !== undefined) return `${leader} and ${node.id} both lead term ${term}`;
+    if (leader !== undefined) return `${leader} and ${node.id} are both leaders of term ${term}`;
     leaders.set(term, node.id);
     forgetOldest(leaders);
     return;
@@ -49,8 +52,9 @@ export const electionSafety: Invariant<Raft> = invariant({
 });
 
 /**
- * A server that is the only voter leads from the step in which it votes for itself, before its disk has synced the vote. Nothing leaves it
- * until then, and a crash may take the vote, which it may then give to another server.
+ * True if the leader's vote for itself is on disk. A sole voter becomes leader in the step in which it votes, before
+ * the vote is synced. It sends nothing until the sync, and if it crashes first it may legitimately vote for another
+ * server.
  */
 function isElectedForGood({ durable, synced }: View): boolean {
   return synced === durable || synced.currentTerm >= durable.currentTerm;
@@ -75,8 +79,8 @@ export const oneVotePerTerm: Invariant<Raft> = invariant({
     if (term === vote.term && candidate !== null) {
       return `${id} voted for ${vote.candidate} and then for ${candidate} in term ${term}`;
     }
-    // The vote has disappeared or is an older one. That is no second vote if the server has just restarted: the crash
-    // took a vote that was not synced, and therefore had not been sent.
+    // The vote has disappeared or reverted to an older one. This is legal right after a restart: the crash lost an
+    // unsynced vote, which had therefore not been sent.
     if (volatile.role === 'follower' && volatile.leader === null) {
       if (candidate === null) votes.delete(id);
       else votes.set(id, { term, candidate });
@@ -87,19 +91,19 @@ export const oneVotePerTerm: Invariant<Raft> = invariant({
 
 const NO_VOTE = { term: 0, candidate: null };
 
-// -- What a step changed in a log --
+// -- Detecting changes to a log --
 
-/** The terms of a log's entries when it was last looked at. */
+/** The terms of a log's entries at the last check. */
 interface KnownLog {
-  /** The index before the first of them. */
+  /** The index just before the first entry in `terms`. */
   before: number;
   terms: number[];
 }
 
 /**
- * Logs change at their end only, so the terms are compared from there backwards, up to the first that is as it was.
+ * Logs change only at the end, so this compares terms backwards until it finds an unchanged entry.
  *
- * @returns the first index that has changed since the last call; the index after the log if none has.
+ * @returns the first index that changed since the last call, or the index after the log if nothing changed.
  */
 function firstNewIndex(known: KnownLog, node: View): number {
   const { durable } = node;
@@ -127,7 +131,7 @@ function knownLog(logs: Map<string, KnownLog>, node: View): KnownLog {
 
 // -- Leader Append-Only --
 
-/** A leader's last entry when it was last looked at. */
+/** A leader's last entry at the last check. */
 interface Leading {
   term: number;
   lastIndex: number;
@@ -136,7 +140,7 @@ interface Leading {
 
 export const leaderAppendOnly: Invariant<Raft> = invariant({
   name: 'Leader Append-Only',
-  says: 'A leader never overwrites or deletes entries of its log.',
+  says: 'A leader never overwrites or deletes entries in its log.',
   source: 'Raft paper, Figure 3',
   memory: () => ({ leading: new Map<string, Leading>(), hasLed: false }),
   vacuous: ({ hasLed }) => (hasLed ? null : 'no leader was elected'),
@@ -159,11 +163,11 @@ export const leaderAppendOnly: Invariant<Raft> = invariant({
       return;
     }
     if (lastIndex < before.lastIndex) {
-      return `${node.id}, leader of term ${term}, cut its log from ${before.lastIndex} to ${lastIndex} entries`;
+      return `${node.id}, the leader of term ${term}, truncated its log from ${before.lastIndex} to ${lastIndex} entries`;
     }
     const found = termIn(node.durable, before.lastIndex);
     if (found !== undefined && found !== before.lastTerm) {
-      return `${node.id}, leader of term ${term}, put an entry of term ${found} in the place of entry ${before.lastIndex} of term ${before.lastTerm}`;
+      return `${node.id}, the leader of term ${term}, overwrote entry ${before.lastIndex} (term ${before.lastTerm}) with an entry from term ${found}`;
     }
     before.lastIndex = lastIndex;
     before.lastTerm = lastTerm;
@@ -173,28 +177,28 @@ export const leaderAppendOnly: Invariant<Raft> = invariant({
 
 // -- Log Matching --
 
-/** An entry as it was when first seen, and the server in whose log that was. */
+/** An entry as first observed, and the server that held it. */
 interface FirstSeen {
   entry: Entry;
-  /** The term of the entry before it, if known. */
+  /** The term of the preceding entry, if known. */
   previousTerm: number | undefined;
   at: string;
 }
 
 interface LogMatchingMemory {
   logs: Map<string, KnownLog>;
-  /** By index, one for each term; there is rarely more than one. */
+  /** The entries seen at each index, one per term. There is rarely more than one. */
   seen: Map<number, FirstSeen[]>;
 }
 
 /**
- * Figure 3 says that two logs with an entry of the same index and term are identical up to that entry. Logs are not
- * compared as a whole. By induction it is enough that all entries of one index and term, in any log and at any time,
- * are equal and follow an entry of the same term.
+ * Figure 3 says that two logs containing an entry with the same index and term are identical up to that entry. There is
+ * no need to compare whole logs. By induction, it is enough that all entries with a given index and term, in any log at
+ * any time, are equal and have predecessors with the same term.
  */
 export const logMatching: Invariant<Raft> = invariant({
   name: 'Log Matching',
-  says: 'If two logs have an entry of the same index and term, they are identical up to that entry.',
+  says: 'If two logs contain an entry with the same index and term, they are identical up to that entry.',
   source: 'Raft paper, Figure 3',
   memory: (): LogMatchingMemory => ({ logs: new Map(), seen: new Map() }),
   vacuous: ({ seen }) => (seen.size > 0 ? null : 'no entry was appended'),
@@ -209,8 +213,7 @@ export const logMatching: Invariant<Raft> = invariant({
     return;
   },
   atEnd({ seen }, world) {
-    // Compares all entries once more: a step might have changed one in the middle of a log, where `firstNewIndex` does
-    // not look.
+    // Compare all entries again, in case a step changed the middle of a log, which `firstNewIndex` would miss.
     for (const node of world.nodes) {
       if (!node.up) continue;
       const last = logEnd(node.durable);
@@ -226,7 +229,7 @@ export const logMatching: Invariant<Raft> = invariant({
 function compareWithFirstSeen(seen: LogMatchingMemory['seen'], node: View, index: number): string | null {
   const entry = entryIn(node.durable, index);
   if (entry === undefined) return null;
-  if (entry.index !== index) return `${node.id} keeps entry ${entry.index} in the place of entry ${index}`;
+  if (entry.index !== index) return `${node.id} stores entry ${entry.index} at log index ${index}`;
   const previousTerm = termIn(node.durable, index - 1);
   let atIndex = seen.get(index);
   if (atIndex === undefined) {
@@ -240,12 +243,12 @@ function compareWithFirstSeen(seen: LogMatchingMemory['seen'], node: View, index
     return null;
   }
   if (!sameEntry(first.entry, entry)) {
-    return `entry ${index} of term ${entry.term} is ${showEntry(first.entry)} at ${first.at} and ${showEntry(entry)} at ${node.id}`;
+    return `entry ${index} (term ${entry.term}) is ${showEntry(first.entry)} on ${first.at} but ${showEntry(entry)} on ${node.id}`;
   }
   if (previousTerm !== undefined && first.previousTerm !== undefined && previousTerm !== first.previousTerm) {
     return (
-      `entry ${index} of term ${entry.term} follows an entry of term ${first.previousTerm} at ${first.at}` +
-      ` and one of term ${previousTerm} at ${node.id}`
+      `entry ${index} (term ${entry.term}) follows an entry from term ${first.previousTerm} on ${first.at}` +
+      ` but an entry from term ${previousTerm} on ${node.id}`
     );
   }
   first.previousTerm ??= previousTerm;
@@ -257,12 +260,12 @@ function ofTerm(atIndex: readonly FirstSeen[], term: number): FirstSeen | undefi
   return undefined;
 }
 
-// -- What a server has committed for good --
+// -- Durably committed entries --
 
 /**
- * A leader that is the only voter commits an entry in the step that appends it, before its disk has synced it. Nothing
- * that depends on the entry leaves the server until then, and a crash may take it. So a commit counts only up to the
- * last entry that is synced, or in the log of another server.
+ * Returns the highest index up to `index` whose entry is synced or is in another server's log. A leader that is the
+ * only voter commits an entry in the step that appends it, before the entry is synced. It sends nothing that depends on
+ * the entry until the sync, so a crash may legitimately lose that commit.
  */
 function lastThatCounts(node: View, world: World<Raft>, index: number): number {
   const { durable, synced } = node;
@@ -281,26 +284,26 @@ function isInAnotherLog({ id, durable }: View, world: World<Raft>, index: number
 
 // -- Leader Completeness --
 
-/** `leader` has committed all entries up to `index`. */
+/** Records that `leader` committed all entries up to `index`. */
 interface Commit {
   index: number;
   /** The term of the entry at `index`. */
   term: number;
-  /** The term that `leader` led. */
+  /** The leader's term at the time of the commit. */
   committedIn: number;
   leader: string;
 }
 
 interface CompletenessMemory {
-  /** By rising index. */
+  /** Sorted by index. */
   commits: Commit[];
-  /** The leader of the highest term that has had one. */
+  /** The leader with the highest term so far. */
   newest: { term: number; leader: string };
 }
 
 export const leaderCompleteness: Invariant<Raft> = invariant({
   name: 'Leader Completeness',
-  says: 'An entry that is committed in a term is in the log of every leader of a later term.',
+  says: 'An entry committed in a term is in the log of every leader of a later term.',
   source: 'Raft paper, Figure 3',
   memory: (): CompletenessMemory => ({ commits: [], newest: { term: 0, leader: '' } }),
   vacuous: ({ commits, newest }) =>
@@ -316,7 +319,7 @@ export const leaderCompleteness: Invariant<Raft> = invariant({
     }
     const commit = noteCommit(commits, node, world);
     if (commit === null || term >= newest.term) return;
-    // An old leader has committed an entry after a later leader was elected. That one must have it too.
+    // An old leader committed an entry after a newer leader was elected. The newer leader must have the entry too.
     const later = world.node(newest.leader as View['id']);
     const stillLeads =
       later !== undefined && later.volatile.role === 'leader' && later.durable.currentTerm === newest.term;
@@ -328,19 +331,20 @@ function lastCommitBefore(commits: readonly Commit[], term: number): Commit | un
   return commits.findLast(({ committedIn }) => committedIn < term);
 }
 
-/** Looks for the last committed entry only. If that is there, so are those before it, or Log Matching is broken. */
+/** Checks only the last committed entry. If it is present, Log Matching implies that the earlier ones are too. */
 function missingEntry(leader: View, commit: Commit | undefined): string | null {
   if (commit === undefined || commit.index < snapshotEnd(leader.durable)) return null;
   const found = termIn(leader.durable, commit.index);
   if (found === commit.term) return null;
-  const there = found === undefined ? `its log ends at ${logEnd(leader.durable)}` : `there it has one of term ${found}`;
+  const there =
+    found === undefined ? `its log ends at ${logEnd(leader.durable)}` : `its entry at that index is from term ${found}`;
   return (
-    `${leader.id} leads term ${leader.durable.currentTerm} without entry ${commit.index} of term ${commit.term},` +
+    `${leader.id} is the leader of term ${leader.durable.currentTerm} but is missing entry ${commit.index} (term ${commit.term}),` +
     ` which ${commit.leader} committed in term ${commit.committedIn}: ${there}`
   );
 }
 
-/** @returns the commit, if the highest index that any leader has committed has risen in this step. */
+/** Returns the new commit if this step raised the highest index committed by any leader, otherwise null. */
 function noteCommit(commits: Commit[], node: View, world: World<Raft>): Commit | null {
   const index = lastThatCounts(node, world, node.volatile.commitIndex);
   const last = lastOf(commits);
@@ -349,7 +353,7 @@ function noteCommit(commits: Commit[], node: View, world: World<Raft>): Commit |
   if (term === undefined || index === 0) return null;
   const { currentTerm } = node.durable;
   if (last !== undefined && last.committedIn === currentTerm && last.leader === node.id) {
-    // The same leader in the same term: the new commit includes the last one.
+    // Same leader and term, so the new commit subsumes the previous one.
     last.index = index;
     last.term = term;
     return last;
@@ -362,7 +366,7 @@ function noteCommit(commits: Commit[], node: View, world: World<Raft>): Commit |
 
 // -- State Machine Safety --
 
-/** The entry that was applied first at its index, and the server that applied it. */
+/** The first entry applied at an index, and the server that applied it. */
 interface Applied {
   entry: Entry;
   at: string;
@@ -370,7 +374,7 @@ interface Applied {
 
 interface AppliedMemory {
   applied: Map<number, Applied>;
-  /** By server: `lastApplied` when it was last looked at. */
+  /** Each server's `lastApplied` at the last check. */
   upTo: Map<string, number>;
 }
 
@@ -380,7 +384,7 @@ export const stateMachineSafety: Invariant<Raft> = invariant({
   source: 'Raft paper, Figure 3',
   memory: (): AppliedMemory => ({ applied: new Map(), upTo: new Map() }),
   vacuous: ({ applied }) =>
-    applied.size > 0 ? null : 'no entry was applied, except entries that a snapshot covered at once',
+    applied.size > 0 ? null : 'every applied entry was immediately covered by a snapshot, or none was applied',
   afterStep({ applied, upTo }, node, world) {
     const before = upTo.get(node.id) ?? 0;
     if (node.volatile.lastApplied === before) return;
@@ -410,8 +414,8 @@ function compareApplied(applied: AppliedMemory['applied'], node: View, index: nu
   }
   if (sameEntry(known.entry, entry)) return null;
   return (
-    `at index ${index} ${known.at} applied ${showEntry(known.entry)} of term ${known.entry.term}` +
-    ` and ${node.id} applied ${showEntry(entry)} of term ${entry.term}`
+    `at index ${index}, ${known.at} applied ${showEntry(known.entry)} (term ${known.entry.term})` +
+    ` but ${node.id} applied ${showEntry(entry)} (term ${entry.term})`
   );
 }
 
@@ -421,8 +425,8 @@ function compareSnapshot(applied: AppliedMemory['applied'], node: View): string 
   const known = applied.get(snapshot.lastIncludedIndex);
   if (known === undefined || known.entry.term === snapshot.lastIncludedTerm) return null;
   return (
-    `at index ${snapshot.lastIncludedIndex} ${known.at} applied an entry of term ${known.entry.term}` +
-    ` and ${node.id} has a snapshot that ends with one of term ${snapshot.lastIncludedTerm}`
+    `at index ${snapshot.lastIncludedIndex}, ${known.at} applied an entry from term ${known.entry.term}` +
+    ` but the snapshot of ${node.id} ends with an entry from term ${snapshot.lastIncludedTerm}`
   );
 }
 

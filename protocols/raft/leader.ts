@@ -10,14 +10,14 @@ import type { Progress, Raft, RaftNode } from './shape.js';
 import { continueTransfer, giveUpStalledTransfer } from './transfer.js';
 
 /*
- * What a leader does when a follower answers, and when its heartbeat timer fires. Commits, reads, changes of membership
- * and transfers of leadership all wait for one of the two.
+ * The leader's handlers for follower replies and for the heartbeat timer. These two events drive commits, reads,
+ * membership changes and leadership transfers.
  */
 
 type AppendEntriesReply = MessageOfType<Raft, 'AppendEntriesReply'>;
 type InstallSnapshotReply = MessageOfType<Raft, 'InstallSnapshotReply'>;
 
-// -- A follower answers --
+// -- Follower replies --
 
 export function onAppendEntriesReply(node: RaftNode, message: AppendEntriesReply, from: NodeId): void {
   const { success, conflictIndex } = message;
@@ -26,8 +26,8 @@ export function onAppendEntriesReply(node: RaftNode, message: AppendEntriesReply
   if (progress === undefined) return;
   if (success) noteMatch(node, progress, message.matchIndex);
   else backOff(node, progress, message);
-  // If the first message of a full pipeline is lost, all behind it are refused. Each refusal is answered with one
-  // message: if each filled the pipeline again, messages would multiply.
+  // If the first message in a full pipeline is lost, all later ones are rejected. Send only one message per rejection;
+  // refilling the pipeline each time would multiply the traffic.
   continueAfterAnswer(node, from, success ? node.options.pipelineMax : 1);
 }
 
@@ -40,11 +40,11 @@ export function onInstallSnapshotReply(node: RaftNode, message: InstallSnapshotR
 }
 
 /**
- * Notes that this follower has answered, and returns its progress; undefined if the answer is not to this leadership.
+ * Records a follower's reply and returns its progress, or undefined if the reply is not to a request from this term.
  *
- * The term of the reply alone does not tell. Example: n1 leads term 1 and sends n3 a heartbeat, which is late. n2 leads
- * term 2, and n1 again term 3. Now the heartbeat of term 1 reaches n3, which is in term 3 already and refuses it with a
- * reply of term 3. This reply must not confirm a read of term 3.
+ * The reply's term is not enough to decide this. For example, n1 leads term 1 and sends n3 a heartbeat, which is
+ * delayed. n2 leads term 2, and n1 is elected again in term 3. The old heartbeat now reaches n3, which rejects it with
+ * a reply from term 3. That reply must not confirm a read in term 3.
  */
 function noteAnswer(
   node: RaftNode,
@@ -65,8 +65,8 @@ function noteAnswer(
 }
 
 /**
- * Figure 2, Leaders: if successful, update nextIndex and matchIndex. Neither falls, as an old reply may arrive late or
- * twice.
+ * Figure 2, Leaders: if successful, update nextIndex and matchIndex. Neither may decrease, because an old reply can be
+ * delayed or duplicated.
  */
 function noteMatch(node: RaftNode, progress: Progress, matchIndex: number): void {
   progress.inFlight = progress.inFlight.filter(({ last }) => last > matchIndex);
@@ -77,20 +77,20 @@ function noteMatch(node: RaftNode, progress: Progress, matchIndex: number): void
 }
 
 /**
- * Figure 2, Leaders: if AppendEntries fails because of log inconsistency, decrement nextIndex and retry. Faster
- * (section 5.3): go to the end of the conflicting term in the own log, or, if there is no such term, to where it begins
- * in the follower's.
+ * Figure 2, Leaders: if AppendEntries fails because of log inconsistency, decrement nextIndex and retry. As an
+ * optimisation (section 5.3), skip to the end of the conflicting term in the leader's log or, if the leader has no
+ * entry from that term, to the start of the term in the follower's log.
  */
 function backOff(node: RaftNode, progress: Progress, { conflictIndex, conflictTerm }: AppendEntriesReply): void {
   const sameTerm = conflictTerm === null ? undefined : lastIndexOfTerm(node.durable, conflictTerm);
   const nextIndex = sameTerm === undefined ? conflictIndex : sameTerm + 1;
-  // A late refusal: the follower has confirmed these entries since.
+  // A stale rejection: the follower has since acknowledged these entries.
   if (nextIndex <= progress.matchIndex) return;
   progress.nextIndex = Math.min(progress.nextIndex, nextIndex);
   progress.inFlight = [];
 }
 
-/** Goes on with what may have waited for this follower's answer. */
+/** Resumes any reads, replication, membership change or transfer that was waiting for this follower. */
 function continueAfterAnswer(node: RaftNode, follower: NodeId, pipelineMax: number): void {
   serveReads(node);
   replicateTo(node, follower, undefined, pipelineMax);
@@ -99,7 +99,7 @@ function continueAfterAnswer(node: RaftNode, follower: NodeId, pipelineMax: numb
   if (transfer !== null) continueTransfer(node);
 }
 
-// -- The heartbeat timer fires --
+// -- The heartbeat timer --
 
 export function onHeartbeatTimer(node: RaftNode): void {
   if (node.volatile.role !== 'leader') return;
@@ -113,7 +113,7 @@ export function onHeartbeatTimer(node: RaftNode): void {
   node.setTimer('heartbeat', sendDueHeartbeats(node));
 }
 
-/** Thesis, 6.2: a leader steps down if no majority has answered it for an election time-out. */
+/** Thesis, 6.2: a leader steps down if it has not heard from a majority for an election timeout. */
 function hearsMajority(node: RaftNode): boolean {
   const now = node.monotonic();
   const heardAt = reachedByQuorum(node, now, (follower) => follower.heardAt);

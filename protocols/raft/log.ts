@@ -3,14 +3,15 @@ import { noteAppended, noteTruncated } from './configuration.js';
 import type { Entry, RaftDurable, RaftNode } from './shape.js';
 
 /*
- * The log, whose first entries a snapshot may have replaced. If one step writes both the snapshot and the log, a crash
- * may keep one and lose the other. So a snapshot is written in one step, and the entries that it covers are discarded
- * in a later one. In between, the log overlaps the snapshot. The functions here give the same answers either way.
+ * The log, whose prefix may have been replaced by a snapshot. If one step wrote both the snapshot and the log, a crash
+ * could persist one and lose the other. The snapshot is therefore written in one step, and the entries that it covers
+ * are discarded in a later step. In between, the log overlaps the snapshot; these functions give the same results
+ * either way.
  */
 
 type Durable = DeepReadonly<RaftDurable>;
 
-/** The log then begins with index 1. */
+/** Without a snapshot, the log starts at index 1. */
 const NO_SNAPSHOT = { lastIncludedIndex: 0, lastIncludedTerm: 0 };
 
 // -- Reading --
@@ -34,26 +35,30 @@ export function lastLogTerm(durable: Durable): number {
   return termAt(durable, lastLogIndex(durable)) ?? 0;
 }
 
-/** Undefined if the entry has been discarded after a snapshot, or the log ends before it. */
+/** Returns undefined if the entry has been compacted or is beyond the end of the log. */
 export function entryAt({ log }: Durable, index: number): Entry | undefined {
   const first = log.at(0)?.index;
   return first === undefined || index < first ? undefined : log.at(index - first);
 }
 
-/** The entry's term: 0 at index 0, undefined before the snapshot's last entry and after the end of the log. */
+/**
+ * Returns the entry's term: 0 at index 0, and undefined before the snapshot's last entry or after the end of the log.
+ */
 export function termAt(durable: Durable, index: number): number | undefined {
   const { lastIncludedIndex: included, lastIncludedTerm } = durable.snapshot ?? NO_SNAPSHOT;
   if (index === included) return lastIncludedTerm;
   return index < included ? undefined : entryAt(durable, index)?.term;
 }
 
-/** At most `entriesMax` entries from this index on, which must be after the snapshot. */
+/** Returns up to `entriesMax` entries starting at `index`, which must be after the snapshot. */
 export function entriesFrom(durable: Durable, index: number, entriesMax: number): readonly Entry[] {
   const first = index - indexBeforeLog(durable) - 1;
   return durable.log.slice(first, first + entriesMax);
 }
 
-/** The first index with this term or a later one, found by binary search; the index after the log if there is none. */
+/**
+ * Binary-searches for the first index whose term is at least `term`. Returns the index after the log if there is none.
+ */
 export function firstIndexOfTerm(durable: Durable, term: number): number {
   const { log } = durable;
   let low = 0;
@@ -72,7 +77,7 @@ export function lastIndexOfTerm(durable: Durable, term: number): number | undefi
   return termAt(durable, index) === term ? index : undefined;
 }
 
-// -- Changing --
+// -- Writing --
 
 export function appendEntry(node: RaftNode, entry: Entry): void {
   node.durable.log.push(entry);
@@ -90,11 +95,12 @@ export function truncateFrom(node: RaftNode, index: number): void {
 }
 
 /**
- * Discards the entries that the snapshot covers (section 7). Call it only in a step that has not taken or installed a
- * snapshot: a crash could keep the shorter log and lose the snapshot, and committed entries with it. So it comes first
- * where a step appends to the log: when a follower takes entries, when a leader takes a command or begins its term, and
- * after a restart. A leader that appends a configuration does not discard anything, as the same step may have committed
- * the last configuration and taken a snapshot.
+ * Discards the entries covered by the snapshot (section 7). Never call this in a step that has taken or installed a
+ * snapshot: a crash could persist the compacted log and lose the snapshot, and with it committed entries.
+ *
+ * It is therefore called at the start of steps that append to the log (when a follower receives entries, and when a
+ * leader accepts a command or starts its term) and after a restart. It is not called when a leader appends a
+ * configuration, because the same step may have committed the previous configuration and taken a snapshot.
  */
 export function discardCovered(durable: RaftDurable): void {
   const included = lastIncludedIndex(durable);

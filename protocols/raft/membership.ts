@@ -7,15 +7,15 @@ import { becomeFollower } from './roles.js';
 import type { CatchUp, Configuration, MembershipRequest, PendingChange, Raft, RaftNode } from './shape.js';
 
 /*
- * Changes of membership (paper, section 6; thesis, chapter 4). First the new voters catch up with the log. Then the
- * leader appends the new configuration. One server can be added or removed in a single step, because any majority of
- * the old voters overlaps any of the new ones. Any other change is made by joint consensus: the leader appends
- * C_old,new, and when that is committed, C_new.
+ * Membership changes (paper, section 6; thesis, chapter 4). New voters first catch up with the log, and then the leader
+ * appends the new configuration. A single server can be added or removed in one step, because any majority of the old
+ * voters overlaps any majority of the new ones. Other changes use joint consensus: the leader appends C_old,new and,
+ * once that is committed, C_new.
  */
 
-// -- Requests of an administrator --
+// -- Administrative requests --
 
-/** Thesis, Figure 4.1, AddServer RPC. A learner becomes a voter. */
+/** Thesis, Figure 4.1, AddServer RPC. If the server is a learner, it is promoted to voter. */
 export function onAddServer(node: RaftNode, { ref, args }: Request<Raft, 'addServer'>): void {
   const { server } = args;
   if (!node.isNode(server)) return refuseUnknown(node, ref, server);
@@ -24,8 +24,8 @@ export function onAddServer(node: RaftNode, { ref, args }: Request<Raft, 'addSer
 }
 
 /**
- * Thesis, 4.2.1, non-voting members. Deviation: they may stay learners for good, as in etcd. No majority changes, so
- * they need not catch up first.
+ * Thesis, 4.2.1, non-voting members. Deviation: they may remain learners indefinitely, as in etcd. Adding one does not
+ * affect any majority, so it need not catch up first.
  */
 export function onAddLearner(node: RaftNode, { ref, args }: Request<Raft, 'addLearner'>): void {
   const { server } = args;
@@ -43,7 +43,7 @@ export function onRemoveServer(node: RaftNode, { ref, args }: Request<Raft, 'rem
   beginChange(node, { ref, voters: without(voters, server), learners: without(learners, server), joint: false });
 }
 
-/** Paper, section 6: replaces the set of voters by any other. Learners in the new set become voters. */
+/** Paper, section 6: replaces the voters with an arbitrary set. Learners in the new set become voters. */
 export function onChangeMembers(node: RaftNode, { ref, args }: Request<Raft, 'changeMembers'>): void {
   const voters: NodeId[] = [];
   for (const server of new Set(args.voters)) {
@@ -54,7 +54,7 @@ export function onChangeMembers(node: RaftNode, { ref, args }: Request<Raft, 'ch
   beginChange(node, { ref, voters, learners, joint: true });
 }
 
-/** Every server refuses a name that no node has, without asking the leader. */
+/** Any server can reject an unknown node name without consulting the leader. */
 function refuseUnknown(node: RaftNode, ref: MembershipRequest, server: string): void {
   node.fail(ref, `there is no server ${server}`);
 }
@@ -67,11 +67,11 @@ function without(servers: readonly NodeId[], server: NodeId): NodeId[] {
   return servers.filter((other) => other !== server);
 }
 
-// -- Beginning a change --
+// -- Starting a change --
 
 type Wanted = Pick<PendingChange, 'voters' | 'learners' | 'joint'> & { ref: MembershipRequest };
 
-/** Deviation: a request for another change is refused while one is under way. In the thesis (4.1) it waits. */
+/** Deviation: a request for a different change is rejected while one is in progress. In the thesis (4.1), it waits. */
 function beginChange(node: RaftNode, wanted: Wanted): void {
   const { volatile } = node;
   const { ref, voters, learners, joint } = wanted;
@@ -95,14 +95,14 @@ function beginChange(node: RaftNode, wanted: Wanted): void {
   appendWhenReady(node);
 }
 
-/** The leader also sends to servers that are catching up, so its followers change together with `change`. */
+/** Sets the pending change and updates the leader's followers, which include servers that are catching up. */
 function setChange(node: RaftNode, change: PendingChange | null): void {
   node.volatile.change = change;
   updateOthers(node);
   trackFollowers(node);
 }
 
-/** A second request for the change that is under way is answered together with the first. */
+/** A duplicate request for the change in progress gets its reply together with the original. */
 function joinChange(node: RaftNode, { ref, voters, learners }: Wanted): void {
   const { change } = node.volatile;
   const isSame = change !== null && isSameSet(change.voters, voters) && isSameSet(change.learners, learners);
@@ -110,7 +110,7 @@ function joinChange(node: RaftNode, { ref, voters, learners }: Wanted): void {
   else node.fail(ref, 'another change is under way');
 }
 
-/** The configuration at this index is the one that was asked for. */
+/** The configuration at `index` already matches the request, so reply once it is committed. */
 function answerWhenCommitted(node: RaftNode, ref: MembershipRequest, index: number): void {
   const { durable, volatile } = node;
   if (index <= volatile.commitIndex) node.reply(ref, null);
@@ -121,16 +121,16 @@ function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((server) => b.includes(server));
 }
 
-// -- New voters catch up --
+// -- Catching up new voters --
 
 function newRound(node: RaftNode, round: number): CatchUp {
   return { round, upTo: lastLogIndex(node.durable), beganAt: node.monotonic(), caughtUp: false };
 }
 
 /**
- * Thesis, 4.2.1: in each round a new server receives the log as it was when the round began; what is appended meanwhile
- * is for the next round. Deviation: the server is caught up after the first round that takes less than an election
- * time-out. The thesis has a fixed number of rounds, and looks at the last one.
+ * Thesis, 4.2.1: each round replicates the log as it was at the start of the round; later entries go in the next round.
+ * Deviation: the server is caught up after the first round that takes less than an election timeout. The thesis runs a
+ * fixed number of rounds and times only the last one.
  */
 export function noteCatchUp(node: RaftNode, server: NodeId, matchIndex: number): void {
   const { volatile, options } = node;
@@ -148,7 +148,7 @@ export function noteCatchUp(node: RaftNode, server: NodeId, matchIndex: number):
   }
 }
 
-/** Thesis, 4.2.1: a change is given up if a new server does not answer, as it would block all later changes. */
+/** Thesis, 4.2.1: abort the change if a new server does not respond, because it would block all later changes. */
 export function giveUpSilentServers(node: RaftNode): void {
   const { change, progress } = node.volatile;
   if (change?.stage !== 'catching-up') return;
@@ -168,7 +168,10 @@ function abandonChange(node: RaftNode, reason: string): void {
 
 // -- The new configuration --
 
-/** Appends the new configuration, or C_old,new, if all new voters have caught up and `mayAppendConfiguration`. */
+/**
+ * Appends the new configuration (or C_old,new) once all new voters have caught up and `mayAppendConfiguration` allows
+ * it.
+ */
 function appendWhenReady(node: RaftNode): void {
   const { volatile } = node;
   const { change } = volatile;
@@ -187,9 +190,9 @@ function appendWhenReady(node: RaftNode): void {
 }
 
 /**
- * Thesis, 4.1: not while the latest configuration is uncommitted. And not before the leader has committed an entry of
- * its own term [Ongaro, raft-dev mailing list, July 2015]: until then a configuration of an earlier leader may still
- * come back, whose majorities do not overlap those of the new one.
+ * Thesis, 4.1: a leader must wait until the latest configuration is committed. It must also have committed an entry
+ * from its own term [Ongaro, raft-dev mailing list, July 2015]. Until then, an earlier leader's configuration could
+ * still resurface, and its majorities might not overlap those of the new configuration.
  */
 function mayAppendConfiguration(node: RaftNode): boolean {
   const { commitIndex, termStartIndex } = node.volatile;
@@ -212,9 +215,9 @@ function appendConfiguration(node: RaftNode, added: Configuration, refs: readonl
 }
 
 /**
- * Called when the leader's commit index has risen. If the latest configuration is committed now, then C_old,new is
- * followed by C_new (paper, section 6), a leader that has been removed steps down (thesis, 4.2.2), and a change that
- * waited for the commit goes on.
+ * Called when the leader's commit index advances. If the latest configuration is now committed, the leader follows
+ * C_old,new with C_new (paper, section 6), steps down if it has been removed (thesis, 4.2.2), or resumes a change that
+ * was waiting for the commit.
  */
 export function continueAfterCommit(node: RaftNode): void {
   const latest = latestConfiguration(node);
@@ -229,12 +232,12 @@ export function continueAfterCommit(node: RaftNode): void {
   }
 }
 
-/** The planted bug: a new leader does not wait until C_old,new is committed. */
+/** Planted bug: a new leader appends C_new without waiting for C_old,new to commit. */
 export function leaveJointEarly(node: RaftNode): void {
   if (node.bug('leaves-joint-early') && configuration(node).oldVoters !== null) leaveJoint(node, configuration(node));
 }
 
-/** Appends C_new. If C_old,new came from an earlier leader, this one has no `change`, and no client to answer. */
+/** Appends C_new. If an earlier leader appended C_old,new, this leader has no `change` and no client to reply to. */
 function leaveJoint(node: RaftNode, { voters, learners }: DeepReadonly<Configuration>): void {
   const { volatile } = node;
   const refs = volatile.change?.stage === 'joint' ? volatile.change.refs : [];

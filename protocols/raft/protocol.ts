@@ -17,13 +17,13 @@ import { onTimeoutNow, onTransferLeadership } from './transfer.js';
 
 export type * from './shape.js';
 
-/** Which function handles which event. The README of this folder says where to begin reading. */
+/** The Raft protocol: its options and the handler for each event. See the README in this folder for a reading order. */
 export const raft = defineProtocol<Raft>({
   name: 'raft',
   source:
     'Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (extended version), 2014; Ongaro, Consensus: Bridging Theory and Practice, 2014',
   summary:
-    'A replicated log with a strong leader: elections, replication, snapshots, changes of membership, client sessions and linearizable reads.',
+    'A replicated log with a strong leader: elections, replication, snapshots, membership changes, client sessions and linearizable reads.',
   options: {
     electionTimeoutMsMin: 150,
     electionTimeoutMsMax: 300,
@@ -63,9 +63,9 @@ export const raft = defineProtocol<Raft>({
     { batchMs: [5] },
     { pendingMax: [2] },
     { preVote: [false, true], checkQuorum: [false, true] },
-    // The narrower the range, the more candidates split the vote: Raft, figure 16.
+    // A narrower range causes more split votes; see Figure 16.
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50, 75] },
-    // The clocks of a swarm are up to a fifth fast or slow.
+    // Swarm testing runs clocks up to 20% fast or slow.
     { readMode: ['lease'], leaseDriftMax: [0.21] },
   ],
   durable: () => ({ currentTerm: 0, votedFor: null, log: [], snapshot: null }),

@@ -8,8 +8,8 @@ import type { Progress, RaftNode } from './shape.js';
  */
 
 /**
- * Do these votes win an election? Each server must be listed once: `counts-votes-not-voters` shows what happens
- * otherwise.
+ * True if these votes win an election. Each server must be listed only once; the `counts-votes-not-voters` bug shows
+ * what happens otherwise.
  */
 export function isQuorum(node: RaftNode, votes: readonly NodeId[]): boolean {
   const { voters, oldVoters } = configuration(node);
@@ -17,26 +17,26 @@ export function isQuorum(node: RaftNode, votes: readonly NodeId[]): boolean {
 }
 
 function hasMajority(voters: readonly NodeId[], votes: readonly NodeId[]): boolean {
-  // Asked after each vote: only when there are enough of them does it matter whose they are.
+  // This runs after every vote, so skip the membership check until there are enough votes.
   if (votes.length < majority(voters)) return false;
   let count = 0;
   for (const vote of votes) if (voters.includes(vote)) count += 1;
   return count >= majority(voters);
 }
 
-/** Is this server the only voter, and so a quorum by itself? */
+/** True if this server is the only voter, and therefore a quorum by itself. */
 export function isAlone(node: RaftNode): boolean {
   const { voters, oldVoters } = configuration(node);
   return voters.length === 1 && voters[0] === node.id && oldVoters === null;
 }
 
 /**
- * The highest value that a quorum has reached. Example: with five voters at matchIndex 9, 7, 7, 4 and 2 it is 7, as
- * three of them have at least that.
+ * Returns the highest value that a quorum has reached. For example, with five voters at matchIndex 9, 7, 7, 4 and 2,
+ * the result is 7, because three of them are at 7 or above.
  *
- * @param own the leader's own value. It counts only if the leader is a voter: a leader that is being removed is none
- * (thesis, 4.2.2).
- * @param valueOf takes a follower's value from what the leader knows of it.
+ * @param own The leader's own value. It is ignored if the leader is being removed and is no longer a voter (thesis,
+ *   4.2.2).
+ * @param valueOf Extracts the value from a follower's progress.
  */
 export function reachedByQuorum(
   node: RaftNode,
@@ -71,8 +71,8 @@ function reachedByMajority(
 }
 
 /**
- * Is `reachedByQuorum` at least this value? The leader of 1,000 servers asks 500 times before the answer is yes, and to
- * count is much cheaper than to sort.
+ * True if `reachedByQuorum` is at least `value`. A leader of 1,000 servers calls this 500 times per entry before it
+ * returns true, and counting is much cheaper than sorting.
  */
 export function hasQuorumReached(
   node: RaftNode,
@@ -110,7 +110,7 @@ function hasMajorityReached(
 }
 
 /**
- * The value of a voter that the leader keeps no progress of: below every index, and below every time, which may be
+ * The value used for a voter without a progress record. It must be below every index and every time, and times can be
  * negative.
  */
 const UNKNOWN = -Infinity;

@@ -6,29 +6,29 @@ import type { Entry, Progress, Raft, RaftNode } from './shape.js';
 import { sendSnapshot } from './snapshot.js';
 
 /*
- * The leader appends to its log and sends to its followers (section 5.3). The follower's side is in append-entries.ts,
- * what the leader makes of the answers in leader.ts.
+ * The leader's side of log replication (section 5.3). See append-entries.ts for the follower's side and leader.ts for
+ * the handling of replies.
  */
 
 type AppendEntries = MessageOfType<Raft, 'AppendEntries'>;
 
 // -- The leader's log --
 
-/** Figure 2, Leaders: append the entry to the own log. The caller then replicates it. */
+/** Figure 2, Leaders: append the entry to the local log. The caller then replicates it. */
 export function appendToOwnLog(node: RaftNode, command: Entry['command'], session: Session | null): void {
   const { durable } = node;
   if (node.bug('cuts-log-with-snapshot')) discardCovered(durable);
   const entry: Entry = { index: lastLogIndex(durable) + 1, term: durable.currentTerm, command, session };
   appendEntry(node, entry);
   if (command.op === 'configuration') trackFollowers(node);
-  // In a cluster of one the leader alone is a majority, and no follower's answer will commit the entry. (No change of
-  // membership can wait for this commit: a leader that is alone has committed its latest configuration.)
+  // In a single-node cluster the leader is a majority by itself, and no reply will trigger the commit. No membership
+  // change can be waiting for this commit, because a sole voter has already committed its latest configuration.
   if (isAlone(node)) advanceCommitIndex(node);
 }
 
 // -- The followers --
 
-/** Begins to keep progress of servers that are new among `others`, and forgets those that are no longer there. */
+/** Creates progress records for new servers in `others`, and drops the records of servers that have left. */
 export function trackFollowers(node: RaftNode): void {
   const { progress } = node.volatile;
   const others = new Set(node.volatile.others);
@@ -44,10 +44,10 @@ function freshProgress(node: RaftNode): Progress {
     matchIndex: 0,
     inFlight: [],
     round: 0,
-    // So long ago that no lease follows from it.
+    // Far enough in the past that it grants no lease.
     answeredAt: -ms(node.options.electionTimeoutMsMin),
     heardAt: now,
-    // So long ago that a heartbeat is due.
+    // Far enough in the past that a heartbeat is due.
     sentAt: now - heartbeatInterval(node),
   };
 }
@@ -58,7 +58,7 @@ export function heartbeatInterval(node: RaftNode): Micros {
 
 // -- Sending entries --
 
-/** Thesis, 10.2.1, batching: sends a new entry at once, or after `batchMs` with all that have come since. */
+/** Thesis, 10.2.1, batching: sends a new entry immediately, or after `batchMs` together with any later entries. */
 export function replicateNewEntries(node: RaftNode): void {
   const { volatile, options } = node;
   if (options.batchMs === 0) return replicateToAll(node);
@@ -78,13 +78,14 @@ export function replicateToAll(node: RaftNode): void {
 }
 
 /**
- * Figure 2, Leaders: if last log index ≥ nextIndex for a follower, send it the entries from nextIndex on; or a
- * snapshot, if some of them have been discarded (section 7). At most `pipelineMax` messages are on their way at a time
- * (thesis, 10.2.1), and only one until the follower has confirmed an entry: if the first message is refused, all that
- * were sent after it are refused as well.
+ * Figure 2, Leaders: if last log index ≥ nextIndex for a follower, send the entries starting at nextIndex, or a
+ * snapshot if some have been compacted (section 7). At most `pipelineMax` messages are in flight (thesis, 10.2.1). The
+ * limit is one until the follower has acknowledged an entry, because if the first message is rejected, all later ones
+ * are too.
  *
- * @param latest the last AppendEntries of this step, if any. It is sent again if this follower needs the same entries.
- * @returns `latest` for the next follower.
+ * @param latest The last AppendEntries built in this step, if any. It is reused if this follower needs the same
+ *   entries.
+ * @returns the value of `latest` for the next follower.
  */
 export function replicateTo(
   node: RaftNode,
@@ -118,9 +119,7 @@ export function replicateTo(
   return sent;
 }
 
-/**
- * After a heartbeat interval without an answer a message counts as lost, and nextIndex goes back to its first entry.
- */
+/** Treats a message as lost after a heartbeat interval without a reply, and rewinds nextIndex to its first entry. */
 function resendOverdue(node: RaftNode, progress: Progress, now: Micros): void {
   const oldest = progress.inFlight[0];
   if (oldest === undefined || now - oldest.sentAt < heartbeatInterval(node)) return;
@@ -137,10 +136,10 @@ function firstUnanswered({ inFlight, matchIndex }: Progress): number | undefined
 // -- Heartbeats --
 
 /**
- * Figure 2, Leaders: heartbeats "during idle periods to prevent election timeouts", that is, to followers that were
- * sent nothing for a heartbeat interval.
+ * Figure 2, Leaders: send heartbeats "during idle periods to prevent election timeouts", that is, to followers that
+ * have been sent nothing for a heartbeat interval.
  *
- * @returns the time until the next one is due.
+ * @returns the time until the next heartbeat is due.
  */
 export function sendDueHeartbeats(node: RaftNode): Micros {
   const interval = heartbeatInterval(node);
@@ -158,9 +157,9 @@ export function sendDueHeartbeats(node: RaftNode): Micros {
 }
 
 /**
- * Thesis, 6.4: sends a heartbeat to all followers, so that their answers confirm that this server still leads. The
- * answers echo the number of the round, which tells them from answers to earlier heartbeats. The heartbeat timer runs
- * on: if each read restarted it, a leader that is cut off but still asked for reads would never check its quorum.
+ * Thesis, 6.4: sends a heartbeat to all followers to confirm that this server is still the leader. Replies echo the
+ * round number, which distinguishes them from replies to earlier heartbeats. The heartbeat timer is not reset:
+ * otherwise a partitioned leader that keeps receiving reads would never check its quorum.
  */
 export function beginRound(node: RaftNode): void {
   const { volatile } = node;
@@ -178,16 +177,15 @@ function sendHeartbeat(
   progress: Progress,
   latest: AppendEntries | undefined,
 ): AppendEntries {
-  // A heartbeat may overtake entries that are in flight. So it names the entry before them as the previous one: the
-  // follower would refuse a later one.
+  // A heartbeat may overtake entries in flight, so its prevLogIndex must precede them or the follower would reject it.
   const next = firstUnanswered(progress) ?? progress.nextIndex;
-  // Terms before the snapshot's last entry are no longer known. A follower that lacks that entry refuses, and is sent
-  // the snapshot.
+  // The terms of compacted entries are unknown. A follower that lacks the snapshot's last entry rejects the heartbeat
+  // and is then sent the snapshot.
   const prevLogIndex = Math.max(next - 1, lastIncludedIndex(node.durable));
   return sendAppendEntries(node, follower, progress, prevLogIndex, 0, latest);
 }
 
-/** @param latest as in `replicateTo`. It was made with the same `entriesMax`. */
+/** @param latest See `replicateTo`. It must have been built with the same `entriesMax`. */
 function sendAppendEntries(
   node: RaftNode,
   follower: NodeId,

@@ -6,9 +6,9 @@ import { discardCovered, entryAt, indexBeforeLog, lastIncludedIndex, lastLogInde
 import type { RaftNode } from './shape.js';
 
 /*
- * How a server starts, and what it makes of its disk after a crash. The paper assumes that persistent state is written
- * before a server answers. The engine sees to that: it holds back what a step sends until its changes are synced. But a
- * crash may keep some of the changes of the last steps and lose others, and a disk may return damaged data.
+ * Start-up and crash recovery. The paper assumes that persistent state is written before a server responds. The engine
+ * guarantees this by holding a step's messages until its writes are synced. However, a crash may persist only some of
+ * the most recent writes, and a disk may return damaged data.
  */
 
 /** Section 5.2: servers start as followers. */
@@ -22,17 +22,17 @@ export function onStart(node: RaftNode, { reason, damage }: Start): void {
     volatile.lastApplied = durable.snapshot.lastIncludedIndex;
   }
   restoreConfigurations(node);
-  // Before it crashed, this server may have answered a leader that now relies on its lease. It refuses its vote for as
-  // long as that lease can last, as if it had heard the leader just now.
+  // Before the crash, this server may have acknowledged a leader that now relies on its lease. Act as if the leader was
+  // just heard from, so that votes are denied for as long as that lease can last.
   if (reason !== 'first' && node.options.readMode === 'lease') volatile.leaderHeardAt = node.monotonic();
   armElectionTimer(node);
 }
 
 /**
- * Repairs what can be repaired safely. The end of the log may be torn, that is, half written when the server crashed:
- * it was not synced, so no other server has been told of it, and it can be removed. Any other damage may hit a vote or
- * an entry that was acknowledged. Going on without it could lose a committed entry [Alagappan et al., Protocol-Aware
- * Recovery for Consensus-Based Storage, FAST 2018] or lead to a second vote in one term, so the server stays down.
+ * Repairs the durable state where that is safe. A torn (partially written) log tail was never synced, so no other
+ * server knows about it and it can be dropped. Any other damage may affect a vote or an acknowledged entry. Continuing
+ * could lose a committed entry [Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage, FAST 2018] or
+ * cast a second vote in one term, so the server halts.
  *
  * @returns false if the server was halted.
  */
@@ -54,16 +54,16 @@ function repairDurable(node: RaftNode, damage: readonly Damage[]): boolean {
     node.halt(`the log begins after ${indexBeforeLog(durable)} and the snapshot ends at ${lastIncludedIndex(durable)}`);
     return false;
   }
-  // The crash may have kept the vote or an entry of a new term and lost `currentTerm`.
+  // The crash may have persisted a vote or entry from a new term but lost the update to `currentTerm`.
   durable.currentTerm = Math.max(durable.currentTerm, durable.votedFor?.term ?? 0, lastLogTerm(durable));
   return true;
 }
 
 /**
- * Figure 13, InstallSnapshot RPC, receiver 6 and 7, once more: the log is kept only if it has the snapshot's last
- * entry. The step that installed the snapshot has truncated the log accordingly, but the crash may have lost that.
- * Example: the log has entries 1 to 9 of term 1, a snapshot up to entry 5 of term 2 is installed, and the truncation at
- * 5 is lost. Without this check entries 6 to 9 of term 1 would now follow an entry of term 2.
+ * Reapplies Figure 13, InstallSnapshot RPC, receiver rules 6 and 7: keep the log only if it contains the snapshot's
+ * last entry. Installing the snapshot truncated the log, but the crash may have lost the truncation. For example, the
+ * log has entries 1 to 9 from term 1, a snapshot ending at entry 5 from term 2 is installed, and the truncation at 5 is
+ * lost. Without this check, entries 6 to 9 from term 1 would follow an entry from term 2.
  */
 function dropLogThatContradictsSnapshot(node: RaftNode): void {
   const { durable } = node;

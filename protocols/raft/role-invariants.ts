@@ -6,13 +6,13 @@ type View = NodeView<Raft>;
 type Durable = View['durable'];
 
 /*
- * What a server keeps must fit the part that it plays. No client sees at once that a former leader still holds a read: it gets no answer,
- * and asks again.
+ * A server's state must be consistent with its role. Clients would not reveal such a bug directly: if a former leader
+ * keeps a pending read, the client just times out and retries.
  */
 
 export const stateFitsRole: Invariant<Raft> = invariant({
   name: 'State Fits Role',
-  says: 'Votes are kept while a server stands for election; followers, reads and changes of membership while it leads.',
+  says: 'Only a candidate holds votes, and only a leader holds follower progress, pending reads or a pending membership change.',
   source: 'Raft paper, Figure 2, State',
   memory: () => ({ term: 0, leader: '' }),
   afterStep(newest, node) {
@@ -24,26 +24,27 @@ export const stateFitsRole: Invariant<Raft> = invariant({
     }
     const stands = role === 'candidate' || role === 'pre-candidate';
     if (stands !== votes.length > 0) return `${node.id} is a ${role} and has ${votes.length} votes`;
-    if (stands && leader !== null) return `${node.id} stands for election although ${leader} leads`;
-    if (role === 'leader') return leader === node.id ? null : `${node.id} leads, and sends clients to ${leader}`;
-    if (leader === node.id) return `${node.id} is a ${role}, and sends clients to itself`;
+    if (stands && leader !== null) return `${node.id} is campaigning but still considers ${leader} the leader`;
+    if (role === 'leader')
+      return leader === node.id ? null : `${node.id} is the leader but redirects clients to ${leader}`;
+    if (leader === node.id) return `${node.id} is a ${role} but redirects clients to itself`;
     if (leader !== null && currentTerm === newest.term && leader !== newest.leader)
-      return `${node.id} follows ${leader} in term ${currentTerm}, which ${newest.leader} leads`;
+      return `${node.id} follows ${leader} in term ${currentTerm}, but the leader of that term is ${newest.leader}`;
     const kept = keptFromLeading(node);
-    return kept === null ? null : `${node.id} is a ${role} and still has ${kept}`;
+    return kept === null ? null : `${node.id} is a ${role} but still has ${kept}`;
   },
 });
 
 function keptFromLeading({ volatile }: View): string | null {
-  if (volatile.reads.length > 0) return 'reads that wait for a majority';
-  if (volatile.change !== null) return 'a change of membership to carry out';
-  if (Object.keys(volatile.progress).length > 0) return 'the progress of followers';
-  return volatile.transfer !== null && volatile.leader !== null ? 'a transfer of leadership to answer' : null;
+  if (volatile.reads.length > 0) return 'pending reads';
+  if (volatile.change !== null) return 'a pending membership change';
+  if (Object.keys(volatile.progress).length > 0) return 'follower progress';
+  return volatile.transfer !== null && volatile.leader !== null ? 'a pending leadership transfer' : null;
 }
 
 export const snapshotsKeepUp: Invariant<Raft> = invariant({
   name: 'Snapshots Keep Up',
-  says: 'A server that has applied `snapshotAfter` entries since its last snapshot takes the next one.',
+  says: 'A server takes a snapshot once it has applied `snapshotAfter` entries since the previous one.',
   source: 'Raft paper, section 7',
   memory: () => ({ wasDue: false }),
   vacuous: ({ wasDue }) => (wasDue ? null : 'no snapshot was due'),
@@ -51,14 +52,14 @@ export const snapshotsKeepUp: Invariant<Raft> = invariant({
     if (volatile.lastApplied >= options.snapshotAfter) memory.wasDue = true;
     const included = snapshotEnd(durable);
     const since = volatile.lastApplied - included;
-    if (since < 0) return `${id} has applied ${volatile.lastApplied} entries, and its snapshot holds ${included}`;
+    if (since < 0) return `${id} has applied only ${volatile.lastApplied} entries, but its snapshot covers ${included}`;
     return since < options.snapshotAfter ? null : `${id} has applied ${since} entries since its last snapshot`;
   },
 });
 
 export const appliesWhatIsCommitted: Invariant<Raft> = invariant<Raft>()({
   name: 'Only Committed Is Applied',
-  says: 'A server applies no entry that it does not know to be committed, and what is committed stays so.',
+  says: 'A server applies only entries that it knows to be committed, and an applied entry stays committed.',
   source: 'Raft paper, Figure 2, All servers',
   memory: () => ({ hasApplied: false }),
   vacuous: ({ hasApplied }) => (hasApplied ? null : 'no entry was applied'),
@@ -66,41 +67,44 @@ export const appliesWhatIsCommitted: Invariant<Raft> = invariant<Raft>()({
     if (lastApplied > 0) memory.hasApplied = true;
     return lastApplied <= commitIndex
       ? null
-      : `${id} has applied ${lastApplied} entries, and ${commitIndex} are committed`;
+      : `${id} has applied ${lastApplied} entries, but its commit index is ${commitIndex}`;
   },
 });
 
 export const noForgottenClients: Invariant<Raft> = invariant<Raft>()({
   name: 'No Forgotten Clients',
-  says: 'No client waits for an entry that has been applied.',
+  says: 'No client is left waiting for an entry that has already been applied.',
   source: 'Raft paper, section 8',
   memory: () => ({ hasWaited: false }),
   vacuous: ({ hasWaited }) => (hasWaited ? null : 'no client waited for an entry'),
   afterStep(memory, { id, volatile }) {
     if (volatile.updates.size === 0) return null;
     memory.hasWaited = true;
-    // The longest wait is looked at: that costs the same, however many there are.
+    // Check only the oldest waiting client, to keep the cost constant.
     const [index] = volatile.updates.keys();
     if (index === undefined || index > volatile.lastApplied) return null;
-    return `a client of ${id} waits for entry ${index}, and ${volatile.lastApplied} are applied`;
+    return `a client of ${id} is still waiting for entry ${index}, although entries up to ${volatile.lastApplied} have been applied`;
   },
 });
 
-/** A server when it was last looked at. Most steps change none of this. */
+/** A server's state at the last check. Most steps change none of it. */
 interface KnownMembers {
   lastEntry: Durable['log'][number] | undefined;
   snapshot: Durable['snapshot'];
   inForce: View['volatile']['configurations'][number];
-  /** The end of the log, and the index of the latest configuration up to there. */
+  /** The last log index and its term, and the index of the latest configuration up to that point. */
   last: number;
   term: number | undefined;
   configuration: number;
 }
 
-/** The wrong members show later or never: majorities of one change still overlap. */
+/**
+ * Using the wrong configuration rarely causes a visible failure, because majorities of consecutive configurations
+ * overlap.
+ */
 export const latestConfigurationInForce: Invariant<Raft> = invariant({
   name: 'Latest Configuration In Force',
-  says: 'A server uses the latest configuration in its log, committed or not, and a snapshot has the one as of its end.',
+  says: 'A server uses the latest configuration in its log, committed or not, and a snapshot holds the configuration as of its last entry.',
   source: 'Ongaro’s thesis, section 4.1',
   memory: () => ({ servers: new Map<string, KnownMembers>() }),
   afterStep({ servers }, { id, durable, volatile }) {
@@ -111,16 +115,16 @@ export const latestConfigurationInForce: Invariant<Raft> = invariant({
     if (known?.lastEntry === lastEntry && known?.inForce === inForce && known?.snapshot === snapshot) return;
     if (inForce === undefined) return;
     if (snapshot !== null && snapshot.configuration.index > snapshot.lastIncludedIndex)
-      return `the snapshot of ${id} ends at entry ${snapshot.lastIncludedIndex}, and has the configuration of entry ${snapshot.configuration.index}`;
+      return `the snapshot of ${id} ends at entry ${snapshot.lastIncludedIndex} but holds the configuration from entry ${snapshot.configuration.index}`;
     const last = logEnd(durable);
     const configuration = latestConfigurationIn(durable, known);
     servers.set(id, { lastEntry, snapshot, inForce, last, term: termIn(durable, last), configuration });
     if (inForce.index === configuration) return;
-    return `${id} uses the configuration of entry ${inForce.index}, and the latest one in its log is entry ${configuration}`;
+    return `${id} uses the configuration from entry ${inForce.index}, but the latest one in its log is entry ${configuration}`;
   },
 });
 
-/** Looks from the end of the log backwards, as far as to the end that is known, if that is still in the log. */
+/** Scans the log backwards, stopping at the previously checked end if that entry is still in the log. */
 function latestConfigurationIn(durable: Durable, known: KnownMembers | undefined): number {
   const isExtended = known !== undefined && termIn(durable, known.last) === known.term;
   const from = isExtended ? known.last : snapshotEnd(durable);
@@ -130,7 +134,7 @@ function latestConfigurationIn(durable: Durable, known: KnownMembers | undefined
   return isExtended ? known.configuration : (durable.snapshot?.configuration.index ?? 0);
 }
 
-/** A client sees a difference only if the server with the wrong data comes to lead. */
+/** Clients would notice diverged data only if the affected server became leader. */
 export const machinesAgree: Invariant<Raft> = invariant<Raft>()({
   name: 'Machines Agree',
   says: 'Servers that have applied the same entries have the same data.',
@@ -150,7 +154,7 @@ export const machinesAgree: Invariant<Raft> = invariant<Raft>()({
       const other = first.get(lastApplied);
       if (other === undefined) first.set(lastApplied, node);
       else if (!plainEquals(other.volatile.machine, machine))
-        return `${other.id} and ${node.id} have other data after the same ${lastApplied} entries`;
+        return `${other.id} and ${node.id} have different data after applying the same ${lastApplied} entries`;
     }
     return null;
   },

@@ -3,11 +3,9 @@ import { armElectionTimer } from '../parts/election-timer.js';
 import { updateOthers } from './configuration.js';
 import type { RaftNode } from './shape.js';
 
-/*
- * Terms, and how a server becomes a follower (section 5.1). How it becomes a candidate and a leader is in election.ts.
- */
+/* Terms and the transition to follower (section 5.1). See election.ts for the transitions to candidate and leader. */
 
-/** Figure 2, All servers: a message of a higher term raises this server's term and makes it a follower. */
+/** Figure 2, All servers: on seeing a higher term, adopt it and convert to follower. */
 export function observeTerm(node: RaftNode, term: number): void {
   const { durable, volatile } = node;
   if (term <= durable.currentTerm) return;
@@ -17,8 +15,8 @@ export function observeTerm(node: RaftNode, term: number): void {
 }
 
 /**
- * Figure 2, Candidates, and section 5.2: follow the leader of `term`. The caller has made sure that this is no older
- * term.
+ * Figure 2, Candidates, and section 5.2: follow the leader of `term`. The caller must have checked that the term is not
+ * stale.
  */
 export function followLeader(node: RaftNode, term: number, leader: NodeId): void {
   const { durable, volatile } = node;
@@ -35,8 +33,8 @@ export function followLeader(node: RaftNode, term: number, leader: NodeId): void
 }
 
 /**
- * Stops leading or standing for election. The election timer of a candidate keeps running: only a leader's message or a
- * vote that this server grants may reset it (Figure 2, Followers).
+ * Converts to follower. A candidate's election timer keeps running, because only a message from the leader or granting
+ * a vote may reset it (Figure 2, Followers).
  */
 export function becomeFollower(node: RaftNode): void {
   const { durable, volatile } = node;
@@ -49,9 +47,9 @@ export function becomeFollower(node: RaftNode): void {
 }
 
 /**
- * Redirects requests that have had no effect: reads, and changes of membership that are not in the log yet. Updates
- * keep waiting, as the next leader may still commit their entries. A transfer of leadership waits until the next leader
- * is known.
+ * Redirects the requests that have had no effect: reads, and membership changes that are not in the log yet. Updates
+ * stay pending, because the next leader may still commit them. A leadership transfer stays pending until the next
+ * leader is known.
  */
 function stopLeading(node: RaftNode): void {
   const { volatile } = node;
@@ -64,7 +62,10 @@ function stopLeading(node: RaftNode): void {
   volatile.reads = [];
 }
 
-/** If C_old,new is in the log, the next leader finishes the change, and the clients get no answer from this server. */
+/**
+ * If C_old,new is already in the log, the next leader finishes the change and this server does not reply to the
+ * clients.
+ */
 function dropChange(node: RaftNode): void {
   const { volatile } = node;
   const { change } = volatile;
@@ -74,7 +75,7 @@ function dropChange(node: RaftNode): void {
   if (change.stage === 'catching-up') for (const ref of change.refs) node.redirect(ref, null);
 }
 
-/** Thesis, 3.10: the next leader, which may be this server again, decides whether the transfer has succeeded. */
+/** Thesis, 3.10: the transfer succeeded if the next leader, which may be this server again, is the target. */
 export function answerTransfer(node: RaftNode, leader: NodeId): void {
   const { volatile } = node;
   const { transfer } = volatile;

@@ -2,8 +2,9 @@ import type { DeepReadonly } from '../../engine/index.js';
 import type { Entry, RaftDurable } from './shape.js';
 
 /*
- * A server's log as the invariants read it. They do not use the functions in log.ts, so that a mistake there cannot hide from them.
- * It also makes a campaign 5 % faster: invariants see bare lists, and log.ts is written for the drafts that handlers see.
+ * Log accessors for the invariants. They are independent of log.ts, so that a bug there cannot hide from the
+ * invariants. They also make campaigns 5% faster, because invariants see plain arrays while log.ts is written for the
+ * drafts that handlers see.
  */
 
 type Durable = DeepReadonly<RaftDurable>;
@@ -13,12 +14,12 @@ export function snapshotEnd({ snapshot }: Durable): number {
   return snapshot === null ? 0 : snapshot.lastIncludedIndex;
 }
 
-/** The index of the first entry that the log has, or would have. */
+/** The index of the first entry in the log, or of the next entry if the log is empty. */
 export function logStart(durable: Durable): number {
   return durable.log[0]?.index ?? snapshotEnd(durable) + 1;
 }
 
-/** The last index that the log or the snapshot has. */
+/** The last index in the log or the snapshot. */
 export function logEnd(durable: Durable): number {
   return Math.max(snapshotEnd(durable), lastOf(durable.log)?.index ?? 0);
 }
@@ -28,7 +29,7 @@ export function entryIn(durable: Durable, index: number): Entry | undefined {
   return place < 0 ? undefined : durable.log[place];
 }
 
-/** Of what the snapshot covers, only the term of the last entry is known. Index 0 has term 0. */
+/** Returns the entry's term. Within the snapshot, only the last entry's term is known. Index 0 has term 0. */
 export function termIn(durable: Durable, index: number): number | undefined {
   const covered = snapshotEnd(durable);
   if (index > covered) return entryIn(durable, index)?.term;

@@ -3,25 +3,22 @@ import type { ElectionTimerState } from '../parts/election-timer.js';
 import type { KeyValueCommand, KeyValueMachine, KeyValueRequests } from '../parts/key-value.js';
 import type { RaftBug } from './bugs.js';
 
-/*
- * The state of a server, the arguments and results of all RPCs (Figures 2 and 13), the requests of clients, and the
- * options. What the paper names has the paper's name.
- */
+/* Server state, RPC arguments and results (Figures 2 and 13), client requests and options. Names follow the paper. */
 
 // -- Figure 2, State --
 
-/** One entry of the log. It holds its own index, so that a gap in a log (a write that the disk lost) is noticed. */
+/** A log entry. It stores its own index, so that a gap caused by a lost disk write can be detected. */
 export interface Entry {
   readonly index: number;
   readonly term: number;
   readonly command: KeyValueCommand | { readonly op: 'noop' } | ConfigurationCommand;
-  /** The client and the number of its command, by which a retry is recognised (thesis, 6.3). */
+  /** The client ID and sequence number, used to detect retries (thesis, 6.3). */
   readonly session: Session | null;
 }
 
 /**
- * Deviation: the vote includes its term. A crash may keep one field of a step and lose another, and a vote for term 5
- * must not count in term 4 because the new `currentTerm` was lost.
+ * Deviation: the vote includes its term. A crash may persist only some of a step's fields, and a vote for term 5 must
+ * not count in term 4 just because the update to `currentTerm` was lost.
  */
 export interface Vote {
   readonly term: number;
@@ -31,88 +28,90 @@ export interface Vote {
 /** Persistent state on all servers. */
 export interface RaftDurable {
   currentTerm: number;
-  /** The latest vote. It binds in its own term only (`votedInThisTerm`). */
+  /** The latest vote. It applies only to its own term (see `votedInThisTerm`). */
   votedFor: Vote | null;
-  /** Consecutive entries. The first ones may be covered by the snapshot already (`discardCovered`). */
+  /** Consecutive entries. The first ones may already be covered by the snapshot (see `discardCovered`). */
   log: Entry[];
   snapshot: Snapshot | null;
 }
 
 export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** Volatile state: on all servers, on candidates, on leaders. */
+/** Volatile state on all servers, on candidates and on leaders. */
 export interface RaftVolatile extends ElectionTimerState {
   role: RaftRole;
   /** The leader of this term, if known. Clients are redirected to it. */
   leader: NodeId | null;
   /**
-   * The configurations in the log, oldest first, beginning with the one as of the latest snapshot. The last one is in
-   * force; the others come back into force if the log is truncated.
+   * The configurations in the log, oldest first, starting with the snapshot's. The last one is current; an earlier one
+   * becomes current again if the log is truncated.
    */
   configurations: PlacedConfiguration[];
-  /** The servers that this one would send to as candidate or leader: other members, and new ones that catch up. */
+  /** The servers to contact as candidate or leader: the other members, plus new servers that are catching up. */
   others: NodeId[];
   commitIndex: number;
   lastApplied: number;
   machine: KeyValueMachine;
 
-  /** When a leader was last heard, of whatever term: for an election time-out after that, votes may be refused. */
+  /** When this server last heard from a leader of any term. Votes may be denied for an election timeout afterwards. */
   leaderHeardAt: Micros | null;
-  /** Candidate: the servers that voted for it. Pre-candidate: the servers that would. */
+  /** Candidate or pre-candidate: the servers that have granted their vote or pre-vote. */
   votes: NodeId[];
-  /** Pre-candidate: when it sent its latest PreVote, on its own clock. Absent before the first one. */
+  /** Pre-candidate: the local time of its latest PreVote. Absent before the first one. */
   preVoteAskedAt?: Micros;
 
-  /** Leader: `nextIndex` and `matchIndex` of each follower, and more. */
+  /** Leader: the replication state of each follower, including `nextIndex` and `matchIndex`. */
   progress: Record<NodeId, Progress>;
-  /** Leader: the index of the no-op that began its term. */
+  /** Leader: the index of the no-op at the start of its term. */
   termStartIndex: number;
-  /** Leader: how many rounds of heartbeats it has sent in this term to confirm its leadership for reads. */
+  /** Leader: the number of heartbeat rounds started in this term to confirm leadership for reads. */
   round: number;
-  /** Leader: reads that wait, in the order in which they came. */
+  /** Leader: pending reads, in arrival order. */
   reads: PendingRead[];
-  /** Leader: the change of membership under way. */
+  /** Leader: the membership change in progress. */
   change: PendingChange | null;
-  /** The transfer of leadership under way. A leader that steps down keeps it until it knows the next leader. */
+  /** The leadership transfer in progress. A leader that steps down keeps it until the next leader is known. */
   transfer: PendingTransfer | null;
-  /** Leader: is the batch timer running? */
+  /** Leader: true while the batch timer is running. */
   gathering: boolean;
-  /** Leader: TimeoutNow was sent in this term, so followers may elect another leader during the lease. */
+  /** Leader: true if TimeoutNow was sent in this term, so followers may elect another leader during the lease. */
   leaseGivenUp: boolean;
   /**
-   * Clients that wait for an entry to be applied, by its index. A server that loses leadership keeps them, as the next
-   * leader may still commit the entry. Several clients may wait at one index: administrators who asked for the same
-   * change, and clients whose entry was overwritten by a later one.
+   * The clients waiting for an entry to be applied, by log index. They are kept after losing leadership, because the
+   * next leader may still commit the entry. Several clients can wait at one index if they requested the same membership
+   * change or if an earlier entry there was overwritten.
    */
   updates: Map<number, PendingUpdates>;
-  /** Used by the planted bug `credits-wrong-follower` only. */
+  /** Used only by the planted bug `credits-wrong-follower`. */
   lastSentTo?: NodeId;
 }
 
-// -- What a leader keeps of each follower --
+// -- Per-follower state on the leader --
 
-/** A message on its way to a follower: the entries from `first` to `last`, or a snapshot that ends at `last`. */
+/** A message in flight to a follower: the entries from `first` to `last`, or a snapshot that ends at `last`. */
 export interface Flight {
   readonly first: number;
   readonly last: number;
   readonly sentAt: Micros;
 }
 
-/** What a leader knows of one follower. All times are read from the leader's monotonic clock. */
+/** The leader's view of one follower. All times are on the leader's monotonic clock. */
 export interface Progress {
-  /** The next entry to send. It moves on when entries are sent, not when they are acknowledged (thesis, 10.2.1). */
+  /**
+   * The next entry to send. It advances when entries are sent, without waiting for acknowledgement (thesis, 10.2.1).
+   */
   nextIndex: number;
   /** The follower's log is known to equal the leader's up to this index. */
   matchIndex: number;
   /** Messages with entries or snapshots that the follower has not acknowledged, oldest first. */
   inFlight: Flight[];
-  /** The latest round of heartbeats that the follower has answered in this term (see `RaftVolatile.round`). */
+  /** The latest heartbeat round that the follower has acknowledged in this term (see `RaftVolatile.round`). */
   round: number;
-  /** When the latest message that the follower has answered was sent. The lease counts from here. */
+  /** The send time of the latest message that the follower has acknowledged. The lease starts at this time. */
   answeredAt: Micros;
-  /** When the follower's latest answer arrived. */
+  /** The arrival time of the follower's latest reply. */
   heardAt: Micros;
-  /** When the follower was last sent an AppendEntries or a snapshot. The next heartbeat is due an interval later. */
+  /** The send time of the last AppendEntries or snapshot. The next heartbeat is due one interval later. */
   sentAt: Micros;
 }
 
@@ -121,13 +120,13 @@ export interface Progress {
 /** The members of the cluster (paper, section 6; thesis, chapter 4). */
 export interface Configuration {
   readonly voters: readonly NodeId[];
-  /** While the configuration is C_old,new: the voters of C_old, of which a majority must agree, too. Null otherwise. */
+  /** During joint consensus, the voters of C_old, a majority of which must also agree. Otherwise null. */
   readonly oldVoters: readonly NodeId[] | null;
-  /** Non-voting members (thesis, 4.2.1): the leader sends them the log, but they count in no majority. */
+  /** Non-voting members (thesis, 4.2.1). They receive the log but do not count towards any majority. */
   readonly learners: readonly NodeId[];
 }
 
-/** A configuration and the index of its log entry; 0 for the first one, which comes from the options. */
+/** A configuration and the index of its log entry. The initial configuration comes from the options and has index 0. */
 export interface PlacedConfiguration {
   readonly index: number;
   readonly configuration: Configuration;
@@ -147,33 +146,33 @@ export interface Snapshot {
   machine: KeyValueMachine;
 }
 
-// -- Requests that wait for their answer --
+// -- Pending requests --
 
-/** A read that waits until it is sure to be linearizable (thesis, 6.4). */
+/** A read that is waiting until it can be served linearizably (thesis, 6.4). */
 export interface PendingRead {
   readonly ref: RequestRef<Raft, 'read'>;
   readonly key: string;
-  /** The state machine must have applied this entry before the read is answered. */
+  /** The state machine must have applied this index before the read is served. */
   readonly readIndex: number;
-  /** A majority must have answered this round of heartbeats before the read is answered. */
+  /** A majority must have acknowledged this heartbeat round before the read is served. */
   readonly round: number;
 }
 
-/** A client that waits until an entry has been applied. `RaftVolatile.updates` has the entry's index. */
+/** A client waiting for an entry to be applied. The entry's index is the key in `RaftVolatile.updates`. */
 export interface PendingUpdate {
   readonly ref: RequestRef<Raft, 'write' | 'cas' | 'append'> | MembershipRequest;
-  /** Of the entry. If another term's entry is applied at the index, it has replaced this one. */
+  /** The entry's term. If an entry from another term is applied at the index, this entry was overwritten. */
   readonly term: number;
 }
 
-/** The first client that waits at an index, and any that came after it. */
+/** The first client waiting at an index, plus any later ones. */
 export interface PendingUpdates extends PendingUpdate {
   later?: PendingUpdate[];
 }
 
 export type MembershipRequest = RequestRef<Raft, 'addServer' | 'addLearner' | 'removeServer' | 'changeMembers'>;
 
-/** How far a server has come that will get a vote as soon as its log is nearly up to date (thesis, 4.2.1). */
+/** The progress of a new server, which becomes a voter once its log is nearly up to date (thesis, 4.2.1). */
 export interface CatchUp {
   round: number;
   /** The leader's last index when the round began. The round ends when the server has this entry. */
@@ -182,14 +181,14 @@ export interface CatchUp {
   caughtUp: boolean;
 }
 
-/** The change of membership that this leader is carrying out. */
+/** A membership change in progress on the leader. */
 export interface PendingChange {
-  /** All requests that asked for this change. */
+  /** All requests for this change. */
   refs: MembershipRequest[];
-  /** The voters and learners that the cluster is to have afterwards. */
+  /** The voters and learners after the change. */
   voters: NodeId[];
   learners: NodeId[];
-  /** By joint consensus (C_old,new, then C_new), or as a single step? */
+  /** True for joint consensus (C_old,new, then C_new); false for a single-server change. */
   joint: boolean;
   /** The new voters, which must catch up first. */
   catchingUp: Record<NodeId, CatchUp>;
@@ -197,13 +196,13 @@ export interface PendingChange {
   stage: 'catching-up' | 'joint';
 }
 
-/** A transfer of leadership that this leader is carrying out (thesis, 3.10). */
+/** A leadership transfer in progress (thesis, 3.10). */
 export interface PendingTransfer {
-  /** All requests that asked for this transfer. */
+  /** All requests for this transfer. */
   refs: RequestRef<Raft, 'transferLeadership'>[];
   to: NodeId;
   beganAt: Micros;
-  /** Has TimeoutNow been sent? */
+  /** True once TimeoutNow has been sent. */
   told: boolean;
 }
 
@@ -214,10 +213,15 @@ export interface Raft {
   durable: RaftDurable;
   volatile: RaftVolatile;
   messages: {
-    /** `mayDepose`: the leader has asked for this election, so servers that hear it may still vote (thesis, 4.2.3). */
+    /**
+     * `mayDepose` means that the leader requested this election, so its followers may grant their vote (thesis, 4.2.3).
+     */
     RequestVote: { term: number; lastLogIndex: number; lastLogTerm: number; mayDepose?: boolean };
     RequestVoteReply: { term: number; voteGranted: boolean };
-    /** `term` is the sender's next one. The reply echoes `askedAt`, as a server may ask several times in one term. */
+    /**
+     * `term` is the sender's next term. The reply echoes `askedAt`, because a server may send several PreVotes in one
+     * term.
+     */
     PreVote: { term: number; lastLogIndex: number; lastLogTerm: number; askedAt: Micros };
     PreVoteReply: { term: number; voteGranted: boolean; askedAt: Micros };
     AppendEntries: {
@@ -237,33 +241,33 @@ export interface Raft {
       /** On success: the logs are equal up to this index. */
       matchIndex: number;
       /**
-       * On refusal: where the follower's log ends or its conflicting term begins (section 5.3). 0 if the request was of
-       * an older term: then `term` is newer than the leadership that asked.
+       * On rejection: the index at which the follower's log ends or its conflicting term starts (section 5.3). It is 0
+       * if the request was from an older term; `term` is then newer than the term of the request.
        */
       conflictIndex: number;
-      /** On refusal: the term of the follower's entry at `prevLogIndex`; null if its log does not reach that far. */
+      /** On rejection: the term of the follower's entry at `prevLogIndex`, or null if its log is too short. */
       conflictTerm: number | null;
       round: number;
       sentAt: Micros;
     };
     InstallSnapshot: { term: number; snapshot: Snapshot; round: number; sentAt: Micros };
-    /** `lastIncludedIndex` is 0 if the snapshot came from a leader of an older term and was refused. */
+    /** `lastIncludedIndex` is 0 if the snapshot was rejected because it came from an older term. */
     InstallSnapshotReply: { term: number; lastIncludedIndex: number; round: number; sentAt: Micros };
-    /** The leader asks the receiver to start an election at once (thesis, 3.10). */
+    /** The leader asks the receiver to start an election immediately (thesis, 3.10). */
     TimeoutNow: { term: number };
   };
   timers: { election: void; heartbeat: void; batch: void };
-  /** Those of the key-value store, and those of administrators, which are answered when the change is committed. */
+  /** Key-value requests and administrative requests. A membership request gets its reply when the change commits. */
   requests: KeyValueRequests & {
     /** Adds one voter, which may have been a learner before (thesis, 4.1). */
     addServer: { args: { server: string }; result: null };
-    /** Adds one learner, which stays a learner until `addServer` or `removeServer` names it. */
+    /** Adds one learner. It remains a learner until `addServer` promotes it or `removeServer` removes it. */
     addLearner: { args: { server: string }; result: null };
     /** Removes one voter or learner (thesis, 4.1). */
     removeServer: { args: { server: string }; result: null };
-    /** Makes exactly these servers the voters, by joint consensus (paper, section 6). */
+    /** Replaces the set of voters, using joint consensus (paper, section 6). */
     changeMembers: { args: { voters: readonly string[] }; result: null };
-    /** True: the server `to` leads now. False: the transfer failed. */
+    /** The result is true if `to` is now the leader, and false if the transfer failed. */
     transferLeadership: { args: { to: string }; result: boolean };
   };
   bugs: RaftBug;
@@ -274,22 +278,25 @@ export type RaftNode = Node<Raft>;
 
 // -- Options --
 
-/** `readIndex` is linearizable; so is `lease` while no clock drifts more than `leaseDriftMax`. `local` is not. */
+/**
+ * `readIndex` is linearizable. `lease` is linearizable if no clock drifts by more than `leaseDriftMax`. `local` may
+ * return stale data.
+ */
 export type ReadMode = 'readIndex' | 'lease' | 'local';
 
 export interface RaftOptions {
-  /** Election time-outs are drawn evenly from [min, max] milliseconds, on the server's own clock. */
+  /** Election timeouts are drawn uniformly from [min, max] milliseconds, on the server's own clock. */
   electionTimeoutMsMin: number;
   electionTimeoutMsMax: number;
   /**
-   * A follower that was sent nothing for this long gets a heartbeat. Entries unanswered for this long are sent again.
+   * The idle time after which a follower is sent a heartbeat. Unacknowledged entries are resent after the same time.
    */
   heartbeatMs: number;
-  /** Before a server raises its term it asks whether a majority would vote for it (thesis, 9.6). */
+  /** If true, a server asks whether a majority would vote for it before incrementing its term (thesis, 9.6). */
   preVote: boolean;
   /**
-   * A leader that has not heard from a majority for an election time-out steps down (thesis, 6.2), and servers refuse
-   * their vote while they hear from a leader (thesis, 4.2.3).
+   * If true, a leader steps down when it has not heard from a majority for an election timeout (thesis, 6.2), and
+   * servers deny votes while they are hearing from a leader (thesis, 4.2.3).
    */
   checkQuorum: boolean;
   readMode: ReadMode;
@@ -297,17 +304,19 @@ export interface RaftOptions {
   leaseDriftMax: number;
   /** A server takes a snapshot when it has applied this many entries since the last one. */
   snapshotAfter: number;
-  /** The most entries in one AppendEntries. */
+  /** The maximum number of entries in one AppendEntries. */
   entriesPerAppendMax: number;
-  /** The most messages with entries on their way to one follower, once its log is known to match (thesis, 10.2.1). */
+  /** The maximum number of AppendEntries in flight to one follower, once its log is known to match (thesis, 10.2.1). */
   pipelineMax: number;
-  /** A leader collects commands for this long before it sends them; 0 sends each at once (thesis, 10.2.1). */
+  /** The time for which a leader batches commands before sending them; 0 disables batching (thesis, 10.2.1). */
   batchMs: number;
-  /** A leader with this many uncommitted entries refuses updates; with this many waiting reads it refuses reads. */
+  /**
+   * A leader rejects updates when it has this many uncommitted entries, and rejects reads when this many are pending.
+   */
   pendingMax: number;
-  /** How many clients' latest results are remembered, to recognise retries. */
+  /** The maximum number of clients whose last result is cached to detect retries. */
   sessionsMax: number;
-  /** The first voters, by name; empty means all nodes. Other nodes wait until they are added. */
+  /** The names of the initial voters; empty means all nodes. Other nodes stay idle until they are added. */
   voters: readonly string[];
   /** A new server that is not caught up after this many rounds is not added (thesis, 4.2.1). */
   catchUpRoundsMax: number;

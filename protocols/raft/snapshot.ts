@@ -6,8 +6,8 @@ import { followLeader } from './roles.js';
 import type { Raft, RaftNode } from './shape.js';
 
 /**
- * Section 7: after every `snapshotAfter` applied entries the state machine is saved, so that the log can be cut
- * (`discardCovered`).
+ * Section 7: saves the state machine after every `snapshotAfter` applied entries, so that the log can be compacted (see
+ * `discardCovered`).
  */
 export function takeSnapshot(node: RaftNode): void {
   const { durable, volatile, options } = node;
@@ -42,12 +42,12 @@ export function sendSnapshot(node: RaftNode, follower: NodeId): void {
 export function onInstallSnapshot(node: RaftNode, message: MessageOfType<Raft, 'InstallSnapshot'>, from: NodeId): void {
   const { durable, volatile } = node;
   const { lastIncludedIndex: index } = message.snapshot;
-  // 1. Refuse a snapshot of an older term.
+  // 1. Reject a snapshot from an older term.
   const refused = message.term < durable.currentTerm;
   if (!refused) {
     followLeader(node, message.term, from);
     if (node.bug('refuses-newer-snapshot') && index > lastLogIndex(durable)) return;
-    // A late snapshot must not take the state machine back.
+    // A delayed snapshot must not roll back the state machine.
     if (index > volatile.lastApplied) install(node, message.snapshot);
   }
   node.send(from, {
@@ -62,8 +62,8 @@ export function onInstallSnapshot(node: RaftNode, message: MessageOfType<Raft, '
 function install(node: RaftNode, snapshot: MessageOfType<Raft, 'InstallSnapshot'>['snapshot']): void {
   const { durable, volatile } = node;
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot;
-  // 6. If the log has the snapshot's last entry, keep what follows it. 7. Otherwise discard the log: here the part from
-  // that index on, and in a later step the part that the snapshot covers (`discardCovered`).
+  // 6. If the log contains the snapshot's last entry, keep the entries after it. 7. Otherwise discard the log. The
+  //    suffix is discarded here, and the prefix covered by the snapshot in a later step (see `discardCovered`).
   const conflict = node.bug('keeps-conflicting-entry') ? index + 1 : index;
   if (termAt(durable, index) !== term) truncateFrom(node, conflict);
   durable.snapshot = {
@@ -82,8 +82,7 @@ function install(node: RaftNode, snapshot: MessageOfType<Raft, 'InstallSnapshot'
 }
 
 /**
- * A snapshot does not tell whether it contains the update of a client that waits here. The client gets no answer and
- * may retry.
+ * A snapshot does not reveal whether a waiting client's update was applied, so the client gets no reply and may retry.
  */
 function forgetUpdatesUpTo(node: RaftNode, index: number): void {
   const { updates } = node.volatile;

@@ -7,8 +7,9 @@ import { observeTerm } from './roles.js';
 import type { PendingTransfer, Raft, RaftNode } from './shape.js';
 
 /*
- * Transfer of leadership (thesis, 3.10): the leader stops taking commands, brings the target's log up to date and tells
- * the target to start an election at once. The request is answered by `answerTransfer`, when the next leader is known.
+ * Leadership transfer (thesis, 3.10): the leader stops accepting commands, brings the target's log up to date, and
+ * tells the target to start an election immediately. `answerTransfer` replies to the request once the next leader is
+ * known.
  */
 
 export function onTransferLeadership(node: RaftNode, { ref, args }: Request<Raft, 'transferLeadership'>): void {
@@ -25,7 +26,7 @@ export function onTransferLeadership(node: RaftNode, { ref, args }: Request<Raft
   continueTransfer(node);
 }
 
-/** A second request for the transfer that is under way is answered together with the first. */
+/** A duplicate request for the transfer in progress gets its reply together with the original. */
 function joinTransfer(node: RaftNode, ref: PendingTransfer['refs'][number], to: NodeId): void {
   const { transfer } = node.volatile;
   if (transfer?.to === to) transfer.refs.push(ref);
@@ -39,14 +40,14 @@ export function continueTransfer(node: RaftNode): void {
   if (transfer === null || transfer.told || volatile.role !== 'leader') return;
   if ((volatile.progress[transfer.to]?.matchIndex ?? 0) < lastLogIndex(durable)) return;
   transfer.told = true;
-  // Thesis, 6.4.1: from now on followers may vote for the target although they hear this leader, so its lease is worth
-  // nothing. That holds for the rest of the term, even if the transfer is given up, as TimeoutNow may arrive late.
+  // Thesis, 6.4.1: followers may now vote for the target even while they hear from this leader, so the lease is void.
+  // It stays void for the rest of the term, even if the transfer is aborted, because TimeoutNow may arrive late.
   volatile.leaseGivenUp = true;
   node.send(transfer.to, { type: 'TimeoutNow', term: durable.currentTerm });
 }
 
 /**
- * The target acts as if its election timer had fired, but without a pre-vote, which would protect the present leader.
+ * The target acts as if its election timer had fired, but skips the pre-vote, which would protect the current leader.
  */
 export function onTimeoutNow(node: RaftNode, { term }: MessageOfType<Raft, 'TimeoutNow'>): void {
   observeTerm(node, term);
@@ -55,7 +56,9 @@ export function onTimeoutNow(node: RaftNode, { term }: MessageOfType<Raft, 'Time
   startElection(node, { mayDepose: true });
 }
 
-/** After an election time-out without a new leader, the present one gives up the transfer and takes commands again. */
+/**
+ * Aborts the transfer if no new leader has emerged within an election timeout. The leader then accepts commands again.
+ */
 export function giveUpStalledTransfer(node: RaftNode): void {
   const { volatile, options } = node;
   const { transfer } = volatile;

@@ -1,24 +1,24 @@
 import type { PlantedBug } from '../../engine/index.js';
 import type { ThreePhaseCommit } from './shape.js';
 
-/** Each changes one line of the protocol. */
+/** Each bug changes one line of the protocol. */
 export const bugs: { readonly [K in ThreePhaseCommit['bugs']]: PlantedBug } = {
   'skips-pre-commit': {
     summary:
-      'The coordinator commits when all have voted Yes: two-phase commit, with a termination protocol that does not fit it.',
+      'The coordinator commits as soon as all nodes vote Yes, which gives two-phase commit with an incompatible termination protocol.',
     property: 'AC1 agreement',
-    source: 'Skeen 1981: no state may have both a commit and an abort state next to it',
+    source: 'Skeen 1981: no state may be adjacent to both a commit state and an abort state',
     scenario: 'three-phase-commit/uncertain-together',
   },
   'commits-over-uncertain': {
     summary:
-      'A new coordinator that is committable commits at once, and does not make the uncertain ones committable first.',
+      'A committable new coordinator commits immediately, without first making the uncertain participants committable.',
     property: 'AC1 agreement',
     source: 'Bernstein, Hadzilacos, Goodman 1987, section 7.5: termination rule TR4',
     scenario: 'three-phase-commit/cascading-crash',
   },
   'aborts-on-recovery': {
-    summary: 'A node that comes back without a decision aborts, although the others have gone on without it.',
+    summary: 'A node that recovers without a decision aborts, although the others may have decided in its absence.',
     property: 'AC1 agreement',
     source: 'Bernstein, Hadzilacos, Goodman 1987, section 7.5: recovery',
     scenario: 'three-phase-commit/returning-coordinator',

@@ -4,13 +4,13 @@ import type { Live, ThreePhaseCommit } from './shape.js';
 
 const REASONS: Readonly<Record<Live['phase'], (live: DeepReadonly<Live>) => string>> = {
   votes: ({ awaited }) => `no vote from ${awaited.join(', ')} yet`,
-  acks: ({ awaited }) => `${awaited.join(', ')} must know that all voted Yes before anybody commits`,
-  states: ({ awaited }) => `the new coordinator must hear the states of ${awaited.join(', ')} first`,
-  follow: ({ coordinator }) => `the next order of ${coordinator} has not come`,
-  recover: () => 'it was down, and must be told what was decided',
+  acks: ({ awaited }) => `${awaited.join(', ')} must learn that all nodes voted Yes before any node commits`,
+  states: ({ awaited }) => `the new coordinator is waiting for the state of ${awaited.join(', ')}`,
+  follow: ({ coordinator }) => `waiting for the next message from coordinator ${coordinator}`,
+  recover: () => 'the node has restarted and must learn the decision from another node',
 };
 
-/** What a node has logged of each transaction, and whose answers it waits for. */
+/** Shows a node's log record for each transaction, and the nodes that it is waiting for. */
 export const threePhaseCommitFigure: FigureOf<ThreePhaseCommit> = ({ durable: { log }, volatile }) => {
   const cells = [...log].map(([txn, { state }]) => ({
     text: `${txn} ${state}`,

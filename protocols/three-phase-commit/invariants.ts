@@ -3,10 +3,13 @@ import { atomicCommitment } from '../parts/atomic-commitment.js';
 import { isDecided } from './log.js';
 import type { LogRecord, ThreePhaseCommit, Transaction } from './shape.js';
 
-/** Each coordinator that fails costs its detection (two time-outs) and at most two answers that do not come. */
+/** Each coordinator failure costs two timeouts to detect, plus at most two more for missing responses. */
 const TIMEOUTS_A_COORDINATOR = 5;
 
-/** What the third phase is for. Who has recovered is not operational: it may have to wait for somebody who knows. */
+/**
+ * The purpose of the third phase. A recovered node does not count as operational, and may have to wait for a node that
+ * knows the decision.
+ */
 const nonBlocking: Invariant<ThreePhaseCommit> = invariant({
   name: 'non-blocking',
   says: 'A node that has not failed since it voted decides within bounded time, even if all others have failed.',
@@ -26,7 +29,7 @@ const nonBlocking: Invariant<ThreePhaseCommit> = invariant({
       const began = since.get(txn);
       if (began === undefined) since.set(txn, world.now);
       else if (world.now - began > limit) {
-        return `${node.id} has not failed, and not decided on ${txn} for ${formatDuration(world.now - began)}`;
+        return `${node.id} has stayed up but is still undecided on ${txn} after ${formatDuration(world.now - began)}`;
       }
     }
     return null;

@@ -22,12 +22,19 @@ export function enter(node: Site, txn: Transaction, live: Omit<Live, 'states'>):
   return entered;
 }
 
-/** A coordinator waits for an answer once; who waits for a coordinator leaves it the time to miss somebody first. */
+/**
+ * Sets the transaction's timer. A coordinator waits one timeout for a response. A participant waits two, so that the
+ * coordinator has time to detect another node's failure first.
+ */
 export function watch(node: Site, txn: Transaction, times: 1 | 2): void {
   node.setTimer('timeout', ms(times * node.options.timeoutMs), { txn }, txn);
 }
 
-/** Decides, tells everybody, and goes on telling until everybody has acknowledged. @param why the rule by which it aborts */
+/**
+ * Records the decision and sends it to all peers until each has acknowledged it.
+ *
+ * @param why The rule that caused an abort.
+ */
 export function decide(node: Site, txn: Transaction, decision: Decision, why?: string): void {
   conclude(node, txn, decision, node.id, why);
   node.reply(txn, decision);
@@ -47,8 +54,9 @@ export function tell(node: Site, to: NodeId, txn: Transaction, decision: Decisio
 }
 
 /**
- * The coordinator, or somebody else who knows, has told the decision. Who coordinates itself (or did, before it crashed) collects
- * acknowledgements all the same: whoever has refused takes it for the decider, and it may have learned from just that one.
+ * Handles a decision received from the coordinator or from another node. A node that is, or before its crash was, the
+ * coordinator still collects acknowledgements: a participant that voted No regards it as the decider, and may be the
+ * very node that it learned the decision from.
  */
 export function learn(node: Site, txn: Transaction, decision: Decision, from: NodeId): void {
   const state = stateOf(node, txn);
@@ -66,14 +74,14 @@ function conclude(node: Site, txn: Transaction, decision: Decision, decider: Nod
   node.mark(decision, { txn }, why);
 }
 
-/** Nobody forgets a decision before all have it; who has no record any more has been told so. */
+/** No node forgets a decision until all nodes have it, so a missing record means that the sender may forget too. */
 export function onDone(node: Site, txn: Transaction, from: NodeId): void {
   const missing = node.volatile.unacknowledged.get(txn)?.filter((peer) => peer !== from);
   if (missing !== undefined) node.volatile.unacknowledged.set(txn, missing);
   if (missing?.length === 0 || stateOf(node, txn) === undefined) node.send(from, { type: 'Forget', txn });
 }
 
-/** A question about it that was asked before may still be on its way, for less than a time-out. */
+/** Delays forgetting, because an earlier query about the transaction may still be in flight for up to one timeout. */
 export function forgetLater(node: Site, txn: Transaction): void {
   node.cancelTimer('timeout', txn);
   node.setTimer('forget', ms(2 * node.options.timeoutMs), { txn }, txn);

@@ -25,8 +25,7 @@ export type { ThreePhaseCommit, Transaction } from './shape.js';
 export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
   name: 'three-phase-commit',
   source: 'Skeen 1981; Bernstein, Hadzilacos, Goodman 1987, section 7.5',
-  summary:
-    'Atomic commitment that does not block where failures are detected reliably, and is not safe where they are not.',
+  summary: 'Atomic commitment that is non-blocking if failure detection is perfect, and unsafe if it is not.',
   transport: 'connection',
   options: { yesProbability: 0.9, timeoutMs: 50, repairedAfterMs: null },
   validOptions: {
@@ -47,7 +46,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
     begin(node, { ref: txn, args }) {
       const no = args.no ?? null;
       if (node.peers.length === 0) return node.fail(txn, 'a transaction takes two nodes at least');
-      if (!votesYes(node, no)) return node.reply(txn, 'abort'); // Its own vote comes first: nobody else need know.
+      if (!votesYes(node, no)) return node.reply(txn, 'abort'); // The coordinator votes first, so no other node is involved yet.
       write(node, txn, 'start');
       enter(node, txn, { coordinator: node.id, up: [...node.members], phase: 'votes', awaited: [...node.peers] });
       node.broadcast({ type: 'VoteReq', txn, no });
@@ -57,7 +56,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
 
   onMessage: {
     VoteReq(node, { txn, no }, coordinator) {
-      if (stateOf(node, txn) !== undefined) return; // Another has asked for its state, and it has refused.
+      if (stateOf(node, txn) !== undefined) return; // This node already aborted when asked for its state.
       if (votesYes(node, no)) {
         write(node, txn, 'yes');
         enter(node, txn, { coordinator, up: [...node.members], phase: 'follow', awaited: [] });
@@ -105,7 +104,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
       const record = node.durable.log.get(txn);
       const live = node.volatile.live.get(txn);
       if (live?.phase === 'votes') return decide(node, txn, 'abort', `no vote from ${live.awaited.join(', ')} in time`);
-      if (live?.phase === 'acks') return decide(node, txn, 'commit'); // Who has not acknowledged has failed.
+      if (live?.phase === 'acks') return decide(node, txn, 'commit'); // Nodes that have not acknowledged are presumed to have failed.
       if (live?.phase === 'states') return terminate(node, txn, live);
       if (live?.phase === 'follow') return elect(node, txn, live);
       if (live?.phase === 'recover') return ask(node, txn);
@@ -133,7 +132,7 @@ function votesYes(node: Site, no: readonly NodeId[] | null): boolean {
   return no === null ? !node.random.chance('vote-no', 1 - node.options.yesProbability) : !no.includes(node.id);
 }
 
-/** Strikes out who has answered. @returns the transaction, if this is what was waited for. */
+/** Removes `from` from the awaited nodes. Returns the transaction's state, or undefined if it is not in `phase`. */
 function answered(node: Site, txn: Transaction, from: NodeId, phase: 'votes' | 'acks') {
   const live = node.volatile.live.get(txn);
   if (live?.phase !== phase) return undefined;

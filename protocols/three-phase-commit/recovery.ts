@@ -2,7 +2,10 @@ import type { NodeId } from '../../engine/index.js';
 import { decide, enter, isDecided, learn, stateOf, tell, tellUnacknowledged, watch, type Site } from './log.js';
 import type { State, Transaction } from './shape.js';
 
-/** What the log says. Who has not decided before it failed cannot know what the others have done since, whatever its state. */
+/**
+ * Recovers from the log. A node that failed while undecided cannot know what the others have done since, whatever its
+ * own state.
+ */
 export function recover(node: Site): void {
   for (const [txn, { state, decider }] of [...node.durable.log]) {
     if (isDecided(state)) {
@@ -30,8 +33,8 @@ export function onDecisionReq(node: Site, txn: Transaction, from: NodeId): void 
 }
 
 /**
- * A total failure is over when all are back: whoever failed last is among them, and its state, and so everybody's, is known.
- * All come to the same decision, each by itself.
+ * Recovery from a total failure completes when all nodes are back. The last node to fail is then among them, so all
+ * states are known and every node independently reaches the same decision.
  */
 export function onRecovering(node: Site, txn: Transaction, state: State, from: NodeId): void {
   const live = node.volatile.live.get(txn);
@@ -43,7 +46,7 @@ export function onRecovering(node: Site, txn: Transaction, state: State, from: N
   decide(node, txn, states.includes('pre-commit') ? 'commit' : 'abort');
 }
 
-/** Tells somebody who may forget that this node knows, until it is told that all do. */
+/** Acknowledges the decision to the decider again. This repeats until the decider reports that all nodes have it. */
 export function remind(node: Site, txn: Transaction, decider: NodeId): void {
   learn(node, txn, stateOf(node, txn) === 'commit' ? 'commit' : 'abort', decider);
 }

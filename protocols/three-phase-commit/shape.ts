@@ -1,48 +1,53 @@
 import type { NodeId, RequestRef } from '../../engine/index.js';
 import type { Decision } from '../parts/atomic-commitment.js';
 
-/** A transaction is named after the request that began it. */
+/** A transaction is identified by the request that began it. */
 export type Transaction = RequestRef<ThreePhaseCommit, 'begin'>;
 
-/** The book's states: `yes` (and the coordinator's `start`) is uncertain, `pre-commit` committable. */
+/**
+ * The states in Bernstein et al.: `yes` (and the coordinator's `start`) is uncertain, and `pre-commit` is committable.
+ */
 export type State = 'start' | 'yes' | 'pre-commit' | Decision;
 
 export interface LogRecord {
   state: State;
-  /** Who collects acknowledgements of the decision, and says when it may be forgotten. */
+  /** The node that collects acknowledgements of the decision and announces when it may be forgotten. */
   decider: NodeId | null;
 }
 
-/** A transaction that this node has not decided. */
+/** The state of a transaction that this node has not decided yet. */
 export interface Live {
-  /** Whom this node takes orders from. */
+  /** This node's current coordinator. */
   coordinator: NodeId;
-  /** UP: who is taken to be operational. */
+  /** The UP set: the nodes believed to be operational. */
   up: NodeId[];
-  /** As a coordinator: what it is waiting for. `follow`: for the coordinator's next order. `recover`: to be told. */
+  /**
+   * The event that the node is waiting for. A coordinator waits for `votes`, `acks` or `states`; `follow` waits for the
+   * coordinator's next message; `recover` waits for a decision from any node.
+   */
   phase: 'votes' | 'acks' | 'states' | 'follow' | 'recover';
-  /** Who has not answered yet. */
+  /** The nodes that have not responded yet. */
   awaited: NodeId[];
-  /** What others have said of their states. */
+  /** The states reported by other nodes. */
   states: Map<NodeId, State>;
 }
 
 export interface ThreePhaseCommit {
   options: {
-    /** Probability that a participant votes Yes, where the request does not say who votes No. */
+    /** The probability that a participant votes Yes, if the request does not list the No voters. */
     yesProbability: number;
     /**
-     * The failure detector: who has not answered a coordinator after so long has failed; a coordinator has after twice as
-     * long. The model makes that true: more than twice the longest latency.
+     * The failure-detector timeout. A participant that is silent for this long is presumed to have failed, and a
+     * coordinator after twice as long. The model requires it to exceed twice the maximum latency.
      */
     timeoutMs: number;
-    /** For AC5 alone: from when on nothing fails in this scenario any more. Null where it does not say. */
+    /** The time after which the scenario injects no more failures, or null if unknown. Used only to check AC5. */
     repairedAfterMs: number | null;
   };
   durable: { log: Map<Transaction, LogRecord> };
   volatile: {
     live: Map<Transaction, Live>;
-    /** At a decider: who has not acknowledged. */
+    /** On the decider: the nodes that have not acknowledged the decision. */
     unacknowledged: Map<Transaction, NodeId[]>;
     restarted: boolean;
   };
@@ -54,22 +59,25 @@ export interface ThreePhaseCommit {
     Ack: { txn: Transaction };
     Commit: { txn: Transaction };
     Abort: { txn: Transaction };
-    /** You are the coordinator now. */
+    /** Tells the recipient that it is the new coordinator. */
     UrElected: { txn: Transaction };
     StateReq: { txn: Transaction };
     State: { txn: Transaction; state: State };
-    /** From one that has recovered, and does not know. */
+    /** Sent by a recovered node that does not know the decision. */
     DecisionReq: { txn: Transaction };
-    /** The answer of one that does not know either, since it has recovered itself. */
+    /** The response to DecisionReq from a node that is also recovering and does not know the decision. */
     Recovering: { txn: Transaction; state: State };
-    /** The decision has arrived; only for forgetting it. */
+    /** Acknowledges the decision. Used only for garbage collection. */
     Done: { txn: Transaction };
-    /** All have decided. */
+    /** All nodes have decided, so the record can be deleted. */
     Forget: { txn: Transaction };
   };
   timers: { timeout: { txn: Transaction }; forget: { txn: Transaction } };
   requests: {
-    /** Begins a transaction; whoever is asked coordinates it. `no`: who votes No; without it, votes fall by chance. */
+    /**
+     * Begins a transaction, coordinated by the receiving node. `no` lists the nodes that vote No; without it, votes are
+     * random.
+     */
     begin: { args: { no?: NodeId[] }; result: Decision };
   };
   bugs: 'skips-pre-commit' | 'commits-over-uncertain' | 'aborts-on-recovery';

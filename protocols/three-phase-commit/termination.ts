@@ -2,7 +2,7 @@ import type { NodeId } from '../../engine/index.js';
 import { decide, isDecided, stateOf, tell, watch, write, type Site } from './log.js';
 import type { Live, State, Transaction } from './shape.js';
 
-/** The coordinator has failed: the first of those that are taken to be operational takes its place. */
+/** The coordinator has failed, so elect the first node that is believed to be operational. */
 export function elect(node: Site, txn: Transaction, live: Live): void {
   live.up = live.up.filter((id) => id !== live.coordinator);
   const elected = live.up[0] ?? node.id;
@@ -20,7 +20,7 @@ export function onUrElected(node: Site, txn: Transaction, from: NodeId): void {
   if (live?.phase === 'follow') coordinate(node, txn, live);
 }
 
-/** Phase 1 of the termination protocol: what does everybody know? */
+/** Phase 1 of the termination protocol: collect the state of every operational node. */
 function coordinate(node: Site, txn: Transaction, live: Live): void {
   followOnly(live, node.id);
   live.phase = 'states';
@@ -32,7 +32,7 @@ function coordinate(node: Site, txn: Transaction, live: Live): void {
   watch(node, txn, 1);
 }
 
-/** Whoever comes before an elected coordinator has failed, or it would have been elected. */
+/** Follows `coordinator`. All nodes before it must have failed, or one of them would have been elected instead. */
 function followOnly(live: Live, coordinator: NodeId): void {
   const index = live.up.indexOf(coordinator);
   if (index > 0) live.up = live.up.slice(index);
@@ -43,11 +43,12 @@ export function onStateReq(node: Site, txn: Transaction, from: NodeId): void {
   let state = stateOf(node, txn);
   const live = node.volatile.live.get(txn);
   if (state === undefined) {
-    state = 'abort'; // It must not vote Yes any more.
+    state = 'abort'; // From now on it must not vote Yes.
     write(node, txn, 'abort', from);
     node.mark('abort', { txn }, 'it was not asked to vote before the coordinator failed');
   } else if (!isDecided(state)) {
-    // Who has recovered is not operational, as far as this transaction goes; and who was passed over has failed.
+    // A recovered node is not operational for this transaction, and a coordinator that was skipped is presumed to have
+    // failed.
     if (live === undefined || live.phase === 'recover' || !live.up.includes(from)) return;
     followOnly(live, from);
     live.phase = 'follow';
@@ -64,14 +65,14 @@ export function onState(node: Site, txn: Transaction, state: State, from: NodeId
   if (live.awaited.length === 0) terminate(node, txn, live);
 }
 
-/** The termination rules, for the states of all that are operational. */
+/** Applies the termination rules to the states of all operational nodes. */
 export function terminate(node: Site, txn: Transaction, live: Live): void {
   const states = [...live.states];
   const known = (wanted: State): boolean => states.some(([, state]) => state === wanted);
   if (known('abort')) return decide(node, txn, 'abort', 'TR1: some node has aborted');
   if (known('commit')) return decide(node, txn, 'commit'); // TR2
   if (!known('pre-commit')) return decide(node, txn, 'abort', 'TR3: all that are up are uncertain');
-  // TR4: those that are uncertain become committable first, so that none of them can ever come to TR3.
+  // TR4: make the uncertain nodes committable first, so that none of them can later apply TR3.
   const uncertain = states.filter(([id, state]) => id !== node.id && state !== 'pre-commit').map(([id]) => id);
   write(node, txn, 'pre-commit');
   if (node.bug('commits-over-uncertain')) return decide(node, txn, 'commit');

@@ -5,16 +5,22 @@ export type Plan = 'attack' | 'retreat';
 
 export interface TwoGenerals {
   options: {
-    /** How many messengers carry each message, each by a way of its own. */
+    /** The number of copies of each message. Each copy is delayed or lost independently. */
     messengers: number;
-    /** How many times the last message is acknowledged: 0 is the order alone, 1 an answer to it, 2 an answer to the answer, … */
+    /**
+     * The number of acknowledgements: 0 sends only the order, 1 acknowledges the order, 2 acknowledges the
+     * acknowledgement, and so on.
+     */
     acknowledgements: number;
-    /** Who attacks at dawn: whoever has had the last message meant for him, or the first already. */
+    /**
+     * The condition for attacking at dawn: the general has received the last message addressed to him, or just the
+     * first.
+     */
     rule: 'last-message' | 'first-message';
     dawnMs: number;
   };
   volatile: {
-    /** Number of the last message received, the order being 0. An even number is B's to hear, an odd one A's. */
+    /** The number of the last message received; the order is 0. B receives the even numbers and A the odd ones. */
     heard: number | null;
     plan: Plan | null;
   };
@@ -22,7 +28,7 @@ export interface TwoGenerals {
   timers: { dawn: void };
 }
 
-/** Both or neither. No finite protocol over messengers that may be caught can keep it: this is here to be broken. */
+/** No finite protocol over a lossy channel can guarantee this invariant. The scenarios exist to violate it. */
 const coordinatedAttack: Invariant<TwoGenerals> = invariant({
   name: 'coordinated attack',
   says: 'Either both generals attack or neither does.',
@@ -32,14 +38,15 @@ const coordinatedAttack: Invariant<TwoGenerals> = invariant({
     if (volatile.plan !== null) plans.set(id, volatile.plan);
     const attacker = [...plans].find(([, plan]) => plan === 'attack');
     const other = [...plans].find(([, plan]) => plan === 'retreat');
-    return attacker && other ? `${attacker[0]} attacks alone, ${other[0]} has retreated` : null;
+    return attacker && other ? `${attacker[0]} attacks alone while ${other[0]} retreats` : null;
   },
 });
 
 export const twoGenerals = defineProtocol<TwoGenerals>({
   name: 'two-generals',
   source: 'Akkoyunlu, Ekanadham, Huber 1975; Gray 1978',
-  summary: 'Two generals can win only together, and no number of messengers makes both of them sure.',
+  summary:
+    'Two generals must attack together, but no number of messages over a lossy channel can guarantee that they agree.',
   options: { messengers: 1, acknowledgements: 1, rule: 'last-message', dawnMs: 1000 },
   validOptions: {
     messengers: COUNT_FROM_1,
@@ -55,7 +62,7 @@ export const twoGenerals = defineProtocol<TwoGenerals>({
   onMessage: {
     Messenger(node, { number }) {
       const { heard, plan } = node.volatile;
-      if (plan !== null || (heard !== null && number <= heard)) return; // Too late, or heard from a faster messenger.
+      if (plan !== null || (heard !== null && number <= heard)) return; // The message is late or a duplicate.
       node.volatile.heard = number;
       if (number < node.options.acknowledgements) dispatch(node, number + 1);
     },
@@ -77,11 +84,11 @@ function dispatch(node: Node<TwoGenerals>, number: number): void {
   for (let i = 0; i < node.options.messengers; i++) node.broadcast({ type: 'Messenger', number });
 }
 
-/** What this general must have heard in order to attack; null where he attacks in any case. */
+/** Returns the message number that this general must have received in order to attack, or null if he always attacks. */
 function numberNeeded(node: Node<TwoGenerals>): number | null {
   const { acknowledgements, rule } = node.options;
   const first = isFirst(node) ? 1 : 0;
-  if (first > acknowledgements) return null; // The order is all there is, and he gave it.
+  if (first > acknowledgements) return null; // A sent the only message, so he expects none.
   return rule === 'first-message' ? first : acknowledgements - ((acknowledgements - first) % 2);
 }
 

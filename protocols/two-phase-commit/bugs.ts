@@ -1,17 +1,16 @@
 import type { PlantedBug } from '../../engine/index.js';
 import type { TwoPhaseCommit } from './shape.js';
 
-/** Each changes one line of the protocol. */
+/** Each bug changes one line of the protocol. */
 export const bugs: { readonly [K in TwoPhaseCommit['bugs']]: PlantedBug } = {
   'forgets-decision': {
-    summary:
-      'The coordinator does not force its commit record before the first Commit leaves: after a crash it aborts.',
+    summary: 'The coordinator sends Commit before forcing its commit record to disk, so it aborts after a crash.',
     property: 'AC1 agreement',
     source: 'Bernstein, Hadzilacos, Goodman 1987, section 7.4: the rules for the DT log, rule 3',
     scenario: 'two-phase-commit/coordinator-crash',
   },
   'presumes-abort-after-yes': {
-    summary: 'A participant that has voted Yes and hears nothing for a while aborts by itself instead of asking.',
+    summary: 'A participant that has voted Yes aborts unilaterally on a timeout instead of asking for the decision.',
     property: 'AC1 agreement',
     source: 'Bernstein, Hadzilacos, Goodman 1987, section 7.4: why the uncertainty period can block',
     scenario: 'two-phase-commit/partition-during-decision',
@@ -21,14 +20,14 @@ export const bugs: { readonly [K in TwoPhaseCommit['bugs']]: PlantedBug } = {
       'The coordinator forgets a commit before all participants have acknowledged it, and is then presumed to have ' +
       'aborted.',
     property: 'AC1 agreement',
-    source: 'Mohan, Lindsay, Obermarck 1986, presumed abort: only after all acknowledgements may a commit be forgotten',
+    source: 'Mohan, Lindsay, Obermarck 1986, presumed abort: a commit may be forgotten only after all acknowledgements',
     scenario: 'two-phase-commit/presumed-abort-late-inquiry',
   },
   'acknowledges-with-question-open': {
     summary:
-      'A participant acknowledges while its question to the others is still on its way: one that has forgotten aborts.',
+      'A participant acknowledges while its DecisionReq is still in flight, so a node that has forgotten the transaction receives it and aborts.',
     property: 'AC1 agreement',
-    source: 'found by fuzzing: cooperative termination (section 7.4) and forgetting do not go together as they stand',
+    source: 'found by fuzzing: cooperative termination (section 7.4) is unsafe when combined naively with forgetting',
     scenario: 'two-phase-commit/late-question',
   },
 };

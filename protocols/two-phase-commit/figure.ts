@@ -2,7 +2,7 @@ import type { DeepReadonly } from '../../engine/index.js';
 import type { FigureOf } from '../parts/figure.js';
 import type { LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
 
-/** What a node has logged of each transaction, and which answers a coordinator waits for. */
+/** Shows a node's log record for each transaction, and the responses that a coordinator is waiting for. */
 export const twoPhaseCommitFigure: FigureOf<TwoPhaseCommit> = ({ durable: { log }, volatile }) => {
   const cells = [...log, ...(volatile?.unforced ?? [])].map(([txn, { state, coordinator }]) => ({
     text: `${txn} ${state}`,
@@ -31,6 +31,6 @@ function waitOf(
   if (state === 'start' && silent.length > 0) return [`${txn} is not decided: no vote from ${silent.join(', ')} yet`];
   // Bernstein et al., 7.4: the uncertainty period.
   if (state === 'yes')
-    return [`${txn} is not decided here: it voted Yes, and may not decide before it hears what ${coordinator} decided`];
+    return [`${txn} is not decided here: the node voted Yes and must wait for the decision from ${coordinator}`];
   return [];
 }

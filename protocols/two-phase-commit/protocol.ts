@@ -11,8 +11,8 @@ type Site = Node<TwoPhaseCommit>;
 export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   name: 'two-phase-commit',
   source: 'Bernstein, Hadzilacos, Goodman 1987, chapter 7; Gray 1978; Mohan, Lindsay, Obermarck 1986',
-  summary: 'Atomic commitment: all nodes commit or none does, and a node that has voted Yes may have to wait.',
-  // The presumptions stand on sessions: no message overtakes another, none arrives after its connection was lost.
+  summary: 'Atomic commitment: either all nodes commit or none does, but a node that has voted Yes may block.',
+  // The presumptions rely on connections: messages stay in order, and none arrives after its connection is lost.
   transport: 'connection',
   options: { presume: 'nothing', cooperative: false, yesProbability: 0.9, timeoutMs: 200, repairedAfterMs: null },
   validOptions: {
@@ -36,7 +36,10 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
     restarted: false,
   }),
 
-  /** Recovery, by what the log holds (section 7.4): start → abort; decided → tell; uncertain → termination protocol. */
+  /**
+   * Recovery from the log (section 7.4): start → abort; decided → resend the decision; uncertain → termination
+   * protocol.
+   */
   onStart(node, { reason }) {
     node.volatile.restarted = reason !== 'first';
     for (const [txn, { state, coordinator }] of [...node.durable.log]) {
@@ -51,8 +54,8 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
     begin(node, { ref: txn, args }) {
       const no = args.no ?? null;
       if (node.peers.length === 0) return node.fail(txn, 'a transaction takes two nodes at least');
-      if (!votesYes(node, no)) return node.reply(txn, 'abort'); // Its own vote comes first: nobody else need know.
-      // A coordinator that is presumed to have aborted whatever it does not know needs no record of what it began.
+      if (!votesYes(node, no)) return node.reply(txn, 'abort'); // The coordinator votes first, so no other node is involved yet.
+      // Under presumed abort, an unknown transaction counts as aborted, so the start record need not be forced.
       write(node, txn, 'start', node.id, node.options.presume !== 'abort');
       node.volatile.awaited.set(txn, [...node.peers]);
       node.broadcast({ type: 'VoteReq', txn, no });
@@ -66,7 +69,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
 
   onMessage: {
     VoteReq(node, { txn, no }, coordinator) {
-      const refused = find(node, txn) !== undefined; // When another participant asked, before this did.
+      const refused = find(node, txn) !== undefined; // Another participant's DecisionReq arrived first and made this node abort.
       if (!refused && votesYes(node, no)) {
         write(node, txn, 'yes', coordinator, true);
         node.send(coordinator, { type: 'Yes', txn });
@@ -83,20 +86,20 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
     No(node, { txn }, from) {
       const others = node.peers.filter((peer) => peer !== from);
       if (find(node, txn)?.state === 'start') decide(node, txn, 'abort', others, `${from} votes No`);
-      else strikeOut(node, txn, from); // Who votes No has decided: that is as good as an acknowledgement.
+      else strikeOut(node, txn, from); // A node that votes No has decided, so the vote counts as an acknowledgement.
     },
     Commit: (node, { txn }, from) => learn(node, txn, 'commit', from),
     Abort: (node, { txn }, from) => learn(node, txn, 'abort', from),
     Ack(node, { txn }, from) {
-      if (find(node, txn)?.state === 'start') return; // It has learned of a refusal before this coordinator did.
+      if (find(node, txn)?.state === 'start') return; // The sender learned of a No vote before this coordinator did.
       if (strikeOut(node, txn, from) === 0 && node.options.cooperative) node.send(from, { type: 'Forget', txn });
     },
     DecisionReq(node, { txn, coordinator }, from) {
       const state = find(node, txn)?.state;
       if (state === 'commit' || state === 'abort') return tell(node, from, txn, state);
-      if (state !== undefined) return; // Uncertain itself, or still collecting votes.
+      if (state !== undefined) return; // This node is also uncertain, or is still collecting votes.
       if (node.id !== coordinator) {
-        // Not asked to vote yet, so it may decide alone. Forced: it must not vote Yes after this, whatever happens.
+        // This node has not voted, so it may abort unilaterally. Force the record so that it can never vote Yes later.
         conclude(node, txn, 'abort', coordinator, true, 'it was not asked to vote yet');
         watch(node, txn);
         tell(node, from, txn, 'abort');
@@ -110,7 +113,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   },
 
   onConnection: {
-    // Whatever was on its way is lost, questions too.
+    // A reset drops all messages in flight, including any DecisionReq.
     reset(node, peer) {
       for (const txn of [...node.volatile.unflushed.keys()]) flushed(node, txn, peer);
     },
@@ -125,7 +128,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
       if (state === 'start')
         return decide(node, txn, 'abort', node.peers, `no vote from ${awaited.join(', ')} in time`);
       if (state === 'yes') return askForDecision(node, txn, coordinator);
-      // Without cooperation nobody but the coordinator is ever asked, so a participant may forget what it has decided.
+      // Without cooperative termination only the coordinator is ever queried, so a participant may forget its decision.
       if (coordinator === node.id ? awaited.length === 0 : !node.options.cooperative) return forget(node, txn);
       for (const peer of awaited) tell(node, peer, txn, state);
       for (const peer of node.volatile.unflushed.get(txn) ?? []) node.send(peer, { type: 'Flush', txn });
@@ -146,9 +149,9 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   bugs,
 });
 
-/** The coordinator decides, or says again after a crash what it had decided. */
+/** Makes the coordinator's decision, or repeats it after a crash. */
 function decide(node: Site, txn: Transaction, decision: Decision, whom: readonly NodeId[], why?: string): void {
-  // An abort needs no record of its own where none means abort, nor where `start` alone does.
+  // An abort record need not be forced if a missing record, or a lone `start` record, already implies abort.
   const forced = decision === 'commit' || node.options.presume === 'nothing';
   conclude(node, txn, decision, node.id, forced && !node.bug('forgets-decision'), why);
   const awaited = isAcknowledged(node, decision) && !node.bug('forgets-before-acknowledged') ? [...whom] : [];
@@ -158,12 +161,12 @@ function decide(node: Site, txn: Transaction, decision: Decision, whom: readonly
   watch(node, txn);
 }
 
-/** A participant hears of a decision, from the coordinator or from another participant. */
+/** Handles a decision that a participant receives from the coordinator or from another participant. */
 function learn(node: Site, txn: Transaction, decision: Decision, from: NodeId): void {
   const record = find(node, txn);
   if (record?.state === 'yes') {
     if (node.options.cooperative && node.volatile.asked.has(txn)) flush(node, txn);
-    // An acknowledgement promises that the record is there to stay.
+    // An acknowledgement guarantees that the record is durable.
     conclude(node, txn, decision, record.coordinator, isAcknowledged(node, decision));
     watch(node, txn);
   }
@@ -171,9 +174,9 @@ function learn(node: Site, txn: Transaction, decision: Decision, from: NodeId): 
 }
 
 /**
- * Whoever has asked others for a decision makes sure, before it acknowledges one, that no question of its own is still on its
- * way: it would find a participant that has forgotten, looks as if it had never voted, and aborts. A message that comes
- * after the question on the same connection has pushed it through.
+ * Before acknowledging a decision, a participant that has queried its peers must ensure that none of its queries is
+ * still in flight. A late query could reach a participant that has forgotten the transaction, which would assume that
+ * it never voted and abort. Connections are FIFO, so a Flush round trip proves that the query has been delivered.
  */
 function flush(node: Site, txn: Transaction): void {
   if (node.bug('acknowledges-with-question-open')) return;
@@ -194,7 +197,7 @@ function acknowledge(node: Site, txn: Transaction, coordinator: NodeId): void {
   if (!node.volatile.unflushed.has(txn)) node.send(coordinator, { type: 'Ack', txn });
 }
 
-/** The termination protocol. Whoever has asked and heard nothing is blocked, and can do no more than ask again. */
+/** The termination protocol. A participant that gets no answer is blocked and can only keep asking. */
 function askForDecision(node: Site, txn: Transaction, coordinator: NodeId): void {
   if (node.bug('presumes-abort-after-yes')) return conclude(node, txn, 'abort', coordinator, true);
   const times = (node.volatile.asked.get(txn) ?? 0) + 1;
@@ -205,7 +208,10 @@ function askForDecision(node: Site, txn: Transaction, coordinator: NodeId): void
   watch(node, txn);
 }
 
-/** Each variant saves the acknowledgements of what it presumes; with cooperation, those who may be asked need them all. */
+/**
+ * True if the decision must be acknowledged. A presumed decision need not be, except with cooperative termination,
+ * where participants must know when they may forget it.
+ */
 function isAcknowledged(node: Site, decision: Decision): boolean {
   return node.options.presume !== decision || node.options.cooperative;
 }
@@ -214,7 +220,11 @@ function votesYes(node: Site, no: readonly NodeId[] | null): boolean {
   return no === null ? !node.random.chance('vote-no', 1 - node.options.yesProbability) : !no.includes(node.id);
 }
 
-/** @param why the rule by which it aborts; what others have decided needs none */
+/**
+ * Logs a decision on this node.
+ *
+ * @param why The rule that caused an abort. Omitted if another node made the decision.
+ */
 function conclude(
   node: Site,
   txn: Transaction,
@@ -244,7 +254,7 @@ function forget(node: Site, txn: Transaction): void {
   node.volatile.unflushed.delete(txn);
 }
 
-/** @returns how many are still awaited. */
+/** Removes a node from the awaited list and returns the number of nodes still awaited. */
 function strikeOut(node: Site, txn: Transaction, who: NodeId): number {
   const awaited = (node.volatile.awaited.get(txn) ?? []).filter((peer) => peer !== who);
   if (node.volatile.awaited.has(txn)) node.volatile.awaited.set(txn, awaited);
@@ -255,7 +265,7 @@ function tell(node: Site, to: NodeId, txn: Transaction, decision: Decision): voi
   node.send(to, { type: decision === 'commit' ? 'Commit' : 'Abort', txn });
 }
 
-/** Whatever happens to this transaction next, look at it again after a while. */
+/** Restarts the transaction's timeout timer. */
 function watch(node: Site, txn: Transaction): void {
   node.setTimer('timeout', ms(node.options.timeoutMs), { txn }, txn);
 }

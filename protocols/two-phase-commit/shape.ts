@@ -3,12 +3,12 @@ import type { Decision } from '../parts/atomic-commitment.js';
 
 export type { Decision } from '../parts/atomic-commitment.js';
 
-/** A transaction is named after the request that began it. */
+/** A transaction is identified by the request that began it. */
 export type Transaction = RequestRef<TwoPhaseCommit, 'begin'>;
 
 /**
- * The last record about a transaction in the distributed transaction (DT) log. `start`: its coordinator is collecting
- * votes; `yes`: this participant has voted Yes and is uncertain.
+ * A transaction's latest record in the distributed transaction (DT) log. `start` means that the coordinator is
+ * collecting votes; `yes` means that this participant has voted Yes and is uncertain.
  */
 export interface LogRecord {
   state: 'start' | 'yes' | Decision;
@@ -17,35 +17,44 @@ export interface LogRecord {
 
 export interface TwoPhaseCommit {
   options: {
-    /** What a coordinator that knows nothing of a transaction says of it. It decides which records and acknowledgements can be saved. */
+    /**
+     * The outcome that a coordinator reports for a transaction it has no record of. It determines which log writes and
+     * acknowledgements can be skipped.
+     */
     presume: 'nothing' | Decision;
-    /** Do uncertain participants ask one another, or the coordinator alone? */
+    /** If true, uncertain participants query each other as well as the coordinator (cooperative termination). */
     cooperative: boolean;
-    /** Probability that a participant votes Yes, where the request does not say who votes No. */
+    /** The probability that a participant votes Yes, if the request does not list the No voters. */
     yesProbability: number;
-    /** For how long one waits for votes, a decision or an acknowledgement. */
+    /** The timeout for votes, decisions and acknowledgements. */
     timeoutMs: number;
-    /** For AC5 alone: from when on nothing fails in this scenario any more. Null where it does not say. */
+    /** The time after which the scenario injects no more failures, or null if unknown. Used only to check AC5. */
     repairedAfterMs: number | null;
   };
   durable: {
-    /** Records that were forced. */
+    /** Records that have been forced to disk. */
     log: Map<Transaction, LogRecord>;
   };
   volatile: {
-    /** Newer records that were not forced: a crash loses them, the worst that can become of a lazy write. */
+    /** Newer records that have not been forced. A crash always loses them, which is the worst case for a lazy write. */
     unforced: Map<Transaction, LogRecord>;
-    /** At the coordinator: whose vote is missing, after the decision whose acknowledgement. */
+    /** On the coordinator: the nodes whose vote or, after the decision, acknowledgement is outstanding. */
     awaited: Map<Transaction, NodeId[]>;
-    /** At an uncertain participant: how many times it has asked. Blocked from the second time on. */
+    /**
+     * On an uncertain participant: the number of decision requests sent. The node counts as blocked from the second
+     * one.
+     */
     asked: Map<Transaction, number>;
-    /** At a participant that has asked the others and knows the decision now: to whom a question may still be on its way. */
+    /**
+     * On a participant that queried its peers and has since learned the decision: the peers to which a query may still
+     * be in flight.
+     */
     unflushed: Map<Transaction, NodeId[]>;
-    /** Has this node ever been down? For AC4, which speaks of runs without failures only. */
+    /** True if this node has ever restarted. AC4 applies only to failure-free runs. */
     restarted: boolean;
   };
   messages: {
-    /** `no`: who is to vote No, null where everybody votes by chance. */
+    /** `no` lists the nodes that must vote No, or is null if votes are random. */
     VoteReq: { txn: Transaction; no: NodeId[] | null };
     Yes: { txn: Transaction };
     No: { txn: Transaction };
@@ -53,17 +62,20 @@ export interface TwoPhaseCommit {
     Abort: { txn: Transaction };
     Ack: { txn: Transaction };
     DecisionReq: { txn: Transaction; coordinator: NodeId };
-    /** Everybody has acknowledged, so nobody will ask: only with cooperative termination. */
+    /** All nodes have acknowledged, so none will query the decision. Used only with cooperative termination. */
     Forget: { txn: Transaction };
-    /** Pushes earlier questions through; only with cooperative termination, and only by those who have asked. */
+    /** Confirms that earlier queries on this connection have arrived. Used only with cooperative termination. */
     Flush: { txn: Transaction };
     Flushed: { txn: Transaction };
   };
   timers: { timeout: { txn: Transaction } };
   requests: {
-    /** Begins a transaction; whoever is asked coordinates it. `no`: who votes No; without it, votes fall by chance. */
+    /**
+     * Begins a transaction, coordinated by the receiving node. `no` lists the nodes that vote No; without it, votes are
+     * random.
+     */
     begin: { args: { no?: NodeId[] }; result: Decision };
-    /** What this node knows of a transaction. */
+    /** Returns the transaction's outcome as known to this node. */
     outcome: { args: { txn: Transaction }; result: Decision | 'undecided' | 'unknown' };
   };
   bugs:

@@ -9,7 +9,7 @@ import type { Entry, Replica, ViewstampedReplication } from './shape.js';
 
 type Ref = RequestRef<ViewstampedReplication>;
 
-/** Section 4.1, steps 1 to 3: a client's request. Reads too, unless they are fast. */
+/** Section 4.1, steps 1 to 3: handles a client request. Reads also go through the log unless they are fast reads. */
 export function onCommand(replica: Replica, ref: Ref, command: Entry['command'], session: Session | null): void {
   const { volatile, options } = replica;
   if (!leads(replica)) return sendAway(replica, ref);
@@ -35,7 +35,10 @@ function isGroup(configuration: readonly string[]): boolean {
   return configuration.length > 0 && new Set(configuration).size === configuration.length;
 }
 
-/** Deviation: the paper's backups drop requests, and clients learn the view-number from replies. Ours are told whom to ask. */
+/**
+ * Deviation: backups redirect clients to the primary. In the paper, backups drop requests and clients learn the
+ * view-number from replies.
+ */
 function sendAway(replica: Replica, ref: Ref): void {
   const { status, viewNumber, behind } = replica.volatile;
   const knows = status === 'normal' || status === 'transitioning' || status === 'shut-down';
@@ -43,8 +46,8 @@ function sendAway(replica: Replica, ref: Ref): void {
 }
 
 /**
- * Section 4.1, step 2: a request whose number is not above the one in the client-table is not done again. If it was executed,
- * its result is sent again.
+ * Section 4.1, step 2: a request whose number is not higher than the one in the client-table is not executed again. If
+ * it has been executed, its result is resent.
  */
 function answersFromTable(replica: Replica, ref: Ref, session: Session): boolean {
   const { underWay, waiting, machine } = replica.volatile;

@@ -2,19 +2,21 @@ import type { NodeId } from '../../engine/index.js';
 import type { Replica } from './shape.js';
 
 /*
- * Michael, Ports, Sharma, Szekeres, Recovering Shared Objects Without Stable Storage, DISC 2017. A replica that recovers has
- * forgotten what it had promised before the crash, in a DOVIEWCHANGE above all: that it takes no further part in older views.
- * Such a message from before the crash must not count after it. So everybody knows how often each replica has crashed, and
- * whatever is counted carries what its sender knew; a sender that has since recovered is known by that to f + 1 others, one
- * of whom is among those that count.
+ * Michael, Ports, Sharma, Szekeres, Recovering Shared Objects Without Stable Storage, DISC 2017. A recovering replica
+ * has forgotten the promises it made before the crash, in particular the promise in DOVIEWCHANGE to stop participating
+ * in older views. Messages sent before the crash must therefore not count after it.
+ *
+ * Each replica keeps a vector of how often every replica has crashed, and attaches it to all messages that count
+ * towards a quorum. A completed recovery is known to f + 1 replicas, so every quorum includes one whose vector exposes
+ * the stale message.
  */
 
-/** Why such a message does not count. */
+/** The reason recorded in the trace when a stale message is rejected. */
 export const STALE = 'its sender has crashed since';
 
 type CrashVector = ReadonlyMap<NodeId, number>;
 
-/** Was this sent by an earlier life of its sender? */
+/** True if the message was sent by an earlier incarnation of `sender`. */
 export function isStale({ options, volatile }: Replica, sender: NodeId, crashVector: CrashVector): boolean {
   return options.crashVectors && crashes(crashVector, sender) < crashes(volatile.crashVector, sender);
 }
@@ -29,7 +31,7 @@ export function mergeCrashVector({ volatile }: Replica, crashVector: CrashVector
   }
 }
 
-/** What has been collected may turn out to be stale by what came later. */
+/** Drops collected messages that a newer crash vector has shown to be stale. */
 export function forgetStale(replica: Replica, collected: Map<NodeId, { readonly crashVector: CrashVector }>): void {
   for (const [sender, { crashVector }] of [...collected]) {
     if (!isStale(replica, sender, crashVector)) continue;
@@ -38,7 +40,7 @@ export function forgetStale(replica: Replica, collected: Map<NodeId, { readonly 
   }
 }
 
-/** The number of this life: above all that f + 1 others have heard of. */
+/** Gives this incarnation a number higher than any reported by the f + 1 replicas that responded. */
 export function numberThisLife({ id, volatile }: Replica): void {
   volatile.crashVector.set(id, crashes(volatile.crashVector, id) + 1);
 }

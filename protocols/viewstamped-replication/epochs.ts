@@ -5,13 +5,13 @@ import { beginRecovery } from './recovery-requests.js';
 import type { Replica, ViewstampedReplication } from './shape.js';
 
 /*
- * Section 7. The reconfiguration is the last request of its epoch. A replica that executes it begins the next epoch. Every message
- * carries the epoch-number of its sender, so that a replica that is still in an earlier epoch is noticed, and told the new configuration.
+ * Section 7. A reconfiguration is the last request of its epoch, and executing it starts the next epoch. Every message
+ * carries the sender's epoch-number, so a replica in an earlier epoch can be detected and sent the new configuration.
  */
 
 /**
- * Is the message of this replica's epoch? The sender of an older message is told of the epoch that has begun since. A message of a later
- * epoch is ignored: this replica learns of that epoch in the same way, from the answer to its own next message.
+ * True if the message belongs to this replica's epoch. The sender of an older message is sent STARTEPOCH. A message
+ * from a later epoch is ignored; this replica will receive STARTEPOCH in response to its own next message.
  */
 export function inThisEpoch(replica: Replica, e: number, from: NodeId): boolean {
   const { volatile } = replica;
@@ -25,7 +25,7 @@ function sendStartEpoch(replica: Replica, to: NodeId): void {
   replica.send(to, { type: 'StartEpoch', e, v, n, oldConfiguration, newConfiguration: configuration });
 }
 
-/** Sends STARTEPOCH again to the replicas of the new group that have not answered with EPOCHSTARTED. */
+/** Resends STARTEPOCH to the replicas in the new group that have not responded with EPOCHSTARTED. */
 export function askStartEpoch(replica: Replica): void {
   const { epochNumber, configuration, epochStarted, status, oldConfiguration } = replica.volatile;
   if (epochNumber === 0 || !oldConfiguration.includes(replica.id)) return;
@@ -35,12 +35,12 @@ export function askStartEpoch(replica: Replica): void {
   }
 }
 
-/** Section 7.1: begins the next epoch. The reconfiguration is committed, and everything before it executed. */
+/** Section 7.1: starts the next epoch. The reconfiguration is committed and all earlier requests have been executed. */
 export function beginEpoch(replica: Replica, n: number, configuration: readonly NodeId[]): void {
   const { volatile } = replica;
-  // A replica that was told of the epoch by STARTEPOCH executes the reconfiguration later, with the rest of its log.
+  // A replica that learned of the epoch from STARTEPOCH has already entered it when it executes the reconfiguration.
   if (n <= volatile.epochStart) return;
-  // Still a message of the old epoch: by this COMMIT the backups execute the reconfiguration too.
+  // Send a last COMMIT in the old epoch, so that the backups also execute the reconfiguration.
   if (isPrimary(replica)) leadOn(replica);
   enterEpoch(replica, {
     e: volatile.epochNumber + 1,
@@ -74,10 +74,10 @@ export function enterEpoch(replica: Replica, { e, v, n, oldConfiguration, newCon
 }
 
 /**
- * Section 7.1.1: a replica of the new group that has executed everything up to the reconfiguration enters view 0 of the epoch, in normal
- * status.
+ * Section 7.1.1: a replica in the new group enters view 0 of the epoch, with status normal, once it has executed
+ * everything up to the reconfiguration.
  *
- * @returns false if the replica still lacks a part of the old log, or is not in the new group.
+ * @returns false if the replica is still missing part of the old log or is not in the new group.
  */
 export function becomeUpToDate(replica: Replica): boolean {
   const { volatile } = replica;

@@ -6,8 +6,8 @@ import { entryAt, opNumber, takeCheckpoint } from './log.js';
 import type { Entry, Replica, ViewstampedReplication } from './shape.js';
 
 /**
- * Section 4.1, steps 5 and 7: executes the requests up to k, which are committed, in order and as far as the log has them. The results go
- * to the client-table and to the clients that wait here for them.
+ * Section 4.1, steps 5 and 7: executes the committed requests up to k in order, stopping at the end of the log. Results
+ * are stored in the client-table and sent to the clients waiting at this replica.
  */
 export function executeUpTo(replica: Replica, k: number): void {
   const { volatile } = replica;
@@ -24,14 +24,14 @@ export function executeUpTo(replica: Replica, k: number): void {
 function execute(replica: Replica, entry: Entry): KeyValueResult {
   const { volatile, options } = replica;
   const { command, session, opNumber } = entry;
-  // A request that was done before is found when it arrives (client.ts). The log holds each request once.
+  // Duplicates are filtered on arrival (client.ts), so the log contains each request once.
   const result = command.op === 'reconfigure' ? null : applyCommand(volatile.machine.data, command);
   if (session !== null) {
     rememberResult(volatile.machine.sessions, session, result, opNumber, options.sessionsMax);
     if (volatile.underWay.get(session.client)?.opNumber === opNumber) volatile.underWay.delete(session.client);
   }
   if (command.op === 'reconfigure') beginEpoch(replica, entry.opNumber, command.configuration);
-  else if (opNumber === volatile.recoverAfter) volatile.recoverAfter = null; // Another view has put another request there.
+  else if (opNumber === volatile.recoverAfter) volatile.recoverAfter = null; // A later view replaced the reconfiguration.
   return result;
 }
 

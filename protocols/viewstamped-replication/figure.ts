@@ -2,7 +2,7 @@ import type { DeepReadonly } from '../../engine/index.js';
 import { commandText, type FigureOf } from '../parts/figure.js';
 import type { ViewstampedReplication, ViewstampedReplicationVolatile } from './shape.js';
 
-/** The status and the log of a replica. Nothing of it is on a disk. */
+/** Shows a replica's status and log, all of which is volatile. */
 export const viewstampedReplicationFigure: FigureOf<ViewstampedReplication> = ({ volatile }) => {
   if (volatile === null) return { facts: {} };
   const { status, log, logStart, commitNumber, epochNumber } = volatile;
@@ -16,12 +16,13 @@ export const viewstampedReplicationFigure: FigureOf<ViewstampedReplication> = ({
 
 function waitsOf(volatile: DeepReadonly<ViewstampedReplicationVolatile>): string[] {
   const { status, commitNumber, waiting, prepared } = volatile;
-  if (status === 'recovering') return ['takes no part: f + 1 others, the primary among them, must answer its RECOVERY'];
-  if (status === 'view-change') return ['serves no client: the new view has not started'];
+  if (status === 'recovering')
+    return ['is recovering: it needs responses to RECOVERY from f + 1 replicas, including the primary'];
+  if (status === 'view-change') return ['cannot serve clients until the new view starts'];
   const next = commitNumber + 1;
   if (!waiting.has(next)) return [];
   const by = prepared.filter(({ n }) => n >= next).map(({ backup }) => backup);
   return [
-    `operation ${next} is not committed: f backups must prepare it, and ${by.length === 0 ? 'none' : `only ${by.join(', ')}`} did`,
+    `operation ${next} is not committed: it needs PREPAREOK from f backups and has ${by.length === 0 ? 'none' : `it only from ${by.join(', ')}`}`,
   ];
 }

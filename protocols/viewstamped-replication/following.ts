@@ -4,9 +4,9 @@ import { primaryOf } from './group.js';
 import { opNumber } from './log.js';
 import type { Replica } from './shape.js';
 
-// How a replica enters a view, and how a backup tells its primary which requests it has prepared.
+// Entering a view, and acknowledging prepared requests to the primary.
 
-/** Enters a view in normal status. The log must be that of the view. */
+/** Enters a view with status normal. The replica must already have that view's log. */
 export function enterView(replica: Replica, v: number): void {
   const { volatile } = replica;
   volatile.status = 'normal';
@@ -16,7 +16,10 @@ export function enterView(replica: Replica, v: number): void {
   volatile.timerResetAt = replica.monotonic();
 }
 
-/** A backup that has just taken over the log of its view executes the requests up to k, and says that it has prepared the others. */
+/**
+ * Called on a backup that has just adopted its view's log. Executes the requests up to k and sends PREPAREOK for the
+ * rest.
+ */
 export function settle(replica: Replica, k: number): void {
   const { volatile } = replica;
   volatile.behind = null;

@@ -3,12 +3,12 @@ import type { Replica, ViewstampedReplication, ViewstampedReplicationVolatile } 
 
 type Volatile = DeepReadonly<ViewstampedReplicationVolatile>;
 
-/** f + 1 of 2f + 1. Any two of these share a replica. */
+/** Returns the quorum size: f + 1 out of 2f + 1 replicas. Any two quorums intersect. */
 export function quorum(configuration: readonly NodeId[]): number {
   return Math.floor(configuration.length / 2) + 1;
 }
 
-/** Section 4: the primary is chosen round-robin, starting with replica 1, by the view-number. */
+/** Section 4: the primary is chosen round-robin by view-number, starting with replica 1. */
 export function primaryOf({ configuration }: Pick<Volatile, 'configuration'>, viewNumber: number): NodeId {
   return configuration[viewNumber % configuration.length]!;
 }
@@ -17,12 +17,12 @@ export function isPrimary({ id, volatile }: { readonly id: NodeId; readonly vola
   return volatile.status === 'normal' && primaryOf(volatile, volatile.viewNumber) === id;
 }
 
-/** As `isPrimary`, as far as this replica has heard: in none of the later views that it lacks. */
+/** True if the replica is the primary and has not heard of a later view. */
 export function leads(replica: { readonly id: NodeId; readonly volatile: Volatile }): boolean {
   return isPrimary(replica) && replica.volatile.behind === null;
 }
 
-/** To all other replicas of the configuration. */
+/** Sends a message to all other replicas in the configuration. */
 export function tellOthers(replica: Replica, message: Message<ViewstampedReplication>): void {
   for (const other of replica.volatile.configuration) if (other !== replica.id) replica.send(other, message);
 }

@@ -7,7 +7,10 @@ import type { Replica } from './shape.js';
 import { askForState } from './state-transfer.js';
 import { repeatViewChange } from './view-change.js';
 
-/** Messages get lost. So every replica repeats regularly what its status asks for, until it is answered; a primary also sends COMMIT. */
+/**
+ * Messages can be lost, so each replica periodically retransmits whatever its status requires. A primary also sends
+ * COMMIT.
+ */
 export function onHeartbeatTimer(replica: Replica): void {
   const { volatile, options } = replica;
   replica.setTimer('heartbeat', ms(options.heartbeatMs));

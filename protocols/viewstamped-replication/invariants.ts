@@ -8,17 +8,21 @@ import type { Entry, ViewstampedReplication } from './shape.js';
 type View = NodeView<ViewstampedReplication>;
 type Command = DeepReadonly<Entry>['command'];
 
-/** How many of the newest operations an invariant remembers. What is older lies in everybody's checkpoint long since. */
+/**
+ * The number of recent operations that an invariant remembers. Older ones have long been compacted into checkpoints.
+ */
 export const REMEMBERED_OPERATIONS_MAX = 20_000;
 
-/** Forgets what was noted first: that is about the oldest operation. */
+/** Evicts the first entry inserted, which is approximately the oldest operation. */
 function forgetOldest<K, V>(memory: Map<K, V>, max = REMEMBERED_OPERATIONS_MAX): void {
   if (memory.size <= max) return;
   const oldest = memory.keys().next().value;
   if (oldest !== undefined) memory.delete(oldest);
 }
 
-/** Where a replica was when it was last looked at: numbers, as a name would have to be made after every step. */
+/**
+ * A replica's epoch and view at the last check. They are kept as numbers to avoid building a string after every step.
+ */
 interface InView {
   readonly epochNumber: number;
   readonly viewNumber: number;
@@ -36,7 +40,7 @@ function nameOf({ epochNumber, viewNumber }: InView): string {
   return `${epochNumber}/${viewNumber}`;
 }
 
-/** A request came once under this reference, and is the same operation wherever it is found. */
+/** A request reference is unique, so it identifies an operation in any log. */
 function isSame(a: Noted, entry: DeepReadonly<Entry>): boolean {
   return a.ref === entry.ref && a.opNumber === entry.opNumber;
 }
@@ -61,7 +65,10 @@ interface Noted {
   readonly at: string;
 }
 
-/** At the direct speed what a view shows changes under us; but no command ever does. */
+/**
+ * Copies an entry's fields, because the direct execution mode mutates state in place. Commands are immutable and can be
+ * shared.
+ */
 function note({ opNumber, ref, command }: DeepReadonly<Entry>, at: string): Noted {
   return { opNumber, ref, command, at };
 }
@@ -75,7 +82,7 @@ interface Leading {
 
 export const onePrimaryAView: Invariant<ViewstampedReplication> = invariant({
   name: 'One Primary A View',
-  says: 'Each view has one primary, and if that crashes it never is the primary of this view again.',
+  says: 'Each view has one primary, and a primary that crashes never leads the same view again.',
   source: 'Viewstamped Replication Revisited, sections 4 and 4.3',
   memory: () => ({ views: new Map<string, Leading>(), leads: new Map<string, InView>() }),
   vacuous: ({ views }) => (views.size > 0 ? null : 'no replica became primary'),
@@ -98,20 +105,20 @@ export const onePrimaryAView: Invariant<ViewstampedReplication> = invariant({
       forgetOldest(views);
       return null;
     }
-    if (leading.id !== id) return `${leading.id} and ${id} are primary of view ${view}`;
-    return leading.over ? `${id} was primary of view ${view}, has crashed, and is its primary again` : null;
+    if (leading.id !== id) return `${leading.id} and ${id} are both primary of view ${view}`;
+    return leading.over ? `${id} crashed as primary of view ${view} and is now primary of the same view again` : null;
   },
 });
 
 // -- State Machine Safety --
 
-/** Where nothing is new, which is after most steps, there is nothing to make. */
+/** A shared empty result, which avoids an allocation after most steps. */
 const NOTHING_NEW: readonly never[] = [];
 
 /**
- * The operations that this replica has committed since it was last looked at, oldest first.
+ * Returns the operations that this replica has committed since the last check, oldest first.
  *
- * @param upTo how far each replica was looked at; changed in place.
+ * @param upTo Each replica's commit-number at the last check. Updated in place.
  */
 function newlyCommitted(upTo: Map<string, number>, { id, volatile }: View): readonly DeepReadonly<Entry>[] {
   const { commitNumber, logStart } = volatile;
@@ -119,7 +126,8 @@ function newlyCommitted(upTo: Map<string, number>, { id, volatile }: View): read
   if (before === commitNumber) return NOTHING_NEW;
   upTo.set(id, commitNumber);
   const entries: DeepReadonly<Entry>[] = [];
-  // What came with a checkpoint is in no log: see Same State. One that has recovered would look through all that ever was.
+  // Start after `logStart`, so that a recovered replica is not rescanned from op-number 1. Same State checks the
+  // operations in a checkpoint.
   for (let n = Math.max(Math.min(before ?? 0, commitNumber), logStart) + 1; n <= commitNumber; n += 1) {
     const entry = entryAt(volatile, n);
     if (entry !== undefined) entries.push(entry);
@@ -129,7 +137,7 @@ function newlyCommitted(upTo: Map<string, number>, { id, volatile }: View): read
 
 export const stateMachineSafety: Invariant<ViewstampedReplication> = invariant({
   name: 'State Machine Safety',
-  says: 'No two replicas commit different operations under one op-number.',
+  says: 'No two replicas commit different operations at the same op-number.',
   source: 'Viewstamped Replication Revisited, section 8.1',
   memory: () => ({ committed: new Map<number, Noted>(), upTo: new Map<string, number>(), compared: false }),
   vacuous: ({ compared }) => (compared ? null : 'no operation was committed by two replicas'),
@@ -142,7 +150,7 @@ export const stateMachineSafety: Invariant<ViewstampedReplication> = invariant({
         committed.set(entry.opNumber, note(entry, node.id));
         forgetOldest(committed);
       } else if (!isSame(known, entry)) {
-        return `as operation ${entry.opNumber} ${known.at} has committed ${showEntry(known)} and ${node.id} ${showEntry(entry)}`;
+        return `two operations were committed at op-number ${entry.opNumber}: ${showEntry(known)} by ${known.at} and ${showEntry(entry)} by ${node.id}`;
       }
     }
     return null;
@@ -152,7 +160,10 @@ export const stateMachineSafety: Invariant<ViewstampedReplication> = invariant({
 // -- Committed Operations Survive --
 
 interface Committed extends Noted {
-  /** Where it was first seen to be committed: a view that begins late, after this one, need not know of it. */
+  /**
+   * The epoch and view in which the commit was first observed. An earlier view that starts late need not contain the
+   * operation.
+   */
   readonly epochNumber: number;
   readonly viewNumber: number;
 }
@@ -167,7 +178,7 @@ interface SurvivalMemory {
 
 export const committedOperationsSurvive: Invariant<ViewstampedReplication> = invariant({
   name: 'Committed Operations Survive',
-  says: 'When a view begins, its primary has every operation that was committed in any view before.',
+  says: 'When a view starts, its primary has every operation that was committed in an earlier view.',
   source: 'Viewstamped Replication Revisited, section 8.1',
   memory: (): SurvivalMemory => ({
     committed: new Map(),
@@ -184,7 +195,7 @@ export const committedOperationsSurvive: Invariant<ViewstampedReplication> = inv
       memory.compared ||= memory.latest > 0;
       const lost = firstLost(memory, node);
       if (lost !== undefined) {
-        return `${node.id} begins view ${nameOf(node.volatile)} without ${showEntry(lost)}, which ${lost.at} has committed as operation ${lost.opNumber}`;
+        return `${node.id} started view ${nameOf(node.volatile)} without ${showEntry(lost)}, which ${lost.at} committed as operation ${lost.opNumber}`;
       }
     }
     const { epochNumber, viewNumber } = node.volatile;
@@ -199,7 +210,10 @@ export const committedOperationsSurvive: Invariant<ViewstampedReplication> = inv
   },
 });
 
-/** What the primary itself has committed State Machine Safety judges. */
+/**
+ * Returns the first committed operation missing from the primary's log. State Machine Safety covers those that the
+ * primary has itself committed.
+ */
 function firstLost({ committed, latest }: SurvivalMemory, { volatile }: View): Committed | undefined {
   const { epochNumber, viewNumber, commitNumber } = volatile;
   for (let n = commitNumber + 1; n <= latest; n += 1) {
@@ -217,7 +231,7 @@ function firstLost({ committed, latest }: SurvivalMemory, { volatile }: View): C
 interface LogsMemory {
   /** By view and op-number. */
   prepared: Map<string, Map<number, Noted>>;
-  /** By replica: what was looked at last, and the operations of that view. */
+  /** For each replica: its position at the last check, and the operations of that view. */
   latest: Map<string, InView & { readonly opNumber: number; readonly operations: Map<number, Noted> }>;
   compared: boolean;
 }
@@ -233,7 +247,7 @@ function operationsOf(prepared: LogsMemory['prepared'], view: string): Map<numbe
 
 export const oneLogAView: Invariant<ViewstampedReplication> = invariant({
   name: 'One Log A View',
-  says: 'In one view there is one operation at most for each op-number.',
+  says: 'Within a view, each op-number is assigned to at most one operation.',
   source: 'Viewstamped Replication Revisited, section 4.1: the primary chooses the order',
   memory: (): LogsMemory => ({ prepared: new Map(), latest: new Map(), compared: false }),
   vacuous: ({ compared }) => (compared ? null : 'no operation was prepared by two replicas'),
@@ -256,7 +270,7 @@ export const oneLogAView: Invariant<ViewstampedReplication> = invariant({
     }
     memory.compared = true;
     if (isSame(known, entry)) return null;
-    return `in view ${nameOf(volatile)} operation ${entry.opNumber} is ${showEntry(known)} at ${known.at} and ${showEntry(entry)} at ${id}`;
+    return `in view ${nameOf(volatile)}, operation ${entry.opNumber} is ${showEntry(known)} on ${known.at} but ${showEntry(entry)} on ${id}`;
   },
 });
 
@@ -264,7 +278,7 @@ export const oneLogAView: Invariant<ViewstampedReplication> = invariant({
 
 export const executedOnce: Invariant<ViewstampedReplication> = invariant({
   name: 'Executed Once',
-  says: 'A client’s requests are executed in the order of their numbers, and each of them once.',
+  says: 'A client’s requests are executed in request-number order, each at most once.',
   source: 'Viewstamped Replication Revisited, section 4.1: the client-table',
   memory: () => ({
     upTo: new Map<string, number>(),
@@ -275,17 +289,17 @@ export const executedOnce: Invariant<ViewstampedReplication> = invariant({
   afterStep(memory, node) {
     const { upTo, executed } = memory;
     for (const { opNumber: n, session, command } of newlyCommitted(upTo, node)) {
-      // Once is enough: that all replicas execute the same State Machine Safety judges.
+      // Check each op-number once. State Machine Safety ensures that all replicas execute the same operations.
       if (n <= memory.latest) continue;
       memory.latest = n;
       if (session === null) continue;
       const before = executed.get(session.client);
       executed.set(session.client, { sequence: session.sequence, opNumber: n });
       if (before === undefined || before.sequence < session.sequence) continue;
-      const what = `request ${session.sequence} (${command.op}) of ${session.client}`;
+      const what = `request ${session.sequence} (${command.op}) from ${session.client}`;
       return before.sequence === session.sequence
-        ? `${what} is executed as operation ${before.opNumber} and as operation ${n}`
-        : `${what} is executed as operation ${n}, after its request ${before.sequence}`;
+        ? `${what} was executed twice, as operations ${before.opNumber} and ${n}`
+        : `${what} was executed as operation ${n}, after the same client's later request ${before.sequence}`;
     }
     return null;
   },
@@ -297,7 +311,7 @@ const REMEMBERED_CHECKPOINTS_MAX = 20;
 
 export const sameState: Invariant<ViewstampedReplication> = invariant({
   name: 'Same State',
-  says: 'Checkpoints of the same operation hold the same data.',
+  says: 'Checkpoints taken at the same op-number contain the same data.',
   source: 'Viewstamped Replication Revisited, section 5.1',
   memory: () => ({
     data: new Map<number, { readonly data: ReadonlyMap<string, KeyValueDatum>; readonly at: string }>(),
@@ -316,7 +330,7 @@ export const sameState: Invariant<ViewstampedReplication> = invariant({
       const key = differingKey(known.data, checkpoint.machine.data);
       return key === null
         ? null
-        : `after operation ${checkpoint.opNumber} ${known.at} and ${id} hold different values of ${key}`;
+        : `the checkpoints of ${known.at} and ${id} at operation ${checkpoint.opNumber} have different values for ${key}`;
     }
     data.set(checkpoint.opNumber, { data: new Map(checkpoint.machine.data), at: id });
     forgetOldest(data, REMEMBERED_CHECKPOINTS_MAX);
@@ -332,10 +346,10 @@ interface Life {
   readonly commitNumber: number;
 }
 
-/** Judged within a life: whoever recovers begins with nothing. */
+/** Checked within one incarnation, because a recovering replica starts with no state. */
 export const contiguous: Invariant<ViewstampedReplication> = invariant({
   name: 'Contiguous',
-  says: 'Op-numbers have no gaps, nothing is committed beyond the log, and views and commit-numbers only rise.',
+  says: 'Op-numbers have no gaps, the commit-number never exceeds the log, and view-numbers and commit-numbers never decrease.',
   source: 'Viewstamped Replication Revisited, section 4: the state at a replica',
   memory: () => ({ lives: new Map<string, Life>(), compared: false }),
   vacuous: ({ compared }) => (compared ? null : 'no replica logged an operation or left view 0'),
@@ -345,10 +359,10 @@ export const contiguous: Invariant<ViewstampedReplication> = invariant({
     const last = log.at(-1);
     memory.compared ||= last !== undefined || viewNumber > 0;
     if (last !== undefined && last.opNumber !== opNumber(volatile)) {
-      return `${id} has ${log.length} operations after ${logStart}, and the last one is ${last.opNumber}`;
+      return `the log of ${id} has a gap: it holds ${log.length} operations after op-number ${logStart}, but the last one is ${last.opNumber}`;
     }
     if (commitNumber > opNumber(volatile)) {
-      return `${id} has committed up to ${commitNumber}, and its log ends with ${opNumber(volatile)}`;
+      return `${id} has committed up to operation ${commitNumber}, but its log ends at ${opNumber(volatile)}`;
     }
     const before = lives.get(id);
     if (
@@ -361,10 +375,10 @@ export const contiguous: Invariant<ViewstampedReplication> = invariant({
     lives.set(id, { epochNumber, viewNumber, commitNumber });
     if (before === undefined || status === 'recovering' || status === 'waiting') return null;
     if (epochNumber < before.epochNumber || (epochNumber === before.epochNumber && viewNumber < before.viewNumber)) {
-      return `${id} goes back from view ${before.epochNumber}/${before.viewNumber} to ${epochNumber}/${viewNumber}`;
+      return `the view of ${id} decreased from ${before.epochNumber}/${before.viewNumber} to ${epochNumber}/${viewNumber}`;
     }
     return commitNumber < before.commitNumber
-      ? `${id} had committed up to ${before.commitNumber}, and now up to ${commitNumber}`
+      ? `the commit-number of ${id} decreased from ${before.commitNumber} to ${commitNumber}`
       : null;
   },
 });

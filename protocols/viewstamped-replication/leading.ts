@@ -3,7 +3,7 @@ import { tellOthers } from './group.js';
 import { opNumber } from './log.js';
 import type { Entry, Replica, ViewstampedReplication } from './shape.js';
 
-// How the primary of a view begins to lead, and the messages that it repeats until its backups answer.
+// The primary's state at the start of a view, and the messages that it retransmits until its backups respond.
 
 export function startLeading(replica: Replica): void {
   const { volatile } = replica;
@@ -16,8 +16,8 @@ export function startLeading(replica: Replica): void {
 }
 
 /**
- * Section 4.1, step 6: COMMIT to all backups, and the last PREPARE again to those that have not answered since the last heartbeat.
- * Deviation: COMMIT is sent whether or not requests have come meanwhile.
+ * Section 4.1, step 6: sends COMMIT to all backups, and resends the last PREPARE to those that have not acknowledged
+ * the requests from before the last heartbeat. Deviation: COMMIT is sent even if the primary is not idle.
  */
 export function leadOn(replica: Replica): void {
   const { volatile } = replica;

@@ -3,10 +3,10 @@ import { quorum } from './group.js';
 import type { Replica } from './shape.js';
 
 /*
- * Section 6.3.1, reads at the primary. A backup that grants a lease takes part in no view change until it is over, so that f
- * leases and the primary itself keep every new view from beginning. The primary counts a lease from when it sent the
- * heartbeat that the lease answers, and a little shorter than the backup, by what clocks may be off. That no clock's rate is
- * off by more than `leaseDriftMax` is assumed, and nothing checks it.
+ * Section 6.3.1, reads at the primary. A backup that grants a lease does not join a view change until the lease
+ * expires, so f leases plus the primary itself block any new view. The primary measures a lease from the send time of
+ * the heartbeat that it answers, and shortens it to allow for clock drift. The bound `leaseDriftMax` is an assumption
+ * and is not checked.
  */
 
 export function grantLease(replica: Replica, v: number, sentAt: Micros, primary: NodeId): void {
@@ -19,7 +19,7 @@ export function noteLease({ volatile }: Replica, backup: NodeId, sentAt: Micros)
   volatile.leases.set(backup, Math.max(sentAt, volatile.leases.get(backup) ?? 0));
 }
 
-/** Are there f leases now, and is all executed that earlier views had committed? */
+/** True if the primary holds f unexpired leases and has executed everything committed in earlier views. */
 export function holdsLease(replica: Replica): boolean {
   const { volatile, options } = replica;
   if (volatile.commitNumber < volatile.viewStart) return false;
@@ -30,14 +30,14 @@ export function holdsLease(replica: Replica): boolean {
   return valid >= quorum(volatile.configuration);
 }
 
-/** A lease that was granted before a crash is forgotten, but it still counts: none is longer than this. */
+/** A lease granted before a crash is forgotten but still binding, so assume that one was granted just now. */
 export function keepForgottenLease(replica: Replica): void {
   const { volatile, options } = replica;
   if (options.fastReads && !replica.bug('forgets-lease'))
     volatile.leaseUntil = replica.monotonic() + ms(options.leaseMs);
 }
 
-/** How long this replica must still stay out of view changes. */
+/** Returns the time for which this replica must still stay out of view changes. */
 export function leaseLeft(replica: Replica): Micros {
   return replica.options.fastReads ? Math.max(0, replica.volatile.leaseUntil - replica.monotonic()) : 0;
 }

@@ -8,7 +8,7 @@ export function emptyCheckpoint(): Checkpoint {
   return { opNumber: 0, machine: emptyKeyValueMachine() };
 }
 
-/** The replica's op-number: that of the latest request in its log. */
+/** Returns the replica's op-number, which is that of the last request in its log. */
 export function opNumber({ log, logStart }: Log): number {
   return logStart + log.length;
 }
@@ -17,27 +17,24 @@ export function entryAt({ log, logStart }: Log, n: number): Entry | undefined {
   return log[n - logStart - 1];
 }
 
-/** @param n where the other one's log ends, as far as it can be used. */
+/** Returns the log after op-number `n`, or the checkpoint and the log after it if those entries have been compacted. */
 export function logAfter({ volatile }: Replica, n: number): LogPart {
   const { log, logStart } = volatile;
   if (n >= logStart) return { after: n, entries: log.slice(n - logStart), checkpoint: null };
   return wholeLog(volatile);
 }
 
-/** Section 5.1: the checkpoint, and the log after it, is all that anybody can need. */
+/** Section 5.1: the checkpoint and the log after it are enough to bring any replica up to date. */
 export function wholeLog({ log, logStart, checkpoint }: ViewstampedReplicationVolatile): LogPart {
   return { after: checkpoint.opNumber, entries: log.slice(checkpoint.opNumber - logStart), checkpoint };
 }
 
-/** Can the log that this is a part of be had from it here? */
+/** True if this replica can reconstruct the sender's log from `part` without a gap. */
 export function canUse({ volatile }: Replica, part: DeepReadonly<LogPart>): boolean {
   return part.checkpoint !== null || part.after <= volatile.commitNumber;
 }
 
-/**
- * Takes over another replica's log. What is committed here is in it, and stays; everything behind that is replaced, in
- * this one step.
- */
+/** Adopts another replica's log. Locally committed entries are kept, and all later entries are replaced atomically. */
 export function adoptLog(replica: Replica, part: DeepReadonly<LogPart>): void {
   const { volatile } = replica;
   if (part.after > volatile.commitNumber && part.checkpoint !== null) install(replica, part.checkpoint);
@@ -45,7 +42,7 @@ export function adoptLog(replica: Replica, part: DeepReadonly<LogPart>): void {
   extendLog(replica, part);
 }
 
-/** Appends what comes after the own last entry. The part must not leave a gap. */
+/** Appends the entries that follow this replica's last entry. `part` must not leave a gap. */
 export function extendLog({ volatile }: Replica, { entries }: DeepReadonly<LogPart>): void {
   for (const entry of entries) if (entry.opNumber === opNumber(volatile) + 1) append(volatile, entry);
 }
@@ -59,7 +56,7 @@ function noteUnderWay({ underWay }: ViewstampedReplicationVolatile, { session, o
   if (session !== null) underWay.set(session.client, { sequence: session.sequence, opNumber });
 }
 
-/** Removes all entries after the commit-number, and what the client-table knows of them. */
+/** Removes all entries after the commit-number, together with their client-table records. */
 export function truncate({ volatile }: Replica): void {
   volatile.log.splice(volatile.commitNumber - volatile.logStart);
   volatile.underWay.clear();
@@ -76,8 +73,8 @@ function install(replica: Replica, { opNumber, machine }: DeepReadonly<Checkpoin
 }
 
 /**
- * Section 5.1: a checkpoint every so many operations, and the log before it is cut. One checkpoint's worth of entries stays, for
- * those who are only a little late.
+ * Section 5.1: takes a checkpoint every `checkpointAfter` operations and compacts the log. One interval's worth of
+ * entries is kept for slightly lagging replicas.
  */
 export function takeCheckpoint(replica: Replica): void {
   const { volatile, options } = replica;

@@ -10,7 +10,7 @@ import { hearOfLaterView } from './state-transfer.js';
 
 // -- The primary --
 
-/** Section 4.1, step 3: the next op-number, into the log, and PREPARE to the others. */
+/** Section 4.1, step 3: appends the request under the next op-number and sends PREPARE to the other replicas. */
 export function prepare(replica: Replica, entry: Entry): void {
   const { volatile } = replica;
   append(volatile, entry);
@@ -18,7 +18,7 @@ export function prepare(replica: Replica, entry: Entry): void {
   commitPrepared(replica);
 }
 
-/** Step 5: PREPAREOK for n says that everything up to n is in the backup's log. */
+/** Step 5: PREPAREOK for n means that the backup has all operations up to n. */
 export function onPrepareOk(
   replica: Replica,
   { v, n }: MessageOfType<ViewstampedReplication, 'PrepareOk'>,
@@ -34,7 +34,7 @@ export function onPrepareOk(
   commitPrepared(replica);
 }
 
-/** A request that f backups have prepared is committed: with the primary, f + 1 replicas have it. */
+/** Commits the requests that f backups have prepared. Including the primary, f + 1 replicas then have them. */
 export function commitPrepared(replica: Replica): void {
   const { volatile } = replica;
   const f = quorum(volatile.configuration) - 1;
@@ -74,7 +74,8 @@ export function onPrepare(
   if (n === opNumber(volatile) + 1 && early.size === 0) append(volatile, m);
   else if (n > opNumber(volatile) && early.size < options.windowMax) early.set(n, m);
   appendEarly(replica);
-  // Step 4: a backup waits until it has all earlier requests in its log. If they do not come by themselves, it asks for them.
+  // Step 4: a backup acknowledges a request only when it has all earlier ones. If they do not arrive, it starts a state
+  // transfer.
   if (n > opNumber(volatile)) volatile.behind = v;
   else if (early.size === 0) volatile.behind = null;
   if (n <= opNumber(volatile)) sendPrepareOk(replica, from);
@@ -92,7 +93,7 @@ function appendEarly({ volatile }: Replica): void {
   }
 }
 
-/** Step 6: the primary says up to which op-number requests are committed. */
+/** Step 6: the primary announces its commit-number. */
 export function onCommit(
   replica: Replica,
   { v, k, sentAt }: MessageOfType<ViewstampedReplication, 'Commit'>,

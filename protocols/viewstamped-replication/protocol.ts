@@ -1,5 +1,5 @@
 import { defineProtocol, ms, nodeId, type NodeId } from '../../engine/index.js';
-import { armElectionTimer } from '../parts/election-timer.js';
+import { armElectionTimer, electionTimeoutConflict, validElectionTimeouts } from '../parts/election-timer.js';
 import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
 import { COUNT_FROM_1, NON_NEGATIVE, orNull, POSITIVE, SOME_NODE_NAMES } from '../parts/option-rules.js';
 import { viewstampedReplicationBugs } from './bugs.js';
@@ -21,7 +21,7 @@ export type { ViewstampedReplication, ViewstampedReplicationBug, ViewstampedRepl
 
 type Handler<M> = (replica: Replica, message: M, from: NodeId) => void;
 
-/** Handles a message only if this replica is in the message's epoch and takes part in it. */
+/** Wraps a handler so that it runs only if the replica is an active participant in the message's epoch. */
 function whileRunning<M extends { readonly e: number }>(handle: Handler<M>): Handler<M> {
   return (replica, message, from) => {
     const { status } = replica.volatile;
@@ -30,7 +30,7 @@ function whileRunning<M extends { readonly e: number }>(handle: Handler<M>): Han
   };
 }
 
-/** Handles a message only in normal operation and in view changes. */
+/** Wraps a handler so that it runs only during normal operation and view changes. */
 function whileReplica<M extends { readonly e: number }>(handle: Handler<M>): Handler<M> {
   return whileRunning((replica, message, from) => {
     if (replica.volatile.status !== 'transitioning') handle(replica, message, from);
@@ -47,7 +47,8 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
   name: 'viewstamped-replication',
   source:
     'Liskov, Cowling, Viewstamped Replication Revisited, MIT-CSAIL-TR-2012-021, 2012; Michael, Ports, Sharma, Szekeres, Recovering Shared Objects Without Stable Storage, DISC 2017',
-  summary: 'A replicated log without disks: views, each with its primary, and replicas that recover from one another.',
+  summary:
+    'A diskless replicated log: each view has one primary, and crashed replicas recover their state from the others.',
   options: {
     electionTimeoutMsMin: 150,
     electionTimeoutMsMax: 300,
@@ -63,8 +64,7 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
     configuration: null,
   },
   validOptions: {
-    electionTimeoutMsMin: POSITIVE,
-    electionTimeoutMsMax: POSITIVE,
+    ...validElectionTimeouts,
     heartbeatMs: POSITIVE,
     checkpointAfter: COUNT_FROM_1,
     windowMax: COUNT_FROM_1,
@@ -73,14 +73,13 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
     leaseDriftMax: { min: 0, below: 1 },
     configuration: orNull(SOME_NODE_NAMES),
   },
-  optionConflict: ({ electionTimeoutMsMin: min, electionTimeoutMsMax: max }) =>
-    min > max ? `electionTimeoutMsMin (${min}) must not be above electionTimeoutMsMax (${max})` : null,
+  optionConflict: electionTimeoutConflict,
   optionsToTry: [
     { checkpointAfter: [1, 2, 5] },
     { windowMax: [1, 2] },
-    // The narrower the range, the more candidates split the vote: Raft, figure 16.
+    // A narrower range causes more competing view changes; compare the Raft paper, Figure 16.
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50] },
-    // The clocks of a swarm are up to a fifth fast or slow.
+    // Swarm testing runs clocks up to 20% fast or slow.
     { fastReads: [true], leaseMs: [150, 400], leaseDriftMax: [0.21] },
   ],
   volatile: () => ({
@@ -178,12 +177,12 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
     'up-to-date',
     'waits-for-lease',
   ],
-  // The primary is called leader as in other protocols, so that a fault with `whom: leader` strikes it.
+  // The primary's role is called `leader`, as in other protocols, so that a fault with `target: leader` selects it.
   role: ({ id, volatile }) => ({
     name: volatile.status !== 'normal' ? volatile.status : isPrimary({ id, volatile }) ? 'leader' : 'backup',
     term: volatile.epochNumber === 0 ? volatile.viewNumber : `${volatile.epochNumber}/${volatile.viewNumber}`,
   }),
-  // A replica that may have to recover once more, in the next epoch, does not count as recovered.
+  // A replica that may have to recover again in the next epoch does not count as recovered.
   recovered: ({ volatile }) => volatile.status !== 'recovering' && volatile.recoverAfter === null,
   invariants: viewstampedReplicationInvariants,
   bugs: viewstampedReplicationBugs,

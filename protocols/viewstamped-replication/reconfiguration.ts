@@ -6,7 +6,7 @@ import { beginRecovery } from './recovery-requests.js';
 import type { Replica, ViewstampedReplication } from './shape.js';
 import { askForState } from './state-transfer.js';
 
-// Section 7.1: the messages by which replicas tell one another of a new epoch. The epoch itself is in epochs.ts.
+// Section 7.1: the messages that announce a new epoch. See epochs.ts for the epoch transition itself.
 
 export function onStartEpoch(
   replica: Replica,
@@ -19,7 +19,8 @@ export function onStartEpoch(
   if (e > volatile.epochNumber) {
     enterEpoch(replica, message);
     volatile.waiting.clear();
-    // A replica that has not recovered yet must recover in the new epoch instead: it has forgotten its promises there too.
+    // A replica that is still recovering must restart recovery in the new epoch, because it may have made promises
+    // there too.
     if (volatile.status === 'recovering' || volatile.recoverAfter !== null) return beginRecovery(replica);
     volatile.status = 'transitioning';
     if (!becomeUpToDate(replica) && volatile.behind !== null) askForState(replica);
@@ -28,8 +29,8 @@ export function onStartEpoch(
 }
 
 /**
- * Executes the rest of the old epoch, up to its reconfiguration. This replica has all of it if its log is that of the view in which the
- * reconfiguration was committed, or of a later view.
+ * Executes the rest of the old epoch, up to its reconfiguration. The replica has all of those operations if its log is
+ * from the view that committed the reconfiguration or from a later view.
  */
 function commitOldEpoch(replica: Replica, { e, v, n }: Beginning): void {
   const { epochNumber, lastNormalView, status } = replica.volatile;
@@ -37,7 +38,10 @@ function commitOldEpoch(replica: Replica, { e, v, n }: Beginning): void {
   if (e === epochNumber + 1 && hasLog && lastNormalView >= v) executeUpTo(replica, n);
 }
 
-/** Section 7.1.2: a replaced replica goes on helping until f' + 1 of the new group are up to date. */
+/**
+ * Section 7.1.2: a replaced replica keeps serving state transfers until f' + 1 replicas in the new group are up to
+ * date.
+ */
 export function onEpochStarted(
   replica: Replica,
   _: MessageOfType<ViewstampedReplication, 'EpochStarted'>,

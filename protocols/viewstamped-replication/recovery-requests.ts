@@ -5,18 +5,18 @@ import { keepForgottenLease } from './lease.js';
 import type { Replica, ViewstampedReplication } from './shape.js';
 
 /*
- * Section 4.3, recovery without a disk: a replica that has crashed asks the others for its state. Until it has recovered, it takes part
- * in nothing else.
+ * Section 4.3, diskless recovery: a replica that has crashed requests its state from the others, and does not
+ * participate in the protocol until it has recovered. A nonce distinguishes responses to this recovery from responses
+ * to an earlier one.
  *
- * Deviation: with crash vectors there is another round before that, in which the replica learns how often it has crashed. The nonce
- * tells answers to this recovery from answers to an earlier one.
+ * Deviation: with crash vectors, a preliminary round tells the replica how often it has crashed.
  */
 
 export function beginRecovery(replica: Replica): void {
   const { volatile, options } = replica;
   volatile.status = 'recovering';
   volatile.recoverAfter = null;
-  // The paper suggests the clock. A random part is added, as a clock may be set back.
+  // The paper suggests using the clock. Add a random part, because clocks can be set back.
   volatile.nonce = `${replica.wall()}.${replica.random.integer('nonce', 0, 0xffff_ffff)}`;
   volatile.numbering = options.crashVectors ? [] : null;
   volatile.recoveryResponses = new Map();
@@ -30,7 +30,7 @@ export function retryRecovery(replica: Replica): void {
   else tellOthers(replica, { type: 'Recovery', e, x, crashVector });
 }
 
-// -- The round before: crash vectors --
+// -- The preliminary round: crash vectors --
 
 export function onCrashVectorRequest(
   replica: Replica,

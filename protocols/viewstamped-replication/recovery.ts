@@ -5,7 +5,7 @@ import { isPrimary, primaryOf, quorum } from './group.js';
 import { adoptLog, opNumber, wholeLog } from './log.js';
 import type { Replica, Response, ViewstampedReplication } from './shape.js';
 
-/** Section 4.3, step 2: a replica answers only in normal status. The primary sends the state along. */
+/** Section 4.3, step 2: a replica responds only if its status is normal. The primary includes its state. */
 export function onRecovery(
   replica: Replica,
   { x, crashVector }: MessageOfType<ViewstampedReplication, 'Recovery'>,
@@ -44,7 +44,7 @@ export function onRecoveryResponse(
   considerRecovered(replica);
 }
 
-/** Step 3: f + 1 answers, one of them from the primary of the latest view that they tell of. */
+/** Step 3: recovery needs f + 1 responses, including one from the primary of the latest view that they report. */
 function considerRecovered(replica: Replica): void {
   const { volatile } = replica;
   const { configuration, recoveryResponses } = volatile;
@@ -62,7 +62,7 @@ function considerRecovered(replica: Replica): void {
   volatile.recoveryResponses = new Map();
   volatile.recoverAfter = mayHaveEnded(replica, answer.state);
   if (!configuration.includes(replica.id)) {
-    // The replica has never been in this group, and so has forgotten nothing that matters to it.
+    // The replica is not a member of this group, so it has made no promises that it needs to recover.
     volatile.status = 'waiting';
     return;
   }
@@ -73,11 +73,12 @@ function considerRecovered(replica: Replica): void {
 }
 
 /**
- * This replica may have taken part in the next epoch before it crashed. Then the reconfiguration that began the epoch was committed, and is
- * in this log. If it was proposed in the current view, only this primary could have committed it, and it has not done so yet. If it is
- * older, an earlier primary may have committed it, and the replica has to recover in the next epoch as well (epochs.ts).
+ * Checks whether this replica may have taken part in the next epoch before it crashed. If so, the reconfiguration that
+ * started that epoch was committed and is in this log. If it was proposed in the current view, only this primary could
+ * have committed it, and it has not. If it is from an earlier view, an earlier primary may have committed it, and the
+ * replica must also recover in the next epoch (epochs.ts).
  *
- * @returns the op-number of such a reconfiguration; null if there is none.
+ * @returns the op-number of that reconfiguration, or null if there is none.
  */
 function mayHaveEnded(replica: Replica, state: DeepReadonly<NonNullable<Response['state']>>): number | null {
   const { epochStart } = replica.volatile;

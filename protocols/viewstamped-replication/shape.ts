@@ -8,31 +8,31 @@ export interface Reconfiguration {
   readonly configuration: readonly NodeId[];
 }
 
-/** A request at its place in the log. The reference that it came with tells two equal requests apart. */
+/** A request in the log. The request reference distinguishes two otherwise equal requests. */
 export interface Entry {
   readonly opNumber: number;
   readonly command: KeyValueCommand | Reconfiguration;
-  /** Client-id and request-number. */
+  /** The client-id and request-number. */
   readonly session: Session | null;
   readonly ref: string;
 }
 
-/** Section 5.1: the application's state after this operation, with what the client-table knows of those executed by then. */
+/** Section 5.1: the application state after an operation, including the client-table entries of executed requests. */
 export interface Checkpoint {
   opNumber: number;
   machine: KeyValueMachine;
 }
 
-/** The log from some place on. */
+/** A suffix of the log. */
 export interface LogPart {
   /** The op-number before the first entry. */
   readonly after: number;
   readonly entries: readonly Entry[];
-  /** The state up to `after`, for whoever may lack what comes before. */
+  /** The state up to `after`, for a recipient that may lack the earlier entries. */
   readonly checkpoint: DeepReadonly<Checkpoint> | null;
 }
 
-/** What a DOVIEWCHANGE says. */
+/** The contents of a DOVIEWCHANGE message. */
 export interface Report {
   /** v', the latest view in which the sender's status was normal. */
   readonly vNormal: number;
@@ -42,108 +42,118 @@ export interface Report {
   readonly crashVector: ReadonlyMap<NodeId, number>;
 }
 
-/** What a RECOVERYRESPONSE says; the state comes from the primary of the view alone. */
+/** The contents of a RECOVERYRESPONSE message. Only the primary of the view sends `state`. */
 export interface Response {
   readonly v: number;
   readonly state: {
     readonly log: LogPart;
     readonly n: number;
     readonly k: number;
-    /** The op-number that the view began with. */
+    /** The op-number at the start of the view. */
     readonly viewStart: number;
   } | null;
   readonly crashVector: ReadonlyMap<NodeId, number>;
 }
 
 /**
- * `waiting`: not of the configuration (yet). `transitioning`: the epoch has begun and this replica lacks what came before, or it
- * is replaced and helps the others. `shut-down`: replaced, and no longer needed.
+ * The first three statuses are from the paper. `waiting`: the replica is not in the configuration yet. `transitioning`:
+ * a new epoch has started, and the replica is either fetching earlier state or has been replaced and is serving it.
+ * `shut-down`: the replica has been replaced and is no longer needed.
  */
 export type Status = 'normal' | 'view-change' | 'recovering' | 'waiting' | 'transitioning' | 'shut-down';
 
 export interface ViewstampedReplicationOptions {
-  /** A backup that hears no primary for a time drawn from [min, max] milliseconds starts a view change. */
+  /** A backup starts a view change if it hears from no primary for a random time in [min, max] milliseconds. */
   electionTimeoutMsMin: number;
   electionTimeoutMsMax: number;
-  /** How often a primary sends COMMIT, and after how long anything unanswered is asked again. */
+  /** The interval between the primary's COMMIT messages, and between retransmissions of unanswered requests. */
   heartbeatMs: number;
-  /** Operations between two checkpoints. */
+  /** The number of operations between checkpoints. */
   checkpointAfter: number;
-  /** Operations that may be prepared and not yet committed. */
+  /** The maximum number of prepared but uncommitted operations. */
   windowMax: number;
-  /** Clients in the client-table. */
+  /** The maximum number of clients in the client-table. */
   sessionsMax: number;
-  /** Michael et al.: replies from before a crash do not count after it. False: recovery as published. */
+  /**
+   * If true, messages sent before a crash do not count after it (Michael et al.). If false, recovery works as
+   * published.
+   */
   crashVectors: boolean;
-  /** True: state transfer as published, where the log is cut at the commit-number before the missing part is there. */
+  /**
+   * If true, state transfer works as published: the log is truncated to the commit-number before the missing entries
+   * arrive. This is unsafe.
+   */
   truncatesEarly: boolean;
-  /** Section 6.3.1: the primary answers reads by itself while it holds leases. */
+  /** If true, the primary serves reads locally while it holds leases (section 6.3.1). */
   fastReads: boolean;
-  /** For how long a backup that grants a lease takes part in no view change, on its own clock. */
+  /** The time, on its own clock, for which a backup stays out of view changes after granting a lease. */
   leaseMs: number;
-  /** How far the rate of any clock may be off: 0.01 is one in a hundred. */
+  /** The maximum assumed error in any clock's rate, as a fraction: 0.01 means 1%. */
   leaseDriftMax: number;
-  /** The replicas of epoch 0, in the order in which they become primary. Null: all nodes. */
+  /** The replicas of epoch 0, in the order in which they become primary; null means all nodes. */
   configuration: readonly string[] | null;
 }
 
-/** Everything: nothing of a replica survives a crash. */
+/** A replica's entire state. None of it survives a crash. */
 export interface ViewstampedReplicationVolatile extends ElectionTimerState {
   status: Status;
   viewNumber: number;
   /** The latest view in which the status was normal. */
   lastNormalView: number;
 
-  /** Entries after `logStart`, without gaps. The last one's op-number is the replica's. */
+  /** The consecutive entries after `logStart`. The last entry's op-number is the replica's op-number. */
   log: Entry[];
   logStart: number;
   commitNumber: number;
-  /** Sessions are the client-table, as far as requests are executed. */
+  /** The state machine. Its sessions hold the client-table entries of executed requests. */
   machine: KeyValueMachine;
   checkpoint: Checkpoint;
-  /** The client-table's other part: the latest request of each client that is in the log and not yet executed. */
+  /** The rest of the client-table: each client's latest request that is in the log but not yet executed. */
   underWay: Map<string, { readonly sequence: number; readonly opNumber: number }>;
 
-  /** As primary: clients, by the op-number of their request. */
+  /** Primary: pending client requests, by op-number. */
   waiting: Map<number, RequestRef<ViewstampedReplication>>;
-  /** As primary: up to which operation each backup has prepared. */
+  /** Primary: the highest op-number that each backup has prepared. */
   prepared: { readonly backup: NodeId; readonly n: number }[];
-  /** As primary: the op-number when the view began, and at the last heartbeat. */
+  /** Primary: the op-number at the start of the view, and at the last heartbeat. */
   viewStart: number;
   opNumberAtHeartbeat: number;
-  /** As primary: when the heartbeat was sent that a backup has answered with a lease, on the primary's own clock. */
+  /** Primary: for each backup, the local send time of the last heartbeat that it answered with a lease. */
   leases: Map<NodeId, Micros>;
 
-  /** As backup: entries that came before their predecessors. */
+  /** Backup: entries that arrived out of order. */
   early: Map<number, Entry>;
-  /** The view in which something is missing here. */
+  /** The view for which this replica needs a state transfer, or null. */
   behind: number | null;
-  /** How often state was asked for: each time another replica is asked. */
+  /** The number of state requests sent, used to ask a different replica each time. */
   asked: number;
-  /** No part in a view change until then. */
+  /** The replica must not join a view change before this time. */
   leaseUntil: Micros;
 
   startViewChanges: NodeId[];
   doViewChanges: Map<NodeId, Report>;
-  /** Was the own DOVIEWCHANGE sent for this view? */
+  /** True if this replica has sent its DOVIEWCHANGE for this view. */
   didViewChange: boolean;
 
-  /** How often each replica is known to have crashed. */
+  /** The known number of crashes of each replica. */
   crashVector: Map<NodeId, number>;
   nonce: string;
-  /** As a recovering replica: whose crash vectors have come; null once this life has its number. */
+  /** During recovery: the replicas whose crash vectors have arrived. Null once this incarnation has its number. */
   numbering: NodeId[] | null;
   recoveryResponses: Map<NodeId, Response>;
-  /** The op-number of the reconfiguration that leads to an epoch of which this replica may have been before it crashed. */
+  /** The op-number of a reconfiguration whose epoch this replica may have joined before it crashed. */
   recoverAfter: number | null;
 
   epochNumber: number;
   configuration: readonly NodeId[];
   oldConfiguration: readonly NodeId[];
-  /** The op-number of the reconfiguration that the epoch began with, and the view of the old epoch whose log it is in. */
+  /**
+   * The op-number of the reconfiguration that started this epoch, and the view of the previous epoch whose log contains
+   * it.
+   */
   epochStart: number;
   epochStartView: number;
-  /** Who has said that it is up to date in this epoch. */
+  /** The replicas that have sent EPOCHSTARTED for this epoch. */
   epochStarted: NodeId[];
 }
 
@@ -167,19 +177,19 @@ export interface ViewstampedReplication {
     Prepare: { e: number; v: number; m: Entry; n: number; k: number };
     PrepareOk: { e: number; v: number; n: number };
     Commit: { e: number; v: number; k: number; sentAt: Micros };
-    /** Answers a COMMIT with a lease. */
+    /** Grants a lease in response to COMMIT. */
     LeaseGranted: { e: number; v: number; sentAt: Micros };
     StartViewChange: { e: number; v: number };
     DoViewChange: { e: number; v: number } & Report;
     StartView: { e: number; v: number; log: LogPart; n: number; k: number };
     GetState: { e: number; v: number; n: number };
     NewState: { e: number; v: number; log: LogPart; n: number; k: number };
-    /** The number of a new life is one more than f + 1 others know of. */
+    /** Requests crash vectors. The new incarnation's number is one more than the highest reported by f + 1 replicas. */
     CrashVectorRequest: { e: number; x: string };
     CrashVectorReply: { e: number; x: string; crashVector: Map<NodeId, number> };
     Recovery: { e: number; x: string; crashVector: Map<NodeId, number> };
     RecoveryResponse: { e: number; x: string } & Response;
-    /** v is the view of the epoch before in which the reconfiguration, operation n, was committed. */
+    /** v is the view of the previous epoch in which the reconfiguration, operation n, was committed. */
     StartEpoch: {
       e: number;
       v: number;
@@ -191,7 +201,7 @@ export interface ViewstampedReplication {
   };
   timers: { election: void; heartbeat: void; lease: void };
   requests: KeyValueRequests & {
-    /** By the administrator: the next epoch is that of these replicas. */
+    /** An administrative request that starts a new epoch with these replicas. */
     reconfigure: { args: { configuration: readonly string[] }; result: null };
   };
   bugs: ViewstampedReplicationBug;

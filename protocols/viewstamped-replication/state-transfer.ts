@@ -7,16 +7,18 @@ import { adoptLog, canUse, extendLog, logAfter, opNumber, truncate } from './log
 import type { Replica, ViewstampedReplication } from './shape.js';
 
 /*
- * Section 5.2, state transfer. A replica that lags behind in its own view lacks only the requests after its log. In a later view, the
- * requests that are not committed here may have been replaced.
+ * Section 5.2, state transfer. A replica that lags within its own view is missing only a suffix of the log. If there is
+ * a later view, its uncommitted requests may also have been replaced.
  *
- * As published, a replica that hears of a later view first cuts its log down to the commit-number, and then asks for the rest. The
- * requests that it had prepared, and that others counted on, are then gone, and an answer may never come. After three view changes a
- * committed operation can be lost (Vanlightly, analysis of VR Revisited, part 3, 2022).
- * Deviation: the replica keeps its log until the answer comes, and replaces it in one step. `truncatesEarly` has the published way.
+ * As published, a replica that learns of a later view first truncates its log to the commit-number and then requests
+ * the rest. This discards prepared requests that other replicas rely on, and the response may never arrive. Three view
+ * changes can then lose a committed operation (Vanlightly, analysis of VR Revisited, part 3, 2022).
+ *
+ * Deviation: the replica keeps its log until the response arrives, and replaces it atomically. The `truncatesEarly`
+ * option selects the published behaviour.
  */
 
-/** A view has begun without this replica. */
+/** Starts a state transfer after learning that view `v` began without this replica. */
 export function hearOfLaterView(replica: Replica, v: number, from: NodeId): void {
   const { volatile, options } = replica;
   if (volatile.behind !== null && volatile.behind >= v) return;
@@ -26,7 +28,7 @@ export function hearOfLaterView(replica: Replica, v: number, from: NodeId): void
   sendGetState(replica, from);
 }
 
-/** The published way. The replica does not have the log of the view yet, so its status there is not normal. */
+/** The published behaviour. The replica does not have the new view's log yet, so its status cannot be normal. */
 function truncateEarly(replica: Replica, v: number): void {
   const { volatile } = replica;
   if (opNumber(volatile) > volatile.commitNumber) replica.mark('truncated-early');
@@ -39,7 +41,7 @@ function truncateEarly(replica: Replica, v: number): void {
   volatile.waiting.clear();
 }
 
-/** Asks one replica for its state: the primary first, and another replica each time after that. */
+/** Requests state from one replica: the primary first, and a different replica on each retry. */
 export function askForState(replica: Replica): void {
   const { volatile } = replica;
   const { configuration, oldConfiguration, viewNumber, status } = volatile;
@@ -60,7 +62,7 @@ function sendGetState(replica: Replica, to: NodeId): void {
   replica.send(to, { type: 'GetState', e: volatile.epochNumber, v, n });
 }
 
-/** A replica answers in normal status, in the view that was asked for or in a later one, which is as good. */
+/** A replica responds if its status is normal in the requested view or a later one. */
 export function onGetState(
   replica: Replica,
   { v, n }: MessageOfType<ViewstampedReplication, 'GetState'>,
@@ -74,8 +76,9 @@ export function onGetState(
 }
 
 /**
- * Section 7.1.2: any replica that has the log up to the beginning of the epoch sends it, most of all a replaced one. It sends no later
- * requests: the receiver is still in view 0, and cannot know in which view those were committed.
+ * Section 7.1.2: any replica that has the log up to the start of the epoch, typically a replaced one, can send it.
+ * Later requests are left out, because the receiver is still in view 0 and cannot know in which view they were
+ * committed.
  */
 function tellOfOldEpoch(replica: Replica, after: number, to: NodeId): void {
   const { epochNumber: e, epochStart, commitNumber } = replica.volatile;

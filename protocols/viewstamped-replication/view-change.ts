@@ -11,7 +11,10 @@ import { commitPrepared } from './normal.js';
 import type { Replica, Report, ViewstampedReplication } from './shape.js';
 import { hearOfLaterView } from './state-transfer.js';
 
-/** A backup has not heard its primary for a whole time-out, or a view change has not ended within one. */
+/**
+ * Starts a view change if a backup has not heard from its primary, or a view change has not completed, within the
+ * timeout.
+ */
 export function onElectionTimer(replica: Replica): void {
   const { volatile } = replica;
   const { status } = volatile;
@@ -19,7 +22,7 @@ export function onElectionTimer(replica: Replica): void {
   if (electionTimedOut(replica)) startViewChange(replica, Math.max(volatile.viewNumber, volatile.behind ?? 0) + 1);
 }
 
-// -- Section 4.2, step 1: the need for a view change is noticed, here or elsewhere --
+// -- Section 4.2, step 1: a replica starts or joins a view change --
 
 function startViewChange(replica: Replica, v: number): void {
   const { volatile } = replica;
@@ -74,13 +77,13 @@ export function onLeaseTimer(replica: Replica): void {
   if (replica.volatile.status === 'view-change') considerDoViewChange(replica);
 }
 
-/** Section 5.3: the log is sent from the checkpoint on, with the checkpoint itself, which the new primary may lack. */
+/** Section 5.3: the report contains the checkpoint, which the new primary may lack, and the log after it. */
 function report({ volatile }: Replica): Report {
   const { lastNormalView, commitNumber, crashVector } = volatile;
   return { vNormal: lastNormalView, n: opNumber(volatile), k: commitNumber, log: wholeLog(volatile), crashVector };
 }
 
-/** Sends the messages of this view change again, as they may be lost. */
+/** Retransmits the messages of this view change, in case they were lost. */
 export function repeatViewChange(replica: Replica): void {
   const { volatile } = replica;
   const { epochNumber: e, viewNumber: v, didViewChange } = volatile;
@@ -107,14 +110,14 @@ export function onDoViewChange(
   mergeCrashVector(replica, crashVector);
   volatile.doViewChanges.set(from, { vNormal, n, k, log, crashVector });
   forgetStale(replica, volatile.doViewChanges);
-  // The sender of DOVIEWCHANGE has started the view change, too.
+  // DOVIEWCHANGE implies that its sender has started the view change.
   noteStartViewChange(replica, from);
   considerStartView(replica);
 }
 
 /**
- * Upon f + 1 DOVIEWCHANGE, its own included, the new primary takes the log with the largest v', and of several the longest. A committed
- * request was prepared at f + 1 replicas, so at least one of these logs has it.
+ * After f + 1 DOVIEWCHANGE messages, including its own, the new primary adopts the log with the largest v', breaking
+ * ties by length. A committed request was prepared on f + 1 replicas, so at least one of these logs contains it.
  */
 function considerStartView(replica: Replica): void {
   const { volatile } = replica;
@@ -134,7 +137,7 @@ function considerStartView(replica: Replica): void {
   const { epochNumber: e, logStart } = volatile;
   tellOthers(replica, { type: 'StartView', e, v, log: logAfter(replica, logStart), n: opNumber(volatile), k });
   volatile.doViewChanges.clear();
-  // Step 4: the primary executes the requests that are known to be committed, and goes on as in normal operation.
+  // Step 4: the primary executes the requests known to be committed and resumes normal operation.
   executeUpTo(replica, k);
   if (isPrimary(replica)) commitPrepared(replica);
 }
@@ -144,7 +147,7 @@ function isBetter(replica: Replica, a: DeepReadonly<Report>, b: DeepReadonly<Rep
   return a.n > b.n;
 }
 
-// -- Step 5: the others --
+// -- Step 5: the backups --
 
 export function onStartView(
   replica: Replica,

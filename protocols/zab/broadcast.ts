@@ -9,7 +9,7 @@ import { compareZxids, copyZxid, type Zxid } from './zxid.js';
 
 // Phase 3 of [zab] (see README.md): broadcast.
 
-/** A late follower is proposed to while it is still being synchronised. */
+/** A late follower receives proposals while it is still synchronising. */
 const PROPOSED_TO: readonly Phase[] = ['synchronization', 'broadcast'];
 
 /** Step ℓ.3.1: proposes ⟨v, z⟩ to all followers in Q, in increasing order of zxid. */
@@ -22,8 +22,9 @@ export function propose(node: ZabNode, ref: RequestRef<Zab>, command: KeyValueCo
   volatile.proposals.set(volatile.counter, { ackers: [], syncs: [] });
   volatile.waiting.set(volatile.counter, ref);
   for (const [follower, learner] of volatile.learners) {
-    // Q are the followers that were sent NEWLEADER. The history that came with it lacks the later proposals, so they are sent from then
-    // on. The paper adds a late follower to Q with its ACK-LD, and so leaves a gap: issue 1 of ZooKeeper's specification.
+    // Q is the set of followers that have been sent NEWLEADER. The history in that message lacks later proposals, so
+    // they must be sent from then on. The paper adds a late follower to Q only on its ACK-LD, which leaves a gap (issue
+    // 1 in ZooKeeper's specification).
     const inQ = node.bug('proposes-to-acknowledged') ? learner.acknowledged : learner.newLeaderSent;
     if (inQ && follower !== node.id) node.send(follower, { type: 'PROPOSE', txn });
   }
@@ -31,7 +32,7 @@ export function propose(node: ZabNode, ref: RequestRef<Zab>, command: KeyValueCo
   whenSynced(node, { then: 'ACK', session: volatile.session, zxid: copyZxid(zxid) });
 }
 
-/** Phase 3, follower: accepts the proposal, and acknowledges it once it is on the disk. */
+/** Phase 3, follower: accepts the proposal, and acknowledges it once it is on disk. */
 export function onPropose(node: ZabNode, { txn }: MessageOfType<Zab, 'PROPOSE'>, from: NodeId): void {
   const { volatile, durable } = node;
   if (!hearsLeader(node, from, PROPOSED_TO)) return;
@@ -39,14 +40,15 @@ export function onPropose(node: ZabNode, { txn }: MessageOfType<Zab, 'PROPOSE'>,
   whenSynced(node, { then: 'ACK', session: volatile.session, zxid: copyZxid(txn.zxid) });
 }
 
-/** Appends a transaction, unless the history has it already: issue 2 of ZooKeeper's specification. */
+/** Appends a transaction unless the history already contains it (issue 2 in ZooKeeper's specification). */
 export function accept(history: History, txn: Txn): void {
   if (compareZxids(txn.zxid, lastZxid(history)) > 0) history.txns.push(txn);
 }
 
 /**
- * The proposal is on the disk. A follower acknowledges single proposals only after its ACK-LD, which covers the earlier ones. Before that
- * its disk may have the transaction and not yet the epoch: a quorum of such followers could lose it to a longer history of an earlier epoch.
+ * Acknowledges a proposal that has been synced. A follower does so only after its ACK-LD, which covers earlier
+ * proposals. Before that, its disk may have the transaction but not the new epoch, and a quorum of such followers could
+ * lose the transaction to a longer history from an earlier epoch.
  */
 export function sayAck(node: ZabNode, zxid: Zxid): void {
   const { volatile } = node;
@@ -74,7 +76,7 @@ export function countAck(node: ZabNode, proposal: Proposal, from: NodeId): void 
   if (!proposal.ackers.includes(from) || node.bug('counts-acks-not-ackers')) proposal.ackers.push(from);
 }
 
-/** Step ℓ.3.2: commits the proposals that a quorum has acknowledged, in the order in which they were proposed. */
+/** Step ℓ.3.2: commits, in order, the proposals that a quorum has acknowledged. */
 export function commitAcknowledged(node: ZabNode): void {
   const { volatile, durable } = node;
   for (const [counter, proposal] of volatile.proposals) {
@@ -82,7 +84,7 @@ export function commitAcknowledged(node: ZabNode): void {
     volatile.proposals.delete(counter);
     const zxid = { epoch: volatile.epoch, counter };
     for (const [follower, { acknowledged }] of volatile.learners) {
-      // A follower gets no COMMIT before its COMMIT-LD, which covers all that is committed by then.
+      // A follower receives no COMMIT before its COMMIT-LD, which covers everything committed up to that point.
       if (acknowledged && follower !== node.id) node.send(follower, { type: 'COMMIT', zxid });
     }
     deliverUpTo(node, lastIndex(durable.history) - (volatile.counter - counter));
@@ -90,7 +92,10 @@ export function commitAcknowledged(node: ZabNode): void {
   }
 }
 
-/** Step ℓ.3.4. COMMIT-LD has the last zxid that is committed, not the one that the follower acknowledged: issue 3 of the specification. */
+/**
+ * Step ℓ.3.4. COMMIT-LD carries the last committed zxid, rather than the one that the follower acknowledged (issue 3 in
+ * ZooKeeper's specification).
+ */
 export function sayCommitLeader(node: ZabNode, to: NodeId): void {
   if (to !== node.id) node.send(to, { type: 'COMMIT-LD', zxid: deliveredZxid(node) });
 }
@@ -99,12 +104,13 @@ export function onCommitLeader(node: ZabNode, { zxid }: MessageOfType<Zab, 'COMM
   if (!hearsLeader(node, from, ['synchronization'])) return;
   node.volatile.phase = 'broadcast';
   node.mark('joined', { epoch: node.durable.currentEpoch });
-  // In step f.2.2 a follower delivers its whole history. But that of a late follower may end with proposals that are not committed yet.
+  // In step f.2.2 a follower delivers its whole history, but a late follower's history may end with uncommitted
+  // proposals.
   const { history } = node.durable;
   deliverUpTo(node, node.bug('delivers-whole-history') ? lastIndex(history) : indexUpTo(history, zxid));
 }
 
-/** Phase 3, follower: delivers the transaction, and first all that come before it. */
+/** Phase 3, follower: delivers all transactions up to and including `zxid`. */
 export function onCommit(node: ZabNode, { zxid }: MessageOfType<Zab, 'COMMIT'>, from: NodeId): void {
   if (hearsLeader(node, from, ['broadcast'])) deliverUpTo(node, indexUpTo(node.durable.history, zxid));
 }

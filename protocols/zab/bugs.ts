@@ -1,66 +1,66 @@
 import type { PlantedBug } from '../../engine/index.js';
 import type { ZabBug } from './shape.js';
 
-/** Each is the smallest change at the place of the rule: search the sources for its name. */
+/** Each bug is a minimal change to the rule that it breaks. Search this folder for the bug's name to find it. */
 export const zabBugs: { readonly [Name in ZabBug]: PlantedBug } = {
   'proposes-to-acknowledged': {
     summary:
-      'The leader proposes only to followers whose ACK-LD has arrived: a late follower misses the proposals before ' +
+      'The leader sends proposals only to followers whose ACK-LD has arrived, so a late follower misses the proposals made before ' +
       'that.',
     property: 'Local Primary Order',
     source: "ZooKeeper's protocol specification, issue 1; Zab, 2011, step ℓ.3.4 taken literally",
     scenario: 'zab/bug-missed-proposal',
   },
   'delivers-whole-history': {
-    summary: 'A late follower delivers all of the history that it is given, even transactions that are only proposed.',
+    summary: 'A late follower delivers the entire history that it receives, including uncommitted transactions.',
     property: 'Primary Integrity',
-    source: 'Zab, 2011, steps ℓ.3.3 and f.2.2 taken literally; remarked in klinvill/zab_tla, TotalOrder',
+    source: 'Zab, 2011, steps ℓ.3.3 and f.2.2 taken literally; noted in klinvill/zab_tla, TotalOrder',
     scenario: 'zab/bug-whole-history',
   },
   'keeps-uncommitted': {
     summary:
-      'A follower tells the leader the last transaction of its database, and keeps later ones of its log across the ' +
+      'A follower reports the last transaction in its database instead of its log, so uncommitted transactions survive the ' +
       'election.',
     property: 'Total Order',
     source: 'ZOOKEEPER-2845',
     scenario: 'zab/bug-kept-uncommitted',
   },
   'acknowledges-unsynced': {
-    summary: 'NEWLEADER is acknowledged before the history that came with it is on the disk.',
+    summary: 'A follower acknowledges NEWLEADER before the new history is on disk.',
     property: 'Primary Integrity',
     source: 'ZOOKEEPER-4646',
     scenario: 'zab/bug-unsynced-history',
   },
   'updates-epoch-first': {
     summary:
-      'currentEpoch is on the disk before the history that belongs to it: after a crash a node looks too recent.',
+      'currentEpoch is persisted before the matching history, so after a crash a node appears more up to date than it is.',
     property: 'Primary Integrity',
     source: 'ZOOKEEPER-4643',
     scenario: 'zab/bug-epoch-before-history',
   },
   'forgets-accepted-epoch': {
-    summary: 'acceptedEpoch is kept in memory only: after a restart a node promises the same epoch to a second leader.',
+    summary: 'acceptedEpoch is kept only in memory, so a restarted node promises the same epoch to a second leader.',
     property: 'Promises Rise',
     source: 'Zab, 2011, step f.1.2: f.p is on stable storage',
     scenario: 'zab/bug-forgotten-epoch',
   },
   'accepts-epoch-again': {
-    summary: 'A follower promises the same epoch a second time, to another leader.',
+    summary: 'A follower promises an epoch that it has already promised to another leader.',
     property: 'Promises Rise',
     source: 'Zab, 2011, step f.1.2: f.p < e′',
     scenario: 'zab/bug-epoch-again',
   },
   'counts-acks-not-ackers': {
-    summary: 'The leader counts ACKs instead of followers: a follower that leaves and joins again counts twice.',
+    summary: 'The leader counts ACKs instead of followers, so a follower that leaves and rejoins counts twice.',
     property: 'Primary Integrity',
-    source: 'Zab, 2011, step ℓ.3.2: ACKs from a quorum of followers; as akka-raft issue 45',
+    source: 'Zab, 2011, step ℓ.3.2: ACKs from a quorum of followers; similar to akka-raft issue 45',
     scenario: 'zab/bug-repeated-ack',
   },
   'answers-earlier-life': {
     summary:
-      'The leader answers a sync also when the follower that asked has restarted, which takes it for the answer to its next one.',
+      'The leader answers a sync from a follower that has since restarted, and the follower mistakes the reply for that of a newer sync.',
     property: 'linearizable',
-    source: 'ZooKeeper, LearnerSyncRequest: the answer goes to the connection that the question came on',
+    source: 'ZooKeeper, LearnerSyncRequest: the reply is sent on the connection that carried the request',
     scenario: 'zab/bug-late-sync',
   },
 };

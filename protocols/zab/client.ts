@@ -4,7 +4,7 @@ import { propose } from './broadcast.js';
 import type { Zab, ZabNode } from './shape.js';
 import { onSyncAsked } from './synced-reads.js';
 
-/** The primary broadcasts the commands of clients. Any other node sends the clients there. */
+/** The primary broadcasts client commands. Other nodes redirect clients to it. */
 export function onCommand(
   node: ZabNode,
   ref: RequestRef<Zab>,

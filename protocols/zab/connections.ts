@@ -3,7 +3,10 @@ import { dismiss, sayEpoch } from './discovery.js';
 import { lookForLeader, notify } from './looking.js';
 import type { ZabNode } from './shape.js';
 
-/** The engine has one connection for all messages between two nodes, so a new connection need not mean a new leader. */
+/**
+ * Handles a connection reset. Election and leader traffic share one connection, so a new connection need not mean a new
+ * leader.
+ */
 export function onReset(node: ZabNode, peer: NodeId): void {
   const { volatile } = node;
   dismiss(node, peer);

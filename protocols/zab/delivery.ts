@@ -5,7 +5,7 @@ import { txnAt, zxidAt, type Txn } from './history.js';
 import type { Zab, ZabNode } from './shape.js';
 import { copyZxid, showZxid, ZERO, type Zxid } from './zxid.js';
 
-/** Delivers what is committed up to this index, in order: applies it, and answers whoever waits here for it. */
+/** Delivers the committed transactions up to `index` in order, applying each one and replying to its client. */
 export function deliverUpTo(node: ZabNode, index: number): void {
   const { volatile, durable, options } = node;
   while (volatile.delivered < index) {
@@ -13,14 +13,14 @@ export function deliverUpTo(node: ZabNode, index: number): void {
     if (txn === undefined) return;
     volatile.delivered += 1;
     deliver(node, txn);
-    // At the same places everywhere, so that snapshots can be compared.
+    // All nodes snapshot at the same indexes, so that snapshots can be compared.
     if (volatile.delivered % options.snapshotAfter === 0) takeSnapshot(node, txn.zxid);
   }
 }
 
 /**
- * Deviation: what is broadcast are commands, and not the changes that the primary has seen them make. The state machine is
- * deterministic, so that both lead to the same state.
+ * Deviation: the primary broadcasts commands rather than the resulting state changes. The state machine is
+ * deterministic, so the outcome is the same.
  */
 function deliver(node: ZabNode, txn: DeepReadonly<Txn>): void {
   const { volatile, options } = node;
@@ -35,7 +35,10 @@ function deliver(node: ZabNode, txn: DeepReadonly<Txn>): void {
   node.reply(ref as RequestRef<Zab, 'cas'>, application.result as boolean);
 }
 
-/** As a mark tells of it: a command that its client had to repeat may be in several transactions. */
+/**
+ * Identifies a transaction in a mark. It needs both fields, because a retried command may appear in several
+ * transactions.
+ */
 export function nameOf({ zxid, session, ref }: DeepReadonly<Txn>): { zxid: string; command: string } {
   return { zxid: showZxid(zxid), command: commandName(session, ref) };
 }
@@ -44,7 +47,7 @@ export function deliveredZxid({ durable, volatile }: ZabNode): Zxid {
   return zxidAt(durable.history, volatile.delivered) ?? ZERO;
 }
 
-/** What is delivered makes room: the snapshot takes its place, but for some transactions that late followers may lack. */
+/** Replaces delivered transactions with a snapshot, keeping the most recent ones for lagging followers. */
 function takeSnapshot(node: ZabNode, zxid: Zxid): void {
   const { volatile, durable, options } = node;
   const { history } = durable;
@@ -57,7 +60,7 @@ function takeSnapshot(node: ZabNode, zxid: Zxid): void {
   history.first += cut;
 }
 
-/** Begins with what the snapshot holds: at a start, or when somebody else's is ahead. */
+/** Loads the state machine from the snapshot, at start-up or after installing a newer snapshot. */
 export function restore({ durable, volatile }: ZabNode): void {
   const { snapshot } = durable.history;
   volatile.delivered = snapshot?.index ?? 0;

@@ -6,9 +6,9 @@ import { quorum, whenSynced, type AckEpoch, type Learner, type Zab, type ZabNode
 import { beginSynchronization, sendNewLeader } from './synchronization.js';
 import { copyZxid, type Zxid } from './zxid.js';
 
-// Phase 1 of [zab] (see README.md): discovery. A leader is also its own follower, and sends itself no messages.
+// Phase 1 of [zab] (see README.md): discovery. A leader also acts as its own follower, without sending itself messages.
 
-/** Step f.1.1: tells the prospective leader which epoch this node has accepted last. */
+/** Step f.1.1: sends the prospective leader the last epoch that this node accepted. */
 export function follow(node: ZabNode, leader: NodeId): void {
   const { volatile } = node;
   volatile.state = 'following';
@@ -41,12 +41,12 @@ export function lead(node: ZabNode): void {
 export function onCEpoch(node: ZabNode, message: MessageOfType<Zab, 'CEPOCH'>, from: NodeId): void {
   const { volatile } = node;
   const { acceptedEpoch, session } = message;
-  // A follower may be done with the election before its leader is. In ZooKeeper it would try to connect until it can.
+  // A follower may finish the election before its leader does. In ZooKeeper it would retry the connection instead.
   if (volatile.state === 'looking') volatile.early.set(from, { session, acceptedEpoch });
   if (volatile.state === 'leading') admit(node, from, acceptedEpoch, session);
 }
 
-/** Step ℓ.1.1: with CEPOCH from a quorum, chooses an epoch that is higher than all of theirs. */
+/** Step ℓ.1.1: after CEPOCH from a quorum, chooses an epoch higher than all of those reported. */
 function admit(node: ZabNode, from: NodeId, acceptedEpoch: number, session: number): void {
   const { volatile } = node;
   const learner: Learner = {
@@ -65,8 +65,9 @@ function admit(node: ZabNode, from: NodeId, acceptedEpoch: number, session: numb
 }
 
 /**
- * The connection to this follower is over, and with it the SYNCs that it asked for. A follower that restarts numbers them from 1 again.
- * An answer to the old SYNC 1 would then pass for one to the new SYNC 1, although a write that it does not cover may have come in between.
+ * Drops a follower whose connection has ended, together with its pending SYNCs. A restarted follower numbers its SYNCs
+ * from 1 again, so it could mistake the reply to the old SYNC 1 for the reply to the new one and miss a write made in
+ * between.
  */
 export function dismiss(node: ZabNode, follower: NodeId): void {
   const { volatile } = node;
@@ -102,9 +103,10 @@ export function onNewEpoch(node: ZabNode, message: MessageOfType<Zab, 'NEWEPOCH'
 }
 
 /**
- * If f.p < e′: f.p ← e′, and ACK-E once that is on the disk.
- * Deviation, as in ZooKeeper: a follower that has accepted this epoch before may join again, but its ACK-E does not count as a promise.
- * Otherwise a quorum could promise the same epoch to two leaders.
+ * If f.p < e′, sets f.p ← e′ and sends ACK-E once the change is on disk.
+ *
+ * Deviation, as in ZooKeeper: a follower that has already accepted this epoch may rejoin, but its ACK-E does not count
+ * as a promise. Otherwise a quorum could promise the same epoch to two leaders.
  */
 function acceptEpoch(node: ZabNode, epoch: number): void {
   const { durable, volatile } = node;
@@ -140,7 +142,10 @@ export function onAckEpoch(node: ZabNode, message: MessageOfType<Zab, 'ACK-E'>, 
   countAckEpoch(node, from, ackEpoch as AckEpoch, promise);
 }
 
-/** Step ℓ.1.2: with ACK-E from a quorum, the epoch's initial history can be chosen. Late followers are brought up to date. */
+/**
+ * Step ℓ.1.2: after ACK-E from a quorum, the leader can choose the epoch's initial history. Late followers are
+ * synchronised individually.
+ */
 function countAckEpoch(node: ZabNode, from: NodeId, ackEpoch: AckEpoch, promise: boolean): void {
   const { volatile } = node;
   const learner = volatile.learners.get(from);

@@ -4,13 +4,13 @@ import { castVote, decide, lookForLeader, notify, ownVote } from './looking.js';
 import { quorum, type Vote, type Zab, type ZabNode } from './shape.js';
 import { compareZxids } from './zxid.js';
 
-// Fast leader election, second part: counting the votes of others, and settling on a leader.
+// Fast leader election, part two: counting other nodes' votes and settling on a leader.
 
 export function onNotification(node: ZabNode, message: MessageOfType<Zab, 'Notification'>, from: NodeId): void {
   const { volatile } = node;
   if (message.state === 'looking') onLooking(node, message.vote, from);
   if (volatile.state !== 'looking') {
-    // A node that looks for a leader is told of the present one.
+    // Tell a looking node about the current leader.
     if (message.state === 'looking') notify(node, from);
   } else if (message.state === 'looking') {
     countLooking(node, message, from);
@@ -19,12 +19,13 @@ export function onNotification(node: ZabNode, message: MessageOfType<Zab, 'Notif
   }
 }
 
-/** A node that looks for a leader neither follows nor leads any more. In ZooKeeper it would have closed its connections. */
+/** A looking node has stopped following or leading. In ZooKeeper it would have closed its connections. */
 function onLooking(node: ZabNode, vote: Vote, from: NodeId): void {
   const { volatile } = node;
   dismiss(node, from);
   if (volatile.state !== 'following' || volatile.leader !== from) return;
-  // During discovery the chosen leader may still be counting votes. It may become leader yet, unless it votes for another node.
+  // During discovery, the chosen leader may still be counting votes. Keep following it unless it votes for another
+  // node.
   if (volatile.phase !== 'discovery' || vote.leader !== from) lookForLeader(node);
 }
 
@@ -45,7 +46,7 @@ function countLooking(node: ZabNode, message: MessageOfType<Zab, 'Notification'>
   decide(node);
 }
 
-/** totalOrderPredicate: the higher epoch, then the higher zxid, then the higher server. */
+/** ZooKeeper's totalOrderPredicate: compares by epoch, then zxid, then server ID. */
 function isBetter(node: ZabNode, a: Vote, b: Vote): boolean {
   if (a.peerEpoch !== b.peerEpoch) return a.peerEpoch > b.peerEpoch;
   const zxids = compareZxids(a.zxid, b.zxid);
@@ -62,8 +63,9 @@ function countSettled(node: ZabNode, message: MessageOfType<Zab, 'Notification'>
 }
 
 /**
- * Does a quorum follow this leader, and does it say itself that it leads (checkLeader)?
- * Deviation: the epochs of their votes are not compared. A wrong guess costs time and nothing else.
+ * True if a quorum follows `leader` and that node itself claims to be leading (ZooKeeper's checkLeader).
+ *
+ * Deviation: the epochs of the votes are not compared. A wrong guess only costs time.
  */
 function isLedBy({ volatile, members }: ZabNode, leader: NodeId): boolean {
   if (volatile.outofelection.get(leader)?.state !== 'leading') return false;

@@ -2,7 +2,10 @@ import type { DeepReadonly } from '../../engine/index.js';
 import { commandText, type FigureOf } from '../parts/figure.js';
 import type { Zab, ZabVolatile } from './shape.js';
 
-/** The phase of a node, its two epochs, and its history with the epoch of each transaction: those that are delivered have a solid line. */
+/**
+ * Shows a node's phase, its two epochs, and its history with each transaction's epoch. Delivered transactions have a
+ * solid line.
+ */
 export const zabFigure: FigureOf<Zab> = ({ durable, volatile }) => {
   const { acceptedEpoch, currentEpoch, history } = durable;
   const cells = history.txns.map(({ zxid, command }, place) => ({
@@ -24,11 +27,13 @@ export const zabFigure: FigureOf<Zab> = ({ durable, volatile }) => {
 
 function waitsOf({ state, phase, proposals, leader, epoch }: DeepReadonly<ZabVolatile>): string[] {
   if (state === 'following' && phase !== 'broadcast')
-    return [`serves nobody: ${leader} is not established as its leader`];
+    return [`cannot serve clients until ${leader} is established as its leader`];
   if (state !== 'leading') return [];
-  if (phase !== 'broadcast') return ['does not lead: a quorum must take part in its epoch and have its history'];
+  if (phase !== 'broadcast') return ['is not the leader yet: a quorum must accept its epoch and its history'];
   const [oldest] = proposals;
   if (oldest === undefined) return [];
   const [counter, { ackers }] = oldest;
-  return [`${epoch}.${counter} is not committed: only ${ackers.join(', ')} acknowledged it, and a quorum must`];
+  return [
+    `${epoch}.${counter} is not committed: it needs ACKs from a quorum and has them only from ${ackers.join(', ')}`,
+  ];
 }

@@ -2,7 +2,7 @@ import type { DeepReadonly, Session } from '../../engine/index.js';
 import { copyKeyValueMachine, type KeyValueCommand, type KeyValueMachine } from '../parts/key-value.js';
 import { compareZxids, ZERO, type Zxid } from './zxid.js';
 
-/** A transaction ⟨v, z⟩. The request that it came with tells two equal commands apart. */
+/** A transaction ⟨v, z⟩. The request reference distinguishes two otherwise equal commands. */
 export interface Txn {
   readonly zxid: Zxid;
   readonly command: KeyValueCommand;
@@ -10,21 +10,21 @@ export interface Txn {
   readonly ref: string;
 }
 
-/** The state that all transactions up to and including this one led to. */
+/** The state after applying all transactions up to and including `zxid`. */
 export interface Snapshot {
   zxid: Zxid;
-  /** Its place in the one sequence that everybody delivers, from 1. */
+  /** The transaction's position in the global delivery order, starting at 1. */
   index: number;
   machine: KeyValueMachine;
 }
 
 /**
- * What a node has accepted, in order. The beginning is cut off behind a snapshot; some transactions that it covers are kept
- * for those that are only a little behind.
+ * The transactions that a node has accepted, in order. A snapshot replaces the prefix, but some of the transactions
+ * that it covers are kept for slightly lagging followers.
  */
 export interface History {
   snapshot: Snapshot | null;
-  /** The index of `txns[0]`: at most one more than the snapshot's. */
+  /** The index of `txns[0]`. It is at most one more than the snapshot's index. */
   first: number;
   txns: Txn[];
 }
@@ -43,19 +43,24 @@ export function lastZxid(history: Read): Zxid {
   return zxidAt(history, lastIndex(history)) ?? ZERO;
 }
 
-/** Undefined where it is cut off, or not there yet. */
+/** Returns undefined if the transaction has been compacted or has not arrived yet. */
 export function txnAt({ first, txns }: Read, index: number): DeepReadonly<Txn> | undefined {
   return txns[index - first];
 }
 
-/** As `txnAt`; the snapshot's last transaction is known as well, and what is before the first. */
+/**
+ * Returns the zxid at `index`, or undefined. Unlike `txnAt`, it also works for the snapshot's last transaction and for
+ * index 0.
+ */
 export function zxidAt(history: Read, index: number): Zxid | undefined {
   if (index === 0) return ZERO;
   if (index === history.snapshot?.index) return history.snapshot.zxid;
   return txnAt(history, index)?.zxid;
 }
 
-/** The index of the last transaction that is not after this zxid; `first - 1` where all that are kept are after it. */
+/**
+ * Returns the index of the last transaction at or before `zxid`, or `first - 1` if all stored transactions are later.
+ */
 export function indexUpTo({ first, txns }: Read, zxid: Zxid): number {
   let low = 0;
   let high = txns.length;

@@ -41,7 +41,7 @@ export const integrity: Invariant<Zab> = invariant({
       if (broadcast.get(packed(txn.zxid)) === txn.ref) continue;
       const oldest = broadcast.keys().next().value;
       if (broadcast.size === REMEMBERED_MAX && oldest !== undefined && packed(txn.zxid) < oldest) continue;
-      return `${view.id} delivers ${showTxn(txn)}, which no primary has broadcast`;
+      return `${view.id} delivered ${showTxn(txn)}, which no primary broadcast`;
     }
     return null;
   },
@@ -52,11 +52,11 @@ function showTxn({ zxid, ref }: Pick<Seen, 'zxid' | 'ref'>): string {
 }
 
 // -- Total Order, Agreement --
-// Whoever delivers, delivers a prefix of one sequence. The first to deliver at a place writes it down.
+// Every node must deliver a prefix of one global sequence. The first delivery at each position defines that sequence.
 
 interface Sequence {
   places: Map<number, { readonly zxid: Zxid; readonly ref: string; readonly at: string }>;
-  /** By zxid: where it stands. */
+  /** The position of each zxid in the sequence. */
   placeOf: Map<number, number>;
   upTo: Map<string, number>;
   compared: boolean;
@@ -71,11 +71,11 @@ function whyUncompared({ compared }: Sequence): string | null {
 }
 
 interface Difference extends Delivery {
-  /** Where it was delivered before. */
+  /** The position at which the same transaction was delivered before, if any. */
   readonly elsewhere: number | undefined;
 }
 
-/** Where a node delivers something that is not what was delivered at this place, or not at this place. */
+/** Returns the node's new deliveries that disagree with the global sequence, in either transaction or position. */
 function differences(sequence: Sequence, view: View): readonly Difference[] {
   const { places, placeOf, upTo } = sequence;
   const delivered = newlyDelivered(upTo, view);
@@ -101,14 +101,14 @@ function differences(sequence: Sequence, view: View): readonly Difference[] {
 
 export const totalOrder: Invariant<Zab> = invariant({
   name: 'Total Order',
-  says: 'If some process delivers one transaction before another, then any that delivers the second has delivered the first.',
+  says: 'If some process delivers transaction a before b, then any process that delivers b has already delivered a.',
   source: 'Zab, DSN 2011, section III',
   memory: emptySequence,
   vacuous: whyUncompared,
   afterStep(sequence, view) {
     for (const { txn, index, elsewhere } of differences(sequence, view)) {
       if (elsewhere === undefined || elsewhere === index) continue;
-      return `${view.id} delivers ${showTxn(txn)} as number ${index}, and another did as number ${elsewhere}`;
+      return `${view.id} delivered ${showTxn(txn)} at position ${index}, but it was previously delivered at position ${elsewhere}`;
     }
     return null;
   },
@@ -116,7 +116,7 @@ export const totalOrder: Invariant<Zab> = invariant({
 
 export const agreement: Invariant<Zab> = invariant({
   name: 'Agreement',
-  says: 'Of two processes, one has delivered all that the other has.',
+  says: 'For any two processes, one has delivered every transaction that the other has.',
   source: 'Zab, DSN 2011, section III',
   memory: emptySequence,
   vacuous: whyUncompared,
@@ -124,7 +124,7 @@ export const agreement: Invariant<Zab> = invariant({
     for (const { txn, index, elsewhere } of differences(sequence, view)) {
       const known = sequence.places.get(index);
       if (known === undefined || (elsewhere !== undefined && elsewhere !== index)) continue;
-      return `as number ${index} ${known.at} has delivered ${showTxn(known)} and ${view.id} delivers ${showTxn(txn)}`;
+      return `at position ${index}, ${known.at} delivered ${showTxn(known)} but ${view.id} delivered ${showTxn(txn)}`;
     }
     return null;
   },
@@ -134,17 +134,17 @@ export const agreement: Invariant<Zab> = invariant({
 
 export const localPrimaryOrder: Invariant<Zab> = invariant({
   name: 'Local Primary Order',
-  says: 'A node that delivers a broadcast of a primary has delivered all its earlier broadcasts.',
+  says: 'A node that delivers a primary’s transaction has already delivered all earlier transactions from that primary.',
   source: 'Zab, DSN 2011, section III',
   memory: () => ({
-    /** By zxid: what the same primary broadcast just before. */
+    /** For each zxid, the previous zxid broadcast by the same primary. */
     before: new Map<number, Zxid | null>(),
     last: new Map<number, Zxid>(),
     seen: new Map<string, Broadcasts>(),
     upTo: new Map<string, number>(),
     compared: false,
   }),
-  vacuous: ({ compared }) => (compared ? null : 'no node delivered two transactions of one primary'),
+  vacuous: ({ compared }) => (compared ? null : 'no node delivered two transactions from the same primary'),
   afterStep(memory, view) {
     const { before, last, seen, upTo } = memory;
     for (const { zxid } of newlyBroadcast(seen, view)) {
@@ -159,7 +159,7 @@ export const localPrimaryOrder: Invariant<Zab> = invariant({
       if (!due || previous === undefined) continue;
       memory.compared = true;
       if (compareZxids(due, previous) === 0) continue;
-      return `${view.id} delivers ${showTxn(txn)} after ${showZxid(previous)}, without ${showZxid(due)} between them`;
+      return `${view.id} delivered ${showTxn(txn)} directly after ${showZxid(previous)}, skipping ${showZxid(due)}`;
     }
     return null;
   },
@@ -167,17 +167,17 @@ export const localPrimaryOrder: Invariant<Zab> = invariant({
 
 export const globalPrimaryOrder: Invariant<Zab> = invariant({
   name: 'Global Primary Order',
-  says: 'A node that delivers transactions of two primaries delivers those of the earlier one first.',
+  says: 'A node that delivers transactions from two primaries delivers the earlier primary’s first.',
   source: 'Zab, DSN 2011, section III',
   memory: () => ({ upTo: new Map<string, number>(), compared: false }),
-  vacuous: ({ compared }) => (compared ? null : 'no node delivered transactions of two primaries'),
+  vacuous: ({ compared }) => (compared ? null : 'no node delivered transactions from two primaries'),
   afterStep(memory, view) {
     for (const { txn, index } of newlyDelivered(memory.upTo, view)) {
       const previous = zxidAt(view.durable.history, index - 1);
       if (index === 1 || previous === undefined || previous.epoch === txn.zxid.epoch) continue;
       memory.compared = true;
       if (previous.epoch < txn.zxid.epoch) continue;
-      return `${view.id} delivers ${showTxn(txn)} after ${showZxid(previous)}`;
+      return `${view.id} delivered ${showTxn(txn)} after ${showZxid(previous)}, which is from a later epoch`;
     }
     return null;
   },
@@ -185,12 +185,12 @@ export const globalPrimaryOrder: Invariant<Zab> = invariant({
 
 export const primaryIntegrity: Invariant<Zab> = invariant({
   name: 'Primary Integrity',
-  says: 'Before a primary broadcasts, it has delivered all that is ever delivered of earlier primaries.',
+  says: 'Before a primary broadcasts, it has delivered every transaction from earlier epochs that any node ever delivers.',
   source: 'Zab, DSN 2011, section III',
   memory: () => ({
-    /** By epoch: how far its primary had delivered when it broadcast for the first time. */
+    /** For each epoch, the number of transactions that its primary had delivered at its first broadcast. */
     ready: new Map<number, { readonly delivered: number; readonly at: string }>(),
-    /** By epoch: the place of the last of its transactions that anybody has delivered. */
+    /** For each epoch, the position of its last transaction delivered by any node. */
     last: new Map<number, number>(),
     seen: new Map<string, Broadcasts>(),
     upTo: new Map<string, number>(),
@@ -198,7 +198,7 @@ export const primaryIntegrity: Invariant<Zab> = invariant({
   vacuous: ({ ready, last }) =>
     Math.min(...last.keys()) < Math.max(...ready.keys())
       ? null
-      : 'no primary that broadcast had a predecessor whose transactions were delivered',
+      : 'no primary broadcast after transactions from an earlier epoch were delivered',
   afterStep({ ready, last, seen, upTo }, view) {
     for (const { zxid } of newlyBroadcast(seen, view)) {
       const { epoch } = zxid;
@@ -208,7 +208,7 @@ export const primaryIntegrity: Invariant<Zab> = invariant({
       forgetOldest(ready, EPOCHS_MAX);
       for (const [earlier, place] of last) {
         if (earlier < epoch && place > delivered) {
-          return `${view.id} broadcasts in epoch ${epoch} with ${delivered} delivered; of epoch ${earlier} number ${place} is`;
+          return `${view.id} broadcast in epoch ${epoch} having delivered only ${delivered} transactions, but a transaction from epoch ${earlier} was already delivered at position ${place}`;
         }
       }
     }
@@ -218,7 +218,7 @@ export const primaryIntegrity: Invariant<Zab> = invariant({
       forgetOldest(last, EPOCHS_MAX);
       for (const [later, primary] of ready) {
         if (later > epoch && index > primary.delivered) {
-          return `${view.id} delivers ${showTxn(txn)}, which ${primary.at} had not when it first broadcast in epoch ${later}`;
+          return `${view.id} delivered ${showTxn(txn)}, which ${primary.at} had not delivered when it first broadcast in epoch ${later}`;
         }
       }
     }
@@ -226,11 +226,11 @@ export const primaryIntegrity: Invariant<Zab> = invariant({
   },
 });
 
-// -- What these rest on --
+// -- Supporting invariants --
 
 export const oneLeaderPerEpoch: Invariant<Zab> = invariant({
   name: 'One Leader Per Epoch',
-  says: 'In one epoch one node at most becomes the established leader.',
+  says: 'At most one node becomes the established leader of an epoch.',
   source: 'Zab, DSN 2011, step f.1.2',
   memory: () => new Map<number, string>(),
   vacuous: (leaders) => (leaders.size > 0 ? null : 'no leader was established'),
@@ -251,10 +251,10 @@ interface Epochs {
   readonly currentEpoch: number;
 }
 
-/** Judged within a life: what a crash leaves of a disk that was not synced was never told to anybody. */
+/** Checked within one incarnation. A crash may lose unsynced state, but no other node can have observed that state. */
 export const epochsRise: Invariant<Zab> = invariant({
   name: 'Epochs Rise',
-  says: 'While a node runs, its acceptedEpoch and currentEpoch only rise, the second never above the first.',
+  says: 'While a node is up, acceptedEpoch and currentEpoch never decrease, and currentEpoch never exceeds acceptedEpoch.',
   source: 'Zab, DSN 2011, steps f.1.2 and f.2.1',
   memory: () => ({ lives: new Map<string, Epochs>(), compared: false }),
   vacuous: ({ compared }) => (compared ? null : 'no node accepted an epoch'),
@@ -266,20 +266,21 @@ export const epochsRise: Invariant<Zab> = invariant({
     }
     lives.set(id, { session, acceptedEpoch, currentEpoch });
     if (acceptedEpoch > 0) memory.compared = true;
-    if (currentEpoch > acceptedEpoch) return `${id} is in epoch ${currentEpoch} and has accepted only ${acceptedEpoch}`;
+    if (currentEpoch > acceptedEpoch)
+      return `${id} has currentEpoch ${currentEpoch}, which exceeds its acceptedEpoch ${acceptedEpoch}`;
     if (before === undefined || session < before.session) return null;
     if (acceptedEpoch < before.acceptedEpoch)
-      return `${id} goes back from accepted epoch ${before.acceptedEpoch} to ${acceptedEpoch}`;
+      return `the acceptedEpoch of ${id} decreased from ${before.acceptedEpoch} to ${acceptedEpoch}`;
     if (currentEpoch < before.currentEpoch)
-      return `${id} goes back from epoch ${before.currentEpoch} to ${currentEpoch}`;
+      return `the currentEpoch of ${id} decreased from ${before.currentEpoch} to ${currentEpoch}`;
     return null;
   },
 });
 
-/** A promise is said only when it is on the disk: so this holds across crashes. */
+/** A promise is sent only after it is on disk, so this invariant holds across crashes. */
 export const promisesRise: Invariant<Zab> = invariant({
   name: 'Promises Rise',
-  says: 'A node promises itself to a leader only for an epoch that is higher than all that it has promised before.',
+  says: 'Each epoch that a node promises to a leader is higher than every epoch it has promised before.',
   source: 'Zab, DSN 2011, step f.1.2',
   memory: () => ({ promises: new Map<string, { readonly epoch: number; readonly to: string }>(), compared: false }),
   vacuous: ({ compared }) => (compared ? null : 'no node made a second promise'),
@@ -291,7 +292,7 @@ export const promisesRise: Invariant<Zab> = invariant({
     if (before === undefined) return null;
     memory.compared = true;
     if (promise.epoch > before.epoch) return null;
-    return `${id} has promised epoch ${before.epoch} to ${before.to}, and now promises ${promise.epoch} to ${promise.to}`;
+    return `${id} promised epoch ${before.epoch} to ${before.to} and then epoch ${promise.epoch} to ${promise.to}`;
   },
 });
 
@@ -299,7 +300,7 @@ const SNAPSHOTS_MAX = 20;
 
 export const sameState: Invariant<Zab> = invariant({
   name: 'Same State',
-  says: 'Snapshots of the same place in the sequence hold the same data.',
+  says: 'Snapshots taken at the same position in the delivery order contain the same data.',
   source: 'Zab, DSN 2011: backups apply what the primary broadcasts',
   memory: () => ({
     data: new Map<number, { readonly data: KeyValueData; readonly at: string }>(),
@@ -318,7 +319,7 @@ export const sameState: Invariant<Zab> = invariant({
       const key = differingKey(known.data, snapshot.machine.data);
       return key === null
         ? null
-        : `after number ${snapshot.index} ${known.at} and ${id} hold different values of ${key}`;
+        : `the snapshots of ${known.at} and ${id} at position ${snapshot.index} have different values for ${key}`;
     }
     data.set(snapshot.index, { data: new Map(snapshot.machine.data), at: id });
     forgetOldest(data, SNAPSHOTS_MAX);
@@ -327,8 +328,9 @@ export const sameState: Invariant<Zab> = invariant({
 });
 
 /**
- * The six properties of the paper also hold if followers never deliver. Connections are FIFO, so delivery can be checked without a
- * time limit: if the leader had delivered 7 transactions when it proposed 1.9, their COMMITs reach a follower before that proposal.
+ * The paper's six properties would hold even if followers never delivered anything. Connections are FIFO, so delivery
+ * can be checked without a time limit: if the leader had delivered 7 transactions when it proposed 1.9, their COMMITs
+ * reach a follower before that proposal.
  */
 export const followersDeliver: Invariant<Zab> = invariant({
   name: 'Followers Deliver',
@@ -342,7 +344,7 @@ export const followersDeliver: Invariant<Zab> = invariant({
   vacuous: ({ committedBefore }, { nodes }) =>
     nodes.some((node) => dueAt(committedBefore, node) > 0)
       ? null
-      : 'at the end, no follower had a proposal of its leader that was made after a commit',
+      : 'at the end, no follower held a proposal that its leader made after a commit',
   afterStep({ committedBefore, seen }, view) {
     for (const { zxid } of newlyBroadcast(seen, view)) {
       committedBefore.set(packed(zxid), view.volatile.delivered);
@@ -368,7 +370,7 @@ function dueAt(committedBefore: ReadonlyMap<number, number>, { up, volatile, dur
   return last.epoch === durable.currentEpoch ? (committedBefore.get(packed(last)) ?? 0) : 0;
 }
 
-/** The more telling ones first: a run ends with the first that breaks. */
+/** The most informative invariants come first, because a run stops at the first violation. */
 export const zabInvariants: readonly Invariant<Zab>[] = [
   oneLeaderPerEpoch,
   promisesRise,

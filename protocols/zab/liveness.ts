@@ -2,9 +2,13 @@ import { ms, type NodeId } from '../../engine/index.js';
 import { lookForLeader } from './looking.js';
 import { quorum, type Phase, type ZabNode } from './shape.js';
 
-// How a follower notices that its leader is gone, and a leader that it has lost its quorum. ZooKeeper counts time in ticks.
+// Failure detection: a follower detects the loss of its leader, and a leader the loss of its quorum. As in ZooKeeper,
+// time is counted in ticks.
 
-/** Is this message from the leader that the node follows, and is the node in one of these phases? If so, the leader counts as heard. */
+/**
+ * True if `from` is this node's leader and the node is in one of `phases`. If so, also records that the leader is
+ * alive.
+ */
 export function hearsLeader(node: ZabNode, from: NodeId, phases: readonly Phase[]): boolean {
   const { volatile } = node;
   if (volatile.leader !== from || !phases.includes(volatile.phase)) return false;
@@ -32,7 +36,10 @@ function followerGivesUp(node: ZabNode): string | null {
   return ticksSince(node, volatile.heardAt) > limit ? 'lost-leader' : null;
 }
 
-/** Step ℓ: a leader without a quorum of followers goes back to looking for one. */
+/**
+ * A leader without a quorum of followers returns to leader election. Returns the mark to emit in that case, otherwise
+ * null.
+ */
 function leaderGivesUp(node: ZabNode): string | null {
   const { volatile, options } = node;
   if (volatile.phase !== 'broadcast') return ticksSince(node, volatile.since) > options.initLimit ? 'no-quorum' : null;

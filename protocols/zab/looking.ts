@@ -3,11 +3,11 @@ import { lastZxid } from './history.js';
 import { quorum, type Vote, type ZabNode } from './shape.js';
 import { compareZxids, copyZxid } from './zxid.js';
 
-// Fast leader election, as ZooKeeper has it (FastLeaderElection, lookForLeader): here a node votes and waits, and election.ts counts the
-// votes of others. The paper only asks for some oracle. Only progress depends on the election: a quorum still has to accept the elected
-// leader, in discovery.
+// Fast leader election as in ZooKeeper (FastLeaderElection, lookForLeader). This file casts votes and waits;
+// election.ts counts the votes of other nodes. The paper assumes only a leader oracle. The election affects liveness
+// but not safety, because a quorum must still accept the elected leader during discovery.
 
-/** Gives up leading or following, and begins a new round of votes. */
+/** Stops leading or following, and starts a new election round. */
 export function lookForLeader(node: ZabNode): void {
   const { volatile, options } = node;
   volatile.state = 'looking';
@@ -19,7 +19,7 @@ export function lookForLeader(node: ZabNode): void {
   volatile.learners = new Map();
   volatile.promised = new Map();
   volatile.proposals = new Map();
-  // These transactions may still be committed, or lost. So their clients get no answer, and ask again.
+  // These transactions may still be committed or lost, so their clients get no reply and must retry.
   volatile.waiting = new Map();
   volatile.syncing = new Map();
   volatile.logicalclock += 1;
@@ -52,7 +52,7 @@ export function notify(node: ZabNode, to: NodeId): void {
   if (vote !== null) node.send(to, { type: 'Notification', vote, electionEpoch: logicalclock, state });
 }
 
-/** There is no leader yet: the node repeats its vote, and waits longer than before. */
+/** No leader has emerged yet, so resend the vote with exponential backoff. */
 export function onNotificationTimer(node: ZabNode): void {
   const { volatile, options } = node;
   for (const peer of node.peers) notify(node, peer);
@@ -60,7 +60,7 @@ export function onNotificationTimer(node: ZabNode): void {
   node.setTimer('notification', ms(volatile.notificationMs));
 }
 
-/** Once a quorum votes as this node does, the node waits a little for a better vote (finalizeWait). */
+/** Once a quorum agrees with this node's vote, waits briefly for a better vote (ZooKeeper's finalizeWait). */
 export function decide(node: ZabNode): void {
   const { volatile, options } = node;
   const { vote, recvset } = volatile;

@@ -8,18 +8,20 @@ import type { Zxid } from './zxid.js';
 export type View = NodeView<Zab>;
 export type Seen = DeepReadonly<Txn>;
 
-/** How many of the newest transactions an invariant remembers. What is older lies in everybody's snapshot long since. */
+/**
+ * The number of recent transactions that an invariant remembers. Older ones have long been compacted into snapshots.
+ */
 export const REMEMBERED_MAX = 20_000;
 export const EPOCHS_MAX = 200;
 
-/** Forgets what was noted first: that is about the oldest. */
+/** Evicts the first entry inserted, which is approximately the oldest. */
 export function forgetOldest<K, V>(memory: Map<K, V>, most: number): void {
   if (memory.size <= most) return;
   const oldest = memory.keys().next().value;
   if (oldest !== undefined) memory.delete(oldest);
 }
 
-/** As ZooKeeper packs it into one number, so that Maps find it fast. */
+/** Packs a zxid into one number, as ZooKeeper does, for use as a Map key. */
 export function packed({ epoch, counter }: Zxid): number {
   return epoch * 0x1_0000_0000 + counter;
 }
@@ -29,10 +31,13 @@ export interface Delivery {
   readonly index: number;
 }
 
-/** Where nothing is new, which is after most steps, there is nothing to make. */
+/** A shared empty result, which avoids an allocation after most steps. */
 export const NOTHING_NEW: readonly never[] = [];
 
-/** What a node has delivered since it was seen last, in order. A fold: it costs what is new. */
+/**
+ * Returns the node's deliveries since the last check, in order. The cost is proportional to the number of new
+ * deliveries.
+ */
 export function newlyDelivered(
   upTo: Map<string, number>,
   { id, volatile, durable: { history } }: View,
@@ -44,7 +49,7 @@ export function newlyDelivered(
   const found: Delivery[] = [];
   for (let index = Math.min(before ?? 0, delivered) + 1; index <= delivered; index += 1) {
     const txn = txnAt(history, index);
-    // Otherwise it came within a snapshot: see Same State.
+    // A missing transaction arrived in a snapshot; Same State checks it.
     if (txn !== undefined) found.push({ txn, index });
   }
   return found;
@@ -55,7 +60,7 @@ export interface Broadcasts {
   counter: number;
 }
 
-/** What an established leader has broadcast since it was seen last. */
+/** Returns the transactions that an established leader has broadcast since the last check. */
 export function newlyBroadcast(
   seen: Map<string, Broadcasts>,
   { id, volatile, durable: { history } }: View,

@@ -27,11 +27,12 @@ import {
 
 export type { Zab, ZabBug, ZabOptions } from './shape.js';
 
-/** Atomic broadcast for a primary and its backups, over connections; on top of it a key-value store. */
+/** Zab: primary-backup atomic broadcast over FIFO connections, with a key-value store on top. */
 export const zab = defineProtocol<Zab>({
   name: 'zab',
   source: 'Junqueira, Reed, Serafini, Zab: High-performance broadcast for primary-backup systems, DSN 2011',
-  summary: 'A primary broadcasts to its backups in order, over connections; a new one first brings all up to date.',
+  summary:
+    'Primary-backup atomic broadcast over FIFO connections, where each new primary first synchronises its followers.',
   transport: 'connection',
   options: {
     tickMs: 50,
@@ -90,7 +91,8 @@ export const zab = defineProtocol<Zab>({
     machine: emptyKeyValueMachine(),
   }),
   onStart(node, { damage }) {
-    // The node may have lost transactions that it had acknowledged. If it took part, committed ones could be lost.
+    // The node may have lost transactions that it acknowledged. Rejoining could cause committed transactions to be
+    // lost.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     if (node.bug('forgets-accepted-epoch')) node.durable.acceptedEpoch = node.durable.currentEpoch;
     restore(node);
@@ -161,7 +163,7 @@ export const zab = defineProtocol<Zab>({
   bugs: zabBugs,
 });
 
-/** The disk has synced all that was written before. Tokens that belong to an earlier leader are ignored. */
+/** Continues after a sync has completed. Tokens from an earlier session are ignored. */
 function onSynced(node: ZabNode, token: Token): void {
   if (token.session !== node.volatile.session) return;
   switch (token.then) {

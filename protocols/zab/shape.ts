@@ -4,39 +4,45 @@ import type { History, Txn } from './history.js';
 import type { Zxid } from './zxid.js';
 
 export interface ZabOptions {
-  /** The unit of the two limits below; also how often a leader makes itself heard and counts who is with it. */
+  /** The unit of `initLimit` and `syncLimit`. A leader pings its followers and checks its quorum once per tick. */
   tickMs: number;
-  /** Ticks within which a leader must be established, and a follower synchronised with it. */
+  /** The number of ticks allowed for establishing a leader and synchronising a follower with it. */
   initLimit: number;
-  /** Ticks without a word after which an established leader, or a follower, is given up. */
+  /** The number of ticks of silence after which an established leader or a follower is presumed to have failed. */
   syncLimit: number;
-  /** Once a quorum has voted for one node: how long to wait for a better vote. */
+  /** The time to wait for a better vote once a quorum has voted for the same node. */
   finalizeWaitMs: number;
-  /** How long a node that looks for a leader waits before it says its vote again: doubled each time, up to the second. */
+  /** The initial interval at which a looking node resends its vote. It doubles each time, up to `notificationMsMax`. */
   notificationMs: number;
   notificationMsMax: number;
   /**
-   * How a new leader brings its followers up to date. `paper`: whole histories travel in ACK-E and NEWLEADER, and the leader
-   * takes over the most recent. `zookeeper`: only zxids do, the leader must have the most recent history itself, and sends
-   * what is missing (DIFF), has too much to be cut (TRUNC), or its state (SNAP).
+   * The method by which a new leader synchronises its followers. `paper`: ACK-E and NEWLEADER carry whole histories,
+   * and the leader adopts the most recent one. `zookeeper`: they carry only zxids, the leader must already have the
+   * most recent history, and it sends missing transactions (DIFF), a truncation (TRUNC) or a snapshot (SNAP).
    */
   synchronization: 'paper' | 'zookeeper';
   /**
-   * `broadcast`: reads are transactions. `sync`: ZooKeeper's sync and then a local read. `local`: any node answers from what
-   * it has. Only the first is always linearizable.
+   * `broadcast`: reads are transactions. `sync`: ZooKeeper's sync followed by a local read. `local`: any node reads its
+   * local state. Only `broadcast` is always linearizable.
    */
   reads: 'broadcast' | 'sync' | 'local';
-  /** Transactions between two snapshots, and so many are kept behind one for followers that are a little late. */
+  /**
+   * The number of transactions between snapshots. The same number is kept behind a snapshot for slightly lagging
+   * followers.
+   */
   snapshotAfter: number;
-  /** Transactions that a leader has under way at once. */
+  /** The maximum number of uncommitted proposals on a leader. */
   outstandingMax: number;
-  /** Clients whose last result is remembered. */
+  /** The maximum number of clients whose last result is cached. */
   sessionsMax: number;
-  /** Marks `broadcast` and `delivered` for every command of a client, so that properties of traces can judge their order. */
+  /**
+   * If true, emits `broadcast` and `delivered` marks for every client command, so that trace properties can check their
+   * order.
+   */
   marksDeliveries: boolean;
 }
 
-/** Each field is there or not after a crash, never half of it. The protocol itself says when they must be synced. */
+/** Each field is written atomically. The protocol syncs explicitly (see `whenSynced`). */
 export interface ZabDurable {
   /** f.p: the epoch of the last NEWEPOCH that was accepted. */
   acceptedEpoch: number;
@@ -46,7 +52,7 @@ export interface ZabDurable {
   history: History;
 }
 
-/** Whom somebody wants to lead, and how recent that one's history is. */
+/** A vote for a leader, with that node's epoch and last zxid. */
 export interface Vote {
   readonly leader: NodeId;
   /** That node's currentEpoch. */
@@ -57,23 +63,23 @@ export interface Vote {
 export type ServerState = 'looking' | 'following' | 'leading';
 export type Phase = 'election' | 'discovery' | 'synchronization' | 'broadcast';
 
-/** What a follower tells in ACK-E. */
+/** The contents of a follower's ACK-E. */
 export interface AckEpoch {
   readonly currentEpoch: number;
   readonly lastZxid: Zxid;
-  /** Only by the paper. */
+  /** Sent only with `synchronization: paper`. */
   readonly history: History | null;
 }
 
-/** What a leader knows of a follower that is connected to it (itself included). */
+/** The leader's state for one connected follower. The leader has an entry for itself too. */
 export interface Learner {
-  /** Stands for the connection: see CEPOCH. */
+  /** Identifies the connection; see CEPOCH. */
   session: number;
   acceptedEpoch: number;
   ackEpoch: AckEpoch | null;
-  /** NEWLEADER was sent: from then on it is sent every PROPOSE. */
+  /** True once NEWLEADER has been sent. The follower then receives every PROPOSE. */
   newLeaderSent: boolean;
-  /** ACK-LD has come: from then on it is sent every COMMIT. */
+  /** True once ACK-LD has arrived. The follower then receives every COMMIT. */
   acknowledged: boolean;
   heardAt: Micros;
 }
@@ -81,7 +87,7 @@ export interface Learner {
 /** A transaction that is not committed yet. */
 export interface Proposal {
   ackers: NodeId[];
-  /** Who asked for a sync after it, and under which number. */
+  /** The SYNC requests to answer when this proposal commits. */
   syncs: { to: NodeId; id: number }[];
 }
 
@@ -93,54 +99,54 @@ export interface PendingRead {
 export interface ZabVolatile {
   state: ServerState;
   phase: Phase;
-  /** Rises with every election that this node takes part in, and again with every leader that it follows. */
+  /** Incremented whenever this node starts an election or settles on a leader. */
   session: number;
 
-  /** As one that looks for a leader. `logicalclock`: the round of elections. */
+  /** Election state. `logicalclock` is the election round. */
   logicalclock: number;
   vote: Vote | null;
   recvset: Map<NodeId, Vote>;
   outofelection: Map<NodeId, { leader: NodeId; state: ServerState }>;
   finalizing: boolean;
   notificationMs: number;
-  /** Those who have said CEPOCH already, should this node come to lead. */
+  /** CEPOCH messages that arrived during the election, kept in case this node becomes leader. */
   early: Map<NodeId, { session: number; acceptedEpoch: number }>;
 
-  /** As follower. `promise`: what this node has promised since it started. */
+  /** Follower state. `promise` is the latest promise made since the node started. */
   leader: NodeId | null;
   promise: { epoch: number; to: NodeId } | null;
   heardAt: Micros;
-  /** Has this node said ACK-LD (a leader to itself)? */
+  /** True once this node has sent ACK-LD. A leader sends it to itself. */
   acknowledged: boolean;
   /** Reads that wait for the leader's SYNC. */
   syncing: Map<number, PendingRead>;
   syncs: number;
 
-  /** As leader, prospective or established. `epoch`: e′, 0 before it is chosen. */
+  /** State of a prospective or established leader. `epoch` is e′, or 0 until it is chosen. */
   epoch: number;
   since: Micros;
   learners: Map<NodeId, Learner>;
-  /** ACK-E of those who have promised this epoch, connected or not. */
+  /** The ACK-E of each node that has promised this epoch, whether or not it is still connected. */
   promised: Map<NodeId, AckEpoch>;
   /** The counter of the last transaction that was broadcast in this epoch. */
   counter: number;
-  /** By counter, in that order. */
+  /** Uncommitted proposals, keyed and ordered by counter. */
   proposals: Map<number, Proposal>;
-  /** Clients, by the counter of their transaction. */
+  /** Pending client requests, keyed by the counter of their transaction. */
   waiting: Map<number, RequestRef<Zab>>;
 
-  /** All transactions up to this index are delivered, and the machine is what they led to. */
+  /** The index of the last transaction delivered and applied to `machine`. */
   delivered: number;
   machine: KeyValueMachine;
 }
 
-/** What is to be done when the disk has what was written before. */
+/** A continuation that runs when earlier writes have been synced. */
 export type Token =
   | { readonly then: 'ACK-E'; readonly session: number; readonly promise: boolean }
   | { readonly then: 'currentEpoch'; readonly session: number; readonly epoch: number }
   | { readonly then: 'ACK-LD'; readonly session: number; readonly epoch: number; readonly zxid: Zxid }
   | { readonly then: 'ACK'; readonly session: number; readonly zxid: Zxid }
-  /** With a planted bug: what NEWLEADER has brought is written so many turns of the disk later. */
+  /** Planted bugs only: writes the history from NEWLEADER after `turns` more syncs. */
   | {
       readonly then: 'history';
       readonly session: number;
@@ -168,30 +174,33 @@ export interface Zab {
     /** Fast leader election. */
     Notification: { vote: Vote; electionEpoch: number; state: ServerState };
 
-    /** `session` stands for the connection: NEWEPOCH repeats it, so that what was sent on an earlier one is known. */
+    /**
+     * `session` identifies the connection. NEWEPOCH echoes it, so that messages from an earlier connection can be
+     * ignored.
+     */
     CEPOCH: { acceptedEpoch: number; session: number };
     NEWEPOCH: { epoch: number; session: number };
-    /** `promise`: false from one that had accepted this very epoch before. */
+    /** `promise` is false if the sender had already accepted this epoch. */
     'ACK-E': AckEpoch & { promise: boolean };
 
-    /** ZooKeeper's, before NEWLEADER. */
+    /** ZooKeeper's synchronisation messages, sent before NEWLEADER. */
     DIFF: { txns: Txn[] };
     TRUNC: { zxid: Zxid };
     SNAP: { history: History };
-    /** By the paper with I_e′, the initial history of the epoch (and what was broadcast since). */
+    /** With `synchronization: paper`, `history` is the epoch's initial history I_e′ plus any later proposals. */
     NEWLEADER: { epoch: number; history: History | null };
-    /** The follower has all up to `zxid`. */
+    /** The follower has all transactions up to `zxid`. */
     'ACK-LD': { epoch: number; zxid: Zxid };
-    /** All up to `zxid` is committed. */
+    /** All transactions up to `zxid` are committed. */
     'COMMIT-LD': { zxid: Zxid };
 
     PROPOSE: { txn: Txn };
     ACK: { zxid: Zxid };
     COMMIT: { zxid: Zxid };
 
-    /** From the leader, and back. */
+    /** Sent by the leader and echoed by followers. */
     PING: object;
-    /** From a follower, and back when all that was proposed before is committed. */
+    /** Sent by a follower, and echoed by the leader once all earlier proposals are committed. */
     SYNC: { id: number };
   };
   timers: { notification: void; finalize: void; tick: void };
@@ -201,12 +210,12 @@ export interface Zab {
 
 export type ZabNode = Node<Zab>;
 
-/** More than half. */
+/** Returns the size of a majority. */
 export function quorum({ members }: Pick<ZabNode, 'members'>): number {
   return Math.floor(members.length / 2) + 1;
 }
 
-/** Has the disk sync what was written so far, and then does as the token says. */
+/** Syncs all writes so far, and then runs the continuation described by `token`. */
 export function whenSynced(node: ZabNode, token: Token): void {
   node.sync(token as unknown as Plain);
 }

@@ -3,7 +3,8 @@ import { readKey } from '../parts/key-value.js';
 import { hearsLeader } from './liveness.js';
 import type { Proposal, Zab, ZabNode } from './shape.js';
 
-// ZooKeeper's sync: a follower asks the leader, and answers a read when it has all that was proposed before the question.
+// ZooKeeper's sync: a follower contacts the leader, and serves the read once it has every transaction proposed before
+// the request.
 
 export function onSync(node: ZabNode, { id }: MessageOfType<Zab, 'SYNC'>, from: NodeId): void {
   const { volatile } = node;
@@ -12,8 +13,8 @@ export function onSync(node: ZabNode, { id }: MessageOfType<Zab, 'SYNC'>, from: 
 }
 
 /**
- * The leader answers when all transactions that are proposed by now are committed. It does not check that it still leads: a leader that was
- * deposed, and does not know it yet, answers too (ZOOKEEPER-2136).
+ * The leader replies once all current proposals are committed. It does not confirm its leadership, so a deposed leader
+ * that has not noticed yet also replies (ZOOKEEPER-2136).
  */
 export function onSyncAsked(node: ZabNode, to: NodeId, id: number): void {
   const { volatile } = node;

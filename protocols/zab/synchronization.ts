@@ -16,16 +16,16 @@ import {
 } from './shape.js';
 import { ZERO, compareZxids, copyZxid, showZxid, type Zxid } from './zxid.js';
 
-// Phase 2 of [zab] (see README.md): synchronization, and how ZooKeeper avoids sending whole histories.
+// Phase 2 of [zab] (see README.md): synchronization, including ZooKeeper's variant that avoids sending whole histories.
 
 const SYNCHRONIZING: readonly Phase[] = ['synchronization'];
 
-/** f.a first, then the zxid of the last transaction. */
+/** Compares by f.a first, and then by the zxid of the last transaction. */
 function isMoreRecent(a: AckEpoch, b: AckEpoch): boolean {
   return a.currentEpoch !== b.currentEpoch ? a.currentEpoch > b.currentEpoch : compareZxids(a.lastZxid, b.lastZxid) > 0;
 }
 
-/** Step ℓ.1.2, the choice of I_e′; then step ℓ.2.1. */
+/** Chooses I_e′ (step ℓ.1.2) and sends it to the followers (step ℓ.2.1). */
 export function beginSynchronization(node: ZabNode): void {
   const { volatile, options } = node;
   const { promised, learners } = volatile;
@@ -33,7 +33,8 @@ export function beginSynchronization(node: ZabNode): void {
   for (const one of promised.values()) if (best === null || isMoreRecent(one, best)) best = one;
   if (best !== null && best !== promised.get(node.id)) {
     if (options.synchronization === 'zookeeper') {
-      // The election chose the node with the most recent history. Another node has accepted transactions since.
+      // The election chose the node with the most recent history, but another node has accepted transactions since
+      // then.
       node.mark('not-most-recent', undefined, 'a follower has accepted later transactions');
       return lookForLeader(node);
     }
@@ -47,7 +48,7 @@ export function beginSynchronization(node: ZabNode): void {
   }
 }
 
-/** Step ℓ.2.1: NEWLEADER(e′, I_e′). A late follower also gets the proposals since. */
+/** Step ℓ.2.1: NEWLEADER(e′, I_e′). A late follower also receives the proposals made since. */
 export function sendNewLeader(node: ZabNode, to: NodeId, learner: Learner): void {
   const { volatile, durable, options } = node;
   const { ackEpoch } = learner;
@@ -57,13 +58,13 @@ export function sendNewLeader(node: ZabNode, to: NodeId, learner: Learner): void
   const byPaper = options.synchronization === 'paper';
   if (!byPaper) bringUpToDate(node, to, ackEpoch.lastZxid);
   node.send(to, { type: 'NEWLEADER', epoch: volatile.epoch, history: byPaper ? durable.history : null });
-  // The follower's own history is not needed any more.
+  // The follower's history is no longer needed.
   learner.ackEpoch = { ...ackEpoch, history: null };
 }
 
 /**
- * ZooKeeper (LearnerHandler, syncFollower and queueCommittedProposals): sends the transactions that the follower lacks (DIFF), after
- * cutting those that it has too much (TRUNC), or else the whole state (SNAP).
+ * ZooKeeper's synchronisation (LearnerHandler, syncFollower and queueCommittedProposals): truncates the follower's
+ * extra transactions (TRUNC) and sends the missing ones (DIFF), or sends the whole state (SNAP).
  */
 function bringUpToDate(node: ZabNode, to: NodeId, theirs: Zxid): void {
   const { history } = node.durable;
@@ -84,11 +85,12 @@ function bringUpToDate(node: ZabNode, to: NodeId, theirs: Zxid): void {
 }
 
 /**
- * ZooKeeper sends no TRUNC across the border of an epoch. Say a follower ends with 1.5, and the leader has committed 1.4 and then 2.1: the
- * follower gets a SNAP. If 1.4 is the last committed transaction, the follower gets a TRUNC, which cuts 1.5.
+ * ZooKeeper never sends TRUNC across an epoch boundary. Suppose a follower's history ends at 1.5. If the leader has
+ * committed 1.4 and then 2.1, the follower gets a SNAP. If 1.4 is the last committed transaction, the follower gets a
+ * TRUNC that removes 1.5.
  */
 function truncatesAcrossEpochs({ durable, volatile }: ZabNode, common: number, theirs: Zxid): boolean {
-  // The history with which a new epoch begins is as good as committed.
+  // A new epoch's initial history counts as committed.
   const committed = volatile.phase === 'broadcast' ? volatile.delivered : lastIndex(durable.history);
   const next = common < committed ? txnAt(durable.history, common + 1) : undefined;
   if (next === undefined || next.zxid.epoch === theirs.epoch) return false;
@@ -113,7 +115,7 @@ export function onSnap(node: ZabNode, { history }: MessageOfType<Zab, 'SNAP'>, f
   if (hearsLeader(node, from, SYNCHRONIZING)) installHistory(node, history);
 }
 
-/** Takes over a whole history. Both agree about the transactions that are delivered here. */
+/** Replaces this node's history. The new history agrees with it on all transactions delivered here. */
 function installHistory(node: ZabNode, history: DeepReadonly<History>): void {
   const { durable, volatile } = node;
   durable.history = copyHistory(history);
@@ -125,7 +127,7 @@ function installHistory(node: ZabNode, history: DeepReadonly<History>): void {
   rewindBeyond(node);
 }
 
-/** Only a mistake can remove a transaction that was delivered. The machine then goes back with the history. */
+/** Rolls the state machine back if a delivered transaction was removed from the history. Only a bug can cause this. */
 function rewindBeyond(node: ZabNode): void {
   const { durable, volatile } = node;
   if (volatile.delivered > lastIndex(durable.history)) restore(node);
@@ -140,14 +142,13 @@ export function onNewLeader(node: ZabNode, message: MessageOfType<Zab, 'NEWLEADE
 }
 
 /**
- * h_f ← I_e′, f.a ← e′, then ACK-LD.
- * First the history, and when that is on the disk the epoch: a crash between them must not leave a node that looks more recent
- * than it is (ZOOKEEPER-4643).
+ * Sets h_f ← I_e′ and f.a ← e′, then sends ACK-LD. The history is synced before the epoch is written, so that a crash
+ * in between cannot make the node appear more up to date than it is (ZOOKEEPER-4643).
  */
 function acceptNewLeader(node: ZabNode, epoch: number, history: DeepReadonly<History> | null): void {
   const { volatile, durable } = node;
   const { session } = volatile;
-  // Both as ZooKeeper had it: the history was handed to a thread that logs it when its turn comes.
+  // Both bugs reproduce ZooKeeper's old behaviour, in which a background thread logged the history later.
   if (node.bug('updates-epoch-first')) {
     durable.currentEpoch = epoch;
     return whenSynced(node, { then: 'history', session, epoch, history, turns: 1 });
@@ -160,7 +161,7 @@ function acceptNewLeader(node: ZabNode, epoch: number, history: DeepReadonly<His
   whenSynced(node, { then: 'currentEpoch', session, epoch });
 }
 
-/** Writes a history that a planted bug has kept back. The transactions that were proposed meanwhile come after it. */
+/** Writes a history that a planted bug has delayed, followed by any transactions proposed in the meantime. */
 export function logLate(node: ZabNode, token: Extract<Token, { then: 'history' }>): void {
   const { durable } = node;
   const { epoch, history, turns } = token;
@@ -174,7 +175,9 @@ export function logLate(node: ZabNode, token: Extract<Token, { then: 'history' }
   else updateCurrentEpoch(node, epoch);
 }
 
-/** The history is on the disk. ACK-LD acknowledges it with all transactions up to now; later ones are acknowledged one by one. */
+/**
+ * Called once the history is on disk. ACK-LD covers all transactions so far; later ones are acknowledged individually.
+ */
 export function updateCurrentEpoch(node: ZabNode, epoch: number): void {
   const { durable, volatile } = node;
   durable.currentEpoch = epoch;
@@ -194,7 +197,10 @@ export function onAckLeader(node: ZabNode, { epoch, zxid }: MessageOfType<Zab, '
   if (epoch === node.volatile.epoch) countAckLeader(node, from, zxid);
 }
 
-/** Step ℓ.2.2: with ACK-LD from a quorum the epoch is established, and I_e′ is committed. Step ℓ.3.4 for late followers. */
+/**
+ * Step ℓ.2.2: after ACK-LD from a quorum, the epoch is established and I_e′ is committed. Step ℓ.3.4 handles late
+ * followers.
+ */
 function countAckLeader(node: ZabNode, from: NodeId, zxid: Zxid): void {
   const { volatile } = node;
   const learner = volatile.learners.get(from);

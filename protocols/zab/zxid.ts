@@ -1,5 +1,5 @@
 /**
- * The number of a transaction: the epoch of the primary that broadcast it, and its place among those of that epoch ([zab]
+ * A transaction ID: the epoch of the primary that broadcast the transaction, and a counter within that epoch ([zab]
  * section III: z = ⟨e, c⟩).
  */
 export interface Zxid {
@@ -7,10 +7,10 @@ export interface Zxid {
   readonly counter: number;
 }
 
-/** Before all transactions. */
+/** The zxid that precedes all transactions. */
 export const ZERO: Zxid = { epoch: 0, counter: 0 };
 
-/** Below 0: a before b; 0: the same. */
+/** Returns a negative number if `a` precedes `b`, 0 if they are equal, and a positive number otherwise. */
 export function compareZxids(a: Zxid, b: Zxid): number {
   return a.epoch - b.epoch || a.counter - b.counter;
 }
@@ -19,7 +19,7 @@ export function showZxid({ epoch, counter }: Zxid): string {
   return `${epoch}.${counter}`;
 }
 
-/** What belongs to one half of a node's state may not stand in the other. */
+/** Copies a zxid. Durable and volatile state must not share objects. */
 export function copyZxid({ epoch, counter }: Zxid): Zxid {
   return { epoch, counter };
 }

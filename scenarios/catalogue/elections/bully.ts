@@ -6,10 +6,10 @@ import { marksOnce } from '../liveness-properties.js';
 const coordinatorCrash: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/coordinator-crash',
-  summary: 'The coordinator crashes, and the next highest takes over.',
+  summary: 'The coordinator crashes, and the next-highest node takes over.',
   teaches:
-    'A node that misses the coordinator asks all nodes above it whether they are there. If none answers in time, it ' +
-    'halts all below it, highest first, and only then tells them that it leads.',
+    'A node that loses contact with the coordinator probes all higher nodes. If none responds in time, it halts all ' +
+    'lower nodes, highest first, and only then announces itself as coordinator.',
   nodes: 5,
   options: { repairedAfterMs: 1000 },
   until: '4s',
@@ -29,10 +29,10 @@ const coordinatorCrash: ScenarioDefinition = {
 const returningCoordinator: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/returning-coordinator',
-  summary: 'The highest node comes back, and takes the lead from the one that had stood in for it.',
+  summary: 'The highest node recovers and takes over from the node that replaced it.',
   teaches:
-    'This is why it is called the bully. It halts all other nodes before it leads, so that no two nodes ever follow ' +
-    'different coordinators. With --bug halts-nobody they do.',
+    'This behaviour gives the bully algorithm its name. The node halts all others before it takes over, so no two ' +
+    'nodes ever follow different coordinators. With --bug halts-nobody, they do.',
   nodes: 5,
   options: { repairedAfterMs: 2500 },
   until: '6s',
@@ -50,10 +50,10 @@ const returningCoordinator: ScenarioDefinition = {
 const lowNodeRecovers: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/low-node-recovers',
-  summary: 'The lowest node crashes and comes back: those above it lead already, so its own election ends at once.',
+  summary: 'The lowest node crashes and recovers. Higher nodes are alive, so its own election ends immediately.',
   teaches:
-    'It cannot lead and is not told the coordinator. The coordinator finds it, by asking now and then whether all are ' +
-    'normal; with --bug never-checks it stays outside for ever.',
+    'The recovered node cannot win and is not told who the coordinator is. The coordinator discovers it by ' +
+    'periodically checking that all nodes are in state Normal. With --bug never-checks, the node never rejoins.',
   nodes: 5,
   options: { repairedAfterMs: 1500 },
   until: '6s',
@@ -67,10 +67,10 @@ const partition = [
 const splitBrain: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/split-brain',
-  summary: 'The network parts. Either side takes the other for dead, and has a coordinator of its own.',
+  summary: 'The network is partitioned. Each side concludes that the other has failed and has its own coordinator.',
   teaches:
-    'No bug: the paper assumes that a node that does not answer in time has failed. A partition breaks this ' +
-    'assumption, and with it the property that matters most. Compare bully/split-brain-quorum.',
+    'This is not a bug: the paper assumes that a node that does not respond in time has failed. A partition violates ' +
+    'that assumption, and the safety property fails with it. Compare bully/split-brain-quorum.',
   nodes: 5,
   until: '5s',
   faults: partition,
@@ -80,10 +80,10 @@ const splitBrain: ScenarioDefinition = {
 const splitBrainQuorum: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/split-brain-quorum',
-  summary: 'The same partition, but a node may lead only as long as a majority follows it.',
+  summary: 'The partition from bully/split-brain, but a node is coordinator only while a majority follows it.',
   teaches:
-    'The side with two of five loses its coordinator, which steps down before the other side’s begins. The price: the ' +
-    'smaller side has no coordinator, and every election waits until an earlier lease has certainly run out.',
+    'The coordinator on the minority side steps down before the majority elects a new one. The cost is that the ' +
+    'minority has no coordinator, and every election must wait for any earlier lease to expire.',
   nodes: 5,
   options: { quorum: true, repairedAfterMs: 3000 },
   until: '7s',
@@ -93,9 +93,10 @@ const splitBrainQuorum: ScenarioDefinition = {
 const slowNetwork: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/slow-network',
-  summary: 'Nothing fails, but for a while answers take longer than the failure detector waits.',
+  summary: 'No node fails, but for a while responses take longer than the failure detector’s timeout.',
   teaches:
-    'To a detector that knows only time, slow is dead. All seem dead to all, several lead at once, and each believes to be right.',
+    'A timeout-based failure detector cannot distinguish a slow node from a dead one. The nodes all suspect each ' +
+    'other, and several become coordinator at the same time.',
   nodes: 5,
   until: '6s',
   faults: [{ do: 'link', rule: { latency: { uniform: ['20ms', '120ms'] } }, at: '1s', for: '3s' }],
@@ -105,11 +106,11 @@ const slowNetwork: ScenarioDefinition = {
 const lateHalt: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/late-halt',
-  summary: 'The highest node comes back while the one below it is halting the third, over a slow link.',
+  summary: 'The highest node recovers while the second-highest is halting the third over a slow link.',
   teaches:
-    'The returned node halts from the highest node down, and so silences its rival first. Late messages of the rival ' +
-    'can then delay the election, but win no follower. With --bug halts-lowest-first the rival’s late Halt takes a ' +
-    'follower back, and that follower accepts its NewCoordinator.',
+    'The recovered node halts the others from highest to lowest, so it stops its rival first. The rival’s delayed ' +
+    'messages can then slow the election but cannot win a follower. With --bug halts-lowest-first, the rival’s ' +
+    'delayed Halt takes a follower back, and that follower accepts the rival’s NewCoordinator.',
   nodes: 3,
   network: {
     latency: '100us',
@@ -130,10 +131,12 @@ const bugForgottenCheck: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/bug-forgotten-check',
   summary:
-    'A client asks the coordinator for an election just before its next check is due, and then the coordinator is cut off.',
+    'A client asks the coordinator for an election just before its next check, and the coordinator is then ' +
+    'partitioned.',
   teaches:
-    'With the quorum a coordinator leads only while its checks find a majority, so none of them may be left out. With --bug ' +
-    'forgets-next-check the election takes the place of one check, no other is ever due, and n2 leads on beside n3.',
+    'In the quorum variant, a coordinator leads only while its checks reach a majority, so no check may be skipped. ' +
+    'With --bug forgets-next-check, the election displaces one check and no further check is scheduled, so n2 stays ' +
+    'coordinator alongside n3.',
   nodes: 3,
   options: { quorum: true },
   until: '3s',
@@ -149,10 +152,11 @@ const bugUnfinishedReorganization: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/bug-unfinished-reorganization',
   summary:
-    'A follower fails while n3 begins to lead. n3 leaves the next election to n4, which is back, and n4 fails before it calls one.',
+    'A follower fails while n3 is taking over. n3 defers to the recovered n4, which fails before starting an ' +
+    'election.',
   teaches:
-    'A node that waits for another one must also notice when that one fails. With --bug waits-for-itself n3 counts as its own ' +
-    'coordinator, waits for n4 for ever, and n2 is content with n3.',
+    'A node that waits for another node must also detect that node’s failure. With --bug waits-for-itself, n3 ' +
+    'regards itself as coordinator and waits for n4 forever, while n2 keeps following n3.',
   nodes: 4,
   options: { electsAtStart: false, repairedAfterMs: 300 },
   until: '4s',
@@ -170,14 +174,14 @@ const textbookReturns: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/textbook-returning-coordinator',
   summary:
-    'As in bully/returning-coordinator, with the algorithm of the textbooks: the node announces itself, and halts no ' +
-    'other.',
+    'The events of bully/returning-coordinator with the textbook algorithm, in which the winner halts no other node.',
   teaches:
-    'ELECTION, ANSWER, COORDINATOR are what textbooks kept of the paper. Until the announcement has reached all nodes ' +
-    'there are two coordinators, though nothing is slow and nothing is lost. The paper’s Halt prevents this.',
+    'Textbooks reduce the paper to three messages: ELECTION, ANSWER and COORDINATOR. Until the announcement reaches ' +
+    'every node there are two coordinators, even without delays or message loss. The paper’s Halt step prevents ' +
+    'this.',
   nodes: 5,
-  // The lowest node calls the election for which n5 is missed, so that all know of it: a node that noticed by itself would at first
-  // be alone with its new coordinator, which is the same flaw, and a moment earlier.
+  // Have the lowest node start the election that replaces n5, so that every node takes part. A node that noticed the
+  // crash by itself would briefly be the only one with the new coordinator, which shows the same flaw too early.
   options: { variant: 'textbook', checkMs: 10_000 },
   until: '6s',
   script: [{ at: '1100ms', client: 'c1', request: 'elect', args: {}, target: 'n1' }],
@@ -188,10 +192,10 @@ const textbookReturns: ScenarioDefinition = {
 const cascade: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/textbook-cascade',
-  summary: 'The lowest node calls an election by the textbook: every node above it calls one, too.',
+  summary: 'The lowest node starts a textbook election, which makes every higher node start one too.',
   teaches:
-    'The worst case: (n − 1)² messages until all but the highest have been answered, and n − 2 to announce. n1 asks all others, ' +
-    'n2 all but n1, and so on.',
+    'This is the worst case: (n − 1)² messages until every node but the highest has been answered, and n − 2 more ' +
+    'for the announcement. n1 contacts all other nodes, n2 contacts all but n1, and so on.',
   nodes: 6,
   options: { variant: 'textbook', electsAtStart: false, checkMs: 5000, repairedAfterMs: 10 },
   until: '4s',
@@ -202,12 +206,12 @@ const cascade: ScenarioDefinition = {
 const stormy: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/stormy',
-  summary: 'Nodes crash and come back at all times, several at once; the network keeps its bounds.',
+  summary: 'Nodes crash and recover constantly, several at a time, while message latency stays within its bound.',
   teaches:
-    'The promise of the paper under its assumptions: never two coordinators, and a while after the last failure the ' +
-    'highest node that is up leads all others.',
+    'Under the paper’s assumptions there are never two coordinators, and soon after the last failure the highest ' +
+    'live node coordinates all others.',
   nodes: 5,
-  // A swarm's last fault ends here at the latest.
+  // All swarm faults have ended by this time.
   options: { repairedAfterMs: 9600 },
   until: '12s',
   faults: [
@@ -220,11 +224,10 @@ const stormy: ScenarioDefinition = {
 const stormyQuorum: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/stormy-quorum',
-  summary:
-    'With the quorum nothing is assumed of the network: cuts, losses, very late messages, crashes, and clients that ask for elections.',
+  summary: 'The quorum variant under partitions, message loss, long delays, crashes and client-requested elections.',
   teaches:
-    'A coordinator that a majority follows, and that checks this in time, is the only one, even if messages are lost ' +
-    'or late. Frozen nodes and wrong clocks are left out, because the lease depends on them.',
+    'A coordinator that regularly confirms its majority is unique, even if messages are lost or delayed. Process ' +
+    'pauses and clock faults are excluded, because the lease is not safe under them.',
   nodes: 5,
   options: { quorum: true },
   until: '12s',
@@ -232,14 +235,14 @@ const stormyQuorum: ScenarioDefinition = {
   clients: { count: 2, operations: [{ request: 'elect', args: {} }], think: '200ms', timeout: '100ms' },
   faults: [
     { do: 'crash', whom: { random: 1 }, at: '500ms', for: '150ms', times: 5, every: '1900ms' },
-    // The highest node is cut off again and again, and n4 is cut off, too, when it calls an election just after that.
+    // Repeatedly isolate the highest node, and also isolate n4 just after it starts the resulting election.
     { do: 'partition', shape: { isolate: 'n5' }, at: '900ms', for: '700ms', times: 11, every: '1s' },
     ...Array.from({ length: 11 }, (_, i) => ({
       ...({ do: 'partition', shape: { isolate: 'subject' }, after: '20ms', for: '600ms' } as const),
       when: { mark: 'election', node: 'n4', from: `${1600 + 1000 * i}ms` },
     })),
   ],
-  // The partitions go on until 400 ms before the end, so the nodes need not settle.
+  // Partitions continue until 400 ms before the end, so the nodes are not required to settle.
   properties: [marksOnce('a coordinator is elected', 'became-coordinator', '350ms')],
   swarm: { families: ['crash', 'partition', 'link'], late: true, requests: [{ request: 'elect' }] },
 };

@@ -4,10 +4,11 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 const randomPlacement: ScenarioDefinition = {
   protocol: changRoberts,
   name: 'chang-roberts/random-placement',
-  summary: 'Eight processes on a ring, numbered at random, all call an election at once.',
+  summary: 'Eight processes with random numbers on a ring all start an election at the same time.',
   teaches:
-    'A number travels until it meets a larger one. Only the largest returns, and that tells its owner. On average ' +
-    'this takes n·Hₙ messages, and n more to tell all others: chang-roberts/complexity counts them.',
+    'A number travels until it reaches a process with a larger one. Only the largest returns to its owner, which ' +
+    'then knows that it has won. This takes n·Hₙ messages on average, plus n for the announcement; ' +
+    'chang-roberts/complexity measures it.',
   nodes: 8,
   until: '2s',
 };
@@ -15,10 +16,10 @@ const randomPlacement: ScenarioDefinition = {
 const worstPlacement: ScenarioDefinition = {
   protocol: changRoberts,
   name: 'chang-roberts/worst-placement',
-  summary: 'The numbers fall in the direction of the messages: each travels all the way to the largest.',
+  summary: 'The numbers decrease in the direction of travel, so each one travels all the way to the largest.',
   teaches:
-    'n(n + 1)/2 messages, the most there can be: the number k passes k processes. With --set options.placement=ascending it is ' +
-    '2n − 1, the least.',
+    'This is the worst case, n(n + 1)/2 messages, because the number k makes k hops. The best case, --set ' +
+    'options.placement=ascending, takes 2n − 1.',
   nodes: 8,
   options: { placement: 'descending' },
   until: '2s',
@@ -27,10 +28,10 @@ const worstPlacement: ScenarioDefinition = {
 const oneStarter: ScenarioDefinition = {
   protocol: changRoberts,
   name: 'chang-roberts/one-starter',
-  summary: 'One process with a small number calls an election; the others hear of it, and join in.',
+  summary: 'One process with a small number starts an election, and the others join as messages reach them.',
   teaches:
-    'A sleeping process that receives a smaller number sends its own in its place. With --bug sleeper-swallows it ' +
-    'does not, and the election ends at the next process.',
+    'A sleeping process that receives a smaller number sends its own number instead. With --bug sleeper-swallows it ' +
+    'does not, and the election stalls at the next process.',
   nodes: 8,
   options: { identities: [1, 5, 3, 8, 2, 6, 4, 7], starters: ['n1'] },
   until: '2s',
@@ -39,10 +40,11 @@ const oneStarter: ScenarioDefinition = {
 const stormy: ScenarioDefinition = {
   protocol: changRoberts,
   name: 'chang-roberts/stormy',
-  summary: 'Links with long tails, processes that pause, starts spread over a second: the same one is elected.',
+  summary:
+    'The same leader is elected despite heavy-tailed latency, process pauses and start times spread over a second.',
   teaches:
-    'Nothing here depends on time or order. The algorithm is asynchronous: it needs every message to arrive, some day, and ' +
-    'no more than that.',
+    'The algorithm is asynchronous: it does not depend on timing or message order. It requires only that every ' +
+    'message is eventually delivered.',
   nodes: 8,
   options: { startWithinMs: 1000 },
   network: { latency: { pareto: { min: '1ms', alpha: 1.1 }, max: '800ms' } },
@@ -57,9 +59,11 @@ const stormy: ScenarioDefinition = {
 const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'chang-roberts/stormy-small',
-  summary: 'The same storm on rings of two to eight processes, of which one or two begin, and the others join in.',
+  summary:
+    'The chang-roberts/stormy storm on rings of two to eight processes, of which only one or two start the election.',
   teaches:
-    'Whichever process begins, the largest number comes round: a process that has not begun sends its own for a smaller one.',
+    'The largest number wins whichever process starts, because a sleeping process replaces a smaller number with its ' +
+    'own.',
   swarm: { ...stormy.swarm, nodesMin: 2, options: { starters: [['n1'], ['n2'], ['n1', 'n2']] } },
   options: { startWithinMs: 1000, starters: ['n1'] },
 };
@@ -69,8 +73,8 @@ const lostMessage: ScenarioDefinition = {
   name: 'chang-roberts/lost-message',
   summary: 'The message with the largest number is lost, and no process is ever elected.',
   teaches:
-    'The paper assumes that messages arrive and processes stay. There is no time-out and no repetition: if the ' +
-    'message with the largest number is lost, all wait for ever.',
+    'The paper assumes reliable links and no crashes, so there are no timeouts or retransmissions. If the message ' +
+    'with the largest number is lost, every process waits forever.',
   nodes: 8,
   options: { identities: [1, 2, 8, 3, 4, 5, 6, 7] },
   network: { links: [{ from: 'n3', to: 'n4', loss: 1 }] },
@@ -81,9 +85,10 @@ const lostMessage: ScenarioDefinition = {
 const crashedProcess: ScenarioDefinition = {
   protocol: changRoberts,
   name: 'chang-roberts/crashed-process',
-  summary: 'A process is down when the largest number comes by, and the ring is broken.',
+  summary: 'A process is down when the largest number reaches it, which breaks the ring.',
   teaches:
-    'A ring has one way round. The restarted process asks again, but those that take part already wait for news.',
+    'A ring has no alternative route. The restarted process sends its number again, but the other processes are ' +
+    'already participating and only wait.',
   nodes: 8,
   options: { placement: 'ascending' },
   until: '5s',
@@ -94,8 +99,8 @@ const crashedProcess: ScenarioDefinition = {
 const equalNumbers: ScenarioDefinition = {
   protocol: changRoberts,
   name: 'chang-roberts/equal-numbers',
-  summary: 'Two processes have the same number, the largest. Each takes the other one’s message for its own.',
-  teaches: 'Numbers must be unique: a message that carries the own number is the whole proof of having won.',
+  summary: 'Two processes share the largest number, and each mistakes the other’s message for its own.',
+  teaches: 'Numbers must be unique, because receiving its own number is a process’s only proof that it has won.',
   nodes: 6,
   options: { identities: [6, 1, 2, 6, 4, 3] },
   until: '2s',

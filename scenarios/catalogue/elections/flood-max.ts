@@ -4,10 +4,10 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 const grid: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/grid',
-  summary: 'Sixteen nodes on a grid, four by four: after six rounds all know the leader.',
+  summary: 'Sixteen nodes on a four-by-four grid all know the leader after six rounds.',
   teaches:
-    'News travels one edge a round, so that the diameter is enough and nothing less is. Each round costs one message an edge and ' +
-    'direction: diameter × directed edges, here 6 × 48.',
+    'Information travels one edge per round, so the diameter is both sufficient and necessary. Each round costs one ' +
+    'message per directed edge, for a total of diameter × directed edges, here 6 × 48.',
   nodes: 16,
   options: { topology: 'grid' },
   until: '1s',
@@ -16,21 +16,23 @@ const grid: ScenarioDefinition = {
 const tree: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/tree',
-  summary: 'Fifteen nodes on a binary tree: few edges, a long way from leaf to leaf.',
-  teaches: 'Fewer edges, more rounds. Try --set options.topology=complete (one round), star, line, ring or random.',
+  summary: 'Fifteen nodes on a binary tree, which has few edges but long paths between leaves.',
+  teaches: 'Fewer edges mean more rounds. Try --set options.topology=complete (one round), star, line, ring or random.',
   nodes: 15,
   options: { topology: 'tree' },
   until: '1s',
 };
 
-/** The two largest UIDs are as far apart as can be. */
+/** The two largest UIDs are at opposite ends of the line. */
 const farApart = { topology: 'line', identities: [9, 1, 2, 3, 4, 8] };
 
 const farEnds: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/far-ends',
-  summary: 'Six nodes in a line, the two largest UIDs at its ends: the last round decides.',
-  teaches: 'One round less (--bug one-round-short) and there are two leaders: either end has never heard of the other.',
+  summary: 'Six nodes in a line with the two largest UIDs at the ends, so the last round decides the election.',
+  teaches:
+    'With one round fewer (--bug one-round-short) there are two leaders, because neither end has heard from the ' +
+    'other.',
   nodes: 6,
   options: farApart,
   until: '1s',
@@ -39,8 +41,10 @@ const farEnds: ScenarioDefinition = {
 const optimised: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/optimised',
-  summary: 'The same line, but a node speaks only when it has learned of a larger UID.',
-  teaches: 'A node without news keeps silent: as many rounds, far fewer messages, the same leader.',
+  summary: 'The line from flood-max/far-ends, but a node sends only after learning a larger UID.',
+  teaches:
+    'Nodes with no new information stay silent. The election takes the same number of rounds and elects the same ' +
+    'leader, with far fewer messages.',
   nodes: 6,
   options: { ...farApart, variant: 'optimised' },
   until: '1s',
@@ -49,10 +53,10 @@ const optimised: ScenarioDefinition = {
 const underestimated: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/underestimated-diameter',
-  summary: 'The nodes believe their line of six to be shorter than it is.',
+  summary: 'Six nodes in a line underestimate the network’s diameter.',
   teaches:
-    'The diameter, or a bound on it, is all that a node must know of the network. A bound that is too large costs messages; one ' +
-    'that is too small makes two leaders.',
+    'A node needs to know only the diameter of the network, or an upper bound on it. An overestimate costs extra ' +
+    'messages, but an underestimate produces two leaders.',
   nodes: 6,
   options: { ...farApart, diameter: 3 },
   until: '1s',
@@ -62,10 +66,10 @@ const underestimated: ScenarioDefinition = {
 const lostMessages: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/lost-messages',
-  summary: 'The only link between two parts of a line is down: each part elects a leader of its own.',
+  summary: 'The only link between two halves of a line is down, and each half elects its own leader.',
   teaches:
-    'Unlike on a ring, here a loss does not stop the election: it makes two leaders, and neither knows. Flooding decides when time ' +
-    'is up, not when something has come back.',
+    'On a ring, message loss stalls the election. Here it silently produces two leaders, because nodes decide after ' +
+    'a fixed number of rounds instead of waiting for a message to return.',
   nodes: 6,
   options: farApart,
   until: '1s',
@@ -88,8 +92,10 @@ const lostMessages: ScenarioDefinition = {
 const slowNetwork: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/slow-network',
-  summary: 'Messages may take three rounds, and late ones do not count.',
-  teaches: 'The bound on latency is part of the algorithm. Without it, the end of a round says nothing.',
+  summary: 'Messages can take up to three rounds to arrive, and late messages are ignored.',
+  teaches:
+    'The latency bound is part of the algorithm. Without it, the end of a round does not mean that the round’s ' +
+    'messages have arrived.',
   nodes: 6,
   options: farApart,
   network: { latency: { uniform: ['21ms', '60ms'] } },
@@ -100,8 +106,8 @@ const slowNetwork: ScenarioDefinition = {
 const stormy: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/stormy',
-  summary: 'A random graph of twelve nodes, messages of any speed within a round, some of them twice.',
-  teaches: 'On an arbitrary graph the diameter is all that counts. Try other ones with --set options.graph=7.',
+  summary: 'Twelve nodes on a random graph, with duplicated messages and arbitrary delays within a round.',
+  teaches: 'On any graph, only the diameter matters. Try other graphs with --set options.graph=7.',
   nodes: 12,
   options: { topology: 'random', extraEdges: 6 },
   network: { latency: { uniform: ['0ms', '18ms'] }, duplicate: 0.2 },
@@ -114,8 +120,9 @@ const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'flood-max/stormy-small',
   summary:
-    'Networks of two to twelve nodes, of another shape for each seed, where all speak always or only with something new.',
-  teaches: 'Who has learned of nothing larger need not speak again: the others have heard it.',
+    'Networks of two to twelve nodes, with the topology and the variant (basic or optimised) chosen by the seed.',
+  teaches:
+    'A node that has not learned a larger UID need not send again, because its neighbours already have its maximum.',
   options: {},
   swarm: { ...stormy.swarm, nodesMin: 2, options: true },
 };

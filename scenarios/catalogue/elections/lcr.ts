@@ -4,10 +4,10 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 const randomPlacement: ScenarioDefinition = {
   protocol: lcr,
   name: 'lcr/random-placement',
-  summary: 'Eight processes on a synchronous ring: the largest UID is home after eight rounds.',
+  summary: 'Eight processes on a synchronous ring. The largest UID returns to its owner after eight rounds.',
   teaches:
-    'In rounds all UIDs move at the same pace. The leader knows in round n, all others in round 2n − 1 at the latest, by a report ' +
-    'that follows the UID round the ring.',
+    'All UIDs advance one hop per round. The leader knows the result in round n, and a report around the ring ' +
+    'informs all others by round 2n − 1.',
   nodes: 8,
   until: '2s',
 };
@@ -15,8 +15,8 @@ const randomPlacement: ScenarioDefinition = {
 const worstPlacement: ScenarioDefinition = {
   protocol: lcr,
   name: 'lcr/worst-placement',
-  summary: 'The UIDs fall in the direction of the messages: n(n + 1)/2 of them.',
-  teaches: 'The rounds are always n, whatever the placement; it is the messages that grow to the order of n².',
+  summary: 'The UIDs decrease in the direction of travel, which takes n(n + 1)/2 messages.',
+  teaches: 'The election takes n rounds for any placement, but the number of messages can grow to O(n²).',
   nodes: 8,
   options: { placement: 'descending' },
   until: '2s',
@@ -25,10 +25,10 @@ const worstPlacement: ScenarioDefinition = {
 const slowLink: ScenarioDefinition = {
   protocol: lcr,
   name: 'lcr/slow-link',
-  summary: 'One link takes longer than a round. Messages over it come too late and are ignored.',
+  summary: 'One link is slower than a round, so its messages arrive too late and are ignored.',
   teaches:
-    'A synchronous algorithm on a real network is only as good as the bound on its latency: latency + difference of ' +
-    'the clocks < round. With --set options.roundMs=100 it holds again.',
+    'A synchronous algorithm works on a real network only if latency + clock skew < round length. With --set ' +
+    'options.roundMs=100, the bound holds again.',
   nodes: 8,
   network: { links: [{ from: 'n3', to: 'n4', latency: '60ms' }] },
   until: '4s',
@@ -38,8 +38,9 @@ const slowLink: ScenarioDefinition = {
 const driftingClock: ScenarioDefinition = {
   protocol: lcr,
   name: 'lcr/drifting-clock',
-  summary: 'One clock is a quarter slow: its process falls behind, round by round, until its messages come too late.',
-  teaches: 'Rounds by the clock need clocks that agree. A slow one is no better than a slow link.',
+  summary:
+    'One clock runs 25% slow, so its process falls further behind each round until its messages arrive too late.',
+  teaches: 'Clock-driven rounds need synchronised clocks. A slow clock has the same effect as a slow link.',
   nodes: 8,
   options: { placement: 'ascending' },
   clocks: { offsetMax: 0, driftPpmMax: 0, perNode: { n4: { driftPpm: -250_000 } } },
@@ -50,7 +51,7 @@ const driftingClock: ScenarioDefinition = {
 const lostMessage: ScenarioDefinition = {
   protocol: lcr,
   name: 'lcr/lost-message',
-  summary: 'The message with the largest UID is lost: the rounds go on, and no process is elected.',
+  summary: 'The message with the largest UID is lost. The rounds continue, but no process is elected.',
   teaches: 'A process cannot tell a lost message from a round in which its neighbour had nothing to send.',
   nodes: 8,
   options: { identities: [1, 2, 8, 3, 4, 5, 6, 7] },
@@ -63,8 +64,9 @@ const stormy: ScenarioDefinition = {
   protocol: lcr,
   name: 'lcr/stormy',
   summary:
-    'Everything that the model allows: messages of any speed and order, clocks that differ, as long as bounds hold.',
-  teaches: 'Within its round a message may take as long as it likes.',
+    'Every behaviour that the model allows: arbitrary delays, reordering and clock skew, all within the round’s ' +
+    'bounds.',
+  teaches: 'A message may take any amount of time, as long as it arrives within its round.',
   nodes: 9,
   options: { roundMs: 20 },
   network: { latency: { uniform: ['0ms', '18ms'] }, duplicate: 0.2 },

@@ -3,7 +3,7 @@ import { linearizableStore } from '../key-value-workload.js';
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 
-/** The administrator asks for other acceptors. */
+/** Returns a scripted administrative request that changes the set of acceptors. */
 export function administer(at: string, configuration: string[], target?: string): Scripted {
   const asked = { at, client: 'c9', request: 'reconfigure', args: { configuration } };
   return target === undefined ? asked : { ...asked, target };

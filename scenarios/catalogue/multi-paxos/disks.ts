@@ -5,10 +5,10 @@ import { dataCentre, linearizableStore } from '../key-value-workload.js';
 export const unsyncedDisk: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/unsynced-disk',
-  summary: 'The power fails five times, and disks lose or tear unsynced writes; answers wait for the sync.',
+  summary: 'Five power failures lose or tear unsynced writes, but nodes wait for the sync before responding.',
   teaches:
-    'A promise or a vote leaves a node only after it is on the disk. So a power failure loses nothing that another ' +
-    'node knows of.',
+    'A node sends a promise or a vote only after it is on disk, so a power failure loses nothing that another node ' +
+    'has seen.',
   nodes: 3,
   until: '8s',
   network: dataCentre,
@@ -31,9 +31,11 @@ export const unsyncedDiskCareless: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/unsynced-disk-careless',
   summary:
-    'The same disks and power failures, but nodes answer without waiting for the sync: acknowledged writes are gone.',
+    'Power failures as in multi-paxos/unsynced-disk, but nodes respond before syncing, so acknowledged writes are ' +
+    'lost.',
   teaches:
-    'Acceptors that forget are outside the model. Skip the wait for the disk, and a power failure makes them forget.',
+    'Paxos assumes that acceptors never forget. If they do not wait for the disk, a power failure breaks that ' +
+    'assumption.',
   nodes: 3,
   until: '16s',
   network: dataCentre,

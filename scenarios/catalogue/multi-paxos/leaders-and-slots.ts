@@ -6,10 +6,10 @@ import { oneCourse, read, standingAfter, write } from '../store-course.js';
 export const happyPath: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/happy-path',
-  summary: 'Nothing goes wrong: one node becomes leader, and has one command after the other chosen.',
+  summary: 'No faults: one node becomes leader and gets a sequence of commands chosen.',
   teaches:
-    'Phase 1 is done once, for all slots there will ever be. From then on a command costs one round of votes: the same as in ' +
-    'Raft or in Viewstamped Replication.',
+    'Phase 1 runs once for all future slots. After that, each command costs one round of votes, as in Raft and ' +
+    'Viewstamped Replication.',
   nodes: 5,
   options: { marksDeliveries: true },
   until: '5s',
@@ -23,10 +23,11 @@ export const happyPath: ScenarioDefinition = {
 export const leaderCrash: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/leader-crash',
-  summary: 'The leader crashes and comes back, a minority is cut off, messages get lost: clients notice only a pause.',
+  summary:
+    'The leader crashes and restarts, a minority is partitioned, and messages are lost. Clients notice only a pause.',
   teaches:
-    'A new leader asks a majority for their votes, finishes commands that may have been chosen, fills gaps with ' +
-    'no-ops, and goes on. Nothing acknowledged is lost.',
+    'A new leader collects the votes of a majority, completes the commands that may have been chosen, fills gaps ' +
+    'with no-ops, and continues. No acknowledged command is lost.',
   nodes: 5,
   until: '10s',
   network: { latency: mostlyQuick, loss: 0.02 },
@@ -45,10 +46,10 @@ export const gap: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/gap',
-  summary: 'A leader asks votes for three slots, only the requests for the third arrive, and it crashes.',
+  summary: 'A leader proposes commands for three slots and crashes after only the third proposal has been delivered.',
   teaches:
-    'Slots are chosen independently, so there can be gaps. A later command may not be executed before an earlier one, so the ' +
-    'next leader fills the gaps: with no-ops, where nothing can have been chosen.',
+    'Slots are chosen independently, so the log can have gaps. Commands must be executed in order, so the next ' +
+    'leader fills each gap with a no-op if no command can have been chosen there.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),
   until: '1500ms',
@@ -59,7 +60,7 @@ export const gap: ScenarioDefinition = {
     read('1s', 'c4', 'n3'),
   ],
   faults: [
-    // The first two are lost on their way, and again each time that n1 asks.
+    // The first two requests are lost, as are their retransmissions.
     { do: 'link', from: 'n1', types: ['Phase2a'], rule: { loss: 1 }, at: '250ms', for: '80ms' },
     { do: 'crash', whom: 'n1', at: '348ms' },
   ],
@@ -69,11 +70,11 @@ export const noPrimaryOrder: ScenarioDefinition = {
   ...gap,
   protocol: multiPaxos,
   name: 'multi-paxos/no-primary-order',
-  summary: 'The course of multi-paxos/gap: the third command of a leader is executed, and the first two never are.',
+  summary: 'The events of multi-paxos/gap: a leader’s third command is executed, but its first two never are.',
   teaches:
-    'All nodes execute the same commands in the same order, and Paxos promises no more. A primary whose second change ' +
-    'builds on its first needs more: no node may have the second without the first. Zab was made for this: compare ' +
-    'zab/two-leaders.',
+    'Paxos guarantees only that all nodes execute the same commands in the same order. A primary whose second change ' +
+    'depends on its first also needs primary order: no node may execute the second without the first. Zab was ' +
+    'designed for this; compare zab/two-leaders.',
   options: { ...gap.options, marksDeliveries: true },
   properties: [deliveryOrder.total, { ...deliveryOrder.primary, message: 'command' }],
   expects: { violation: 'primary order' },
@@ -82,11 +83,10 @@ export const noPrimaryOrder: ScenarioDefinition = {
 export const laggingLearner: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/lagging-learner',
-  summary:
-    'Votes are compacted behind snapshots; a node that was away for two seconds has to be sent a whole snapshot.',
+  summary: 'Votes are compacted into snapshots, so a node that was down for two seconds must be sent a full snapshot.',
   teaches:
-    'A log cannot grow for ever. A node that is a little late is told the chosen commands; a node that needs ' +
-    'compacted slots gets the state that they led to.',
+    'A log cannot grow forever. A slightly lagging node is sent the chosen commands, but a node that needs compacted ' +
+    'slots is sent a snapshot of the state.',
   nodes: 3,
   options: { snapshotAfter: 30 },
   until: '8s',
@@ -104,10 +104,10 @@ export const laggingLearner: ScenarioDefinition = {
 export const minority: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/minority',
-  summary: 'Three nodes of five crash and do not come back: the remaining two answer no client.',
+  summary: 'Three of five nodes crash permanently, and the remaining two cannot serve clients.',
   teaches:
-    'A limit of all protocols of this kind: a minority must not go on alone, because the others may be doing so. ' +
-    'Consistency is paid for with availability.',
+    'Every consensus protocol has this limit: a minority must not proceed alone, because the majority may be doing ' +
+    'the same. Consistency comes at the cost of availability.',
   nodes: 5,
   until: '5s',
   network: dataCentre,
@@ -122,10 +122,10 @@ export const bugOmittedSnapshot: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-omitted-snapshot',
-  summary: 'A node that was cut off becomes leader after the others have compacted the slots that it has missed.',
+  summary: 'A previously partitioned node becomes leader after the others have compacted the slots that it missed.',
   teaches:
-    'A slot that an acceptor has compacted is not a free one. The promise must bring the snapshot; with --bug omits-snapshot the ' +
-    'new leader fills the slots with no-ops.',
+    'A compacted slot is not a free slot, so a promise must include the acceptor’s snapshot. With --bug ' +
+    'omits-snapshot, the new leader fills those slots with no-ops.',
   nodes: 3,
   options: { ...oneCourse.options, snapshotAfter: 3 },
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),
@@ -141,11 +141,10 @@ export const bugStaleRead: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-stale-read',
-  summary: 'A leader that was cut off, and does not know that there is a new one, is asked for a value.',
+  summary: 'A partitioned leader that does not know it has been replaced receives a read.',
   teaches:
-    'A leader may not answer a read from its own state, because there may be a new leader by now. So a read gets a ' +
-    'slot of its own in the log. With --bug reads-local, n1 answers with a value that was overwritten before the ' +
-    'question was asked.',
+    'A leader must not serve a read from its local state, because it may have been replaced. Each read therefore ' +
+    'takes a slot in the log. With --bug reads-local, n1 returns a value that was overwritten before the read began.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '1500ms',

@@ -7,10 +7,11 @@ export const flexibleQuorums: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/flexible-quorums',
   summary:
-    'Two votes of five choose a command, and four promises make a leader: three followers crash, and it goes on.',
+    'With five nodes, phase 1 needs four promises and phase 2 only two votes, so the leader survives three follower ' +
+    'crashes.',
   teaches:
-    'Only quorums of different phases have to meet. Phase 2 is the one that every command pays for, so it may have the smaller ' +
-    'quorum: four of five still meet every two.',
+    'Only quorums from different phases have to intersect, and any four of five nodes intersect any two. Every ' +
+    'command goes through phase 2, so it pays to give that phase the smaller quorum.',
   nodes: 5,
   options: { q1: 4, q2: 2 },
   until: '8s',
@@ -26,10 +27,11 @@ export const flexibleQuorumsStuck: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/flexible-quorums-stuck',
   summary:
-    'The same quorums, and the leader crashes with one other node: three of five are up, and cannot elect a leader.',
+    'The quorums of multi-paxos/flexible-quorums, but the leader and one other node crash. The other three cannot ' +
+    'elect a leader.',
   teaches:
-    'The price of a small quorum for phase 2: phase 1 needs four of five, so that with two nodes gone, the leader ' +
-    'among them, nothing works any more, though a majority is up.',
+    'A small phase 2 quorum has a cost: phase 1 needs four of five nodes. If the leader and one other node fail, the ' +
+    'cluster is unavailable even though a majority is up.',
   nodes: 5,
   options: { q1: 4, q2: 2 },
   until: '8s',
@@ -44,14 +46,15 @@ export const flexibleQuorumsStuck: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-/** n1 and n2 on one side, the rest on the other: each side has enough promises and enough votes. */
+/** Partitions n1 and n2 from the rest. Each side then has enough nodes for both quorums. */
 export const bugUnsafeQuorums: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/bug-unsafe-quorums',
-  summary: 'Two promises and two votes of five are said to be enough: nodes refuse to start.',
+  summary: 'Both quorums are configured as two of five nodes, so the nodes refuse to start.',
   teaches:
-    'q1 + q2 must exceed the number of nodes, or a new leader may hear from none of those that have chosen. The correct protocol ' +
-    'halts with that; with --bug accepts-unsafe-quorums both sides of a partition choose for the same slot.',
+    'q1 + q2 must exceed the number of nodes, or a new leader may hear from none of the acceptors that chose a ' +
+    'command. The correct protocol halts on this configuration. With --bug accepts-unsafe-quorums, both sides of a ' +
+    'partition choose a command for the same slot.',
   nodes: 5,
   options: { q1: 2, q2: 2, checkQuorum: false },
   nodeOptions: standingAfter(5, { n1: 150, n3: 300 }),
@@ -65,20 +68,20 @@ export const bugLastPromise: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-last-promise',
-  summary: 'A new leader hears of two votes for one slot: an old one that failed, and one that was chosen.',
+  summary: 'A new leader receives two votes for one slot: an old one that failed, and one that was chosen.',
   teaches:
-    'For each slot the vote in the highest ballot decides. With --bug adopts-last-promise, n2 takes the one that it hears of ' +
-    'last, which is n1’s, and an acknowledged write is gone.',
+    'For each slot, the leader must adopt the vote with the highest ballot. With --bug adopts-last-promise, n2 ' +
+    'adopts the vote that it received last, which is n1’s, and an acknowledged write is lost.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 600, n3: 300 }),
   until: '2s',
   script: [write('300ms', 'c1', 'n1', 1), write('650ms', 'c2', 'n3', 2)],
   faults: [
-    // n1 alone votes for 1.
+    // Only n1 votes for 1.
     { do: 'partition', shape: { isolate: 'n1' }, at: '250ms', for: '550ms' },
-    // n3 leads, and 2 is chosen by n2 and n3; n2 is not told so.
+    // n3 becomes leader, and n2 and n3 choose 2, but n2 does not learn the result.
     { do: 'link', from: 'n3', to: 'n2', types: ['Heartbeat'], rule: { loss: 1 }, at: 0 },
-    // n3 is gone when n2 stands. n1 is back, and only answers.
+    // n3 is unreachable when n2 starts its ballot. n1 is back, but can only respond.
     { do: 'partition', shape: { isolate: 'n3' }, at: '800ms' },
     { do: 'link', from: 'n1', types: ['Heartbeat', 'Phase1a', 'Phase2a'], rule: { loss: 1 }, at: '250ms' },
   ],
@@ -88,10 +91,10 @@ export const bugForgottenPromise: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-forgotten-promise',
-  summary: 'An acceptor promises a new leader, restarts, and is then asked to vote by the old one.',
+  summary: 'An acceptor makes a promise to a new leader, restarts, and is then asked to vote by the old leader.',
   teaches:
-    'A promise counts as long as the ballot it was given to. With --bug forgets-promise, n2 votes for both leaders after its ' +
-    'restart, and both have their command executed in slot 1.',
+    'A promise must survive a restart. With --bug forgets-promise, n2 votes for both leaders after restarting, and ' +
+    'each leader executes its own command in slot 1.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),
   until: '1s',
@@ -109,11 +112,11 @@ export const bugIgnoredVotes: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-ignored-votes',
-  summary:
-    'A node that was cut off becomes leader: it learns only from the promises which commands were chosen meanwhile.',
+  summary: 'A previously partitioned node becomes leader and must learn from the promises which commands were chosen.',
   teaches:
-    'In Raft a leader must have a complete log. Here any node may lead, because it first learns which commands may ' +
-    'have been chosen. With --bug ignores-promised-votes it does not, and gives slot 1 to another command.',
+    'A Raft leader must have a complete log. In Multi-Paxos any node may lead, because it first learns which ' +
+    'commands may have been chosen. With --bug ignores-promised-votes it skips this step and assigns slot 1 to ' +
+    'another command.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),
   until: '1s',
@@ -128,11 +131,11 @@ export const bugOwnVote: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-own-vote',
-  summary: 'A node has voted for a command that was not chosen, and is told that its slot is.',
+  summary: 'A node votes for a command that is not chosen, and is later told that the slot has been decided.',
   teaches:
-    'If a slot is chosen, a node’s own vote in it need not be the chosen one. Only a vote in the ballot of the leader ' +
-    'that reports the slot is known to be right. With --bug learns-any-vote, n2 executes a command that no other node ' +
-    'does.',
+    'A node’s own vote in a decided slot is not necessarily the chosen command. The vote can be trusted only if it ' +
+    'was cast in the ballot of the leader that announces the slot. With --bug learns-any-vote, n2 executes a command ' +
+    'that no other node executes.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 150, n3: 300 }),
   until: '1s',
@@ -145,11 +148,11 @@ export const bugOldPromise: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/bug-old-promise',
   summary:
-    'n2 learns from the second leader, n4, by its heartbeats alone; then the first one’s request for a promise arrives, late.',
+    'n2 learns from the second leader, n4, through heartbeats only. Then the first leader’s delayed Phase1a arrives.',
   teaches:
-    'A node that learns from a ballot has to promise it. With --bug learns-unpromised n2 promises n1 the older ballot ' +
-    'and hands it a snapshot with commands that n4 has had chosen; n1 announces these slots, and n3 takes its own ' +
-    'vote of the older ballot for the chosen command.',
+    'A node must promise any ballot that it learns from. With --bug learns-unpromised, n2 promises n1’s older ballot ' +
+    'and sends n1 a snapshot containing commands chosen under n4. n1 announces those slots, and n3 mistakes its own ' +
+    'vote from the older ballot for the chosen command.',
   nodes: 7,
   options: { ...oneCourse.options, snapshotAfter: 3 },
   nodeOptions: standingAfter(7, { n1: 150, n4: 200 }),
@@ -160,7 +163,7 @@ export const bugOldPromise: ScenarioDefinition = {
   ],
   faults: [
     { do: 'link', from: 'n1', to: 'n2', types: ['Phase1a'], rule: { hold: true }, at: 0, for: '650ms' },
-    // n1 and n3 are cut off from the others. n2 is not, but hears only the heartbeats of n4.
+    // Partition n1 and n3 from the others. n2 stays connected but receives only heartbeats from n4.
     {
       do: 'partition',
       shape: {
@@ -172,7 +175,7 @@ export const bugOldPromise: ScenarioDefinition = {
       at: '280ms',
     },
     { do: 'link', from: 'n4', to: 'n2', types: ['Phase1a', 'Phase2a'], rule: { loss: 1 }, at: 0 },
-    // Otherwise n3 might get the snapshot before it hears how far n1 is.
+    // Without this fault, n3 might receive the snapshot before it learns how far n1 has executed.
     { do: 'link', from: 'n1', to: 'n3', types: ['InstallSnapshot'], rule: { loss: 1 }, at: 0 },
   ],
 };
@@ -181,10 +184,12 @@ export const bugDuplicatedVote: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-duplicated-vote',
-  summary: 'A leader reaches one node of five, whose votes arrive twice; the other three elect another leader.',
+  summary:
+    'A leader reaches only one other node of five, whose votes are duplicated, while the other three elect a new ' +
+    'leader.',
   teaches:
-    'A quorum is made of acceptors and not of messages. With --bug counts-votes-not-voters two nodes pass for three, and an ' +
-    'acknowledged write is gone.',
+    'A quorum counts acceptors, not messages. With --bug counts-votes-not-voters, two nodes count as three and an ' +
+    'acknowledged write is lost.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 150, n3: 300 }),
   until: '1s',

@@ -7,10 +7,11 @@ import { administer, linearizableWithAdministration } from './administration.js'
 export const grow: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/grow',
-  summary: 'Three acceptors become five while clients go on; the new ones know nothing at first.',
+  summary: 'The cluster grows from three acceptors to five under client load. The new acceptors start with no state.',
   teaches:
-    'A new configuration is a command in the log, and takes effect α slots later: until then the old one votes. The leader fills ' +
-    'these slots with no-ops, asks the new acceptors for their promises, and sends them a snapshot.',
+    'A reconfiguration is a command in the log and takes effect α slots later; until then, the old configuration ' +
+    'votes. The leader fills those slots with no-ops, collects promises from the new acceptors, and sends them a ' +
+    'snapshot.',
   nodes: 5,
   standby: ['n4', 'n5'],
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 10, snapshotAfter: 30 },
@@ -20,7 +21,7 @@ export const grow: ScenarioDefinition = {
   script: [administer('2s', ['n1', 'n2', 'n3', 'n4', 'n5'])],
   faults: [
     { do: 'start', whom: ['n4', 'n5'], at: '1900ms' },
-    // Two of the old ones: the new ones are needed for a majority.
+    // Crash two of the old acceptors, so that a majority needs the new ones.
     { do: 'crash', whom: ['n1', 'n2'], at: '3500ms', for: '1s' },
   ],
   check: linearizableWithAdministration,
@@ -31,10 +32,12 @@ export const grow: ScenarioDefinition = {
 export const shrink: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/shrink',
-  summary: 'Five acceptors become three; those that are no longer needed are switched off, one may be the leader.',
+  summary:
+    'The cluster shrinks from five acceptors to three. The removed nodes, which may include the leader, are shut ' +
+    'down.',
   teaches:
-    'A former acceptor stays until a majority of the new configuration has, in snapshots, all that came before it. ' +
-    'Only then it is not needed any more, and retires. A leader that is no acceptor leads until then.',
+    'A former acceptor retires only after a majority of the new configuration has all earlier slots in a snapshot. A ' +
+    'leader that has been removed keeps leading until then.',
   nodes: 5,
   options: { alpha: 10, snapshotAfter: 30 },
   until: '6s',
@@ -50,10 +53,10 @@ export const shrink: ScenarioDefinition = {
 export const replaceOneByOne: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/replace-one-by-one',
-  summary:
-    'Three machines are replaced by three others, one at a time, while clients go on; each is switched off as it retires.',
+  summary: 'All three acceptors are replaced one at a time under client load, and each is shut down as it retires.',
   teaches:
-    'Not one of the first three is left, and nothing is lost. Each change waits until the one before is settled.',
+    'None of the original acceptors remains, and no data is lost. Each change waits until the previous one has ' +
+    'settled.',
   nodes: 6,
   standby: ['n4', 'n5', 'n6'],
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 10, snapshotAfter: 30 },
@@ -77,10 +80,10 @@ export const replaceOneByOne: ScenarioDefinition = {
 export const reconfigurationLeaderCrash: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/reconfiguration-leader-crash',
-  summary: 'Three acceptors hand over to three others, and the leader crashes as soon as it knows of them.',
+  summary: 'Three acceptors hand over to three new ones, and the leader crashes as soon as it has executed the change.',
   teaches:
-    'Other members of the old configuration have voted for the change, and finish it: they find it in their promises, ' +
-    'execute it, and only then ask the new acceptors for their votes.',
+    'Other members of the old configuration have voted for the change, so the next leader completes it. It finds the ' +
+    'change in the promises, executes it, and only then asks the new acceptors to vote.',
   nodes: 6,
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 10, snapshotAfter: 30 },
   until: '7s',
@@ -99,10 +102,10 @@ export const reconfigurationLeaderCrash: ScenarioDefinition = {
 export const laggingReconfiguration: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/lagging-reconfiguration',
-  summary: 'A node sleeps through two reconfigurations and many snapshots, and comes back.',
+  summary: 'A node is down during two reconfigurations and many snapshots, and then restarts.',
   teaches:
-    'The snapshot that it is sent must name the acceptors besides the data. With --bug omits-configuration the node ' +
-    'uses the configuration that it was started with, whose other members are gone.',
+    'The snapshot sent to the node must include the configuration as well as the data. With --bug ' +
+    'omits-configuration, the node uses its initial configuration, whose other members have been shut down.',
   nodes: 5,
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 10, snapshotAfter: 30 },
   until: '7s',
@@ -122,10 +125,10 @@ export const bugWindow: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/bug-window',
   summary:
-    'α is 2, and five clients write at the same time: the leader asks votes for two slots, and refuses the other three.',
+    'With α = 2, five clients write at the same time. The leader proposes two commands and rejects the other three.',
   teaches:
-    'Two slots further on, the configuration may be another one, which is not known yet. With --bug leaves-window the ' +
-    'leader asks for votes on all five, of acceptors that may not be the right ones.',
+    'Beyond the next two slots, the configuration is not known yet and may be different. With --bug leaves-window, ' +
+    'the leader proposes all five commands, possibly to the wrong acceptors.',
   nodes: 3,
   options: { ...oneCourse.options, alpha: 2 },
   nodeOptions: standingAfter(3, { n1: 150 }),
@@ -137,11 +140,10 @@ export const bugUnpromised: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-unpromised',
-  summary:
-    'n1 has a command chosen by the new acceptors n4, n5 and n6, and is cut off; n2 finds out about them, and leads on.',
+  summary: 'The new acceptors n4, n5 and n6 choose a command from n1. n1 is then partitioned, and n2 takes over.',
   teaches:
-    'Promises of the old acceptors do not report the votes of the new ones. With --bug skips-new-promises n2 asks the ' +
-    'new ones for their votes at once, and another command takes the slot.',
+    'Promises from the old acceptors say nothing about the votes of the new ones. With --bug skips-new-promises, n2 ' +
+    'proposes to the new acceptors without running phase 1, and a second command is chosen for the slot.',
   nodes: 6,
   options: { ...oneCourse.options, configuration: ['n1', 'n2', 'n3'], alpha: 3 },
   nodeOptions: standingAfter(6, { n1: 150, n2: 300 }),
@@ -152,7 +154,7 @@ export const bugUnpromised: ScenarioDefinition = {
     ...[600, 630, 660, 690, 720, 750, 780, 810, 840, 870].map((at) => write(`${at}ms`, `c${at}`, 'n2', at)),
   ],
   faults: [
-    // n3 votes for the change, and does not hear what became of it. n2 hears nothing.
+    // n3 votes for the change but does not learn the result. n2 receives nothing.
     { do: 'link', from: 'n1', to: 'n3', types: ['Heartbeat', 'Learn'], rule: { loss: 1 }, at: '290ms' },
     { do: 'link', from: 'n1', to: 'n2', rule: { loss: 1 }, at: '290ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '450ms' },

@@ -11,10 +11,10 @@ const served = succeedAfterFaults('3s', 'read', 'write');
 export const stormy: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/stormy',
-  summary: 'Nodes restart all the time, leaders crash or are cut off, messages are late, doubled or lost: one log.',
+  summary: 'Nodes restart constantly, leaders crash or are partitioned, and messages are delayed, duplicated or lost.',
   teaches:
-    'Safety does not depend on luck: whatever the network and the machines do, no two nodes learn different commands for one ' +
-    'slot. Fuzz it with --bug.',
+    'Safety does not depend on timing: whatever faults occur, no two nodes learn different commands for the same ' +
+    'slot. Fuzz this scenario with --bug to see how quickly a planted bug is found.',
   nodes: 5,
   options: { snapshotAfter: 20 },
   until: '11s',
@@ -36,9 +36,11 @@ export const stormySmall: ScenarioDefinition = {
   nodes: 4,
   name: 'multi-paxos/stormy-small',
   summary:
-    'The storm of multi-paxos/stormy in small: three or four nodes, and options of its own for each seed, such as a window of one slot.',
+    'The multi-paxos/stormy storm with three or four nodes and options chosen by the seed, such as a one-slot ' +
+    'window.',
   teaches:
-    'A leader that waits for each slot, and a log that is cut after every one, meet all faults within a few commands. Fuzz it: without a swarm it is multi-paxos/stormy.',
+    'With a window of one slot and compaction after every slot, a few commands are enough to reach the rare code ' +
+    'paths. This scenario is meant for fuzzing; without a swarm it behaves like multi-paxos/stormy.',
   options: {},
   properties: [...shortElections('multi-paxos', 'long'), ...served],
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
@@ -47,10 +49,12 @@ export const stormySmall: ScenarioDefinition = {
 export const stormyFlexibleQuorums: ScenarioDefinition = {
   ...stormy,
   name: 'multi-paxos/stormy-flexible-quorums',
-  summary: 'The storm of multi-paxos/stormy where two votes of five choose a command, and four promises make a leader.',
+  summary:
+    'The multi-paxos/stormy storm with flexible quorums: four promises for phase 1 and two votes for phase 2, out of ' +
+    'five.',
   teaches:
-    'A new leader hears four of five, and so at least one of any two that have voted. What two nodes have is chosen, and every later leader ' +
-    'finds it.',
+    'A new leader hears from four of five nodes, and therefore from at least one of any two voters. Two votes are ' +
+    'enough to choose a command, and every later leader finds it.',
   options: { q1: 4, q2: 2, snapshotAfter: 20 },
 };
 
@@ -59,8 +63,8 @@ export const stormyDisks: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/stormy-disks',
   teaches:
-    'An acceptor must keep its promises and votes. One whose disk has lost them stays down, and a majority of whole ' +
-    'disks carries on.',
+    'An acceptor must keep its promises and votes. If its disk has lost them, it stays down, and the majority with ' +
+    'intact disks continues.',
   properties: served,
   options: { snapshotAfter: 20 },
 };
@@ -69,10 +73,11 @@ export const stormyReconfiguration: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/stormy-reconfiguration',
   summary:
-    'Any three or four of six nodes after any others, while nodes restart, leaders crash or are cut off, and messages are lost.',
+    'Constant reconfiguration among six nodes, while nodes restart, leaders crash or are partitioned, and messages ' +
+    'are lost.',
   teaches:
-    'A change may meet any fault at any moment: its leader crashes, its acceptors are cut off, members of two configurations ago come ' +
-    'back. For each slot there is one configuration, and one command.',
+    'Any fault can hit a reconfiguration at any point: its leader crashes, its acceptors are partitioned, or members ' +
+    'of a much older configuration return. Each slot still has one configuration and one command.',
   nodes: 6,
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 8, snapshotAfter: 20 },
   until: '13s',
@@ -83,7 +88,7 @@ export const stormyReconfiguration: ScenarioDefinition = {
       { request: 'read', weight: 50 },
       { request: 'write', weight: 40 },
       { request: 'cas', weight: 10 },
-      // Those that name somebody twice are refused.
+      // Configurations that list a node twice are rejected.
       { request: 'reconfigure', weight: 5, args: { configuration: ['$node', '$node', '$node'] } },
       { request: 'reconfigure', weight: 8, args: { configuration: ['$node', '$node', '$node', '$node'] } },
     ],

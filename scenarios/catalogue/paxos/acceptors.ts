@@ -5,10 +5,9 @@ import { holdUntil, lose, oneCourse, propose, proposers } from './course.js';
 export const lossyDisks: ScenarioDefinition = {
   protocol: paxos,
   name: 'paxos/lossy-disks',
-  summary: 'All nodes crash again and again, and disks lose or tear unsynced writes: still one value.',
+  summary: 'Nodes crash repeatedly and disks lose or tear unsynced writes, but only one value is chosen.',
   teaches:
-    'A promise or a vote leaves a node only when it is on the disk. So a crash loses nothing that another node knows ' +
-    'of.',
+    'A node sends a promise or a vote only after it is on disk, so a crash loses nothing that another node has seen.',
   nodes: 5,
   until: '3s',
   options: { timeoutMs: 120 },
@@ -25,10 +24,11 @@ export const wipedDisk: ScenarioDefinition = {
   protocol: paxos,
   name: 'paxos/wiped-disk',
   summary:
-    'Two acceptors choose a value; one of them comes back with an empty disk, and chooses another with the third.',
+    'Two acceptors choose a value. One restarts with an empty disk and chooses another value with the third ' +
+    'acceptor.',
   teaches:
-    'The model of Paxos allows acceptors that stop, and none that forget: a vote that is gone was never safe. A node that has ' +
-    'lost its disk must not take part as if nothing had happened.',
+    'Paxos tolerates acceptors that stop, but not acceptors that forget their votes. A node that has lost its disk ' +
+    'must not rejoin as if nothing had happened.',
   nodes: 3,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('200ms', 'c2', 'n3', 'b')],
   faults: [
@@ -43,18 +43,18 @@ export const bugForgottenPromise: ScenarioDefinition = {
   ...oneCourse,
   protocol: paxos,
   name: 'paxos/bug-forgotten-promise',
-  summary: 'An acceptor promises, restarts, and is then asked to vote in a ballot below its promise.',
+  summary: 'An acceptor makes a promise, restarts, and is then asked to vote in a lower ballot.',
   teaches:
-    'A promise counts as long as the ballot it was given to. With --bug forgets-promise, n2 votes in both ballots after its ' +
-    'restart, and each proposer believes that its value was chosen.',
+    'A promise must survive a restart. With --bug forgets-promise, n2 votes in both ballots after restarting, and ' +
+    'each proposer believes that its own value was chosen.',
   nodes: 3,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('100ms', 'c2', 'n3', 'b')],
   faults: [
     lose({ from: 'n1', to: 'n3' }),
     lose({ from: 'n3', to: 'n1' }),
-    // Ballot 1 of n1 has n2's promise; its Phase 2a is late.
+    // n2 promises n1's ballot 1, but the Phase 2a message is delayed.
     holdUntil('200ms', { from: 'n1', to: 'n2', types: ['Phase2a'] }),
-    // Ballot 2 of n3 has n2's promise, which then crashes; n3's Phase 2a is later still.
+    // n2 promises n3's ballot 2 and then crashes. n3's Phase 2a message is delayed even longer.
     { do: 'crash', whom: 'n2', at: '150ms', for: '10ms' },
     holdUntil('300ms', { from: 'n3', to: 'n2', types: ['Phase2a'] }),
   ],
@@ -64,10 +64,10 @@ export const bugLateAccept: ScenarioDefinition = {
   ...oneCourse,
   protocol: paxos,
   name: 'paxos/bug-late-accept',
-  summary: 'The Phase 2a of an old ballot arrives after a newer ballot has chosen its value.',
+  summary: 'The Phase 2a message of an old ballot arrives after a newer ballot has chosen its value.',
   teaches:
-    'A promise keeps old messages harmless. With --bug accepts-below-promise n2 votes in the old ballot too: it ' +
-    'breaks its promise, and two values have a majority.',
+    'Promises make delayed messages harmless. With --bug accepts-below-promise, n2 breaks its promise and also votes ' +
+    'in the old ballot, so two values get a majority.',
   nodes: 3,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('100ms', 'c2', 'n3', 'b')],
   faults: [

@@ -3,7 +3,7 @@ import type { ScenarioInput } from '../../schema/schema.js';
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 type Fault = NonNullable<ScenarioInput['faults']>[number];
 
-/** What scenarios that follow one course have in common: a quick network, and proposers that try once. */
+/** Shared settings for scripted scenarios: a fast network, and proposers that never retry. */
 export const oneCourse = {
   network: { latency: { uniform: ['1ms', '5ms'] } },
   options: { timeoutMs: 60_000, cure: 'none' },
@@ -22,7 +22,7 @@ interface Scope {
   readonly for?: string;
 }
 
-/** These messages are lost; for the whole run where it is not said for how long. */
+/** Drops the matching messages. Without `for`, the fault lasts until the end of the run. */
 export function lose({ from, to, types, at = '0', for: lasts }: Scope): Fault {
   return {
     do: 'link',
@@ -33,7 +33,7 @@ export function lose({ from, to, types, at = '0', for: lasts }: Scope): Fault {
   };
 }
 
-/** These messages wait until then. */
+/** Holds the matching messages until `time`. */
 export function holdUntil(time: string, { from, to, types }: Scope): Fault {
   return { do: 'link', ...scope({ from, to, types }), rule: { hold: true }, at: 0, for: time };
 }
@@ -54,7 +54,7 @@ function scope({
   };
 }
 
-/** Clients of whom each proposes a value of its own, and then asks again what was chosen. */
+/** Clients that each propose a unique value, and keep proposing to find out which value was chosen. */
 export const proposers = {
   count: 5,
   operations: [{ request: 'propose', args: { value: '$unique' } }],

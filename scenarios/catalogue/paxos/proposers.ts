@@ -8,8 +8,8 @@ export const happyPath: ScenarioDefinition = {
   name: 'paxos/happy-path',
   summary: 'One node proposes a value, a majority votes for it, and all nodes learn it.',
   teaches:
-    'The two phases without failures: prepare (1a, 1b), so that no older ballot interferes; accept (2a, 2b), so that ' +
-    'a majority has the value. A node that proposes another value later is told the chosen one.',
+    'The two phases without failures: prepare (1a, 1b) locks out older ballots, and accept (2a, 2b) stores the value ' +
+    'on a majority. A node that later proposes another value is told the chosen one.',
   nodes: 3,
   until: '1s',
   network: { latency: '10ms' },
@@ -18,8 +18,8 @@ export const happyPath: ScenarioDefinition = {
 };
 
 /**
- * Every message takes 10 ms, and a proposer loses patience after 30 ms, before its votes are in. The other one begins just
- * when this one has its promises.
+ * Every message takes 10 ms, and a proposer times out after 30 ms, before its votes arrive. Each proposer starts a
+ * ballot just as the other has collected its promises.
  */
 const duel = {
   nodes: 3,
@@ -34,11 +34,11 @@ export const duellingProposers: ScenarioDefinition = {
   ...duel,
   protocol: paxos,
   name: 'paxos/duelling-proposers',
-  summary: 'Two proposers overtake each other with ever higher ballots, for ever: nothing is chosen.',
+  summary: 'Two proposers keep preempting each other with higher ballots, and no value is ever chosen.',
   teaches:
-    'Paxos is always safe, but may not terminate. If message delays have no bound and even one process may crash, no ' +
-    'deterministic consensus protocol terminates in every run (Fischer, Lynch, Paterson 1985). No node crashes here, ' +
-    'but a proposer cannot distinguish a slow rival from a crashed one, so each interrupts the other for ever.',
+    'Paxos is always safe, but it may not terminate. If message delays are unbounded and even one process may crash, ' +
+    'no deterministic consensus protocol terminates in every run (Fischer, Lynch, Paterson 1985). No node crashes ' +
+    'here, but a proposer cannot distinguish a slow rival from a crashed one, so the two preempt each other forever.',
   options: { timeoutMs: 30, cure: 'none' },
   expects: { violation: 'progress' },
 };
@@ -47,10 +47,10 @@ export const randomBackOff: ScenarioDefinition = {
   ...duel,
   protocol: paxos,
   name: 'paxos/random-back-off',
-  summary: 'The same two proposers, but each waits for a random and growing time before it tries again.',
+  summary: 'The two proposers from paxos/duelling-proposers, but each retries after a random, growing delay.',
   teaches:
-    'Chance breaks the tie that no fixed time-out can: sooner or later one proposer is left alone for the four message delays ' +
-    'that it needs. Compare paxos/duelling-proposers.',
+    'Randomization breaks the symmetry that a fixed timeout cannot. Eventually one proposer runs uninterrupted for ' +
+    'the four message delays that it needs. Compare paxos/duelling-proposers.',
   options: { timeoutMs: 30, cure: 'back-off' },
 };
 
@@ -59,10 +59,11 @@ export const distinguishedProposer: ScenarioDefinition = {
   protocol: paxos,
   name: 'paxos/distinguished-proposer',
   summary:
-    'The same two clients, but only the first node that is alive proposes, for both; it crashes, and the next takes over.',
+    'Two clients propose values, but only the first live node runs ballots. It crashes, and the next node takes ' +
+    'over.',
   teaches:
-    'Progress needs one proposer at a time. A guess is enough to choose it (here: the first node that is heard), ' +
-    'because two nodes that both propose lose time, and never agreement.',
+    'Progress requires a single proposer at a time. A guess is enough to select it (here, the first reachable node ' +
+    'by name), because competing proposers can delay a decision but never violate agreement.',
   options: { timeoutMs: 30, cure: 'distinguished' },
   script: [propose('10ms', 'c1', 'n2', 'a'), propose('25ms', 'c2', 'n3', 'b')],
   clients: { count: 0, operations: [], retry: true },
@@ -72,9 +73,10 @@ export const distinguishedProposer: ScenarioDefinition = {
 export const noMajority: ScenarioDefinition = {
   protocol: paxos,
   name: 'paxos/no-majority',
-  summary: 'Three nodes of five crash and do not come back: the two that are left choose nothing.',
+  summary: 'Three of five nodes crash permanently, and the remaining two cannot choose a value.',
   teaches:
-    'Two majorities always share a node, which is why they agree; and why a minority, however long it waits, may not decide.',
+    'Agreement rests on the fact that any two majorities share a node. A minority must therefore never decide, ' +
+    'however long it waits.',
   nodes: 5,
   until: '5s',
   clients: proposers,
@@ -87,19 +89,19 @@ export const bugLastPromise: ScenarioDefinition = {
   ...oneCourse,
   protocol: paxos,
   name: 'paxos/bug-last-promise',
-  summary: 'A proposer hears of two votes for different values: an old one that failed, and one that was chosen.',
+  summary: 'A proposer receives two votes for different values: an old one that failed, and one that was chosen.',
   teaches:
-    'Of several votes the one in the highest ballot decides: only that value can have been chosen. With --bug ' +
-    'adopts-last-promise, n2 takes the one that it hears of last, and a second value is chosen.',
+    'The proposer must adopt the vote with the highest ballot, because only that value can have been chosen. With ' +
+    '--bug adopts-last-promise, n2 adopts the vote that it received last, and a second value is chosen.',
   nodes: 3,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('100ms', 'c2', 'n3', 'b'), propose('300ms', 'c3', 'n2', 'c')],
   faults: [
-    // Ballot 1 of n1: only n1 votes for a.
+    // Ballot 1 (n1): only n1 votes for a.
     lose({ from: 'n1', to: ['n2', 'n3'], types: ['Phase2a'] }),
-    // Ballot 2 of n3: n2 and n3 choose b, and n2 does not hear of it.
+    // Ballot 2 (n3): n2 and n3 choose b, but n2 does not learn the result.
     { do: 'partition', shape: { isolate: 'n1' }, at: '80ms', for: '120ms' },
     lose({ from: 'n3', to: 'n2', types: ['Phase2b'] }),
-    // Ballot 3 of n2: it knows n2's vote for b, and n1 tells it of the one for a.
+    // Ballot 3 (n2): n2 knows its own vote for b, and n1 reports its vote for a.
     { do: 'partition', shape: { isolate: 'n3' }, at: '200ms' },
   ],
 };
@@ -108,10 +110,11 @@ export const bugOwnValue: ScenarioDefinition = {
   ...oneCourse,
   protocol: paxos,
   name: 'paxos/bug-own-value',
-  summary: 'A value is chosen, only its proposer knows, and that one is cut off; another node proposes another value.',
+  summary:
+    'A value is chosen, but the only node that knows is partitioned. Another node then proposes a different value.',
   teaches:
-    'Once a value may have been chosen, a proposer is no longer free: it must carry on with that one. With --bug ' +
-    'keeps-own-value it does not.',
+    'Once a value may have been chosen, every later proposer must propose that value instead of its own. With --bug ' +
+    'keeps-own-value, it does not.',
   nodes: 3,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('150ms', 'c2', 'n3', 'b')],
   faults: [
@@ -124,15 +127,15 @@ export const bugDuplicatedPromise: ScenarioDefinition = {
   ...oneCourse,
   protocol: paxos,
   name: 'paxos/bug-duplicated-promise',
-  summary: 'Two of five acceptors promise, and one promise arrives twice.',
+  summary: 'Two of five acceptors promise, and one of the promises is duplicated.',
   teaches:
-    'A majority is made of acceptors and not of messages. With --bug counts-promises-not-promisers n3 goes on with two of ' +
-    'five, hears nothing of the value that the other three have chosen, and has its own chosen too.',
+    'A majority counts acceptors, not messages. With --bug counts-promises-not-promisers, n3 proceeds with two of ' +
+    'five promises, misses the value that the other three have chosen, and gets its own value chosen too.',
   nodes: 5,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('12ms', 'c2', 'n3', 'b')],
   faults: [
     { do: 'link', types: ['Phase1b'], rule: { duplicate: 1 }, at: 0 },
-    // n1 asks n4 and n5, n3 asks n2; what n3 says after that arrives everywhere, late.
+    // n1's Phase 1a reaches n4 and n5, and n3's reaches n2. n3's Phase 2a is delayed but reaches every node.
     lose({ from: 'n1', to: ['n2', 'n3'] }),
     lose({ from: 'n3', to: ['n1', 'n4', 'n5'], types: ['Phase1a'] }),
     { do: 'link', from: 'n3', types: ['Phase2a'], rule: { hold: true }, at: 0, for: '100ms' },
@@ -143,15 +146,16 @@ export const bugReusedBallot: ScenarioDefinition = {
   ...oneCourse,
   protocol: paxos,
   name: 'paxos/bug-reused-ballot',
-  summary: 'A proposer crashes when it has asked for votes, restarts, and proposes something else.',
+  summary: 'A proposer crashes after sending Phase 2a, restarts, and proposes a different value.',
   teaches:
-    'A ballot stands for one value. A proposer must remember, on its disk, which numbers it has used; with --bug reuses-ballot ' +
-    'a late promise to the first attempt serves the second, and both values are chosen in one ballot.',
+    'A ballot must have only one value, so a proposer must persist the numbers that it has used. With --bug ' +
+    'reuses-ballot, a delayed promise from the first attempt counts for the second, and both values are chosen in ' +
+    'the same ballot.',
   nodes: 3,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('100ms', 'c2', 'n1', 'b')],
   faults: [
     { do: 'crash', whom: 'n1', when: { sent: 'Phase2a', node: 'n1' }, for: '50ms' },
-    // n3's promise comes late, and nobody tells n1 what was chosen meanwhile.
+    // n3's promise is delayed, and n1 is never told which value was chosen in the meantime.
     holdUntil('200ms', { from: 'n3', to: 'n1', types: ['Phase1b'] }),
     lose({ to: 'n1', types: ['Learned'] }),
   ],

@@ -6,12 +6,12 @@ import { proposers } from './course.js';
 export const stormy: ScenarioDefinition = {
   protocol: paxos,
   name: 'paxos/stormy',
-  summary: 'Five clients propose different values while nodes crash, and messages are late, doubled or lost.',
+  summary: 'Five clients propose different values while nodes crash and messages are delayed, duplicated or lost.',
   teaches:
-    'One value is chosen, in whatever order messages arrive. Run it with --bug: with many proposers and nodes that ' +
-    'restart all the time, most mistakes show within a few seeds.',
+    'Only one value is chosen, in whatever order messages arrive. Try it with --bug: with many proposers and ' +
+    'constant restarts, most planted bugs appear within a few seeds.',
   nodes: 5,
-  // Impatient proposers, so that ballots overlap.
+  // A short timeout makes ballots overlap.
   options: { timeoutMs: 40 },
   until: '3s',
   network: {
@@ -38,10 +38,11 @@ export const stormyOptions: ScenarioDefinition = {
   ...stormy,
   name: 'paxos/stormy-options',
   summary:
-    'The storm of paxos/stormy, and each seed has its own number of nodes, cure for duels, and way to tell of votes.',
+    'The paxos/stormy storm, with the cluster size, the remedy for duels and the learner strategy chosen by the ' +
+    'seed.',
   teaches:
-    'Who proposes, and who is told of votes, concerns progress alone: one value is chosen in any case. Fuzz it: without a swarm it is ' +
-    'paxos/stormy with more patience.',
+    'The choice of proposer and of learners affects only progress, never agreement. This scenario is meant for ' +
+    'fuzzing; without a swarm it is paxos/stormy with a longer timeout.',
   options: {},
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };

@@ -3,7 +3,7 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, mixedWorkload } from '../key-value-workload.js';
 import { administer, firstAtTheEnd, linearizableWithAdministration, never, theLeaderStays } from './workload.js';
 
-/** There is no n9, n5 is no voter yet, and n1 is one already. */
+/** Invalid requests: n9 does not exist, n5 is not a voter yet, and n1 already is one. */
 const refused = [
   administer('600ms', 'transferLeadership', { to: 'n9' }),
   administer('650ms', 'transferLeadership', { to: 'n5' }),
@@ -24,10 +24,10 @@ const changes = [
   administer('4s', 'transferLeadership', { to: 'n3' }),
   administer('4500ms', 'removeServer', { server: 'n5' }),
   administer('5s', 'addServer', { server: 'n5' }),
-  // n6 never runs. While n3 waits for it, n4 takes over, waits too, and gives up.
+  // n6 never starts. While n3 waits for it, n4 takes over, also waits, and aborts the change.
   administer('5500ms', 'addServer', { server: 'n6' }),
   { ...administer('5600ms', 'transferLeadership', { to: 'n4' }), client: 'c11' },
-  // One voter is a majority by itself.
+  // A single voter is a majority by itself.
   administer('6500ms', 'changeMembers', { voters: ['n4'] }),
   administer('7s', 'changeMembers', { voters: ['n3', 'n4', 'n5'] }),
 ];
@@ -35,10 +35,11 @@ const changes = [
 export const quietAdministration: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/quiet-administration',
-  summary: 'Members and leaders change all the time, and nothing else happens: every request is answered.',
+  summary: 'Membership and leadership change constantly, but there are no faults, so every request gets a reply.',
   teaches:
-    'Without faults nobody has to ask twice, even while leadership is handed on: a leader that steps down sends waiting reads to its ' +
-    'successor, and answers writes when they are committed. Two administrators who ask for the same change are both answered.',
+    'Without faults, no client has to retry, even during a leadership transfer. A leader that steps down redirects ' +
+    'pending reads and replies to writes once they commit. Two administrators who request the same change both get a ' +
+    'reply.',
   nodes: 6,
   standby: ['n6'],
   options: {
@@ -69,12 +70,12 @@ export const quietAdministration: ScenarioDefinition = {
 
 type Args = Readonly<Record<string, string | readonly string[]>>;
 
-/** Asks n1. */
+/** Returns a scripted request to n1. */
 function ask(at: number, client: string, request: string, args: Args): ReturnType<typeof administer> {
   return { ...administer(`${at}ms`, request, args), client, target: 'n1' };
 }
 
-/** There is no n9, n4 is no voter, and n1 is one already. */
+/** Invalid requests: n9 does not exist, n4 is not a voter, and n1 already is one. */
 const impossible = [
   ask(600, 'c1', 'transferLeadership', { to: 'n9' }),
   ask(650, 'c1', 'transferLeadership', { to: 'n4' }),
@@ -86,7 +87,7 @@ const impossible = [
   ask(950, 'c1', 'changeMembers', { voters: [] }),
 ];
 
-/** What c2 and c3 ask for, and what c4 asks for meanwhile, where that takes more than one step. */
+/** Each row has the request that c2 and c3 both make and, for multi-step changes, a conflicting request from c4. */
 const atOnce: readonly (readonly [request: string, wanted: Args, other?: Args])[] = [
   ['addLearner', { server: 'n4' }],
   ['addServer', { server: 'n5' }, { server: 'n4' }],
@@ -99,10 +100,11 @@ const atOnce: readonly (readonly [request: string, wanted: Args, other?: Args])[
 export const administrators: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/administrators',
-  summary: 'Three administrators ask at once, two of them for the same: those two are answered, the third is refused.',
+  summary:
+    'Three administrators send concurrent requests. The two identical requests succeed, and the third is rejected.',
   teaches:
-    'A change of members or a transfer of leadership is made one at a time. Who asks for the one that is under way gets its answer, who ' +
-    'asks for another is refused at once, and so is what cannot be done.',
+    'Membership changes and leadership transfers run one at a time. A request for the change in progress shares its ' +
+    'result. A request for a different change, or an invalid one, is rejected immediately.',
   nodes: 5,
   options: { voters: ['n1', 'n2', 'n3'], preVote: true, checkQuorum: true },
   nodeOptions: firstAtTheEnd,
@@ -110,15 +112,15 @@ export const administrators: ScenarioDefinition = {
   network: { latency: '5ms' },
   script: [
     ...impossible,
-    // n1 leads already.
+    // n1 is already the leader.
     ask(1000, 'c2', 'transferLeadership', { to: 'n1' }),
-    // n3 lacks this entry when it is to take over.
+    // n3 is still missing this entry when the transfer to it starts.
     ask(2099, 'c5', 'addLearner', { server: 'n2' }),
     ...atOnce.flatMap(([request, wanted, other], i) => [
       ask(1100 + 200 * i, 'c2', request, wanted),
       ask(1101 + 200 * i, 'c3', request, wanted),
       ...(other === undefined ? [] : [ask(1102 + 200 * i, 'c4', request, other)]),
-      // It is so already.
+      // Repeat the request after it has taken effect.
       ...(request === 'transferLeadership' ? [] : [ask(1200 + 200 * i, 'c2', request, wanted)]),
     ]),
   ],

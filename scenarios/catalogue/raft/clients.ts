@@ -16,10 +16,10 @@ const updates = {
 export const lostUpdate: ScenarioDefinition = {
   ...updates,
   name: 'raft/lost-update',
-  summary: 'Clients read a value and then write the next one. Two do so at once, and one update is lost.',
+  summary: 'Clients read a value and then write a new one. Two clients do so concurrently, and one update is lost.',
   teaches:
-    'A linearizable store keeps every single promise, and still loses an update: a read and the write that follows from it are two ' +
-    'operations, and another client’s write may come between them. raft/compare-and-set and raft/locked-update show two ways out.',
+    'Linearizability does not prevent lost updates. A read and the write based on it are separate operations, and ' +
+    'another client’s write can come between them. raft/compare-and-set and raft/locked-update show two solutions.',
   clients: { count: 3, operations: [{ request: 'read', then: [{ request: 'write' }] }] },
   expects: { violation: 'no lost update' },
 };
@@ -27,10 +27,10 @@ export const lostUpdate: ScenarioDefinition = {
 export const compareAndSet: ScenarioDefinition = {
   ...updates,
   name: 'raft/compare-and-set',
-  summary: 'Clients read a value, and replace it only if it is still there. No update is lost.',
+  summary: 'Clients read a value and replace it only if it is unchanged, so no update is lost.',
   teaches:
-    'A compare-and-set names the value that the client has read. If another client was quicker, it fails, and the client begins again ' +
-    'with a read. Compare raft/lost-update and raft/locked-update.',
+    'A compare-and-set includes the value that the client read. It fails if another client has changed the value, ' +
+    'and the client then starts again with a read. Compare raft/lost-update and raft/locked-update.',
   clients: {
     count: 3,
     operations: [
@@ -46,10 +46,11 @@ export const compareAndSet: ScenarioDefinition = {
 export const lockedUpdate: ScenarioDefinition = {
   ...updates,
   name: 'raft/locked-update',
-  summary: 'Clients take a lock before they read and write, and give it back afterwards. No update is lost.',
+  summary: 'Clients acquire a lock before they read and write, and release it afterwards, so no update is lost.',
   teaches:
-    'A lock can be a key of the store: a compare-and-set takes it, a write gives it back, and a client that finds it taken begins again. ' +
-    'A client that vanished would keep it for ever, and so real locks are leases: see leases/paused-holder.',
+    'A key in the store can serve as a lock: a compare-and-set acquires it, a write releases it, and a client that ' +
+    'finds it held retries. A client that crashed would hold it forever, which is why real locks are leases; see ' +
+    'leases/paused-holder.',
   clients: {
     count: 3,
     operations: [
@@ -67,10 +68,12 @@ export const overload: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/overload',
-  summary: 'A leader that is cut off takes two writes and two reads, refuses more, and answers the first ones later.',
+  summary:
+    'A partitioned leader accepts two writes and two reads, rejects further requests, and completes the first ones ' +
+    'later.',
   teaches:
-    'A leader without a majority can answer nobody. `pendingMax` keeps its log and its list of reads from growing meanwhile: a client ' +
-    'that is refused knows at once that its write has not taken place.',
+    'A leader without a majority cannot complete any request. `pendingMax` bounds its log and its read queue in the ' +
+    'meantime, and a rejected client knows immediately that its write had no effect.',
   nodes: 3,
   options: { pendingMax: 2, checkQuorum: false },
   nodeOptions: standingAfter(3, { n1: 150 }),

@@ -7,10 +7,10 @@ import { blackouts, busyWriters, manyBlackouts, slowDisk } from './workload.js';
 export const unsyncedDisk: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/unsynced-disk',
-  summary: 'Servers crash, and their disks lose or tear what was not synced; messages wait for the sync.',
+  summary: 'Crashes lose or tear unsynced writes, but servers wait for the sync before sending messages.',
   teaches:
-    'Data is safe when the disk has synced it, not when it was written. A vote or an acknowledgement is sent only ' +
-    'after the sync, so the crashes lose nothing that matters.',
+    'Data is durable only once it has been synced. Votes and acknowledgements are sent after the sync, so the ' +
+    'crashes lose nothing that another server relies on.',
   nodes: 3,
   until: '8s',
   network: dataCentre,
@@ -26,10 +26,11 @@ export const unsyncedDiskCareless: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/unsynced-disk-careless',
   summary:
-    'The disks and crashes of raft/unsynced-disk, but servers do not wait for the sync: acknowledged writes are lost.',
+    'The disks and crashes of raft/unsynced-disk, but servers do not wait for the sync, so acknowledged writes are ' +
+    'lost.',
   teaches:
-    'Without the wait for the disk everything is faster, and wrong: after a power failure a majority has lost entries ' +
-    'that clients had been told were safe.',
+    'Skipping the sync is faster but unsafe: after a power failure, a majority has lost entries that were ' +
+    'acknowledged to clients.',
   ...manyBlackouts,
   nodes: 3,
   network: dataCentre,
@@ -41,10 +42,10 @@ export const unsyncedDiskCareless: ScenarioDefinition = {
 export const lyingDisk: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/lying-disk',
-  summary: 'The disks report that data is synced, although nearly always it is not; then the power fails.',
+  summary: 'The disks report nearly every sync as complete without performing it, and then the power fails.',
   teaches:
-    'Raft relies on its disks. A disk that reports a sync which has not happened may lose entries that a majority has ' +
-    'acknowledged, and no server can notice it. Raft’s model excludes this fault.',
+    'Raft relies on its disks. A disk that lies about a sync can lose entries that a majority has acknowledged, and ' +
+    'no server can detect it. This fault is outside Raft’s model.',
   ...manyBlackouts,
   nodes: 3,
   network: dataCentre,
@@ -58,11 +59,11 @@ export const bugCorruptTail: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/bug-corrupt-tail',
   summary:
-    'Two servers of three have an entry. It is damaged on the disk of one, which restarts; then the other one is ' +
-    'gone.',
+    'Two of three servers have an entry. It is corrupted on one of them, which restarts, and the other is ' +
+    'partitioned.',
   teaches:
-    'A torn entry at the end of a log was never acknowledged and may be dropped. A damaged entry may be committed, so ' +
-    'the server must stay down, even if the cluster is then left without a majority. With --bug ' +
+    'A torn entry at the end of a log was never acknowledged and can be dropped. A corrupt entry may be committed, ' +
+    'so the server must stay down, even if that leaves the cluster without a majority. With --bug ' +
     'truncates-corrupt-tail, a committed write is lost.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),

@@ -7,12 +7,12 @@ import { administer, linearizableWithAdministration } from './workload.js';
 export const leadershipTransfer: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/leadership-transfer',
-  summary: 'Leadership is handed from server to server; one of them is cut off when it is its turn.',
+  summary: 'Leadership is transferred from server to server. One of the targets is partitioned when its turn comes.',
   teaches:
-    'The leader stops taking requests, brings its successor up to date, and tells it to start an election at once. ' +
-    'That takes a round trip instead of an election time-out. The others vote although they hear a leader, because ' +
-    'the leader itself has asked for the election. If the successor does not take over within an election time-out, ' +
-    'the old leader goes on.',
+    'The leader stops accepting requests, brings its successor up to date, and tells it to start an election ' +
+    'immediately. This takes a round trip instead of an election timeout. The other servers grant their votes ' +
+    'despite having a leader, because the leader requested the election. If the successor does not take over within ' +
+    'an election timeout, the old leader resumes.',
   nodes: 5,
   options: { preVote: true, checkQuorum: true },
   until: '8s',
@@ -29,11 +29,10 @@ export const bugDuplicatedVote: ScenarioDefinition = {
   ...invariantsOnly,
   protocol: raft,
   name: 'raft/bug-duplicated-vote',
-  summary:
-    'The network is partitioned and delivers every vote twice: a candidate with two voters of five must not win.',
+  summary: 'The network is partitioned and duplicates every vote. A candidate with two of five voters must not win.',
   teaches:
-    'A majority is counted in voters, not in messages. With --bug counts-votes-not-voters, n1 counts its own vote and ' +
-    'two copies of n2’s vote as three of five, while the other side elects n3: two leaders in one term.',
+    'A majority counts voters, not messages. With --bug counts-votes-not-voters, n1 counts its own vote and two ' +
+    'copies of n2’s vote as three of five, while the other side elects n3. The term then has two leaders.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 150, n3: 160 }),
   until: '1s',
@@ -57,10 +56,10 @@ export const bugForgottenVote: ScenarioDefinition = {
   ...invariantsOnly,
   protocol: raft,
   name: 'raft/bug-forgotten-vote',
-  summary: 'A server votes, restarts at once, and is asked for its vote by another candidate of the same term.',
+  summary: 'A server votes, restarts immediately, and is asked for its vote by another candidate in the same term.',
   teaches:
-    'A vote must be on the disk before it is sent, so that it survives a restart. With --bug forgets-vote, n2 votes ' +
-    'twice, and n1 and n3 both lead the same term.',
+    'A vote must be on disk before it is sent, so that it survives a restart. With --bug forgets-vote, n2 votes ' +
+    'twice, and n1 and n3 both become leader of the same term.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n3: 160 }),
   until: '1s',
@@ -72,17 +71,18 @@ export const bugForgottenVote: ScenarioDefinition = {
 };
 
 /**
- * n1, n2 and n3 stand in term 1, and n2 wins. n1 learns that from a heartbeat; then n3's request for n1's vote arrives.
- * n2's no-op is lost, because n1 would refuse n3 for its shorter log if it had the no-op.
+ * n1, n2 and n3 are candidates in term 1, and n2 wins. n1 learns this from a heartbeat, and then n3's RequestVote
+ * arrives. n2's no-op is dropped, because otherwise n1 would reject n3 for having a shorter log.
  */
 export const bugClearedVote: ScenarioDefinition = {
   ...invariantsOnly,
   protocol: raft,
   name: 'raft/bug-cleared-vote',
-  summary: 'A candidate that has lost gets a late request for its vote from another candidate of the same term.',
+  summary:
+    'A candidate that has lost the election receives a delayed RequestVote from another candidate in the same term.',
   teaches:
-    'A candidate votes for itself, and this vote binds for the whole term, even after another candidate has won. With ' +
-    '--bug clears-vote-on-step-down, n1 forgets its vote and votes a second time.',
+    'A candidate’s vote for itself is binding for the whole term, even after another candidate has won. With --bug ' +
+    'clears-vote-on-step-down, n1 forgets that vote and votes a second time.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 150, n2: 150, n3: 150 }),
   until: '1s',
@@ -94,17 +94,17 @@ export const bugClearedVote: ScenarioDefinition = {
 };
 
 /**
- * All vote for n1 and learn from a heartbeat that it leads; then n5's requests of the same term arrive. n1's no-op is
- * lost, because the voters would refuse n5 for its shorter log if they had the no-op.
+ * The voters elect n1 and learn from a heartbeat that it is the leader. Then n5's RequestVotes for the same term
+ * arrive. n1's no-op is dropped, because otherwise the voters would reject n5 for having a shorter log.
  */
 export const bugDelayedVoteRequest: ScenarioDefinition = {
   ...invariantsOnly,
   protocol: raft,
   name: 'raft/bug-delayed-vote-request',
-  summary: 'All servers follow a leader when another candidate’s late requests for their votes arrive.',
+  summary: 'The servers are already following a leader when another candidate’s delayed RequestVotes arrive.',
   teaches:
-    'A vote binds for the whole term, even when the election is over, because a request may be late. With --bug ' +
-    'clears-vote-on-leader the followers vote again, and n5 becomes a second leader of the term.',
+    'A vote is binding for the whole term, even after the election, because a RequestVote may be delayed. With --bug ' +
+    'clears-vote-on-leader, the followers vote again and n5 becomes a second leader of the term.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 150, n5: 151 }),
   until: '1s',
@@ -124,15 +124,16 @@ export const bugDelayedVoteRequest: ScenarioDefinition = {
   ],
 };
 
-/** n3 falls behind while n1 and n2 go on; then n1 is gone, and n3 asks n2 for its vote. */
+/** n3 falls behind n1 and n2. Then n1 crashes, and n3 asks n2 for its vote. */
 export const bugStaleCandidate: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/bug-stale-candidate',
-  summary: 'A server that was cut off and has missed two writes stands for election.',
+  summary: 'A server that missed two writes during a partition starts an election.',
   teaches:
-    'Only a server with all committed entries may lead, so voters refuse a candidate whose log is behind theirs. With ' +
-    '--bug skips-log-check (or refuses-only-if-both-higher), n3 wins, and two acknowledged writes are lost.',
+    'Only a server with all committed entries may become leader, so voters reject a candidate whose log is behind ' +
+    'theirs. With --bug skips-log-check (or refuses-only-if-both-higher), n3 wins and two acknowledged writes are ' +
+    'lost.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),
   until: '1500ms',
@@ -144,18 +145,19 @@ export const bugStaleCandidate: ScenarioDefinition = {
 };
 
 /**
- * n1, cut off, goes on appending; n2 and n3 commit two entries of term 2; then n2 is gone, and n1's log is the longer.
+ * n1 keeps appending while partitioned, and n2 and n3 commit two entries in term 2. When n2 crashes, n1 has the longer
+ * log.
  */
 export const bugLongStaleLog: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/bug-long-stale-log',
   summary:
-    'An old leader, cut off, appends entries that no other server has. Its log is the longest, but not up to date.',
+    'A partitioned old leader appends entries that no other server has. Its log is the longest but is not up to ' +
+    'date.',
   teaches:
-    'Of two logs, the one whose last entry has the higher term is more up to date. The length matters only if these ' +
-    'terms are equal. With --bug compares-length-only, a candidate with five uncommitted entries wins, and a ' +
-    'committed one is lost.',
+    'The log whose last entry has the higher term is more up to date; length matters only if the terms are equal. ' +
+    'With --bug compares-length-only, a candidate with five uncommitted entries wins and a committed entry is lost.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '2500ms',
@@ -169,16 +171,18 @@ export const bugLongStaleLog: ScenarioDefinition = {
   ],
 };
 
-/** Our own course of events. In the report, the voter never timed out because the old leader still reached it. */
+/**
+ * The sequence of events differs from the original report, in which the voter never timed out because the old leader
+ * could still reach it.
+ */
 export const bugFormerLeader: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/bug-former-leader',
-  summary:
-    'One server of three is gone. The leader is cut off for a moment, steps down, and stands for election again.',
+  summary: 'One of three servers is down. The leader is briefly partitioned, steps down, and starts a new election.',
   teaches:
-    'A server that hears a leader refuses its vote to others, to protect that leader. If the leader itself asks for ' +
-    'the vote, it has stepped down and needs no protection. With --bug refuses-former-leader, the only other server ' +
-    'refuses, and no leader is elected.',
+    'A server that has recently heard from a leader denies votes in order to protect that leader. If the leader ' +
+    'itself asks for a vote, it has stepped down and needs no protection. With --bug refuses-former-leader, the only ' +
+    'other server denies the vote and no leader is elected.',
   nodes: 3,
   options: { preVote: true, checkQuorum: true },
   nodeOptions: standingAfter(3, { n1: 150 }),

@@ -6,10 +6,10 @@ import { theLeaderStays } from './workload.js';
 export const happyPath: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/happy-path',
-  summary: 'Nothing goes wrong: one leader is elected, and clients read and write through it.',
+  summary: 'No faults: one leader is elected, and clients read and write through it.',
   teaches:
-    'How Raft works without faults: the servers elect a leader, which copies every write to the others and answers as ' +
-    'soon as a majority has it.',
+    'Raft in normal operation: the servers elect a leader, which replicates every write to the followers and replies ' +
+    'as soon as a majority has stored it.',
   nodes: 5,
   until: '5s',
   network: dataCentre,
@@ -18,13 +18,17 @@ export const happyPath: ScenarioDefinition = {
   progress: '1s',
 };
 
-/** Faults may be added to the happy path. Here, whatever is not as it should be without any is a violation. */
+/**
+ * Users may add faults to raft/happy-path, so it has loose checks. This variant fails on anything that should not
+ * happen in a fault-free run.
+ */
 export const steadyLeader: ScenarioDefinition = {
   ...happyPath,
   name: 'raft/steady-leader',
-  summary: 'The happy path, judged strictly: the first leader stays, and every request is answered.',
+  summary:
+    'The happy path with strict checks: the first leader must stay in place, and every request must get a reply.',
   teaches:
-    'Heartbeats are all that a leader needs to stay one. Without faults, no follower has a reason to stand for election.',
+    'Heartbeats are enough to maintain leadership. Without faults, no follower has a reason to start an election.',
   properties: [
     theLeaderStays('1s'),
     { name: 'every client is answered', property: 'always', holds: { not: { event: 'info' } } },
@@ -35,10 +39,9 @@ export const steadyLeader: ScenarioDefinition = {
 export const leaderCrash: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/leader-crash',
-  summary: 'The leader crashes and comes back, a minority is cut off, messages get lost: clients notice only a pause.',
-  teaches:
-    'A majority is enough: as long as a majority is up and connected, clients are served, and no acknowledged write ' +
-    'is lost.',
+  summary:
+    'The leader crashes and restarts, a minority is partitioned, and messages are lost. Clients notice only a pause.',
+  teaches: 'As long as a majority is up and connected, clients are served and no acknowledged write is lost.',
   nodes: 5,
   until: '10s',
   network: { latency: mostlyQuick, loss: 0.02 },
@@ -66,10 +69,11 @@ export const leaderCrash: ScenarioDefinition = {
 export const minorityPartition: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/minority-partition',
-  summary: 'Two followers of five are cut off for two seconds: the other three go on without a pause.',
+  summary:
+    'Two of five servers, both followers, are partitioned for two seconds. The other three continue without a pause.',
   teaches:
-    'The two followers cannot win an election, but each attempt raises their term. When they come back, their higher ' +
-    'term makes the leader step down without need. raft/pre-vote shows the remedy.',
+    'The two followers cannot win an election, but each attempt increments their term. When they reconnect, their ' +
+    'higher term forces the leader to step down unnecessarily. raft/pre-vote shows the remedy.',
   nodes: 5,
   until: '6s',
   network: dataCentre,
@@ -84,11 +88,12 @@ export const majorityPartition: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/majority-partition',
   summary:
-    'The leader is cut off with one follower: the other three elect a new leader, while the old one believes that it ' +
-    'still leads.',
+    'The leader and one follower are partitioned. The other three elect a new leader, while the old one believes ' +
+    'that it still leads.',
   teaches:
-    'Two servers may both believe that they lead, but only one of them has a majority. So the old leader acknowledges ' +
-    'no write. When the network heals, it learns of its successor, and its uncommitted entries are overwritten.',
+    'Two servers may both believe that they are the leader, but only one has a majority, so the old leader cannot ' +
+    'acknowledge any write. When the partition heals, it learns of its successor and its uncommitted entries are ' +
+    'overwritten.',
   nodes: 5,
   until: '6s',
   network: dataCentre,
@@ -110,10 +115,10 @@ export const pausedLeader: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/paused-leader',
   summary:
-    'The leader freezes for a second, as in a long garbage collection, and wakes up believing that it still leads.',
+    'The leader pauses for a second, as in a long garbage collection, and resumes believing that it still leads.',
   teaches:
-    'A frozen server does not know that time has passed. When it wakes up, the others answer it with a higher term, ' +
-    'and it steps down. Until then it answers no client, because each answer needs a majority that still follows it.',
+    'A paused server does not know that time has passed. When it resumes, the others reply with a higher term and it ' +
+    'steps down. Until then it cannot serve clients, because every reply needs confirmation from a majority.',
   nodes: 5,
   until: '8s',
   network: dataCentre,
@@ -127,10 +132,11 @@ export const pausedLeader: ScenarioDefinition = {
 export const slowLeader: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/slow-leader',
-  summary: 'The leader needs 20 ms for every message: it stays the leader, and all clients wait for it.',
+  summary:
+    'The leader takes 20 ms to process each message. It remains the leader, and all clients have to wait for it.',
   teaches:
-    'Raft replaces a dead leader, but not a slow one: as long as its heartbeats arrive, no other server stands for ' +
-    'election. Compare the latency of requests before, during and after.',
+    'Raft replaces a dead leader but not a slow one: as long as heartbeats arrive, no other server starts an ' +
+    'election. Compare request latency before, during and after the fault.',
   nodes: 5,
   until: '8s',
   network: dataCentre,
@@ -144,12 +150,12 @@ export const quorumLoss: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/quorum-loss',
   summary:
-    'Links fail until only one follower still reaches all others: the leader must step down, and that follower take ' +
-    'over.',
+    'Links fail until only one follower can reach all other servers. The leader must step down so that this follower ' +
+    'can take over.',
   teaches:
-    'A partition need not have two sides. Here every server is connected to another one, but only one is connected to ' +
-    'a majority. The leader must notice that it has lost its majority (checkQuorum), or the others would wait for it ' +
-    'for ever.',
+    'A partition need not have two sides. Here every server is connected to another, but only one is connected to a ' +
+    'majority. The leader must detect that it has lost its majority (checkQuorum), or the others would wait for it ' +
+    'forever.',
   nodes: 5,
   options: { preVote: true, checkQuorum: true },
   until: '8s',
@@ -164,13 +170,12 @@ export const quorumLossStuck: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/quorum-loss-stuck',
   summary:
-    'The links of raft/quorum-loss fail, with pre-vote alone: the leader without a majority stays, and cannot be ' +
-    'replaced.',
+    'The link failures of raft/quorum-loss with pre-vote only. The leader has no majority but cannot be replaced.',
   teaches:
-    'Pre-vote alone makes this worse. The one server that still reaches all others hears the leader, so it neither ' +
-    'stands for election nor votes, and the leader reaches no other server. Plain Raft recovers (--set ' +
-    'options.preVote=false), because a higher term deposes the leader. With pre-vote and checkQuorum together it ' +
-    'recovers, too.',
+    'Pre-vote without checkQuorum makes this failure worse. The only well-connected server still hears from the ' +
+    'leader, so it neither campaigns nor votes, but the leader cannot reach any other server. Plain Raft recovers ' +
+    '(--set options.preVote=false), because a higher term deposes the leader. Pre-vote with checkQuorum also ' +
+    'recovers.',
   nodes: 5,
   options: { preVote: true, checkQuorum: false },
   until: '6s',
@@ -185,10 +190,10 @@ export const quorumLossStuck: ScenarioDefinition = {
 export const quorumLossForGood: ScenarioDefinition = {
   ...quorumLossStuck,
   name: 'raft/quorum-loss-for-good',
-  summary: 'The links of raft/quorum-loss fail and never heal: the leader steps down all the same.',
+  summary: 'The link failures of raft/quorum-loss, but permanent. The leader still steps down.',
   teaches:
-    'With checkQuorum, a leader that no majority answers gives up by itself. So the one server that still reaches all others can lead, ' +
-    'and clients need not wait until the links are repaired.',
+    'With checkQuorum, a leader steps down when it stops hearing from a majority. The only well-connected server can ' +
+    'then take over, and clients need not wait for the links to be repaired.',
   options: { preVote: true, checkQuorum: true },
   expects: 'ok',
 };
@@ -196,10 +201,10 @@ export const quorumLossForGood: ScenarioDefinition = {
 export const restartAll: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/restart-all',
-  summary: 'All servers crash at once and come back: the log is still there.',
+  summary: 'All servers crash at the same time and restart. The log survives.',
   teaches:
-    'Only the term, the vote and the log must survive a crash. The rest is found again: the servers elect a leader, ' +
-    'and apply the log from its beginning or from the latest snapshot.',
+    'Only the term, the vote and the log must survive a crash. Everything else is rebuilt: the servers elect a ' +
+    'leader and reapply the log from the beginning or from the latest snapshot.',
   nodes: 5,
   until: '7s',
   network: dataCentre,
@@ -213,12 +218,10 @@ export const restartAll: ScenarioDefinition = {
 export const rollingUpgrade: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/rolling-upgrade',
-  summary:
-    'One server after the other is restarted with pre-vote and quorum checks switched on, while clients go on ' +
-    'working.',
+  summary: 'Servers restart one at a time with pre-vote and checkQuorum enabled, while clients keep working.',
   teaches:
-    'A cluster is upgraded one server at a time, so that a majority is always up. For a while, old and new servers ' +
-    'must work together. Clients notice only the restart of the leader.',
+    'A cluster is upgraded one server at a time, so that a majority is always up. Old and new servers must ' +
+    'interoperate during the upgrade. Clients notice only the restart of the leader.',
   nodes: 5,
   until: '8s',
   network: dataCentre,
@@ -237,12 +240,12 @@ export const rollingUpgrade: ScenarioDefinition = {
 export const bugOldVote: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/bug-old-vote',
-  summary: 'The leader crashes and does not come back: the others elect a new one.',
+  summary: 'The leader crashes permanently, and the other servers elect a new one.',
   teaches:
-    'A vote binds in one term only. With --bug keeps-old-vote, the four remaining servers stand for election again ' +
-    'and again, and each refuses the others because it has voted in an earlier term.',
+    'A vote applies to one term only. With --bug keeps-old-vote, the four remaining servers keep starting elections, ' +
+    'and each denies the others its vote because it voted in an earlier term.',
   nodes: 5,
-  // All vote for n1 first.
+  // Make every server vote for n1 first.
   nodeOptions: { n1: { electionTimeoutMsMin: 100, electionTimeoutMsMax: 110 } },
   until: '5s',
   network: dataCentre,

@@ -2,7 +2,7 @@ import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { oneCourse, read, standingAfter, write } from '../store-course.js';
 
-/** n1 leads terms 1 and 3, n2 leads term 2, and term 4 if there is one. */
+/** n1 leads terms 1 and 3. n2 leads term 2, and term 4 if there is one. */
 export const leadingByTurns = {
   ...oneCourse,
   protocol: raft,
@@ -10,27 +10,27 @@ export const leadingByTurns = {
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
 } as const satisfies Partial<ScenarioDefinition>;
 
-/** Clients ask n1 in term 1, and again in term 3, after n2 has written another value. */
+/** Clients contact n1 in term 1, and again in term 3 after n2 has written another value. */
 export const askedInTwoTerms = [
   write('300ms', 'c1', 'n1', 1),
-  // Begins the first round of heartbeats of term 1.
+  // Starts the first heartbeat round of term 1.
   read('405ms', 'c1', 'n1'),
   write('1900ms', 'c2', 'n2', 2),
   read('2s', 'c3', 'n1'),
 ];
 
-/** n1 leads again when n2 pauses, and is then cut off. */
+/** n1 is re-elected while n2 is paused, and is then partitioned. */
 export const cutOffInTermThree = [
   { do: 'pause', whom: 'n2', at: '920ms', for: '300ms' },
   { do: 'partition', shape: { isolate: 'n1' }, at: '1300ms' },
 ] satisfies ScenarioDefinition['faults'];
 
-/** So many writes that n1 takes a snapshot, which n3 needs. */
+/** Enough writes for n1 to take a snapshot, which n3 then needs. */
 export const fourteenWrites = Array.from({ length: 14 }, (_, i) => write(`${200 + 15 * i}ms`, 'c9', 'n1', i));
 
 /** n1 sends n3 a snapshot in term 1, which arrives in term 3. */
 export const lateSnapshot = [
-  // n3 misses the first entries, and the snapshot that it then needs takes 800 ms.
+  // n3 misses the first entries, and the snapshot that it then needs is delayed by 800 ms.
   { do: 'partition', shape: { isolate: 'n3' }, at: '180ms', for: '520ms' },
   {
     do: 'link',

@@ -4,17 +4,21 @@ import { dataCentre, mixedWorkload } from '../key-value-workload.js';
 import { oneCourse, standingAfter, write } from '../store-course.js';
 import { administer, linearizableWithAdministration, never } from './workload.js';
 
-/** n1 has the usual time-outs: a round trip to n4 takes longer than the shortest, and not so long that n4 seems to be down. */
+/**
+ * n1 keeps the default timeouts. A round trip to n4 exceeds the minimum election timeout, but is short enough that n4
+ * does not appear to be down.
+ */
 const { n1: _usual, ...onlyFirstStands } = standingAfter(4, {});
 
 export const slowNewcomer: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/slow-newcomer',
-  summary: 'A server that is to be added gets each entry late. It is refused, and added when its link is quick again.',
+  summary: 'A new server is behind a slow link. The request to add it fails, and succeeds once the link has recovered.',
   teaches:
-    'As a voter, n4 would hold up every commit that needs its vote. So it first has to catch up: it gets the log, then what was written ' +
-    'meanwhile, and so on, until one round takes less than an election time-out. After three slow rounds the leader refuses. The second ' +
-    'request comes just before the link recovers, and n4 needs two rounds.',
+    'As a voter, n4 would delay every commit that needs it, so it must catch up first. It receives the log, then the ' +
+    'entries written in the meantime, and so on, until a round takes less than an election timeout. After three slow ' +
+    'rounds the leader rejects the request. The second request arrives just before the link recovers, and n4 catches ' +
+    'up in two rounds.',
   nodes: 4,
   options: { voters: ['n1', 'n2', 'n3'], catchUpRoundsMax: 3 },
   nodeOptions: onlyFirstStands,
@@ -38,18 +42,17 @@ export const slowNewcomer: ScenarioDefinition = {
   properties: [never('ok', 'c8'), never('fail', 'c9'), never('info')],
 };
 
-/** A round trip must take less than an election time-out, or the server never counts as caught up. */
+/** A round trip must take less than an election timeout, or the server would never count as caught up. */
 const FAR = { uniform: ['40ms', '50ms'] } as const;
 
 export const learner: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/learner',
   summary:
-    'A server far away copies the log without a vote, is cut off for a while, becomes a voter, and replaces another ' +
-    'one.',
+    'A distant server joins as a learner, is partitioned for a while, becomes a voter, and replaces another server.',
   teaches:
-    'The leader sends a learner all entries, but counts it in no majority. So a learner may be slow or cut off, and ' +
-    'no write waits for it. This one becomes a voter when it has caught up, and only then is n1 removed.',
+    'The leader sends a learner all entries but does not count it towards any majority, so a slow or partitioned ' +
+    'learner delays no writes. Here the learner becomes a voter once it has caught up, and only then is n1 removed.',
   nodes: 4,
   options: { voters: ['n1', 'n2', 'n3'], preVote: true, checkQuorum: true, snapshotAfter: 50 },
   until: '8s',
@@ -77,10 +80,10 @@ export const learner: ScenarioDefinition = {
 export const learnerIsNoReserve: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/learner-is-no-reserve',
-  summary: 'Two voters of three crash for good. Two learners have all committed entries, but cannot elect a leader.',
+  summary: 'Two of three voters crash permanently. Two learners have all committed entries but cannot elect a leader.',
   teaches:
-    'Learners are copies without a vote. Three of five servers are up, but only one of three voters. Making the ' +
-    'learners voters takes a leader, so it has to be done before the crashes.',
+    'Learners are non-voting replicas. Three of five servers are up, but only one of three voters. Promoting a ' +
+    'learner requires a leader, so it has to be done before the crashes.',
   nodes: 5,
   options: { voters: ['n1', 'n2', 'n3'] },
   until: '6s',
@@ -102,10 +105,11 @@ export const bugCountedLearner: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/bug-counted-learner',
   summary:
-    'A leader is cut off together with a learner and is asked to write; the other two voters elect a new leader.',
+    'A leader is partitioned together with a learner and receives a write, while the other two voters elect a new ' +
+    'leader.',
   teaches:
-    'Two of four servers have the entry, but only one of the three voters, so it is not committed. With --bug ' +
-    'counts-learners the leader acknowledges the write, and the next leader does not have it.',
+    'Two of four servers have the entry, but only one of the three voters does, so it is not committed. With --bug ' +
+    'counts-learners, the leader acknowledges the write and the next leader does not have it.',
   nodes: 4,
   options: { ...oneCourse.options, voters: ['n1', 'n2', 'n3'] },
   nodeOptions: standingAfter(4, { n1: 150, n2: 400 }),

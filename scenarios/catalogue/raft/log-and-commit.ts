@@ -7,18 +7,20 @@ export const bugFigure8: ScenarioDefinition = {
   ...invariantsOnly,
   protocol: raft,
   name: 'raft/bug-figure-8',
-  summary: 'Figure 8: an entry of an old term reaches a majority, and the next leader still overwrites it.',
+  summary:
+    'Figure 8 of the Raft paper: an entry from an old term reaches a majority, and the next leader still overwrites ' +
+    'it.',
   teaches:
-    'An entry of an earlier term may be overwritten even after a majority has stored it. So a leader counts copies ' +
-    'only for entries of its own term, and commits older ones together with them. With --bug ' +
-    'commits-old-term-entries, a committed entry disappears.',
+    'An entry from an earlier term can be overwritten even after a majority has stored it. A leader therefore counts ' +
+    'replicas only for entries from its own term, and commits older entries together with those. With --bug ' +
+    'commits-old-term-entries, a committed entry is lost.',
   nodes: 5,
   options: { entriesPerAppendMax: 1 },
   nodeOptions: standingAfter(5, { n1: 150, n5: 200 }),
   until: '2500ms',
   script: [write('300ms', 'c1', 'n1', 1)],
   faults: [
-    // (a) n1 leads term 1 and replicates the write to n2 only.
+    // (a) n1 leads term 1 and replicates the write only to n2.
     {
       do: 'partition',
       name: 'a',
@@ -31,30 +33,30 @@ export const bugFigure8: ScenarioDefinition = {
       at: '250ms',
       for: '350ms',
     },
-    // (b) n1 crashes; n5 leads term 2 with n3 and n4, accepts another entry (its no-op), and crashes alone with it.
+    // (b) n1 crashes. n5 wins term 2 with votes from n3 and n4, appends its no-op, and crashes before replicating it.
     { do: 'crash', whom: 'n1', at: '350ms', for: '300ms' },
     { do: 'link', from: 'n5', types: ['AppendEntries'], rule: { loss: 1 }, at: '250ms', for: '400ms' },
     { do: 'crash', whom: 'n5', when: { mark: 'became-leader', node: 'n5' }, for: '700ms' },
-    // (c) n1 leads term 3 and replicates the write to n3 or n4: a majority has it. n1 is cut off at once.
+    // (c) n1 leads term 3 and replicates the write to n3 or n4, so a majority has it. n1 is then partitioned.
     ...['n3', 'n4'].map((peer) => ({
       do: 'partition' as const,
       shape: { isolate: 'n1' },
       when: { delivered: 'AppendEntriesReply', node: 'n1', peer, nth: 2, from: '700ms' },
     })),
-    // (d) n5 is back and leads term 4 with n3 and n4.
+    // (d) n5 restarts and wins term 4 with votes from n3 and n4.
   ],
 };
 
-/** With the bug, the late heartbeat makes n2 delete the entry that has overtaken it; then the leader is gone. */
+/** With the bug, the delayed heartbeat makes n2 delete the entry that overtook it. The leader is then partitioned. */
 export const bugLateAppend: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/bug-late-append',
-  summary:
-    'An entry overtakes a heartbeat that was sent before it: the heartbeat arrives when the entry is already stored.',
+  summary: 'An entry overtakes an earlier heartbeat, which arrives after the entry has been stored.',
   teaches:
-    'A follower deletes entries only if they conflict with the leader’s, not because a message ends before them: the ' +
-    'message may be late. With --bug truncates-unconditionally, n2 drops an entry that it has acknowledged.',
+    'A follower deletes entries only if they conflict with the leader’s. A message that ends earlier is no reason to ' +
+    'truncate, because it may have been delayed. With --bug truncates-unconditionally, n2 drops an entry that it has ' +
+    'acknowledged.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
   until: '1500ms',
@@ -67,18 +69,18 @@ export const bugLateAppend: ScenarioDefinition = {
 };
 
 /**
- * With the bug, n1, which reaches n2 only, credits n2's acknowledgements to other followers; n3 leads without the
- * write.
+ * With the bug, n1 reaches only n2 but credits n2's acknowledgements to other followers. n3 then becomes leader without
+ * the write.
  */
 export const bugMinorityCommit: ScenarioDefinition = {
   ...invariantsOnly,
   protocol: raft,
   name: 'raft/bug-minority-commit',
-  summary: 'A leader that reaches one follower of four is asked to write.',
+  summary: 'A leader that can reach only one of its four followers receives a write.',
   teaches:
-    'Two servers of five are no majority, however often the one follower acknowledges. With --bug ' +
-    'credits-wrong-follower, the leader takes its acknowledgements for those of other followers and answers the ' +
-    'client. The leader of the other side does not have the write.',
+    'Two of five servers are not a majority, however often the follower acknowledges. With --bug ' +
+    'credits-wrong-follower, the leader credits those acknowledgements to other followers and replies to the client. ' +
+    'The leader on the other side of the partition does not have the write.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 150, n3: 400 }),
   until: '1500ms',
@@ -99,18 +101,18 @@ export const bugMinorityCommit: ScenarioDefinition = {
 };
 
 /**
- * n1, cut off, has appended two entries; n2 and n3 commit others at the same indices; a heartbeat tells n1 their commit
- * index.
+ * n1 appends two entries while partitioned, and n2 and n3 commit different entries at the same indexes. A heartbeat
+ * then gives n1 their commit index.
  */
 export const bugDivergentSuffix: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/bug-divergent-suffix',
-  summary: 'An old leader comes back with entries of its own, where the others have committed different ones.',
+  summary: 'An old leader rejoins with uncommitted entries at indexes where the others have committed different ones.',
   teaches:
-    'A follower may apply entries up to the leader’s commit index, but only those that the same message has ' +
-    'confirmed. With --bug commits-past-new-entries, n1 applies its own entries, because the commit index is higher ' +
-    'than theirs.',
+    'A follower may apply entries up to the leader’s commit index, but only entries that the same message has ' +
+    'verified. With --bug commits-past-new-entries, n1 applies its stale entries because the commit index is beyond ' +
+    'them.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '1500ms',

@@ -7,11 +7,13 @@ import { administer, firstAtTheEnd, linearizableWithAdministration, theLeaderSta
 export const membershipChange: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/membership-change',
-  summary: 'Three servers become five and then three others, one server at a time, while clients go on working.',
+  summary:
+    'The cluster grows from three servers to five and shrinks back to three, one server at a time, under client ' +
+    'load.',
   teaches:
-    'A new server catches up before it gets a vote, and a configuration is in force as soon as it is in the log. ' +
-    'Majorities of two configurations that differ by one server overlap, so a term never has two leaders. n1, often ' +
-    'the leader, is removed too: it steps down when the configuration without it is committed.',
+    'A new server catches up before it becomes a voter, and a configuration takes effect as soon as it is in the ' +
+    'log. Majorities of two configurations that differ by one server overlap, so a term never has two leaders. n1, ' +
+    'often the leader, is also removed; it steps down once the configuration without it is committed.',
   nodes: 5,
   standby: ['n4', 'n5'],
   options: { voters: ['n1', 'n2', 'n3'], preVote: true, checkQuorum: true, snapshotAfter: 50 },
@@ -37,11 +39,11 @@ export const membershipChange: ScenarioDefinition = {
 export const jointConsensus: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/joint-consensus',
-  summary: 'All three servers are replaced by three others in one change, while clients go on working.',
+  summary: 'All three servers are replaced by three others in a single change, while clients keep working.',
   teaches:
-    'A majority of the old servers and a majority of the new ones need not have a server in common. So for a while ' +
-    'both must agree: C_old,new. When that is committed, C_new follows, and the old servers can be switched off. The ' +
-    'old leader still commits C_new, does not count itself, and steps down.',
+    'A majority of the old servers and a majority of the new ones need not overlap, so for a while both must agree ' +
+    '(C_old,new). Once that is committed, C_new follows and the old servers can be shut down. The old leader commits ' +
+    'C_new without counting itself, and then steps down.',
   nodes: 6,
   options: { voters: ['n1', 'n2', 'n3'], preVote: true, checkQuorum: true, snapshotAfter: 50 },
   until: '8s',
@@ -56,11 +58,12 @@ export const jointConsensus: ScenarioDefinition = {
 export const removedServer: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/removed-server',
-  summary: 'Two removed servers are not told, and stand for election again and again. The leader stays.',
+  summary: 'Two servers never learn that they were removed and keep starting elections, but the leader stays in place.',
   teaches:
-    'The leader stops sending to a server that it removes, often before that server has learnt of it. So the server ' +
-    'times out and asks for votes. The others hear a leader and refuse (thesis, 4.2.3). Without this rule each of ' +
-    'these requests deposes a leader: try --set options.checkQuorum=false, and compare how often one is elected.',
+    'The leader stops replicating to a removed server, often before that server has learned of its removal. The ' +
+    'server then times out and requests votes, which the others deny because they have a leader (thesis, 4.2.3). ' +
+    'Without this rule, every such request deposes the leader: try --set options.checkQuorum=false and compare the ' +
+    'number of elections.',
   nodes: 5,
   options: { checkQuorum: true },
   until: '8s',
@@ -79,10 +82,12 @@ export const removedServer: ScenarioDefinition = {
 export const removedLeaderIsNeeded: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/removed-leader-is-needed',
-  summary: 'Of two servers the leader is to be removed, and restarts before the other one has heard of it.',
+  summary:
+    'In a two-server cluster, the leader starts to remove itself and restarts before the other server hears of it.',
   teaches:
-    'n1 has the new configuration in its log, and n2 does not. So n1 refuses its vote to n2, whose log is older, and n2 needs it. Only n1 ' +
-    'can win: it stands for election although it is no voter any more, commits its own removal, and leaves.',
+    'n1 has the new configuration in its log and n2 does not. n2 needs n1’s vote, but n1 denies it because n2’s log ' +
+    'is behind. Only n1 can win, so it campaigns although it is no longer a voter, commits its own removal, and ' +
+    'steps down.',
   nodes: 2,
   nodeOptions: firstAtTheEnd,
   until: '5s',
@@ -100,16 +105,18 @@ export const removedLeaderIsNeeded: ScenarioDefinition = {
 export const membersBySnapshot: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/members-by-snapshot',
-  summary: 'While n3 is cut off, n4 takes the place of n2. n3 learns of it from a snapshot, and must then lead.',
+  summary:
+    'n4 replaces n2 while n3 is partitioned. n3 learns of the change from a snapshot and must then become leader.',
   teaches:
-    'The entry with the new members has left the log by the time n3 is back. So a snapshot names the members, too. If n3 still counted n1, ' +
-    'n2 and itself, it could win no election: n2 is gone, and n1 crashes.',
+    'The configuration entry has been compacted by the time n3 reconnects, so a snapshot must include the ' +
+    'membership. If n3 still counted n1, n2 and itself, it could not win an election, because n2 has been shut down ' +
+    'and n1 crashes.',
   nodes: 4,
   options: { voters: ['n1', 'n2', 'n3'], snapshotAfter: 1 },
   nodeOptions: standingAfter(4, { n1: 150, n3: 1200 }),
   until: '5s',
   network: dataCentre,
-  // Only after the crash: the snapshot ends with the entry of the new members.
+  // Clients start after the crash, so that the snapshot ends with the configuration entry.
   clients: { ...mixedWorkload, start: '2600ms', stop: '4500ms' },
   script: [{ ...administer('1s', 'changeMembers', { voters: ['n1', 'n3', 'n4'] }), target: 'n1' }],
   faults: [
@@ -124,10 +131,11 @@ export const membersBySnapshot: ScenarioDefinition = {
 export const overwrittenMembers: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/overwritten-members',
-  summary: 'A leader that is cut off removes n2. The next leader overwrites that entry, and n2 is needed again.',
+  summary: 'A partitioned leader removes n2. The next leader overwrites that entry, and n2 is needed again.',
   teaches:
-    'A configuration is in force while it is in the log. n1 drops the one without n2, and must go back to the one before. Otherwise it ' +
-    'could not lead with the vote of n2, which is all that it gets when n3 has crashed.',
+    'A configuration is in effect only while it is in the log. When n1 drops the configuration without n2, it must ' +
+    'revert to the previous one. Otherwise it could not be elected with n2’s vote, the only one available after n3 ' +
+    'crashes.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
   until: '6s',
@@ -143,7 +151,7 @@ export const overwrittenMembers: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-/** Each of these requests has its own client, as none is answered. */
+/** Each request needs its own client, because none of them gets a reply. */
 function ask(at: number, client: string, target: string, request: string, args: Parameters<typeof administer>[2]) {
   return { ...administer(`${at}ms`, request, args), client, target };
 }
@@ -152,25 +160,25 @@ export const soleVoter: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/sole-voter',
-  summary: 'Two leaders are cut off one after the other, and each is asked to make itself the only voter.',
+  summary: 'Two successive leaders are partitioned, and each is asked to make itself the only voter.',
   teaches:
-    'n1 is to remove n2 and n3 by joint consensus, and n2 is to remove n3 and n1 one by one. As the only voter, either would be a majority ' +
-    'by itself, while the other two servers elect a leader as well. So each step must be committed before the next one is made, and for ' +
-    'the first step a leader needs a majority of the old members.',
+    'n1 is asked to remove n2 and n3 by joint consensus, and n2 is asked to remove n3 and n1 one at a time. As the ' +
+    'only voter, either would be a majority by itself while the other two servers elect their own leader. Each step ' +
+    'must therefore commit before the next one starts, and the first step needs a majority of the old members.',
   nodes: 3,
   options: { snapshotAfter: 1 },
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
   network: { latency: '5ms' },
   until: '3s',
   script: [
-    // Committed after C_old,new has been appended. That must not count as a commit of C_old,new.
+    // This write commits after C_old,new is appended, which must not count as committing C_old,new.
     write('500ms', 'c1', 'n1', 1),
     ask(507, 'c2', 'n1', 'changeMembers', { voters: ['n1'] }),
     ask(2010, 'c3', 'n2', 'removeServer', { server: 'n3' }),
     ask(2020, 'c4', 'n2', 'removeServer', { server: 'n1' }),
   ],
   faults: [
-    // n1 still hears the others.
+    // A one-way partition: n1 still receives messages.
     {
       do: 'partition',
       shape: { from: 'n1', to: { not: 'n1' } },
@@ -184,17 +192,18 @@ export const soleVoter: ScenarioDefinition = {
 
 const administratorAtN1 = { client: 'c1', target: 'n1' };
 
-/** Ongaro's example of July 2015: four servers, and two leaders that each change the membership by one. */
+/** Ongaro's example from July 2015: four servers, and two leaders that each make a single-server change. */
 export const bugEarlyChange: ScenarioDefinition = {
   ...invariantsOnly,
   protocol: raft,
   name: 'raft/bug-early-change',
   summary:
-    'A leader adds a server and is cut off with it; the next leader removes the first leader, which then comes back.',
+    'A leader adds a server and is partitioned with it. The next leader removes the first leader, which then ' +
+    'returns.',
   teaches:
-    'One leader adds a server, another one removes a server, and the majorities of the two new configurations need ' +
-    'not overlap: {n1 n4 n5} of five, and {n2 n3} of three. So a leader must commit an entry of its own term before ' +
-    'it changes the configuration. With --bug changes-before-own-commit, n2 does not.',
+    'If one leader adds a server and another removes one, the majorities of the two new configurations need not ' +
+    'overlap: here {n1 n4 n5} out of five and {n2 n3} out of three. A leader must therefore commit an entry from its ' +
+    'own term before it changes the configuration. With --bug changes-before-own-commit, n2 does not.',
   nodes: 5,
   options: { voters: ['n1', 'n2', 'n3', 'n4'] },
   nodeOptions: standingAfter(5, { n1: 150, n2: 400 }),
@@ -204,7 +213,7 @@ export const bugEarlyChange: ScenarioDefinition = {
     { at: '1s', client: 'c2', request: 'removeServer', args: { server: 'n1' }, target: 'n2' },
   ],
   faults: [
-    // n1, leader of term 1, has appended {n1 … n5} and reaches n5 only.
+    // n1, the leader of term 1, has appended {n1 … n5} and can reach only n5.
     {
       do: 'partition',
       name: 'first',
@@ -216,9 +225,9 @@ export const bugEarlyChange: ScenarioDefinition = {
       },
       when: { mark: 'appended-configuration', node: 'n1' },
     },
-    // n2 leads term 2. It is asked to remove n1, and reaches n3 only.
+    // n2 leads term 2. It is asked to remove n1 and can reach only n3.
     { do: 'link', from: 'n2', to: 'n4', types: ['AppendEntries'], rule: { loss: 1 }, at: '500ms' },
-    // n1 stands with the votes of n4 and n5: three of its five.
+    // n1 wins with votes from n4 and n5, which makes three of its five voters.
     { do: 'crash', whom: 'n1', at: '1300ms', for: '10ms' },
     { do: 'heal', name: 'first', at: '1300ms' },
     {
@@ -241,26 +250,26 @@ const twoSides = {
   ],
 };
 
-/** Two of three servers are replaced, and the leader is elected again while C_old,new is in force. */
+/** Two of three servers are replaced, and the leader is re-elected while C_old,new is in effect. */
 export const bugEarlyLeave: ScenarioDefinition = {
   ...invariantsOnly,
   protocol: raft,
   name: 'raft/bug-early-leave',
-  summary: 'While {n1 n4 n5} replace {n1 n2 n3}, n1 restarts, is elected again, and is cut off with n4 and n5.',
+  summary: 'While {n1 n4 n5} replace {n1 n2 n3}, n1 restarts, is re-elected, and is partitioned with n4 and n5.',
   teaches:
-    'As long as C_old,new is not committed, the old servers may not know of it, and may elect a leader among ' +
-    'themselves. So a new leader that finds C_old,new in its log must first commit it, by both majorities. With --bug ' +
-    'leaves-joint-early, n1 appends C_new at once.',
+    'Until C_old,new is committed, the old servers may not know about it and can elect a leader among themselves. A ' +
+    'new leader that finds C_old,new in its log must therefore commit it with both majorities first. With --bug ' +
+    'leaves-joint-early, n1 appends C_new immediately.',
   nodes: 5,
   options: { voters: ['n1', 'n2', 'n3'] },
   nodeOptions: standingAfter(5, { n1: 150, n2: 500 }),
   until: '2500ms',
   script: [{ at: '400ms', client: 'c1', request: 'changeMembers', args: { voters: ['n1', 'n4', 'n5'] }, target: 'n1' }],
   faults: [
-    // C_old,new reaches n4 and n5 only.
+    // C_old,new reaches only n4 and n5.
     { do: 'partition', shape: twoSides, when: { mark: 'appended-configuration', node: 'n1' }, for: '60ms' },
     { do: 'crash', whom: 'n1', when: { mark: 'appended-configuration', node: 'n1' }, after: '40ms', for: '10ms' },
-    // n1 stands again, and n2 or n3 votes for it as well; then the two sides are cut off from each other for good.
+    // n1 is re-elected with a vote from n2 or n3. The two sides are then partitioned permanently.
     { do: 'partition', shape: twoSides, when: { mark: 'became-leader', node: 'n1', nth: 2 } },
   ],
 };

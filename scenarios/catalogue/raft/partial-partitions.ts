@@ -7,13 +7,11 @@ import { firstAtTheEnd, flapping, parted } from './workload.js';
 export const deafLeader: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/deaf-leader',
-  summary:
-    'The leader receives nothing any more, but the others still hear it: it notices the missing answers, and steps ' +
-    'down.',
+  summary: 'The leader can send but not receive messages. It notices the missing replies and steps down.',
   teaches:
-    'Its heartbeats keep the others from standing for election, although it can commit nothing. So a leader must ' +
-    'check that a majority answers. Run it with --set options.checkQuorum=false: no write succeeds until the link ' +
-    'heals.',
+    'The leader’s heartbeats stop the others from starting an election, although it cannot commit anything. A leader ' +
+    'must therefore check that a majority is replying. With --set options.checkQuorum=false, no write succeeds until ' +
+    'the link heals.',
   nodes: 5,
   options: { preVote: true, checkQuorum: true },
   until: '8s',
@@ -28,10 +26,10 @@ export const deafLeader: ScenarioDefinition = {
 export const flappingLink: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/flapping-link',
-  summary: 'The link between the leader and one follower breaks and heals, twice a second.',
+  summary: 'The link between the leader and one follower fails and recovers twice a second.',
   teaches:
-    'One bad link disturbs all five servers: the follower misses heartbeats, stands for election, and deposes a ' +
-    'leader that all others still hear. No write is lost, but compare how often a leader is elected here and in ' +
+    'One bad link disrupts all five servers: the follower misses heartbeats, starts an election, and deposes a ' +
+    'leader that the others can still reach. No write is lost, but compare the number of elections with ' +
     'raft/pre-vote.',
   nodes: 5,
   until: '8s',
@@ -45,10 +43,10 @@ export const flappingLink: ScenarioDefinition = {
 export const preVote: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/pre-vote',
-  summary: 'The flapping link of raft/flapping-link, but servers ask first whether they could win: one leader stays.',
+  summary: 'The flapping link from raft/flapping-link, but with pre-vote enabled, so the leader stays in place.',
   teaches:
-    'Before a server raises its term, it asks the others whether they would vote for it. They hear a leader and ' +
-    'refuse, so the term does not rise, and the leader stays. Try --set options.preVote=false.',
+    'Before incrementing its term, a server asks the others whether they would vote for it. They decline because ' +
+    'they have a leader, so the term does not change and the leader stays. Try --set options.preVote=false.',
   nodes: 5,
   options: { preVote: true, checkQuorum: true },
   until: '8s',
@@ -60,16 +58,17 @@ export const preVote: ScenarioDefinition = {
   swarm: {},
 };
 
-/** Omni-Paxos (Ng, Haridi, Carbone, EuroSys 2023): the constrained election. */
+/** The constrained-election scenario from Omni-Paxos (Ng, Haridi, Carbone, EuroSys 2023). */
 export const constrainedElection: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/constrained-election',
   summary:
-    'The leader is gone, and the only server that reaches a majority lacks the latest entries: Raft elects no leader.',
+    'The leader is isolated, and the only server that can reach a majority lacks the latest entries, so no leader is ' +
+    'elected.',
   teaches:
-    'A new leader needs all committed entries, and votes from a majority. Here no server has both. Pre-vote and ' +
-    'checkQuorum make no difference: this is a limit of Raft’s election. Protocols that elect a leader first and ' +
-    'bring its log up to date afterwards recover.',
+    'A new leader needs all committed entries and votes from a majority, and here no server has both. This is a ' +
+    'limitation of Raft’s election that pre-vote and checkQuorum do not fix. Protocols that elect a leader first and ' +
+    'update its log afterwards can recover.',
   nodes: 5,
   options: { preVote: true, checkQuorum: true },
   nodeOptions: { n1: { electionTimeoutMsMin: 100, electionTimeoutMsMax: 120 } },
@@ -78,10 +77,10 @@ export const constrainedElection: ScenarioDefinition = {
   clients: { ...mixedWorkload, start: '1600ms', stop: '5500ms' },
   script: [write('1100ms', 'c11', 'n1', 1), write('1200ms', 'c11', 'n1', 2)],
   faults: [
-    // n3 misses what is written.
+    // n3 misses the writes.
     { do: 'partition', name: 'behind', shape: { isolate: 'n3' }, at: '1s' },
     { do: 'heal', name: 'behind', at: '1500ms' },
-    // n1, the leader, reaches no other server; n2, n4 and n5 reach n3 only.
+    // The leader, n1, is isolated. n2, n4 and n5 can reach only n3.
     { do: 'partition', shape: { groups: [['n3', 'n2'], ['n3', 'n4'], ['n3', 'n5'], ['n1']] }, at: '1500ms' },
   ],
   check: linearizableStore,
@@ -93,12 +92,12 @@ export const chained: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/chained',
   summary:
-    'Of three servers in a chain, the outer two do not hear each other: they depose each other until the middle one ' +
-    'leads.',
+    'Three servers form a chain. The two ends cannot reach each other and keep deposing each other until the middle ' +
+    'one wins.',
   teaches:
-    'The outer server that does not lead hears no leader. So it stands for election with a higher term, and the ' +
-    'middle one follows it. Then the other outer server does the same. This ends when the middle one happens to win, ' +
-    'because both others hear it. Compare with raft/chained-pre-vote.',
+    'The end server that is not the leader receives no heartbeats, so it starts an election with a higher term and ' +
+    'the middle server follows it. Then the other end does the same. The cycle stops when the middle server happens ' +
+    'to win, because both ends can reach it. Compare raft/chained-pre-vote.',
   nodes: 3,
   nodeOptions: firstAtTheEnd,
   until: '8s',
@@ -111,11 +110,11 @@ export const chained: ScenarioDefinition = {
 export const chainedPreVote: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/chained-pre-vote',
-  summary: 'The chain of raft/chained, with pre-vote and quorum checks: one leader stays.',
+  summary: 'The chain from raft/chained with pre-vote and checkQuorum, so the leader stays in place.',
   teaches:
-    'The server in the middle hears the leader, so it refuses the pre-vote of the server at the other end. The term ' +
-    'does not rise, and the leader stays. (The server at the other end still gets no entries, as the one in the ' +
-    'middle does not pass them on.)',
+    'The middle server hears from the leader, so it denies the pre-vote from the far end. The term does not change ' +
+    'and the leader stays. The server at the far end still receives no entries, because the middle server does not ' +
+    'forward them.',
   nodes: 3,
   nodeOptions: firstAtTheEnd,
   options: { preVote: true, checkQuorum: true },
@@ -137,11 +136,12 @@ export const chainedPreVote: ScenarioDefinition = {
 export const chainedPreVoteAlone: ScenarioDefinition = {
   ...chainedPreVote,
   name: 'raft/chained-pre-vote-alone',
-  summary: 'The chain of raft/chained-pre-vote without quorum checks and writes: pre-vote alone keeps the leader.',
+  summary:
+    'The chain from raft/chained-pre-vote without checkQuorum or writes, where pre-vote alone protects the leader.',
   teaches:
-    'With quorum checks the server in the middle would refuse the vote itself. After a write it would refuse the pre-vote, too, as the log ' +
-    'of the server at the other end is behind. Here it refuses only because it hears the leader. Otherwise the election would depose that ' +
-    'leader.',
+    'With checkQuorum, the middle server would deny the real vote anyway. After a write, it would deny the pre-vote ' +
+    'because the far server’s log is behind. Here it denies the pre-vote only because it hears from the leader, and ' +
+    'that rule alone prevents a disruptive election.',
   options: { preVote: true },
   clients: { ...mixedWorkload, operations: [{ request: 'read' }], stop: '7500ms' },
 };

@@ -14,10 +14,10 @@ import { administer, linearizableWithAdministration, never } from './workload.js
 export const lateAnswer: ScenarioDefinition = {
   ...leadingByTurns,
   name: 'raft/late-answer',
-  summary: 'The answer to a heartbeat of term 1 reaches its leader when that leads again, in term 3.',
+  summary: 'The reply to a heartbeat from term 1 reaches its sender after that server has been re-elected in term 3.',
   teaches:
-    'Rounds of heartbeats are numbered anew in each term. If n1 took the answer of term 1 for one of term 3, it would confirm a read ' +
-    'that n1, cut off by then, answers with an overwritten value.',
+    'Heartbeat rounds are numbered from the start in each term. If n1 counted the reply from term 1 in term 3, it ' +
+    'would confirm a read while partitioned and return an overwritten value.',
   until: '3s',
   script: askedInTwoTerms,
   faults: [
@@ -38,15 +38,17 @@ export const lateAnswer: ScenarioDefinition = {
 export const lateRefusal: ScenarioDefinition = {
   ...leadingByTurns,
   name: 'raft/late-refusal',
-  summary: 'A snapshot of term 1 is refused in term 3. Its sender leads again, is cut off, and is asked for a value.',
+  summary:
+    'A snapshot from term 1 is rejected in term 3. Its sender, now leader again, is partitioned and receives a read.',
   teaches:
-    'n3 refuses the late snapshot with a reply of term 3, as it refuses a late heartbeat in raft/bug-late-heartbeat. Neither refusal ' +
-    'says that n3 follows the leader of term 3, so neither may confirm a read.',
+    'n3 rejects the delayed snapshot with a reply from term 3, just as it rejects a delayed heartbeat in ' +
+    'raft/bug-late-heartbeat. Neither rejection shows that n3 follows the leader of term 3, so neither may confirm a ' +
+    'read.',
   options: { snapshotAfter: 10, checkQuorum: false },
   until: '4s',
   script: [
     ...fourteenWrites,
-    // Begins the first round of term 1. Snapshots that are sent after it carry its number.
+    // Starts the first heartbeat round of term 1. Snapshots sent after this carry that round number.
     read('690ms', 'c1', 'n1'),
     write('2700ms', 'c2', 'n2', 20),
     read('2800ms', 'c3', 'n1'),
@@ -57,11 +59,12 @@ export const lateRefusal: ScenarioDefinition = {
 export const clockSkewLease: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/clock-skew-lease',
-  summary: 'A leader that answers reads by lease is cut off. Clocks run up to 4 % wrong, and the lease allows for 5 %.',
+  summary:
+    'A leader that serves reads under a lease is partitioned. Clocks drift by up to 4%, and the lease allows for 5%.',
   teaches:
-    'A lease saves a round of messages for each read, because no other leader can be elected before it runs out. This ' +
-    'is safe as long as clocks drift no more than the lease allows for. raft/clock-skew-lease-broken shows what ' +
-    'happens otherwise.',
+    'A lease saves a round trip on each read, because no other leader can be elected before it expires. This is safe ' +
+    'as long as clock drift stays within the assumed bound. raft/clock-skew-lease-broken shows what happens ' +
+    'otherwise.',
   nodes: 3,
   options: { readMode: 'lease', leaseDriftMax: 0.05 },
   until: '6s',
@@ -78,11 +81,11 @@ export const clockSkewLeaseBroken: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/clock-skew-lease-broken',
   summary:
-    'A leader with a lease is cut off while its clock runs at half speed: it still answers when a new one has been ' +
-    'elected.',
+    'A leader with a lease is partitioned while its clock runs at half speed, so it still serves reads after being ' +
+    'replaced.',
   teaches:
-    'A lease relies on clocks. This one allows for 1 % of drift, and the clock is 50 % slow. So the old leader trusts ' +
-    'its lease long after the others have elected a new leader, and returns values that have been overwritten.',
+    'A lease relies on clocks. This one allows for 1% drift, but the leader’s clock is 50% slow. The old leader ' +
+    'trusts its lease long after the others have elected a new leader, and returns stale values.',
   nodes: 3,
   options: { readMode: 'lease', leaseDriftMax: 0.01 },
   until: '6s',
@@ -97,7 +100,7 @@ export const clockSkewLeaseBroken: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-/** n1 leads with a lease of half a second. If n3 no longer hears n1, it stands for election 600 ms later. */
+/** n1 leads with a 500 ms lease. n3 starts an election 600 ms after it last hears from n1. */
 const leaseOfN1 = {
   ...oneCourse,
   protocol: raft,
@@ -111,28 +114,29 @@ const leaseOfN1 = {
 export const leaseRestart = {
   ...leaseOfN1,
   name: 'raft/lease-restart',
-  summary: 'A follower confirms the lease of its leader, restarts, and is asked at once to vote for another server.',
+  summary: 'A follower renews its leader’s lease, restarts, and is immediately asked to vote for another server.',
   teaches:
-    'n2 has answered n1, and so owes it the lease, but no disk keeps that promise. After a restart it therefore refuses its vote for as ' +
-    'long as a lease can last. Otherwise n3 would lead and overwrite x, while n1 still answers reads from its own data.',
+    'By acknowledging n1, n2 has promised to honour the lease, but the promise is not stored on disk. After a ' +
+    'restart, n2 therefore denies votes for the maximum length of a lease. Otherwise n3 would be elected and ' +
+    'overwrite x while n1 still serves reads locally.',
   script: [write('1s', 'c1', 'n1', 1), write('1850ms', 'c2', 'n3', 2), read('1950ms', 'c3', 'n1')],
   faults: [
-    // The log of n3 is complete, or n2 would refuse its vote for that.
+    // n3's log must be complete, or n2 would deny its vote for that reason instead.
     { do: 'partition', shape: { groups: ['n1', 'n3'] }, at: '1200ms', for: '1500ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '1700ms', for: '1s' },
     { do: 'crash', whom: 'n2', at: '1700ms', for: '1ms' },
   ],
-  // n1 is cut off, and still answers.
+  // n1 must still serve the read while partitioned.
   properties: [never('info', 'c3')],
 } as const satisfies ScenarioDefinition;
 
 export const noLease: ScenarioDefinition = {
   ...leaseOfN1,
   name: 'raft/no-lease',
-  summary: 'A follower that hears its leader votes for another server, and the old leader is asked for a value.',
+  summary: 'A follower votes for another server while it still has a leader, and the old leader then receives a read.',
   teaches:
-    'Only with `readMode: lease` do followers refuse their votes while they hear a leader. Otherwise n2 may vote for n3 at any time, so n1 ' +
-    'must ask a majority before it answers a read, however lately it was heard.',
+    'Followers deny votes while they have a leader only with `readMode: lease`. Here n2 may vote for n3 at any time, ' +
+    'so n1 must contact a majority before serving a read, however recent its last heartbeat.',
   options: { readMode: 'readIndex' },
   script: leaseRestart.script,
   faults: leaseRestart.faults.slice(0, 2),
@@ -141,10 +145,10 @@ export const noLease: ScenarioDefinition = {
 export const leaseTransfer: ScenarioDefinition = {
   ...leaseOfN1,
   name: 'raft/lease-transfer',
-  summary: 'A leader with a lease hands leadership over, and does not hear that it has been replaced.',
+  summary: 'A leader with a lease transfers leadership but never learns that it has been replaced.',
   teaches:
-    'When n1 asks n3 to take over, n2 may vote for n3 although it hears n1. So the lease of n1 ends when it asks. Otherwise n1 would go ' +
-    'on answering reads from its own data, while n3 overwrites x.',
+    'Once n1 asks n3 to take over, n2 may vote for n3 despite hearing from n1, so n1 must give up its lease at that ' +
+    'moment. Otherwise n1 would keep serving reads locally while n3 overwrites x.',
   script: [
     write('1s', 'c1', 'n1', 1),
     { ...administer('1510ms', 'transferLeadership', { to: 'n3' }), target: 'n1' },
@@ -153,18 +157,18 @@ export const leaseTransfer: ScenarioDefinition = {
   ],
   faults: [{ do: 'partition', shape: { from: { not: 'n1' }, to: 'n1' }, at: '1500ms', for: '1s' }],
   check: { ...linearizableWithAdministration, requireInput: false },
-  // n1 gives the transfer up, and says so.
+  // n1 must abort the transfer and report the failure.
   properties: [never('info', 'c9')],
 };
 
 export const lateTransfer: ScenarioDefinition = {
   ...leaseOfN1,
   name: 'raft/late-transfer',
-  summary: 'A leader asks n3 to take over. The message arrives in the next term, when the leader has a new lease.',
+  summary: 'A leader asks n3 to take over, but the message arrives in the next term, when the leader has a new lease.',
   teaches:
-    'n1 gives the transfer up after half a second, takes writes again, and leads once more after a restart. In this term it has asked ' +
-    'nobody to take over, so it trusts its lease. n3 must ignore what it was asked in term 1. Otherwise it would be elected at once, and ' +
-    'overwrite x, while n1 still answers reads.',
+    'n1 aborts the transfer after half a second, accepts writes again, and is re-elected after a restart. It has ' +
+    'started no transfer in the new term, so it trusts its lease. n3 must ignore the TimeoutNow from term 1. ' +
+    'Otherwise it would be elected immediately and overwrite x while n1 still serves reads.',
   until: '5s',
   script: [
     { ...administer('1s', 'transferLeadership', { to: 'n3' }), target: 'n1' },
@@ -185,10 +189,10 @@ export const bugStaleRead: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/bug-stale-read',
-  summary: 'A leader that was cut off, and does not know of the new leader, is asked for a value.',
+  summary: 'A partitioned leader that does not know it has been replaced receives a read.',
   teaches:
-    'A leader may have been replaced without knowing it. So before it answers a read, it asks a majority whether they ' +
-    'still follow it. With --bug reads-local, n1 returns a value that had been overwritten before the read began.',
+    'A leader may have been replaced without knowing it, so it must confirm its leadership with a majority before ' +
+    'serving a read. With --bug reads-local, n1 returns a value that was overwritten before the read began.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '1500ms',
@@ -196,15 +200,18 @@ export const bugStaleRead: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '250ms', for: '550ms' }],
 };
 
-/** n1 acknowledges a write and crashes before the others learn that it is committed; n2's first messages are lost. */
+/**
+ * n1 acknowledges a write and crashes before the others learn that it is committed. n2's first messages as leader are
+ * lost.
+ */
 export const bugEarlyReadIndex: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/bug-early-read-index',
-  summary: 'A new leader is asked for a value before it knows what its predecessor has committed.',
+  summary: 'A new leader receives a read before it knows what its predecessor committed.',
   teaches:
-    'A new leader has every committed entry in its log, but does not know yet which entries are committed. It answers ' +
-    'reads only after it has committed an entry of its own term. With --bug reads-before-own-term-commit, its answer ' +
+    'A new leader has every committed entry in its log, but does not yet know which entries are committed. It serves ' +
+    'reads only after committing an entry from its own term. With --bug reads-before-own-term-commit, the read ' +
     'misses an acknowledged write.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
@@ -219,11 +226,12 @@ export const bugEarlyReadIndex: ScenarioDefinition = {
 export const bugLateHeartbeat: ScenarioDefinition = {
   ...leadingByTurns,
   name: 'raft/bug-late-heartbeat',
-  summary: 'A heartbeat of term 1 reaches n3 in term 3. Its sender leads again, is cut off, and is asked for a value.',
+  summary:
+    'A heartbeat from term 1 reaches n3 in term 3. Its sender, now leader again, is partitioned and receives a read.',
   teaches:
-    'A read must be confirmed by answers to heartbeats of the leader’s present term. n3 refuses the late heartbeat, ' +
-    'and its refusal is of term 3. With --bug counts-outdated-heartbeats it confirms a read of term 3, and n1 returns ' +
-    'a value that had been overwritten before the read began.',
+    'Only replies to heartbeats from the leader’s current term may confirm a read. n3 rejects the delayed heartbeat, ' +
+    'but its rejection carries term 3. With --bug counts-outdated-heartbeats, the rejection confirms a read, and n1 ' +
+    'returns a value that was overwritten before the read began.',
   until: '3s',
   script: askedInTwoTerms,
   faults: [

@@ -8,10 +8,10 @@ import { administer, busyWriters, linearizableWithAdministration } from './workl
 export const logCompaction: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/log-compaction',
-  summary: 'Snapshots replace old entries; a follower that was away for two seconds has to be sent a whole snapshot.',
+  summary: 'Snapshots replace old entries, so a follower that was down for two seconds must be sent a full snapshot.',
   teaches:
-    'A log must not grow for ever, so a snapshot of the state replaces the entries that led to it. A follower that ' +
-    'needs a discarded entry gets the snapshot instead (InstallSnapshot).',
+    'A log cannot grow forever, so a snapshot of the state replaces the entries that produced it. A follower that ' +
+    'needs a compacted entry is sent the snapshot instead (InstallSnapshot).',
   nodes: 3,
   options: { snapshotAfter: 30 },
   until: '8s',
@@ -26,7 +26,7 @@ export const logCompaction: ScenarioDefinition = {
   swarm: {},
 };
 
-/** From then on n1 can send this server no entries and no heartbeats. */
+/** Drops all AppendEntries, including heartbeats, from n1 to this server from time `at` onwards. */
 function entriesAreLost(to: string, at: string): NonNullable<ScenarioDefinition['faults']>[number] {
   return { do: 'link', from: 'n1', to, types: ['AppendEntries'], rule: { loss: 1 }, at };
 }
@@ -35,11 +35,11 @@ export const snapshotBehindLog: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/snapshot-behind-log',
-  summary: 'A follower confirms entries 2 and 3, and then gets a snapshot that ends with entry 2.',
+  summary: 'A follower acknowledges entries 2 and 3, and then receives a snapshot that ends at entry 2.',
   teaches:
-    'The answers of n3 are late, so n1 believes that n3 lacks both entries, and has discarded the first one. n3 must keep what follows the ' +
-    'snapshot in its log (Figure 13, step 6): entry 3 is committed with its late answer. Otherwise it would be lost with n1, as n2 never ' +
-    'got it.',
+    'n3’s replies are delayed, so n1 believes that n3 lacks both entries, and it has already compacted entry 2. n3 ' +
+    'must keep the entries after the snapshot (Figure 13, step 6), because its delayed reply commits entry 3. n2 ' +
+    'never received that entry, so it would otherwise be lost when n1 crashes.',
   nodes: 3,
   options: { checkQuorum: false, snapshotAfter: 1, pipelineMax: 2 },
   nodeOptions: standingAfter(3, { n1: 150, n2: 400, n3: 600 }),
@@ -48,7 +48,7 @@ export const snapshotBehindLog: ScenarioDefinition = {
   script: [
     write('500ms', 'c1', 'n1', 1),
     write('503ms', 'c2', 'n1', 2),
-    // Reminds n1 that n3 has not answered.
+    // Makes n1 notice that n3 has not replied.
     write('590ms', 'c3', 'n1', 3),
     read('2s', 'c4', 'n3'),
   ],
@@ -62,20 +62,20 @@ export const snapshotBehindLog: ScenarioDefinition = {
 
 const clientNames = (from: number, count: number): string[] => Array.from({ length: count }, (_, i) => `c${from + i}`);
 
-/** n1, the old leader, has an entry of its own at the last index of the snapshot. */
+/** n1, the old leader, has a conflicting entry at the snapshot's last index. */
 export const bugConflictingSnapshot: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/bug-conflicting-snapshot',
-  summary: 'An old leader comes back with entries that no other server has, and needs a snapshot that ends among them.',
+  summary: 'An old leader rejoins with uncommitted entries and needs a snapshot that ends in the middle of them.',
   teaches:
-    'If a follower has another entry at the snapshot’s last index, it must discard its log (Figure 13, step 7). With ' +
-    '--bug keeps-conflicting-entry it keeps that entry, and refuses all entries after the snapshot for ever.',
+    'If a follower has a conflicting entry at the snapshot’s last index, it must discard its log (Figure 13, step ' +
+    '7). With --bug keeps-conflicting-entry, it keeps that entry and rejects every entry after the snapshot forever.',
   nodes: 3,
   options: { snapshotAfter: 5, checkQuorum: false },
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '4s',
-  // Writes only: a follower that refuses all entries still confirms reads.
+  // Use only writes, because a follower that rejects all entries can still confirm reads.
   clients: { ...mixedWorkload, operations: [{ request: 'write' }], start: '1500ms', stop: '3500ms' },
   script: [
     ...clientNames(11, 20).map((client, i) => write('320ms', client, 'n1', 100 + i)),
@@ -94,12 +94,12 @@ export const bugNewerSnapshot: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/bug-newer-snapshot',
   summary:
-    'A follower was away, and the others have discarded the entries that it needs. When it is back, the leader ' +
-    'crashes.',
+    'A partitioned follower needs entries that the others have compacted. The leader crashes as the follower ' +
+    'reconnects.',
   teaches:
-    'A snapshot that ends after a follower’s log is just what this follower needs, as the entries in between have ' +
-    'been discarded. With --bug refuses-newer-snapshot it never catches up. That is noticed only when the next leader ' +
-    'needs it for a majority.',
+    'A snapshot that extends beyond a follower’s log is exactly what the follower needs, because the entries in ' +
+    'between have been compacted. With --bug refuses-newer-snapshot, the follower never catches up, which goes ' +
+    'unnoticed until the next leader needs it for a majority.',
   nodes: 3,
   options: { snapshotAfter: 5, checkQuorum: false },
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
@@ -115,18 +115,19 @@ export const bugNewerSnapshot: ScenarioDefinition = {
 export const bugLateSnapshot: ScenarioDefinition = {
   ...leadingByTurns,
   name: 'raft/bug-late-snapshot',
-  summary: 'A snapshot of term 1 reaches n3 in term 3, which refuses it. Its sender leads again, and later needs n3.',
+  summary:
+    'n3 receives a snapshot from term 1 in term 3 and rejects it. The sender is leader again and later needs n3.',
   teaches:
-    'A follower that refuses a snapshot does not have its entries. With --bug credits-refused-snapshot, n1 believes ' +
-    'that n3 has them, and takes later refusals for outdated ones. So n3 never catches up, and when n2 is gone, n1 ' +
-    'and n3 cannot commit anything.',
+    'A follower that rejects a snapshot does not have its entries. With --bug credits-refused-snapshot, n1 believes ' +
+    'that n3 has them and ignores later rejections as stale. n3 never catches up, so after n2 crashes, n1 and n3 ' +
+    'cannot commit anything.',
   options: { snapshotAfter: 10, checkQuorum: false },
   until: '6s',
   clients: { count: 4, operations: [{ request: 'write' }], start: '3100ms', stop: '5500ms' },
   script: fourteenWrites,
   faults: [
     ...lateSnapshot,
-    // The first heartbeats of term 3 are slower than what is still on its way from term 1.
+    // Delay the first heartbeats of term 3 so that the messages from term 1 arrive first.
     {
       do: 'link',
       from: 'n1',
@@ -145,12 +146,11 @@ export const bugLateSnapshot: ScenarioDefinition = {
 export const bugTornSnapshot: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/bug-torn-snapshot',
-  summary:
-    'Old leaders come back with entries that no other server has, install a snapshot, and then their power fails.',
+  summary: 'Old leaders rejoin with uncommitted entries, install a snapshot, and then lose power.',
   teaches:
-    'Installing a snapshot may truncate the log, and a crash may keep only one of these two changes. So a server that ' +
-    'restarts checks whether its log has the snapshot’s last entry, and drops the log if not. With --bug ' +
-    'trusts-log-behind-snapshot, entries that were never committed follow the snapshot.',
+    'Installing a snapshot may also truncate the log, and a crash may persist only one of the two changes. On ' +
+    'restart, a server therefore checks that its log matches the snapshot’s last entry, and drops the log if it does ' +
+    'not. With --bug trusts-log-behind-snapshot, entries that were never committed end up after the snapshot.',
   nodes: 5,
   options: { snapshotAfter: 3 },
   until: '25s',
@@ -167,12 +167,11 @@ export const bugTornSnapshot: ScenarioDefinition = {
 export const bugTornCompaction: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/bug-torn-compaction',
-  summary:
-    'The voters change again and again, and the leader’s power fails just after it has appended a configuration.',
+  summary: 'The voters change repeatedly, and the leader loses power just after appending each configuration.',
   teaches:
-    'A leader that commits a configuration appends the next one in the same step, in which it may also take a ' +
-    'snapshot. With --bug cuts-log-with-snapshot, it discards the covered entries in that step, too. Then a crash may ' +
-    'keep the shorter log and lose the snapshot, and the server cannot start again.',
+    'A leader that commits a configuration appends the next one in the same step, and may also take a snapshot in ' +
+    'that step. With --bug cuts-log-with-snapshot, it compacts the log in that step too. A crash can then persist ' +
+    'the compacted log and lose the snapshot, and the server cannot restart.',
   nodes: 3,
   options: { snapshotAfter: 1 },
   until: '34s',

@@ -6,7 +6,7 @@ import { marksOnce, succeedAfterFaults, succeedAtAll } from '../liveness-propert
 import { shortElections } from '../short-elections.js';
 import { administer, linearizableWithAdministration, readersOfOneKey, transfers } from './workload.js';
 
-/** Faults that follow changes of membership may last until the clients stop, so a success at any time counts. */
+/** Faults triggered by membership changes may last until the clients stop, so a success at any time counts. */
 const servesAndReconfigures = [
   ...succeedAtAll('1s', 'read', 'write'),
   marksOnce('membership changes', 'appended-configuration', '3s'),
@@ -16,13 +16,12 @@ export const stormy: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy',
   summary:
-    'Servers restart all the time, leaders crash or are cut off, messages are late, doubled or lost: no answer is ' +
-    'wrong.',
+    'Servers restart constantly, leaders crash or are partitioned, and messages are delayed, duplicated or lost.',
   teaches:
-    'Whatever the network and the machines do, a term has only one leader, and there is one log. Fuzz it with --bug: ' +
-    'of all scenarios this one finds the most planted bugs, and the correct protocol passes it.',
+    'Whatever faults occur, each term has at most one leader and all servers apply the same log. Fuzz this scenario ' +
+    'with --bug: it finds more planted bugs than any other, and the correct protocol passes it.',
   nodes: 5,
-  // One entry in each message gives faults more chances to interrupt.
+  // One entry per message gives faults more opportunities to interrupt replication.
   options: { entriesPerAppendMax: 1 },
   until: '11s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
@@ -31,11 +30,11 @@ export const stormy: ScenarioDefinition = {
     { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
     { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '900ms' },
-    // Crashes servers that have just voted.
+    // Crash servers that have just voted.
     { do: 'crash', whom: 'subject', when: { mark: 'vote-granted', from: '1s' }, for: '2ms', times: 12 },
   ],
   check: linearizableWithAdministration,
-  // A campaign's network may lose a fifth of all messages until the end.
+  // In a campaign, the network may lose 20% of all messages for the whole run.
   progress: '2500ms',
   properties: [...shortElections('raft', 'usual'), ...succeedAfterFaults('3s', 'read', 'write')],
   swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'truncated-log'] },
@@ -46,12 +45,12 @@ export const stormyDisks: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-disks',
   teaches:
-    'A torn entry at the end of a log was never acknowledged, and is dropped. Any other damage may have hit an ' +
-    'acknowledged entry or a vote. Such a server stays down, and a majority with undamaged disks goes on.',
+    'A torn entry at the end of a log was never acknowledged, so it is dropped. Any other damage may affect an ' +
+    'acknowledged entry or a vote, so the server stays down and the majority with intact disks continues.',
   until: '14s',
   clients: { ...damagedDisks.clients, stop: '13500ms' },
-  // With two disks of five damaged, all other servers must agree, and a campaign's network may lose a fifth of their
-  // messages.
+  // With two of five disks damaged, all remaining servers must agree, and in a campaign the network may lose 20% of
+  // their messages.
   progress: '5s',
   check: linearizableWithAdministration,
   properties: succeedAfterFaults('5500ms', 'read', 'write'),
@@ -67,11 +66,11 @@ export const stormyDisks: ScenarioDefinition = {
 export const stormyMembership: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-membership',
-  summary:
-    'The storm of raft/stormy, while servers and learners are added and removed all the time, and leadership is handed on.',
+  summary: 'The raft/stormy storm with constant membership changes, learners and leadership transfers.',
   teaches:
-    'A change of membership may meet any fault at any moment: the leader that began it crashes, its entry is ' +
-    'overwritten, or a new leader finds C_old,new in its log. There is still only one leader in a term, and one log.',
+    'Any fault can hit a membership change at any point: the leader that started it crashes, its entry is ' +
+    'overwritten, or a new leader finds C_old,new in its log. There is still at most one leader per term, and one ' +
+    'log.',
   nodes: 7,
   standby: ['n7'],
   options: {
@@ -103,7 +102,7 @@ export const stormyMembership: ScenarioDefinition = {
     { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
     { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '900ms' },
-    // Cut off, or crash, servers that have just appended a configuration.
+    // Partition or crash servers that have just appended a configuration.
     {
       do: 'partition',
       shape: { halves: true },
@@ -114,7 +113,7 @@ export const stormyMembership: ScenarioDefinition = {
     { do: 'crash', whom: 'subject', when: { mark: 'appended-configuration', from: '2s' }, for: '200ms', times: 6 },
   ],
   check: linearizableWithAdministration,
-  // The cluster may shrink to two servers, which then need every message of an election.
+  // The cluster may shrink to two servers, and then every election message must get through.
   progress: '4s',
   properties: servesAndReconfigures,
   swarm: {
@@ -133,11 +132,10 @@ export const stormySnapshots: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-snapshots',
   summary:
-    'A snapshot is taken after every third entry, the voters change all the time, and the power fails in the middle ' +
-    'of it.',
+    'Snapshots after every third entry and constant membership changes, with power failures in the middle of both.',
   teaches:
-    'If a step writes both the snapshot and the log, a crash may keep only one of them. Whichever that is, the server ' +
-    'must start again with a log that follows its snapshot.',
+    'If a step writes both the snapshot and the log, a crash may persist only one of them. In either case, the ' +
+    'server must restart with a log that is consistent with its snapshot.',
   nodes: 5,
   options: { snapshotAfter: 3, entriesPerAppendMax: 4, pipelineMax: 2, preVote: true, checkQuorum: true },
   until: '16s',
@@ -150,7 +148,7 @@ export const stormySnapshots: ScenarioDefinition = {
     }),
   ),
   faults: [
-    // An old leader comes back with entries of its own, and is sent a snapshot that replaces them.
+    // An old leader rejoins with uncommitted entries and is sent a snapshot that replaces them.
     { do: 'partition', shape: { isolate: 'leader' }, at: '500ms', for: '300ms', times: 12, every: '800ms' },
     { do: 'crash', whom: 'subject', when: { mark: 'truncated-log' }, after: '1ms', for: '10ms', times: 8 },
     { do: 'crash', whom: 'subject', when: { mark: 'appended-configuration' }, for: '10ms', times: 30 },
@@ -165,10 +163,11 @@ export const stormyLateMessages: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-late-messages',
   summary:
-    'One message in twenty is 0.3 to 1.5 s late, and every leader is soon cut off, while clients read and write one key.',
+    'One message in twenty is delayed by 0.3 to 1.5 s and every leader is soon partitioned, while clients use a ' +
+    'single key.',
   teaches:
-    'With three servers, a replaced leader is often elected again before its last heartbeats have arrived. Then an ' +
-    'answer to one of them could be taken for an answer to the present leadership, without any crash or lost message.',
+    'With three servers, a deposed leader is often re-elected before its last heartbeats have arrived. A reply to ' +
+    'one of those could then be mistaken for a reply in the current term, without any crash or message loss.',
   nodes: 3,
   until: '14s',
   network: { latency: sometimesVeryLate },
@@ -184,19 +183,19 @@ export const stormyReads: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-reads',
   summary:
-    'Some messages are very late, and leaders come and go while clients read one key from any server. At the end one ' +
-    'server is gone.',
+    'Long message delays and frequent leader changes, while clients read one key from any server. Finally one server ' +
+    'crashes.',
   teaches:
-    'An answer may arrive when the leader that asked has been replaced and then elected again, so it must say what it ' +
-    'answers. A read needs answers from a majority to the present leadership (ReadIndex). At the end two servers are ' +
-    'left, and need each other for a majority.',
+    'A reply may arrive after its leader has been deposed and re-elected, so it must identify the request that it ' +
+    'answers. A read needs replies from a majority in the current term (ReadIndex). At the end only two servers ' +
+    'remain, and both are needed for a majority.',
   nodes: 3,
   options: { snapshotAfter: 10, entriesPerAppendMax: 8 },
   until: '16s',
   network: {
     latency: sometimesVeryLate,
     duplicate: 0.02,
-    // A snapshot is large and takes long, so it may arrive in a later term.
+    // Snapshots are large and slow, so one may arrive in a later term.
     links: [{ types: ['InstallSnapshot'], latency: { uniform: ['100ms', '900ms'] } }],
   },
   clients: { ...readersOfOneKey, stop: '15500ms' },
@@ -214,13 +213,11 @@ export const stormyReads: ScenarioDefinition = {
 export const stormyLease: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-lease',
-  summary:
-    'The storm of raft/stormy for reads by lease: clocks run up to a fifth wrong, and leaders are cut off, frozen or ' +
-    'replaced.',
+  summary: 'A storm for lease reads: clocks drift by up to 20%, and leaders are partitioned, paused or replaced.',
   teaches:
-    'A lease needs clocks whose rates are nearly right, and nothing else. Here each clock runs at 80 to 120 % of true ' +
-    'time, which `leaseDriftMax` allows for. An old leader may go on answering reads, but never after a new one has ' +
-    'been elected.',
+    'A lease requires only a bound on clock drift. Here each clock runs at 80% to 120% of real time, which ' +
+    '`leaseDriftMax` allows for. An old leader may keep serving reads, but never after a new leader has been ' +
+    'elected.',
   nodes: 3,
   options: { readMode: 'lease', leaseDriftMax: 0.21, entriesPerAppendMax: 4, snapshotAfter: 30 },
   until: '12s',
@@ -244,18 +241,16 @@ const threeKeys = ['x', 'y', 'z'];
 export const stormyLocal: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-local',
-  summary:
-    'The storm of raft/stormy for local reads: each server answers with what it has. In the end all have the same.',
+  summary: 'A storm for local reads: each server replies from its own state, and all servers eventually converge.',
   teaches:
-    'A server that answers from its own state may be behind, and after a restart further behind than before. So a ' +
-    'client may see an older value after a newer one. After the last write, all servers end up with the same value of ' +
-    'each key.',
+    'A server’s local state may be stale, and after a restart it may be older than before, so a client can read an ' +
+    'older value after a newer one. After the last write, all servers converge to the same value for each key.',
   nodes: servers.length,
   options: { readMode: 'local', entriesPerAppendMax: 4, snapshotAfter: 30 },
   until: '15s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
   clients: { ...mixedWorkload, operations: [{ request: 'read' }, { request: 'write' }], target: 'random', stop: '9s' },
-  // The last writes of each key follow after the storm. Then a client reads each key from each server.
+  // Write each key a few more times after the storm, and then read every key from every server.
   script: threeKeys.flatMap((key, i) => [
     ...[9_500, 9_800, 10_100, 10_400].map((at, j) => ({
       at: `${at}ms`,
@@ -284,7 +279,7 @@ export const stormyLocal: ScenarioDefinition = {
   swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'installed-snapshot', 'truncated-log'] },
 };
 
-/** Three or four servers, as each seed has it. */
+/** Three or four servers, depending on the seed. */
 const few = {
   ...stormy,
   nodes: 4,
@@ -293,26 +288,25 @@ const few = {
 export const stormySmall: ScenarioDefinition = {
   ...few,
   name: 'raft/stormy-small',
-  summary:
-    'Three or four servers, a snapshot after every entry or two, disks that tear their last write, and elections that often split the vote.',
+  summary: 'Three or four servers, very frequent snapshots, torn disk writes, and elections that often split the vote.',
   teaches:
-    'Most mistakes show soonest where little is enough: of three servers two votes make a leader, and with a snapshot after every entry ' +
-    'each fault meets one.',
+    'Most bugs show up fastest in a small configuration. With three servers, two votes elect a leader, and with a ' +
+    'snapshot after every entry, every fault hits a snapshot.',
   options: { entriesPerAppendMax: 1, snapshotAfter: 2 },
   disk: { syncLatency: { uniform: ['0ms', '2ms'] }, torn: 0.7 },
   faults: [
     { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '500ms', for: '300ms', times: 12, every: '800ms' },
-    // Servers whose vote has just left, and others that have dropped entries.
+    // Crash servers that have just sent a vote or truncated their log.
     { do: 'crash', whom: 'subject', when: { mark: 'vote-granted', from: '1s' }, after: '2ms', for: '2ms', times: 20 },
     { do: 'crash', whom: 'subject', when: { mark: 'truncated-log' }, after: '1ms', for: '10ms', times: 8 },
   ],
-  // The faults end 1.4 s before the run does, which is too little time to demand a success after them.
+  // The faults end only 1.4 s before the run does, which is too soon to require a success after them.
   properties: [...shortElections('raft', 'long'), ...succeedAtAll('1300ms', 'read', 'write')],
   swarm: {
     ...stormy.swarm,
     nodesMin: 3,
-    // The narrower the range of time-outs, the more candidates split the vote (Raft, figure 16).
+    // A narrower timeout range causes more split votes; see the Raft paper, Figure 16.
     options: { snapshotAfter: [1, 2, 5], electionTimeoutMsMax: [175] },
     powerCutsAfter: ['became-leader', 'installed-snapshot', 'compacted-log'],
   },
@@ -322,10 +316,11 @@ export const stormyOptions: ScenarioDefinition = {
   ...few,
   name: 'raft/stormy-options',
   summary:
-    'The storm of raft/stormy for three or four servers, with other options for each seed: pre-vote, leases, batches, pipelines, snapshots.',
+    'The raft/stormy storm on three or four servers, with pre-vote, leases, batching, pipelining and snapshots ' +
+    'varied by the seed.',
   teaches:
-    'Each option is a change of the algorithm that is right by itself. Here they meet one another. Fuzz it: without a swarm, all options ' +
-    'have their defaults.',
+    'Each option is correct by itself, and this scenario tests their combinations. It is meant for fuzzing; without ' +
+    'a swarm, all options have their default values.',
   options: {},
   properties: [...shortElections('raft', 'long'), ...succeedAfterFaults('3s', 'read', 'write')],
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },

@@ -4,13 +4,13 @@ import { linearizableStore } from '../key-value-workload.js';
 type Clients = NonNullable<ScenarioInput['clients']>;
 type Requests = NonNullable<NonNullable<ScenarioInput['swarm']>['requests']>;
 
-/** A slow disk, which at a crash loses or tears what it has not synced. */
+/** A slow disk that loses or tears unsynced writes in a crash. */
 export const slowDisk = {
   syncLatency: { uniform: ['10ms', '60ms'] },
   torn: 0.5,
 } as const satisfies ScenarioInput['disk'];
 
-/** Short pauses and many writes, so that there is always one on its way to the disk. */
+/** Write-heavy clients with short think times, so that some write is always waiting for a sync. */
 export const busyWriters = {
   count: 9,
   keys: 3,
@@ -20,19 +20,19 @@ export const busyWriters = {
   stop: '7500ms',
 } as const satisfies Clients;
 
-/** The power of all servers fails six times. */
+/** Six cluster-wide power failures. */
 export const blackouts = [
   { do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 6, every: '1100ms' },
 ] as const satisfies ScenarioInput['faults'];
 
-/** Twice as many, so that with any seed an acknowledged write is lost. */
+/** Twelve power failures, enough to lose an acknowledged write with any seed. */
 export const manyBlackouts = {
   until: '15s',
   clients: { ...busyWriters, stop: '14500ms' },
   faults: [{ ...blackouts[0], times: 12 }],
 } as const satisfies Partial<ScenarioInput>;
 
-/** The link between the leader and one follower breaks and heals. */
+/** The link between the leader and one follower fails and recovers repeatedly. */
 export const flapping = [
   {
     do: 'partition',
@@ -46,12 +46,15 @@ export const flapping = [
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 
-/** A request of an administrator, which every server redirects to the leader. */
+/** Returns a scripted administrative request. Any server redirects it to the leader. */
 export function administer(at: string, request: string, args: Scripted['args']): Scripted {
   return { at, client: 'c9', request, args };
 }
 
-/** Clients that read and write one key at any server, so that some ask an old leader while others ask the new one. */
+/**
+ * Clients that read and write one key at random servers, so that some contact an old leader while others contact the
+ * new one.
+ */
 export const readersOfOneKey = {
   count: 6,
   operations: [{ request: 'read', weight: 3 }, { request: 'write' }],
@@ -60,22 +63,22 @@ export const readersOfOneKey = {
   retry: true,
 } as const satisfies Clients;
 
-/** Requests of an administrator that fit any storm, as they do not change the members. */
+/** Leadership transfers, which can be added to any storm because they do not change the membership. */
 export const transfers: Requests = [{ request: 'transferLeadership', args: { to: '$node' } }];
 
-/** Judges the history of the store without the requests of administrators. */
+/** Checks the store's history for linearizability, ignoring administrative requests. */
 export const linearizableWithAdministration = {
   ...linearizableStore,
   leaveOut: ['addServer', 'addLearner', 'removeServer', 'changeMembers', 'transferLeadership'],
 } as const satisfies ScenarioInput['check'];
 
-/** From some time on there is one leader, and always the same. */
+/** Requires that eventually there is exactly one leader, which never changes. */
 export function theLeaderStays(within: string): NonNullable<ScenarioInput['properties']>[number] {
   const leading = { enter: { mark: 'became-leader' }, leave: { mark: 'stepped-down' }, min: 1, max: 1 };
   return { name: 'the leader stays', property: 'eventuallyAlways', holds: { inside: leading }, within };
 }
 
-/** This client, or any, never gets such an answer: `info` is none at all. */
+/** Requires that `client`, or any client, never gets this outcome. `info` means that there was no reply. */
 export function never(
   event: 'ok' | 'fail' | 'info',
   client?: string,
@@ -84,10 +87,10 @@ export function never(
   return { name: `never ${event}${client === undefined ? '' : ` for ${client}`}`, property: 'always', holds };
 }
 
-/** n1 and n3 do not hear each other, for good: n1 – n2 – n3. */
+/** A permanent partition between n1 and n3, which leaves the chain n1 – n2 – n3. */
 export const parted = [
   { do: 'partition', shape: { chain: true }, at: '1500ms' },
 ] as const satisfies ScenarioInput['faults'];
 
-/** The first leader is n1. */
+/** Makes n1 the first leader. */
 export const firstAtTheEnd = { n1: { electionTimeoutMsMin: 120, electionTimeoutMsMax: 140 } };

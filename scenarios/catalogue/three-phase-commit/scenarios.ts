@@ -3,7 +3,7 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { marksOnce } from '../liveness-properties.js';
 import { oneTransaction } from '../two-phase-commit/parts.js';
 
-/** One transaction, coordinated by n1, for which everybody votes Yes. */
+/** A single transaction, coordinated by n1, in which all nodes vote Yes. */
 const one = {
   protocol: threePhaseCommit,
   nodes: 4,
@@ -14,10 +14,10 @@ const one = {
 export const happyPath: ScenarioDefinition = {
   protocol: threePhaseCommit,
   name: 'three-phase-commit/happy-path',
-  summary: 'Transactions come and go, some are voted down, and nothing fails.',
+  summary: 'A stream of transactions without failures. Some commit and some are voted down.',
   teaches:
-    'Between the votes and the decision there is one more round: all nodes learn that all have voted Yes before any ' +
-    'node commits. It costs two more messages for each participant, and two more delays.',
+    'There is an extra round between the votes and the decision, so that all nodes know that all have voted Yes ' +
+    'before any node commits. It costs two more messages per participant and two more message delays.',
   nodes: 4,
   options: { repairedAfterMs: 0 },
   until: '5s',
@@ -28,21 +28,21 @@ export const happyPath: ScenarioDefinition = {
 export const coordinatorCrash: ScenarioDefinition = {
   ...one,
   name: 'three-phase-commit/coordinator-crash',
-  summary: 'The coordinator crashes when one participant has heard that the transaction commits, and stays away.',
+  summary: 'The coordinator crashes permanently after one participant has received Commit.',
   teaches:
-    'The others elect a new coordinator, collect their states, and decide. They do not wait for the old one: compare ' +
-    'two-phase-commit/coordinator-crash.',
+    'The participants elect a new coordinator, which collects their states and decides without waiting for the old ' +
+    'one. Compare two-phase-commit/coordinator-crash.',
   faults: [{ do: 'crash', whom: 'n1', when: { delivered: 'Commit' } }],
 };
 
 export const uncertainTogether: ScenarioDefinition = {
   ...one,
   name: 'three-phase-commit/uncertain-together',
-  summary: 'The coordinator crashes when it has received all votes: all others are uncertain, and they abort.',
+  summary: 'The coordinator crashes after receiving all votes. All participants are uncertain, and they abort.',
   teaches:
-    'Two-phase commit blocks here, because the coordinator may have committed. In three phases it cannot have, as no ' +
-    'node was told to prepare for it. So nodes that are uncertain together may abort (rule TR3). With --bug ' +
-    'skips-pre-commit the coordinator has committed all the same.',
+    'Two-phase commit blocks here, because the coordinator may have committed. With three phases it cannot have, ' +
+    'because no node has received PreCommit, so the uncertain nodes may abort (rule TR3). With --bug ' +
+    'skips-pre-commit, the coordinator has committed anyway.',
   faults: [{ do: 'crash', whom: 'n1', when: { delivered: 'Yes', nth: 3 } }],
 };
 
@@ -50,10 +50,11 @@ export const cascadingCrash: ScenarioDefinition = {
   ...one,
   name: 'three-phase-commit/cascading-crash',
   summary:
-    'The coordinator crashes when one participant is committable; that one takes over, commits, and crashes too.',
+    'The coordinator crashes when one participant is committable. That participant takes over, commits, and also ' +
+    'crashes.',
   teaches:
-    'Before the new coordinator commits, it makes all uncertain nodes committable (rule TR4). So the next coordinator ' +
-    'commits as well. With --bug commits-over-uncertain it does not, and the remaining nodes abort.',
+    'Before committing, the new coordinator makes all uncertain nodes committable (rule TR4), so the next ' +
+    'coordinator also commits. With --bug commits-over-uncertain it skips this step, and the remaining nodes abort.',
   network: { latency: '5ms', links: [{ from: 'n1', to: ['n3', 'n4'], types: ['PreCommit'], latency: '20ms' }] },
   faults: [
     { do: 'crash', whom: 'n1', when: { delivered: 'PreCommit', node: 'n2' } },
@@ -64,10 +65,11 @@ export const cascadingCrash: ScenarioDefinition = {
 export const returningCoordinator: ScenarioDefinition = {
   ...one,
   name: 'three-phase-commit/returning-coordinator',
-  summary: 'The coordinator crashes before it has decided, the others decide without it, and it comes back.',
+  summary: 'The coordinator crashes before deciding, and restarts after the others have decided without it.',
   teaches:
-    'Its log does not tell it what happened meanwhile, so it asks. With --bug aborts-on-recovery it aborts at once, ' +
-    'as a coordinator of two-phase commit may do, although the others have committed.',
+    'The coordinator’s log cannot tell it what happened while it was down, so it must ask. With --bug ' +
+    'aborts-on-recovery it aborts immediately, as a two-phase commit coordinator may, although the others have ' +
+    'committed.',
   options: { repairedAfterMs: 1500 },
   faults: [{ do: 'crash', whom: 'n1', when: { delivered: 'PreCommit' }, for: '1s' }],
 };
@@ -75,10 +77,10 @@ export const returningCoordinator: ScenarioDefinition = {
 export const totalFailure: ScenarioDefinition = {
   ...one,
   name: 'three-phase-commit/total-failure',
-  summary: 'All nodes crash one after the other, and come back one after the other.',
+  summary: 'All nodes crash one after another, and then restart one after another.',
   teaches:
-    'No node that comes back may decide alone, because another one may have gone on without it. Only when all are ' +
-    'back is the one among them that failed last, and they know what it knew.',
+    'A recovering node must not decide alone, because another node may have continued without it. Only when all ' +
+    'nodes are back can they be sure that the last one to fail is among them, and decide from its state.',
   options: { repairedAfterMs: 2500 },
   faults: [
     { do: 'crash', whom: 'n1', when: { delivered: 'PreCommit' }, for: '1s' },
@@ -90,10 +92,10 @@ export const totalFailure: ScenarioDefinition = {
 export const partition: ScenarioDefinition = {
   ...one,
   name: 'three-phase-commit/partition',
-  summary: 'The network parts when one participant is committable. One side commits, and the other aborts.',
+  summary: 'The network is partitioned when one participant is committable. One side commits and the other aborts.',
   teaches:
-    'No bug: the third phase relies on it that a node that does not answer has failed. A cut network breaks that, and ' +
-    'with it the property that matters most. Two-phase commit would have blocked, and stayed correct.',
+    'This is not a bug: three-phase commit assumes that a node that does not respond has failed. A partition ' +
+    'violates that assumption, and atomicity fails with it. Two-phase commit would have blocked but stayed safe.',
   faults: [{ do: 'partition', shape: { isolate: ['n3', 'n4'] }, when: { delivered: 'PreCommit', node: 'n2' } }],
   network: { links: [{ from: 'n1', to: 'n2', types: ['PreCommit'], latency: '1ms' }], latency: '5ms' },
   expects: { violation: 'AC1 agreement' },
@@ -102,10 +104,10 @@ export const partition: ScenarioDefinition = {
 export const slowNetwork: ScenarioDefinition = {
   ...one,
   name: 'three-phase-commit/slow-link',
-  summary: 'Nothing fails, but for a while one link is slower than the failure detector is patient.',
+  summary: 'No node fails, but some links are slower than the failure detector’s timeout.',
   teaches:
-    'The coordinator takes two participants for failed and commits; they take the coordinator for failed and abort. A time-out is no failure ' +
-    'detector, unless the network has bounds.',
+    'The coordinator concludes that two participants have failed and commits, while they conclude that it has failed ' +
+    'and abort. A timeout is a reliable failure detector only if message latency is bounded.',
   network: {
     latency: '5ms',
     links: [
@@ -119,11 +121,12 @@ export const slowNetwork: ScenarioDefinition = {
 export const stormy: ScenarioDefinition = {
   protocol: threePhaseCommit,
   name: 'three-phase-commit/stormy',
-  summary: 'Nodes crash and come back at all times, several at once; the network keeps its bounds.',
+  summary: 'Nodes crash and recover constantly, several at a time, while message latency stays within its bound.',
   teaches:
-    'What the algorithm promises under its assumptions: one decision, and no node that stays up ever waits for long.',
+    'Under its assumptions, the algorithm guarantees that all nodes reach the same decision and that a node that ' +
+    'stays up never blocks.',
   nodes: 5,
-  // A swarm’s last fault ends here at the latest.
+  // All swarm faults have ended by this time.
   options: { repairedAfterMs: 8000 },
   until: '11s',
   clients: { count: 3, operations: [{ request: 'begin', args: {} }], timeout: '500ms', stop: '9500ms' },
@@ -133,7 +136,7 @@ export const stormy: ScenarioDefinition = {
     { do: 'crash', whom: 'all', when: { mark: 'new-coordinator', nth: 9 }, for: '200ms' },
   ],
   progress: '2s',
-  // An abort is an answer too, so `progress` holds for a protocol that always aborts.
+  // An abort also counts as a reply, so `progress` alone would accept a protocol that always aborts.
   properties: [marksOnce('a transaction commits', 'commit', '2s')],
   swarm: { families: ['crash'], disk: true },
 };

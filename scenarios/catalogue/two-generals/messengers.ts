@@ -2,16 +2,18 @@ import { twoGenerals } from '../../../protocols/two-generals/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 
 /**
- * What is expected here is what the generals hope for. Three answers by messengers of whom one in five is caught: one run in
- * ten ends with a lonely attack (0.8³ · 0.2), and is reported as the violation that it is.
+ * The scenario expects the generals to agree, although they cannot always do so. With three acknowledgements and 20%
+ * message loss, about one run in ten (0.8³ · 0.2) ends with one general attacking alone and is reported as a violation.
  */
 export const lossyMessengers: ScenarioDefinition = {
   protocol: twoGenerals,
   name: 'two-generals/lossy-messengers',
-  summary: 'Two generals agree to attack. One messenger in five is caught, so in some runs one general attacks alone.',
+  summary:
+    'Two generals agree to attack. One messenger in five is captured, so in some runs one general attacks alone.',
   teaches:
-    'Each answer makes one general surer, and neither of them sure. Run it with --seeds 100: about one run in ten ' +
-    'breaks, and no number of answers (--set options.acknowledgements=9) brings that to zero.',
+    'Each acknowledgement makes one general more confident, but neither can ever be certain. Run it with --seeds ' +
+    '100: about one run in ten fails, and no number of acknowledgements (--set options.acknowledgements=9) brings ' +
+    'that to zero.',
   nodes: ['a', 'b'],
   options: { messengers: 1, acknowledgements: 3 },
   network: { latency: { uniform: ['1ms', '10ms'] }, loss: 0.2 },
@@ -21,15 +23,15 @@ export const lossyMessengers: ScenarioDefinition = {
 export const lastMessenger: ScenarioDefinition = {
   protocol: twoGenerals,
   name: 'two-generals/last-messenger',
-  summary: 'Every messenger arrives but the last one: one general attacks alone.',
+  summary: 'Every messenger arrives except the last one, and one general attacks alone.',
   teaches:
-    'The sender of the last message cannot know whether it arrives, and must do the same in either case. So there is ' +
-    'always one messenger whose loss makes a general attack alone. Give them more answers: it is always the last one ' +
-    'that matters.',
+    'The sender of the last message cannot know whether it arrived, so he must act the same way in both cases. There ' +
+    'is always one message whose loss makes a general attack alone. Adding acknowledgements only moves the problem ' +
+    'to the new last message.',
   nodes: ['a', 'b'],
   options: { messengers: 1, acknowledgements: 3 },
   network: { latency: { uniform: ['1ms', '10ms'] } },
-  // The order and two answers have arrived; the third answer is on its way.
+  // The order and two acknowledgements have arrived, and the third is in flight.
   faults: [{ do: 'partition', shape: { isolate: 'a' }, when: { delivered: 'Messenger', nth: 3 } }],
   until: '2s',
   expects: { violation: 'coordinated attack' },

@@ -5,10 +5,10 @@ import { coordinatorCrash, cutOffWhenDecided, oneTransaction } from './parts.js'
 export const happyPath: ScenarioDefinition = {
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/happy-path',
-  summary: 'Transactions come and go, some are voted down, and nothing fails.',
+  summary: 'A stream of transactions without failures. Some commit and some are voted down.',
   teaches:
-    'One round of votes, one round of decisions: a transaction commits if every node votes Yes and aborts if one ' +
-    'votes No. After that no node may change its mind.',
+    'One round collects the votes and another announces the decision. A transaction commits if every node votes Yes ' +
+    'and aborts if any node votes No. No node may reverse its decision.',
   nodes: 4,
   options: { yesProbability: 0.9, repairedAfterMs: 0 },
   until: '5s',
@@ -20,12 +20,11 @@ export const happyPath: ScenarioDefinition = {
 export const coordinatorCrashes: ScenarioDefinition = {
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/coordinator-crash',
-  summary:
-    'The coordinator crashes when one participant has heard that the transaction commits, and the other two have not.',
+  summary: 'The coordinator crashes after one participant has received Commit but before the other two have.',
   teaches:
-    'A participant that has voted Yes and has not heard the decision may neither commit nor abort: it is blocked, ' +
-    'until the coordinator is back two seconds later. Nothing wrong is ever decided, so this run is ok; waiting is ' +
-    'the price. Count the mark blocked.',
+    'A participant that has voted Yes and has not received the decision may neither commit nor abort. It is blocked ' +
+    'until the coordinator restarts two seconds later. No node decides wrongly, so the run is ok, but blocking is ' +
+    'the cost. Look for the `blocked` mark.',
   nodes: 4,
   options: { repairedAfterMs: 3000 },
   until: '5s',
@@ -37,10 +36,11 @@ export const cooperativeTermination: ScenarioDefinition = {
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/cooperative-termination',
   summary:
-    'The coordinator crashes as in two-phase-commit/coordinator-crash, but participants ask one another, and one of them knows.',
+    'The crash from two-phase-commit/coordinator-crash, but participants query each other, and one of them knows the ' +
+    'decision.',
   teaches:
     'An uncertain participant need not wait for the coordinator if another participant knows the decision. No ' +
-    'participant is blocked here, though the coordinator stays away for two seconds.',
+    'participant blocks here, although the coordinator is down for two seconds.',
   nodes: 4,
   options: { cooperative: true, repairedAfterMs: 3000 },
   until: '5s',
@@ -51,10 +51,10 @@ export const cooperativeTermination: ScenarioDefinition = {
 export const uncertainTogether: ScenarioDefinition = {
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/uncertain-together',
-  summary: 'Two participants that have voted Yes are cut off together, before either has heard the decision.',
+  summary: 'Two participants that have voted Yes are partitioned together before either has received the decision.',
   teaches:
-    'Asking one another helps only if one of them knows the decision. Two participants that are both uncertain can ' +
-    'only wait together: in this case two-phase commit always blocks.',
+    'Cooperative termination helps only if a reachable participant knows the decision. If all of them are uncertain, ' +
+    'two-phase commit always blocks.',
   nodes: 4,
   options: { cooperative: true, repairedAfterMs: 2500 },
   until: '5s',
@@ -65,10 +65,10 @@ export const uncertainTogether: ScenarioDefinition = {
 export const partitionDuringDecision: ScenarioDefinition = {
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/partition-during-decision',
-  summary: 'One participant is cut off for a second, just when it would hear that the transaction commits.',
+  summary: 'One participant is partitioned for a second, just before it would receive Commit.',
   teaches:
-    'After its Yes a participant has no choice left: it waits and asks. With --bug presumes-abort-after-yes it gives ' +
-    'up and aborts, although the others have committed.',
+    'After voting Yes, a participant can only wait and ask for the decision. With --bug presumes-abort-after-yes, it ' +
+    'times out and aborts although the others have committed.',
   nodes: 3,
   options: { repairedAfterMs: 1500 },
   until: '4s',
@@ -79,10 +79,10 @@ export const partitionDuringDecision: ScenarioDefinition = {
 export const presumedAbortLateInquiry: ScenarioDefinition = {
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/presumed-abort-late-inquiry',
-  summary: 'A transaction that is not known to have committed is presumed to have aborted; one participant asks late.',
+  summary: 'Under presumed abort, one participant asks for the decision long after the transaction has committed.',
   teaches:
-    'Presuming abort saves records and messages, but then a commit may be forgotten only when all participants have ' +
-    'acknowledged it. With --bug forgets-before-acknowledged the late inquiry is told Abort.',
+    'Presumed abort saves log records and messages, but a commit may be forgotten only after all participants have ' +
+    'acknowledged it. With --bug forgets-before-acknowledged, the late inquiry is answered with Abort.',
   nodes: 3,
   options: { presume: 'abort', repairedAfterMs: 1500 },
   until: '4s',
@@ -93,11 +93,11 @@ export const presumedAbortLateInquiry: ScenarioDefinition = {
 export const lateQuestion: ScenarioDefinition = {
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/late-question',
-  summary: 'A participant asks the others for the decision, and one of its questions takes three seconds.',
+  summary: 'A participant asks the others for the decision, and one of its requests is delayed by three seconds.',
   teaches:
     'A node that has forgotten a commit looks as if it had never voted, and a node that has not voted may answer ' +
-    'Abort. So a node may forget only when no question can come any more, not even one that is under way. With --bug ' +
-    'acknowledges-with-question-open one arrives too late, and is answered Abort.',
+    'Abort. A node may therefore forget a transaction only when no request for it can still arrive. With --bug ' +
+    'acknowledges-with-question-open, a delayed request arrives too late and is answered with Abort.',
   nodes: 3,
   options: { cooperative: true, repairedAfterMs: 4000 },
   network: {

@@ -3,13 +3,13 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { marksOnce } from '../liveness-properties.js';
 
-/** What happens in all storms of this protocol. */
+/** Settings shared by all storms of this protocol. */
 const storm = {
   nodes: 4,
   until: '12s',
-  // A swarm's last fault ends here at the latest.
+  // All swarm faults have ended by this time.
   options: { repairedAfterMs: 8000 },
-  // Who has asked a coordinator that then crashed gives up, and asks another, well within the time that progress is given.
+  // A client whose coordinator crashes times out and tries another node well within the `progress` limit.
   clients: { count: 3, operations: [{ request: 'begin', args: {} }], timeout: '500ms', stop: '9s' },
   faults: [
     { do: 'crash', whom: { random: 1 }, at: '300ms', for: '250ms', times: 6, every: '430ms' },
@@ -17,8 +17,9 @@ const storm = {
     { do: 'link', rule: { loss: 0.1 }, at: '100ms', for: '3s' },
   ],
   progress: '1500ms',
-  // An abort is an answer too, so `progress` holds for a protocol that always aborts. But so may a correct one, if a swarm's
-  // slow disk makes every vote late. The window therefore outlasts the run: without a commit, this is not checked rather than violated.
+  // An abort also counts as a reply, so `progress` alone would accept a protocol that always aborts. But a correct
+  // protocol may always abort too, if a swarm's slow disk delays every vote. The window is therefore longer than the
+  // run, so that a run without a commit is reported as not checked rather than as a violation.
   properties: [marksOnce('a transaction commits', 'commit', '60s')],
   swarm: {
     families: ['crash', 'pause', 'partition', 'link'],
@@ -32,9 +33,9 @@ export const stormy: ScenarioDefinition = {
   ...storm,
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/stormy',
-  summary: 'Many transactions under crashes, partitions and lost messages: some block for a while, none is half done.',
+  summary: 'Many transactions under crashes, partitions and message loss. Some block for a while, but all are atomic.',
   teaches:
-    'Atomicity survives all faults of the network and all restarts, because every promise is on disk before it is ' +
+    'Atomicity survives all network faults and restarts, because every vote and decision is on disk before it is ' +
     'sent.',
 };
 
@@ -42,9 +43,11 @@ export const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'two-phase-commit/stormy-small',
   summary:
-    'The storm of two-phase-commit/stormy with two to four nodes, and another presumption or way to end for each seed.',
+    'The two-phase-commit/stormy storm on two to four nodes, with the presumption and termination protocol chosen by ' +
+    'the seed.',
   teaches:
-    'What is presumed decides which records must be forced, and it goes with both ways to ask. Fuzz it: without a swarm it is two-phase-commit/stormy.',
+    'The presumption determines which records must be forced, and each presumption works with both termination ' +
+    'protocols. This scenario is meant for fuzzing; without a swarm it behaves like two-phase-commit/stormy.',
   options: storm.options,
   swarm: { ...storm.swarm, nodesMin: 2, options: true },
 };
@@ -53,8 +56,9 @@ export const stormyCooperative: ScenarioDefinition = {
   ...storm,
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/stormy-cooperative',
-  summary: 'As two-phase-commit/stormy, but uncertain participants ask one another, and commit is presumed.',
+  summary: 'The two-phase-commit/stormy storm with cooperative termination and presumed commit.',
   teaches:
-    'Fewer participants wait. In return, a decision may be forgotten only by all together: the coordinator says when.',
+    'Fewer participants block. In exchange, nodes must keep each decision until the coordinator tells them all to ' +
+    'forget it.',
   options: { ...storm.options, cooperative: true, presume: 'commit' },
 };

@@ -4,7 +4,7 @@ import { happens, never, servedWithin } from '../liveness-properties.js';
 import { read, standingAfter, write } from '../store-course.js';
 import { cutOff, oneCourse } from './workload.js';
 
-// In these scenarios, state or messages of an earlier view must not count in a later one.
+// These scenarios check that state and messages from an earlier view do not count in a later one.
 
 const HELD = { hold: true } as const;
 
@@ -13,10 +13,11 @@ export const inheritedOperation: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/inherited-operation',
   summary:
-    'The primary answers a write and crashes. The next one holds leases before it knows that the write is committed.',
+    'The primary acknowledges a write and crashes. The next primary holds leases before it knows that the write is ' +
+    'committed.',
   teaches:
-    'A new primary must not read by its leases until it has executed the log that its view began with. The first DOVIEWCHANGE is ' +
-    'lost here, and is repeated before the next time-out.',
+    'A new primary must not serve lease reads until it has executed the log that it inherited. The first ' +
+    'DOVIEWCHANGE is also lost here, and is retransmitted before the next timeout.',
   nodes: 3,
   options: { fastReads: true, leaseMs: 100 },
   nodeOptions: standingAfter(3, { n2: 200 }),
@@ -39,16 +40,17 @@ export const latePrepareOk: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/late-prepare-ok',
-  summary: 'n1 is primary of views 0 and 5. One PREPAREOK of view 0 reached it in time, and another arrives in view 5.',
+  summary:
+    'n1 is the primary of views 0 and 5. One PREPAREOK from view 0 arrives on time, and another arrives in view 5.',
   teaches:
-    'A PREPAREOK counts only in its own view. View 2 has dropped the operations that n2 prepared, and view 5 reuses their ' +
-    'op-numbers. Counting n2 would commit a write that only two of five replicas have.',
+    'A PREPAREOK counts only in its own view. View 2 dropped the operations that n2 prepared, and view 5 reuses ' +
+    'their op-numbers. Counting n2 would commit a write that only two of five replicas have.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n4: 200 }),
   until: '2200ms',
   clients: { count: 0, operations: [], retry: true, attemptTimeout: '1750ms', timeout: '2s' },
   script: [
-    // c1 repeats its write at n2, whose client-table must forget the write when it is dropped.
+    // c1 retries its write at n2, which must remove the write from its client-table when it is dropped from the log.
     { ...write('110ms', 'c1', 'n1', 1), target: ['n1', 'n2'] },
     write('160ms', 'c2', 'n1', 2),
     write('1450ms', 'c3', 'n1', 3),
@@ -57,10 +59,10 @@ export const latePrepareOk: ScenarioDefinition = {
   faults: [
     { do: 'partition', shape: { isolate: ['n1', 'n2'] }, at: '90ms', for: '460ms' },
     cutOff('n2', 'n1', ['PrepareOk'], { at: '150ms', lasts: '1275ms', rule: HELD }),
-    // n4 stops hearing the primary of view 2, and views 3 and 4 fail.
+    // n4 loses contact with the primary of view 2, and views 3 and 4 fail to start.
     cutOff('n3', 'n4', ['Commit'], { at: '725ms' }),
     cutOff(['n1', 'n2', 'n3'], ['n4', 'n5'], ['DoViewChange']),
-    // Only n5 prepares the write of view 5, and view 6 begins without n1 and n5.
+    // Only n5 prepares the write in view 5, and view 6 starts without n1 and n5.
     { do: 'partition', shape: { isolate: ['n1', 'n5'] }, at: '1445ms' },
   ],
   properties: [
@@ -74,23 +76,24 @@ export const lateDoViewChange: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/late-do-view-change',
   summary:
-    'n2 fails to begin view 1, and view 2 commits a write. In view 6, n2 has DOVIEWCHANGE messages of both its views.',
+    'n2 fails to start view 1, and view 2 commits a write. In view 6, n2 has DOVIEWCHANGE messages from views 1 and ' +
+    '6.',
   teaches:
-    'A DOVIEWCHANGE counts only in its own view. Those of view 1 predate the write, so a quorum that included one of them could begin ' +
-    'view 6 without the write.',
+    'A DOVIEWCHANGE counts only in its own view. The messages from view 1 predate the write, so a quorum that ' +
+    'included one of them could start view 6 without it.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n2: 200 }),
   until: '1700ms',
   script: [write('480ms', 'c1', 'n3', 1), read('1500ms', 'c2', 'n2')],
   faults: [
-    // n2 hears no primary, so it starts a view change every 200 ms. n2 and n5 miss the write.
+    // n2 hears from no primary, so it starts a view change every 200 ms. n2 and n5 miss the write.
     cutOff('n1', 'n2', null),
     cutOff('n3', ['n2', 'n5'], ['StartView', 'Prepare', 'Commit']),
-    // In view 1, n2 gets the DOVIEWCHANGE of n3 only. In view 6 it gets that of n5, and later all those of n4.
+    // In view 1, n2 receives DOVIEWCHANGE only from n3. In view 6 it receives n5's, and later all of n4's.
     cutOff('n3', 'n2', ['DoViewChange'], { at: '390ms' }),
     cutOff('n5', 'n2', ['DoViewChange'], { lasts: '1190ms' }),
     cutOff('n4', 'n2', ['DoViewChange'], { lasts: '1245ms', rule: HELD }),
-    // Views 3 to 5 fail.
+    // Views 3 to 5 fail to start.
     cutOff(['n1', 'n2', 'n3', 'n4', 'n5'], ['n4', 'n5', 'n1'], ['DoViewChange']),
   ],
   properties: servedWithin('100ms', 'c1', 'c2'),
@@ -101,10 +104,11 @@ export const startViewWithGap: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/start-view-with-gap',
   summary:
-    'n3 lacks operations that the log in STARTVIEW no longer has. Its state transfer fails, and it is the next primary.',
+    'n3 is missing operations that have been compacted out of STARTVIEW. Its state transfer fails, and it is the ' +
+    'next primary.',
   teaches:
-    'A replica enters a view only with the whole log of that view. Otherwise n3 would report view 1 with an empty log, and that ' +
-    'report would win over the log of view 0 at n1.',
+    'A replica enters a view only once it has that view’s complete log. Otherwise n3 would report view 1 with an ' +
+    'empty log, which would take precedence over n1’s log from view 0.',
   nodes: 3,
   options: { checkpointAfter: 2 },
   nodeOptions: standingAfter(3, { n3: 400 }),

@@ -11,10 +11,11 @@ export const lostMessages: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/lost-messages',
   summary:
-    'One of two backups is down. The other misses the first of two PREPAREs, then its PREPAREOK is lost, then a single PREPARE.',
+    'One of two backups is down. The other misses the first of two PREPAREs, then loses a PREPAREOK, then misses a ' +
+    'lone PREPARE.',
   teaches:
-    'One backup is enough for f = 1. The primary repeats its last PREPARE, and a backup asks for the operations before it. ' +
-    'COMMIT keeps the backup from starting a view change while no client writes.',
+    'One backup is enough when f = 1. The primary retransmits its last PREPARE, and the backup requests any earlier ' +
+    'operations. COMMIT messages stop the backup from starting a view change while clients are idle.',
   nodes: 3,
   until: '2s',
   script: [
@@ -41,10 +42,10 @@ export const lostReply: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/lost-reply',
-  summary: 'The reply to a compare-and-set is lost, and the client repeats the request.',
+  summary: 'The reply to a compare-and-set is lost, and the client retries the request.',
   teaches:
-    'The client-table keeps the last result of each client, and the primary sends it again. Executing the request twice would ' +
-    'report a mismatch for a compare-and-set that succeeded.',
+    'The client-table stores each client’s last result, and the primary resends it. Executing the request twice ' +
+    'would report a mismatch for a compare-and-set that had succeeded.',
   nodes: 3,
   until: '1s',
   clients: {
@@ -65,8 +66,10 @@ export const refusals: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/refusals',
   summary:
-    'A write exceeds the window of one operation, two reconfigurations name no valid group, and a write meets the end of an epoch.',
-  teaches: 'The primary refuses requests that it cannot take, so their clients know at once that they had no effect.',
+    'One write overflows a one-operation window, two reconfigurations are invalid, and another write arrives as an ' +
+    'epoch ends.',
+  teaches:
+    'The primary rejects requests that it cannot accept, so their clients know immediately that they had no effect.',
   nodes: 3,
   options: { windowMax: 1 },
   network: { latency: '5ms' },
@@ -91,10 +94,10 @@ export const catchUp: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/catch-up',
-  summary: 'n4 misses the last of six writes and n5 misses all of them. Both learn of it from a COMMIT.',
+  summary: 'n4 misses the last of six writes and n5 misses all of them. Both find out from a COMMIT.',
   teaches:
-    'A replica takes a checkpoint every checkpointAfter operations, and keeps the log back to the checkpoint before it. So n4 gets ' +
-    'the rest of the log, and n5 gets a checkpoint.',
+    'A replica takes a checkpoint every checkpointAfter operations and keeps the log back to the previous ' +
+    'checkpoint. n4 is therefore sent the rest of the log, while n5 is sent a checkpoint.',
   nodes: 5,
   options: { checkpointAfter: 2 },
   until: '1s',

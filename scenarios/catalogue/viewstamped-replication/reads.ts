@@ -8,10 +8,12 @@ export const fastReads: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/fast-reads',
   summary:
-    'The primary answers reads by leases; clocks run up to 4 % wrong, and 5 % are allowed for. It is cut off again and again.',
+    'A repeatedly partitioned primary serves reads under leases. Clocks drift by up to 4%, and the leases allow for ' +
+    '5%.',
   teaches:
-    'A backup that grants a lease stays out of view changes until it is over, so that the primary may answer reads ' +
-    'alone. That is safe as long as clocks keep to the assumed bounds; see viewstamped-replication/fast-reads-broken.',
+    'A backup that grants a lease stays out of view changes until it expires, so the primary can serve reads ' +
+    'locally. This is safe as long as clock drift stays within the assumed bound; see ' +
+    'viewstamped-replication/fast-reads-broken.',
   nodes: 3,
   options: { fastReads: true, leaseDriftMax: 0.05 },
   until: '6s',
@@ -29,10 +31,11 @@ export const fastReadsBroken: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/fast-reads-broken',
   summary:
-    'A primary that reads by leases is cut off while its clock runs at half speed: it answers when another one leads already.',
+    'A primary with leases is partitioned while its clock runs at half speed, so it still serves reads after being ' +
+    'replaced.',
   teaches:
-    'Leases are a bet on clocks. 1 % of drift is allowed for here and 50 % happens: the old primary takes its leases for valid when ' +
-    'they are long over, and answers with values that are overwritten.',
+    'Leases rely on clocks. These allow for 1% drift, but the actual drift is 50%. The old primary trusts its leases ' +
+    'long after they have expired, and returns stale values.',
   nodes: 3,
   options: { fastReads: true, leaseDriftMax: 0.01, electionTimeoutMsMax: 180 },
   until: '6s',
@@ -51,10 +54,10 @@ export const bugStaleRead: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-stale-read',
-  summary: 'A primary that was cut off, and does not know that there is a later view, is asked for a value.',
+  summary: 'A partitioned primary that does not know about a later view receives a read.',
   teaches:
-    'To be primary is not enough to answer a read: another one may lead by now. So a read goes through the log, or needs leases. With ' +
-    '--bug reads-local, n1 answers with a value that was overwritten before the question was asked.',
+    'A primary may have been replaced without knowing it, so a read must either go through the log or be covered by ' +
+    'leases. With --bug reads-local, n1 returns a value that was overwritten before the read began.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n2: 200 }),
   until: '1500ms',
@@ -66,21 +69,23 @@ export const bugForgottenLease: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-forgotten-lease',
-  summary: 'The two backups whose leases the primary holds crash and recover, and the view changes without it.',
+  summary:
+    'The two backups that granted the primary’s leases crash and recover, and a view change starts without the ' +
+    'primary.',
   teaches:
-    'A lease is a promise too, and a crash forgets it: so a replica that has recovered waits for as long as a lease can last. With ' +
-    '--bug forgets-lease view 1 begins while the primary of view 0 still answers reads alone.',
+    'A lease is a promise, and a crash erases it, so a recovered replica must wait for the maximum length of a ' +
+    'lease. With --bug forgets-lease, view 1 starts while the primary of view 0 is still serving reads locally.',
   nodes: 5,
   options: { fastReads: true, leaseMs: 400 },
   nodeOptions: standingAfter(5, { n4: 520 }),
   until: '1500ms',
   script: [write('580ms', 'c1', 'n2', 1), read('640ms', 'c2', 'n1')],
   faults: [
-    // Leases come from n2 and n3 alone.
+    // Only n2 and n3 grant leases.
     cutOff('n1', ['n4', 'n5'], ['Commit']),
     cutOff('n1', ['n2', 'n3'], ['Commit'], { at: '430ms' }),
     { do: 'crash', whom: ['n2', 'n3'], at: '440ms', for: '5ms' },
-    // n1 is alone, and still has its leases.
+    // n1 is isolated but still holds its leases.
     { do: 'partition', shape: { isolate: 'n1' }, at: '510ms' },
   ],
 };

@@ -8,11 +8,10 @@ import { administer, cutOff, linearizableWithAdministration, oneCourse } from '.
 export const changingGroups: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/changing-groups',
-  summary:
-    'The group changes all the time, any three of six nodes after any other three, while the network is cut and slow.',
+  summary: 'The group is constantly reconfigured to a random three of six nodes, under partitions and message delays.',
   teaches:
-    'Epochs follow one another like views: in each there is one group and one log, and the next one begins with all that this one has ' +
-    'committed, even where no replica is in both.',
+    'Epochs succeed each other like views. Each has one group and one log, and the next epoch starts with everything ' +
+    'committed so far, even if the two groups have no replica in common.',
   nodes: 6,
   options: { configuration: ['n1', 'n2', 'n3'], checkpointAfter: 20 },
   until: '12s',
@@ -40,10 +39,11 @@ export const reconfiguration: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/reconfiguration',
   summary:
-    'Three replicas become five while clients go on; then two of the first three are replaced, and switched off.',
+    'The group grows from three replicas to five under client load. Two of the original three are then replaced and ' +
+    'shut down.',
   teaches:
-    'A reconfiguration is a request like others, and the last of its epoch. New replicas get the state from old ones; these go on ' +
-    'helping until enough of the new ones are up to date, and shut down.',
+    'A reconfiguration is an ordinary request, and the last one in its epoch. New replicas fetch the state from the ' +
+    'old ones, which shut down once enough new replicas are up to date.',
   nodes: 7,
   standby: ['n4', 'n5', 'n6', 'n7'],
   options: { configuration: ['n1', 'n2', 'n3'], checkpointAfter: 30 },
@@ -54,7 +54,7 @@ export const reconfiguration: ScenarioDefinition = {
   faults: [
     { do: 'start', whom: ['n4', 'n5'], at: '900ms' },
     { do: 'start', whom: ['n6', 'n7'], at: '2900ms' },
-    // n3 was started as a replica of epoch 0: the replaced ones tell it what has become of the group.
+    // n3 restarts with the configuration of epoch 0, and learns the current one from the replaced replicas.
     { do: 'crash', whom: 'n3', at: '4s', for: '200ms' },
     { do: 'stop', whom: ['n1', 'n2'], at: '5s' },
   ],
@@ -67,10 +67,11 @@ export const handover: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/handover',
   summary:
-    'n1, n2 and n3 hand over to n4, n5 and n6, of which n6 is down. n1 hears from one new replica only, and stays on.',
+    'n1, n2 and n3 hand over to n4, n5 and n6, but n6 is down. n1 hears from only one new replica, so it keeps ' +
+    'running.',
   teaches:
-    'A replaced replica shuts down after EPOCHSTARTED from f + 1 new replicas, and repeats STARTEPOCH until then. Nodes outside the ' +
-    'group take no part in it, also after a restart.',
+    'A replaced replica retransmits STARTEPOCH until it has EPOCHSTARTED from f + 1 new replicas, and then shuts ' +
+    'down. Nodes outside the group do not participate, even after a restart.',
   nodes: 6,
   options: { configuration: ['n1', 'n2', 'n3'] },
   until: '2s',
@@ -96,9 +97,11 @@ export const secondHandover: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/second-handover',
   summary:
-    'n4 replaces n3 in epoch 1, and n3 replaces n1 in epoch 2. Of the last group, only n3 is heard by n1, which stays on.',
+    'n4 replaces n3 in epoch 1, and n3 replaces n1 in epoch 2. n1 hears only from n3 in the final group, so it keeps ' +
+    'running.',
   teaches:
-    'EPOCHSTARTED counts for one epoch. The messages that n2 and n4 sent in epoch 1 do not show that they have the log of epoch 2.',
+    'EPOCHSTARTED counts only for its own epoch. The messages that n2 and n4 sent in epoch 1 do not show that they ' +
+    'have the log of epoch 2.',
   nodes: 4,
   options: { configuration: ['n1', 'n2', 'n3'] },
   until: '1500ms',
@@ -117,9 +120,10 @@ export const viewChangeInNewEpoch: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/view-change-in-new-epoch',
-  summary: 'n3 was in view 1 of the old epoch, and misses a write in view 0 of the new one. Then it becomes primary.',
+  summary: 'n3 was in view 1 of the old epoch, misses a write in view 0 of the new epoch, and then becomes primary.',
   teaches:
-    'View-numbers start from 0 in each epoch. If n3 still reported view 1, its log would win over that of n4, which has the write.',
+    'View-numbers restart from 0 in each epoch. If n3 still reported view 1, its log would take precedence over ' +
+    'n4’s, which has the write.',
   nodes: 4,
   options: { configuration: ['n1', 'n2', 'n3'] },
   nodeOptions: standingAfter(4, { n3: 200 }),
@@ -139,10 +143,11 @@ export const orphanedEpoch: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/orphaned-epoch',
   summary:
-    'The primary commits a reconfiguration, sends STARTEPOCH and crashes. No other replica has heard of the commit.',
+    'The primary commits a reconfiguration, sends STARTEPOCH and crashes before any other replica learns of the ' +
+    'commit.',
   teaches:
-    'STARTEPOCH names the view in which the reconfiguration was committed. n2 and n3 have the log of that view, so they execute it ' +
-    'without a state transfer, which no replica could answer.',
+    'STARTEPOCH identifies the view in which the reconfiguration was committed. n2 and n3 have that view’s log, so ' +
+    'they can execute the reconfiguration without a state transfer, which no replica could serve.',
   nodes: 4,
   options: { configuration: ['n1', 'n2', 'n3'] },
   until: '1s',
@@ -159,20 +164,21 @@ export const bugLateRequest: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-late-request',
-  summary: 'A client writes while a reconfiguration is under way that replaces two replicas of three.',
+  summary: 'A client writes during a reconfiguration that replaces two of three replicas.',
   teaches:
-    'The reconfiguration is the last request of its epoch, because later ones would be in the logs of the old ' +
-    'replicas alone. With --bug serves-after-reconfiguration an acknowledged write is in no log of the new group.',
+    'The reconfiguration must be the last request in its epoch, because later requests would reach only the old ' +
+    'replicas. With --bug serves-after-reconfiguration, an acknowledged write is missing from every log in the new ' +
+    'group.',
   nodes: 5,
   options: { configuration: ['n1', 'n2', 'n3'] },
   until: '1800ms',
   script: [administer('600ms', ['n3', 'n4', 'n5'], 'n1'), write('615ms', 'c1', 'n1', 1), write('900ms', 'c2', 'n3', 2)],
   faults: [
-    // n2 alone has both, and its first PREPAREOK is lost: n1 learns of both at once.
+    // Only n2 has both requests. Its first PREPAREOK is lost, so n1 learns of both at the same time.
     cutOff('n2', 'n1', ['PrepareOk'], { lasts: '612ms' }),
     cutOff('n3', 'n1', ['PrepareOk']),
     cutOff('n1', 'n3', ['Prepare'], { at: '612ms' }),
-    // n3 hears from the old primary that the epoch is over, and no more.
+    // n3 learns only that the epoch has ended, from the old primary.
     cutOff(['n1', 'n2'], 'n3', ['StartEpoch', 'NewState']),
   ],
   check: { ...linearizableWithAdministration, requireInput: false },
@@ -183,22 +189,23 @@ export const bugForgottenEpoch: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-forgotten-epoch',
   summary:
-    'A replica helps to commit a write in a new epoch, crashes, and recovers among replicas that are still in the old one.',
+    'A replica helps to commit a write in a new epoch, crashes, and recovers from replicas that are still in the old ' +
+    'epoch.',
   teaches:
-    'A replica that recovers may have been in a later epoch than those that it asks. It finds the reconfiguration in ' +
-    'its log, and must recover in the next epoch as well. With --bug forgets-next-epoch n5 is there without the ' +
-    'write, and so is the next view.',
+    'A recovering replica may have been in a later epoch than the replicas that respond to it. If it finds a ' +
+    'reconfiguration in the recovered log, it must also recover in the next epoch. With --bug forgets-next-epoch, n5 ' +
+    'enters that epoch without the write, and the next view loses it.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n2: 200, n5: 600 }),
   until: '2s',
   script: [administer('500ms', ['n1', 'n4', 'n5'], 'n1'), write('600ms', 'c1', 'n1', 1)],
   faults: [
-    // n1, n4 and n5 prepare the reconfiguration; n1 and n5 alone learn that it is committed, and commit the write.
+    // n1, n4 and n5 prepare the reconfiguration. Only n1 and n5 learn that it is committed, and they commit the write.
     cutOff('n1', ['n2', 'n3'], null, { at: '450ms' }),
     cutOff('n1', 'n4', ['Commit']),
     cutOff(['n1', 'n5'], ['n2', 'n3', 'n4'], ['StartEpoch'], { lasts: '705ms' }),
     { do: 'partition', shape: { isolate: 'n1' }, at: '650ms' },
-    // n2 has begun view 1 of the old epoch with the reconfiguration, and does not learn that it is prepared.
+    // n2 has started view 1 of the old epoch with the reconfiguration in its log, but receives no PREPAREOK for it.
     cutOff(['n3', 'n4', 'n5'], 'n2', ['PrepareOk'], { lasts: '760ms' }),
     { do: 'crash', whom: 'n5', at: '700ms', for: '5ms' },
   ],

@@ -8,10 +8,10 @@ export const recovery: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/recovery',
   summary:
-    'One replica after the other crashes and forgets everything; each gets it back from the others before the next one.',
+    'The replicas crash one at a time and lose all state. Each recovers from the others before the next one crashes.',
   teaches:
-    'Nothing is on a disk, so a restart is a recovery: the replica asks the others, and takes the state of the primary of the latest ' +
-    'view that f + 1 of them tell of. Old operations come as a checkpoint.',
+    'Nothing is stored on disk, so every restart is a recovery. The replica collects f + 1 responses and adopts the ' +
+    'state of the primary of the latest view that they report. Older operations arrive as a checkpoint.',
   nodes: 3,
   options: { checkpointAfter: 30 },
   until: '8s',
@@ -25,10 +25,11 @@ export const recovery: ScenarioDefinition = {
 export const tooManyCrashes: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/too-many-crashes',
-  summary: 'Three replicas of five crash within a moment and come back: the group never answers again.',
+  summary: 'Three of five replicas crash at the same time and restart. The group never serves a request again.',
   teaches:
-    'A limit of replicas without disks: three of five have forgotten everything, two cannot know what the three had ' +
-    'promised, and so all wait for ever. With disks (Raft, Multi-Paxos) a restart would heal it.',
+    'This is the limit of diskless replication. Three replicas have lost all state, and the other two cannot know ' +
+    'what they had promised, so all five wait forever. A protocol with stable storage, such as Raft or Multi-Paxos, ' +
+    'would recover.',
   nodes: 5,
   until: '5s',
   network: dataCentre,
@@ -43,10 +44,11 @@ export const bugOldPrimary: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-old-primary',
-  summary: 'A replica recovers; it reaches the primary of an old view, and of the latest view only a backup.',
+  summary: 'A recovering replica can reach the primary of an old view, but only a backup from the latest view.',
   teaches:
-    'Only the primary of the latest view has all that was committed. With --bug recovers-without-primary n4 recovers in view 0, to ' +
-    'which n1 and n5 still hold, and the three of them commit something else than view 1 had.',
+    'Only the primary of the latest view is guaranteed to have every committed operation. With --bug ' +
+    'recovers-without-primary, n4 recovers into view 0, where n1 and n5 still are, and the three commit an operation ' +
+    'that conflicts with view 1.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n2: 200 }),
   until: '1500ms',
@@ -72,22 +74,22 @@ export const bugOldResponse: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-old-response',
-  summary: 'A replica crashes twice. After the second crash it gets late answers to its first recovery.',
+  summary: 'A replica crashes twice. During its second recovery, it receives delayed responses to the first.',
   teaches:
-    'The nonce tells answers apart. With --bug ignores-nonce n2 recovers to a state from before the write that it has ' +
-    'helped to commit, and in the next view that write is gone.',
+    'The nonce identifies which recovery a response belongs to. With --bug ignores-nonce, n2 recovers to a state ' +
+    'from before a write that it helped to commit, and the next view loses that write.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n2: 200 }),
   until: '1500ms',
   script: [write('600ms', 'c1', 'n1', 1)],
   faults: [
-    // The first recovery: n1 is asked several times, as n3 answers late. All but one of n1’s answers are late.
+    // First recovery: n3's response is delayed, so n2 asks n1 several times. All but one of n1's responses are delayed.
     { do: 'crash', whom: 'n2', at: '300ms', for: '10ms' },
     cutOff('n3', 'n2', ['RecoveryResponse'], { lasts: '500ms', rule: { hold: true } }),
     cutOff('n1', 'n2', ['RecoveryResponse'], { at: '350ms', lasts: '410ms', rule: { hold: true } }),
-    // n1 and n2 commit the write, without n3.
+    // n1 and n2 commit the write without n3.
     cutOff('n1', 'n3', null, { at: '590ms' }),
-    // The second recovery: n1’s answers to it are lost, the late ones arrive. Then n1 is gone.
+    // Second recovery: n1's new responses are lost and the delayed ones arrive. Then n1 is partitioned.
     cutOff('n1', 'n2', ['RecoveryResponse', 'Commit', 'Prepare', 'NewState'], { at: '690ms' }),
     { do: 'crash', whom: 'n2', at: '700ms', for: '10ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '800ms' },
@@ -95,27 +97,27 @@ export const bugOldResponse: ScenarioDefinition = {
 };
 
 export const bugAnswersInViewChange: ScenarioDefinition = {
-  // The correct protocol answers no client here, so there is no history to check.
+  // The correct protocol replies to no client here, so there is no history to check.
   network: oneCourse.network,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-answers-in-view-change',
-  summary: 'A view change is under way when a replica recovers that had taken part in it.',
+  summary: 'A replica joins a view change, crashes, and recovers while the view change is still in progress.',
   teaches:
-    'A replica that is changing the view must not answer a recovery, or the recovered replica may come back into the ' +
-    'view that is being left. With --bug answers-recovery-in-view-change, n5 does, and helps to commit a write there ' +
-    'that view 1 begins without.',
+    'A replica must not respond to RECOVERY during a view change, or the recovering replica may rejoin the view that ' +
+    'is being abandoned. With --bug answers-recovery-in-view-change, n5 rejoins view 0 and helps to commit a write ' +
+    'that view 1 then starts without.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n2: 500 }),
   until: '1500ms',
   script: [write('750ms', 'c1', 'n1', 1)],
   faults: [
-    // n2, n3 and n5 start the change to view 1; n1 and n4 do not hear of it.
+    // n2, n3 and n5 start the change to view 1, which n1 and n4 do not learn about.
     cutOff('n1', 'n2', null),
     cutOff(['n2', 'n3', 'n5'], ['n1', 'n4'], ['StartViewChange']),
-    // n2 has its own DOVIEWCHANGE and n3’s; n5’s is late.
+    // n2 has its own DOVIEWCHANGE and n3's, but n5's is delayed.
     cutOff('n5', 'n2', ['DoViewChange'], { lasts: '850ms', rule: { hold: true } }),
     cutOff('n3', 'n2', ['DoViewChange'], { at: '600ms' }),
-    // n5 crashes and recovers, which n2 does not hear of.
+    // n5 crashes and recovers without n2 noticing.
     cutOff('n5', 'n2', ['Recovery'], { at: '600ms' }),
     { do: 'crash', whom: 'n5', at: '620ms', for: '5ms' },
     cutOff(['n2', 'n3'], 'n5', ['StartViewChange'], { at: '610ms' }),

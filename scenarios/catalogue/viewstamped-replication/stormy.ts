@@ -8,7 +8,10 @@ import { linearizableWithAdministration } from './workload.js';
 
 const served = succeedAfterFaults('2500ms', 'read', 'write');
 
-/** A `survivable` plan skips crashes while replicas are recovering, so a group whose replicas never recover would still make progress. */
+/**
+ * A `survivable` plan skips crashes while replicas are recovering, so `progress` alone would accept a group whose
+ * replicas never recover.
+ */
 const replicasRecover = {
   name: 'replicas recover',
   property: 'eventually',
@@ -20,10 +23,11 @@ export const stormy: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/stormy',
   summary:
-    'Replicas crash and forget everything, primaries are cut off, messages are late, doubled or lost; never more than f at once.',
+    'Up to f replicas at a time crash and lose all state, primaries are partitioned, and messages are delayed, ' +
+    'duplicated or lost.',
   teaches:
-    'A replica that has forgotten everything recovers from the others, as long as no more than f are down or ' +
-    'recovering at the same time. Fuzz it with --bug, or with --set options.crashVectors=false.',
+    'A replica that has lost its state can recover from the others, as long as at most f replicas are down or ' +
+    'recovering at the same time. Fuzz this scenario with --bug, or with --set options.crashVectors=false.',
   nodes: 5,
   options: { checkpointAfter: 20 },
   until: '11s',
@@ -46,9 +50,11 @@ export const stormySmall: ScenarioDefinition = {
   nodes: 4,
   name: 'viewstamped-replication/stormy-small',
   summary:
-    'The storm of viewstamped-replication/stormy in small: three or four replicas, and options of its own for each seed, leases included.',
+    'The viewstamped-replication/stormy storm with three or four replicas and options chosen by the seed, including ' +
+    'leases.',
   teaches:
-    'With three replicas a primary and one backup are a quorum, and each crash leaves just that. Fuzz it: without a swarm it is viewstamped-replication/stormy.',
+    'With three replicas, the primary and one backup form a quorum, so each crash leaves no spare. This scenario is ' +
+    'meant for fuzzing; without a swarm it behaves like viewstamped-replication/stormy.',
   options: {},
   properties: [...shortElections('viewstamped-replication', 'long'), ...served, replicasRecover],
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
@@ -57,11 +63,10 @@ export const stormySmall: ScenarioDefinition = {
 export const stormyReconfiguration: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/stormy-reconfiguration',
-  summary:
-    'Replicas crash and forget everything, and the network is cut, while five of six nodes are the group, and then another five.',
+  summary: 'Crashes and partitions, while the group is repeatedly reconfigured to a different five of six nodes.',
   teaches:
-    'A replica that has crashed may have been of an epoch that it no longer knows of. It finds out with its log: where that ends with ' +
-    'a reconfiguration, it has to recover in the next epoch as well.',
+    'A crashed replica may have been in an epoch that it no longer remembers. If its recovered log ends with a ' +
+    'reconfiguration, it must also recover in the next epoch.',
   nodes: 6,
   options: { configuration: ['n1', 'n2', 'n3', 'n4', 'n5'], checkpointAfter: 20 },
   until: '12s',
@@ -72,7 +77,7 @@ export const stormyReconfiguration: ScenarioDefinition = {
       { request: 'read', weight: 50 },
       { request: 'write', weight: 40 },
       { request: 'cas', weight: 10 },
-      // Nine in ten name somebody twice, and are refused.
+      // Nine in ten configurations list a node twice and are rejected.
       { request: 'reconfigure', weight: 40, args: { configuration: ['$node', '$node', '$node', '$node', '$node'] } },
     ],
     stop: '11500ms',
@@ -93,7 +98,7 @@ export const stormyReconfiguration: ScenarioDefinition = {
   swarm: {
     families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'],
     late: true,
-    // Always five: of six nodes two may be down at a time, which a smaller group would not survive.
+    // Always use five members. Two of the six nodes may be down at a time, which a smaller group would not survive.
     requests: [
       { request: 'reconfigure', args: { configuration: ['n2', 'n3', 'n4', 'n5', 'n6'] } },
       { request: 'reconfigure', args: { configuration: ['n6', 'n5', 'n3', 'n2', 'n1'] } },
@@ -105,12 +110,13 @@ export const stormyFastReads: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/stormy-fast-reads',
   summary:
-    'Primaries answer reads by leases while replicas crash and forget what they granted, and messages are late, doubled or lost.',
+    'Primaries serve lease reads while replicas crash and forget their leases, and messages are delayed, duplicated ' +
+    'or lost.',
   teaches:
-    'A lease counts from when the primary asked for it, and holds back the replicas that granted it, also after a crash. So a late grant is a ' +
-    'short one, and no new primary begins while an old one may still answer alone.',
+    'A lease starts when the primary requests it, so a delayed grant is simply a shorter one. It binds the granting ' +
+    'replica even after a crash. No new primary can therefore start while an old one may still serve reads.',
   nodes: 3,
-  // Leases that last longer than the patience of backups: so that view changes have to wait for them.
+  // Leases outlast the backups' election timeout, so view changes have to wait for them.
   options: { fastReads: true, leaseMs: 400, leaseDriftMax: 0.05, checkpointAfter: 20 },
   until: '10s',
   network: { latency: mostlyQuick, loss: 0.03, duplicate: 0.05 },

@@ -7,10 +7,10 @@ import { cutOff, oneCourse } from './workload.js';
 export const happyPath: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/happy-path',
-  summary: 'Nothing goes wrong: the first replica is the primary of view 0, and stays it.',
+  summary: 'No faults: the first replica is the primary of view 0 throughout the run.',
   teaches:
-    'There is no election: the view-number determines the primary. A request costs a PREPARE to each backup and a ' +
-    'PREPAREOK from it, as in Raft or Multi-Paxos, and never waits for a disk.',
+    'There is no election, because the view-number determines the primary. A request costs one PREPARE and one ' +
+    'PREPAREOK per backup, as in Raft or Multi-Paxos, and never waits for a disk.',
   nodes: 5,
   until: '5s',
   network: dataCentre,
@@ -23,10 +23,11 @@ export const primaryCrash: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/primary-crash',
   summary:
-    'The primary crashes and forgets everything, a minority is cut off, messages get lost: clients notice only a pause.',
+    'The primary crashes and loses all state, a minority is partitioned, and messages are lost. Clients notice only ' +
+    'a pause.',
   teaches:
-    'A view change asks f + 1 replicas for their logs and takes the one of the latest view, the longest of these. The old primary ' +
-    'has nothing when it comes back, and gets all of it from the new one.',
+    'A view change collects logs from f + 1 replicas and picks the longest log from the latest view. The old primary ' +
+    'restarts empty and recovers its state from the new one.',
   nodes: 5,
   until: '10s',
   network: { latency: mostlyQuick, loss: 0.02 },
@@ -46,11 +47,11 @@ export const laggingReplica: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/lagging-replica',
   summary:
-    'A replica is cut off while the others cut their logs behind checkpoints: it is sent a checkpoint and the log ' +
-    'after it.',
+    'A replica is partitioned while the others compact their logs, so it must be sent a checkpoint and the log after ' +
+    'it.',
   teaches:
-    'A log cannot grow for ever. A replica that is a little late is sent the rest of the log; a replica that needs ' +
-    'deleted operations gets the state that they led to.',
+    'A log cannot grow forever. A slightly lagging replica is sent the rest of the log, but a replica that needs ' +
+    'compacted operations is sent a checkpoint of the state.',
   nodes: 3,
   options: { checkpointAfter: 15 },
   until: '6s',
@@ -65,10 +66,12 @@ export const laggingReplica: ScenarioDefinition = {
 export const partitions: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/partitions',
-  summary: 'No replica crashes, but the network is cut in all ways, also so that no majority is left: nothing is lost.',
+  summary:
+    'No replica crashes, but the network is partitioned in many ways, sometimes leaving no majority. Nothing is ' +
+    'lost.',
   teaches:
-    'A replica that is slow or cut off has not forgotten anything, and does not count as failed: any number of them ' +
-    'is safe. Only the number of crashes is limited; see viewstamped-replication/too-many-crashes.',
+    'A slow or partitioned replica keeps its state and does not count as failed, so any number of them is safe. Only ' +
+    'the number of crashes is limited; see viewstamped-replication/too-many-crashes.',
   nodes: 5,
   options: { checkpointAfter: 20 },
   until: '10s',
@@ -88,18 +91,18 @@ export const bugLongestLog: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-longest-log',
   summary:
-    'An old primary has the longest log, with operations that no other replica has; a later view has committed one ' +
+    'An old primary has the longest log, full of unreplicated operations, while a later view has committed one ' +
     'operation.',
   teaches:
-    'The log of the latest view counts, however short it is. With --bug picks-log-by-op-number the new primary takes the longer one ' +
-    'of view 0, and an acknowledged write is gone.',
+    'The log from the latest view wins, however short it is. With --bug picks-log-by-op-number, the new primary ' +
+    'picks the longer log from view 0 and an acknowledged write is lost.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n2: 200, n3: 300 }),
   until: '1500ms',
   script: [write('300ms', 'c1', 'n1', 1), write('310ms', 'c2', 'n1', 2), write('600ms', 'c3', 'n2', 3)],
   faults: [
     { do: 'partition', shape: { isolate: 'n1' }, at: '250ms', for: '450ms' },
-    // n3 has the operation of view 1, and does not hear that it is committed.
+    // n3 has the operation from view 1 but does not learn that it is committed.
     cutOff('n2', 'n3', ['Commit'], { at: '590ms' }),
     { do: 'partition', shape: { isolate: 'n2' }, at: '700ms' },
   ],
@@ -109,10 +112,12 @@ export const bugDuplicatedPrepareOk: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-duplicated-prepare-ok',
-  summary: 'A primary reaches one backup of four, whose PREPAREOKs arrive twice; the other three change the view.',
+  summary:
+    'A primary reaches only one of four backups, whose PREPAREOKs are duplicated, while the other three change the ' +
+    'view.',
   teaches:
-    'f backups are replicas and not messages. With --bug counts-messages-not-senders two replicas pass for three, and an acknowledged ' +
-    'write is gone.',
+    'A quorum counts replicas, not messages. With --bug counts-messages-not-senders, two replicas count as three and ' +
+    'an acknowledged write is lost.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n3: 200 }),
   until: '1500ms',
@@ -127,10 +132,10 @@ export const bugDoneTwice: ScenarioDefinition = {
   ...oneCourse,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-done-twice',
-  summary: 'A client repeats a request that is in the new primary’s log and not yet executed.',
+  summary: 'A client retries a request that is in the new primary’s log but has not been executed yet.',
   teaches:
-    'A view change must hand on the client-table, too. With --bug forgets-client-table the request gets a second ' +
-    'place in the log, and its value is in the list twice.',
+    'A view change must also carry over the client-table. With --bug forgets-client-table, the request gets a second ' +
+    'op-number and its value is appended twice.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n2: 200 }),
   until: '3s',
@@ -144,10 +149,10 @@ export const bugDoneTwice: ScenarioDefinition = {
   },
   script: [read('2500ms', 'c2', 'n2')],
   faults: [
-    // The append is prepared everywhere, and n1 does not learn of it.
+    // All replicas prepare the append, but n1 receives no PREPAREOK.
     cutOff(['n2', 'n3'], 'n1', ['PrepareOk']),
     { do: 'crash', whom: 'n1', at: '600ms' },
-    // Nor does n2 for a while, which is primary now.
+    // For a while, the new primary n2 receives no PREPAREOK either.
     cutOff('n3', 'n2', ['PrepareOk'], { lasts: '1500ms', rule: { hold: true } }),
   ],
 };

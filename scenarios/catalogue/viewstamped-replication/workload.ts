@@ -4,13 +4,13 @@ import { linearizableIfRead, linearizableStore } from '../key-value-workload.js'
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 type Fault = NonNullable<ScenarioInput['faults']>[number];
 
-/** What scenarios that follow one course have in common: a quick network, and clients that are told whom to ask and when. */
+/** Shared settings for scripted scenarios: a fast network, and a linearizability check if there are any reads. */
 export const oneCourse = {
   network: { latency: { uniform: ['1ms', '5ms'] } },
   check: linearizableIfRead,
 } as const satisfies Partial<ScenarioInput>;
 
-/** Messages of these types from one replica to another are lost (or held) for a while; from 0 to the end where nothing is said. */
+/** Drops (or holds) messages of the given types between replicas. By default the fault lasts for the whole run. */
 export function cutOff(
   from: string | string[],
   to: string | string[],
@@ -28,7 +28,7 @@ export function cutOff(
   };
 }
 
-/** The administrator asks for other replicas. */
+/** Returns a scripted administrative request that changes the set of replicas. */
 export function administer(at: string, configuration: string[], target?: string): Scripted {
   const asked = { at, client: 'c9', request: 'reconfigure', args: { configuration } };
   return target === undefined ? asked : { ...asked, target };

@@ -3,14 +3,17 @@ import { dataCentre, linearizableIfRead } from '../key-value-workload.js';
 
 export { read, write } from '../store-course.js';
 
-/** For scenarios that follow one course: a quick network. Of equal votes the one for the highest node wins. */
+/**
+ * Shared settings for scripted scenarios, with a fast network. When histories are equal, the highest node wins the
+ * election.
+ */
 export const oneCourse = {
   network: { latency: { uniform: ['1ms', '5ms'] } },
   check: linearizableIfRead,
 } as const satisfies Partial<ScenarioInput>;
 
 /**
- * A network as in one data centre, on which a swarm may lose every fifth message. All that follows a lost one waits until that is
- * sent again: with several such waits in a row longer than `syncLimit` ticks, no leader would last.
+ * A data-centre network with fast retransmission. A swarm may drop 20% of messages, and each loss blocks its connection
+ * until the retransmission. If a few such stalls added up to more than `syncLimit` ticks, no leader would last.
  */
 export const dataCentreConnections = { ...dataCentre, retransmit: '20ms' } as const satisfies ScenarioInput['network'];

@@ -24,9 +24,10 @@ export const unsyncedDisk: ScenarioDefinition = {
   ...powerFailures,
   protocol: zab,
   name: 'zab/unsynced-disk',
-  summary: 'The power fails five times, and disks lose or tear unsynced writes; acknowledgements wait for the sync.',
+  summary: 'Five power failures lose or tear unsynced writes, but nodes wait for the sync before acknowledging.',
   teaches:
-    'The leader sends a proposal while its own disk still works on it. Only ACK-E, ACK-LD and ACK promise something, and wait for the disk.',
+    'The leader sends a proposal while it is still writing it to its own disk. Only ACK-E, ACK-LD and ACK make ' +
+    'promises, so only they wait for a sync.',
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
   progress: '2s',
   swarm: {},
@@ -36,10 +37,11 @@ export const lyingDisk: ScenarioDefinition = {
   ...powerFailures,
   protocol: zab,
   name: 'zab/lying-disk',
-  summary: 'The same power failures, on disks that say that they have synced and have not: writes are lost.',
+  summary:
+    'The power failures of zab/unsynced-disk on disks that report syncs without performing them, so writes are lost.',
   teaches:
-    'Outside of the model: a node must still have what it has acknowledged after a crash. A disk that lies makes a ' +
-    'quorum forget, and no protocol that waits for the disk can know.',
+    'Zab assumes that acknowledged data survives a crash. A disk that lies about a sync can make a whole quorum ' +
+    'forget a write, and no protocol can detect that.',
   disk: { syncLatency: { uniform: ['1ms', '10ms'] }, lyingSync: 1 },
   expects: { violation: 'Primary Integrity' },
 };
@@ -47,11 +49,10 @@ export const lyingDisk: ScenarioDefinition = {
 export const damagedDisk: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/damaged-disk',
-  summary:
-    'Two nodes of five come back from a crash and find their disks damaged: they stop, and the other three go on.',
+  summary: 'Two of five nodes restart with corrupt disks. They halt, and the other three continue.',
   teaches:
-    'A checksum tells that something is wrong, and not what was there. A node that has acknowledged a write and may ' +
-    'have lost it must not count as having it: so it stops, as if it had not come back.',
+    'A checksum detects corruption but cannot restore the data. A node that may have lost an acknowledged write must ' +
+    'not be counted as having it, so it halts as if it had never restarted.',
   nodes: 5,
   until: '7s',
   network: dataCentreConnections,

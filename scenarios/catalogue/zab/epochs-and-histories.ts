@@ -6,10 +6,11 @@ export const bugMissedProposal: ScenarioDefinition = {
   ...oneCourse,
   protocol: zab,
   name: 'zab/bug-missed-proposal',
-  summary: 'A follower joins late; while its ACK-LD is on its way, the leader proposes and commits.',
+  summary:
+    'A follower joins late, and the leader proposes and commits a write while the follower’s ACK-LD is in flight.',
   teaches:
-    'A follower that was sent the history must be sent all that comes after it, acknowledged or not. With --bug ' +
-    'proposes-to-acknowledged, n1 has the first write and the third, and never hears of the second.',
+    'Once a follower has been sent the history, it must be sent every later proposal, even before it acknowledges. ' +
+    'With --bug proposes-to-acknowledged, n1 has the first and third writes but never receives the second.',
   nodes: 3,
   until: '1s',
   script: [write('200ms', 'c1', 'n3', 1), write('450ms', 'c1', 'n3', 2), write('700ms', 'c1', 'n3', 3)],
@@ -24,10 +25,11 @@ export const bugWholeHistory: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/bug-whole-history',
   summary:
-    'A follower joins late and is given a proposal that only the leader has; both are then cut off from the others.',
+    'A follower joins late and receives a proposal that only the leader has. Both are then partitioned from the ' +
+    'others.',
   teaches:
-    'The history that a late follower is given need not be committed: COMMIT-LD says how far it is. With --bug ' +
-    'delivers-whole-history, n1 delivers a write that the next epoch knows nothing of.',
+    'The history sent to a late follower may end with uncommitted proposals; COMMIT-LD says how much is committed. ' +
+    'With --bug delivers-whole-history, n1 delivers a write that is missing from the next epoch.',
   nodes: 5,
   options: { syncLimit: 20 },
   until: '1500ms',
@@ -43,11 +45,11 @@ export const bugKeptUncommitted: ScenarioDefinition = {
   ...oneCourse,
   protocol: zab,
   name: 'zab/bug-kept-uncommitted',
-  summary: 'A leader that is cut off has a write on its disk that no other node has; it comes back as a follower.',
+  summary: 'A partitioned leader has a write on disk that no other node has, and later rejoins as a follower.',
   teaches:
-    'A follower must report the last transaction of its log, not of its database, so that the leader can have the ' +
-    'rest cut (TRUNC). With --bug keeps-uncommitted, n3 keeps the write, and delivers it before that of the new ' +
-    'epoch.',
+    'A follower must report the last transaction in its log, not in its database, so that the leader can truncate ' +
+    'the rest (TRUNC). With --bug keeps-uncommitted, n3 keeps the write and delivers it before the new epoch’s ' +
+    'write.',
   nodes: 3,
   options: { synchronization: 'zookeeper' },
   until: '1500ms',
@@ -63,10 +65,12 @@ export const bugUnsyncedHistory: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/bug-unsynced-history',
   summary:
-    'The leader alone has a write, and comes back with it; as soon as the new epoch is established, the power fails.',
+    'The leader restarts with a write that no other node has. The power fails as soon as its new epoch is ' +
+    'established.',
   teaches:
-    'ACK-LD says that the history is on the disk, and the leader commits it for that. With --bug acknowledges-unsynced, it was in ' +
-    'memory: the write is delivered, and after the power failure only the old leader has it, which does not come back.',
+    'ACK-LD guarantees that the history is on disk, and the leader commits on that basis. With --bug ' +
+    'acknowledges-unsynced, the history is only in memory. The write is delivered, but after the power failure only ' +
+    'the old leader has it, and that node never restarts.',
   nodes: 3,
   disk: { syncLatency: '40ms' },
   until: '2500ms',
@@ -84,10 +88,11 @@ export const bugEpochBeforeHistory: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/bug-epoch-before-history',
   summary:
-    'A follower that lacks a write is being brought up to date when it crashes; then the leader is gone for good.',
+    'A follower that is missing a write crashes during synchronization, and the leader then crashes permanently.',
   teaches:
-    'currentEpoch says how recent a history is, so it must not reach the disk before the history. With --bug updates-epoch-first, n1 comes ' +
-    'back with the epoch and without the write, wins over n2, which has the write, and the write is lost.',
+    'currentEpoch indicates how recent a history is, so it must not reach the disk before the history does. With ' +
+    '--bug updates-epoch-first, n1 restarts with the new epoch but without the write. It wins the election against ' +
+    'n2, which has the write, and the write is lost.',
   nodes: 3,
   disk: { syncLatency: '40ms' },
   until: '2500ms',
@@ -106,10 +111,11 @@ export const bugForgottenEpoch: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/bug-forgotten-epoch',
   summary:
-    'A follower promises an epoch to a leader, restarts, and finds itself with a node that has never heard of it.',
+    'A follower promises an epoch to a leader, restarts, and forms a quorum with a node that has never seen that ' +
+    'epoch.',
   teaches:
-    'A promise counts for as long as a leader may rely on it. With --bug forgets-accepted-epoch, n2 promises epoch 1 ' +
-    'twice: to n3, and then to itself.',
+    'A promise must survive a restart, because a leader may still rely on it. With --bug forgets-accepted-epoch, n2 ' +
+    'promises epoch 1 twice: first to n3, and then to itself.',
   nodes: 3,
   until: '1s',
   script: [write('700ms', 'c1', 'n2', 1)],
@@ -125,10 +131,11 @@ export const bugEpochAgain: ScenarioDefinition = {
   ...oneCourse,
   protocol: zab,
   name: 'zab/bug-epoch-again',
-  summary: 'Two leaders choose the same number for their epochs, and a follower comes from one to the other.',
+  summary: 'Two prospective leaders choose the same epoch, and a follower moves from one to the other.',
   teaches:
-    'Only a promise for a higher epoch counts; otherwise both leaders could be established in the same one. A follower that comes with the ' +
-    'same epoch may join, but adds no promise. With --bug accepts-epoch-again it does.',
+    'Only a promise for a strictly higher epoch counts, or both leaders could become established in the same epoch. ' +
+    'A follower that has already accepted the epoch may join, but does not count towards the promises. With --bug ' +
+    'accepts-epoch-again, it does count.',
   nodes: 5,
   until: '1s',
   script: [write('800ms', 'c1', 'n4', 1)],
@@ -167,10 +174,11 @@ export const bugRepeatedAck: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/bug-repeated-ack',
   summary:
-    'A follower acknowledges a proposal, restarts, joins again, and so acknowledges it again; the other three have not got it.',
+    'A follower acknowledges a proposal, restarts, rejoins, and acknowledges it again. The other three never receive ' +
+    'it.',
   teaches:
-    'A quorum is one of followers, not of messages. With --bug counts-acks-not-ackers, n5 takes its own acknowledgement and two of n1 for ' +
-    'three of five, answers the client, and the write is lost when both are cut off.',
+    'A quorum counts followers, not messages. With --bug counts-acks-not-ackers, n5 counts its own ACK and two from ' +
+    'n1 as three of five and replies to the client. The write is lost when both nodes are partitioned.',
   nodes: 5,
   options: { syncLimit: 20 },
   until: '1500ms',

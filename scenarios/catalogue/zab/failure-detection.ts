@@ -7,10 +7,12 @@ export const idleLeader: ScenarioDefinition = {
   ...oneCourse,
   protocol: zab,
   name: 'zab/idle-leader',
-  summary: 'No client writes for seconds, one follower restarts and the other crashes for good: the leader stays.',
+  summary:
+    'Clients are idle for seconds while one follower restarts and the other crashes permanently. The leader stays in ' +
+    'place.',
   teaches:
-    'Pings keep an idle leader and its followers together. A restarted node joins the leader that a quorum follows, without a new ' +
-    'epoch, and one follower of two is enough for a quorum.',
+    'Pings keep an idle leader and its followers connected. A restarted node joins the existing leader without a new ' +
+    'epoch, and the leader plus one of its two followers is a quorum.',
   nodes: 3,
   until: '3500ms',
   script: [{ ...write('2800ms', 'c1', 'n1', 1), target: ['n1', 'n3'] }, read('3s', 'c2', 'n3')],
@@ -30,10 +32,11 @@ export const silentLeader: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/silent-leader',
   summary:
-    'All messages to and from the leader are delayed for half a second; its last proposal arrives in the next epoch.',
+    'All messages to and from the leader are delayed for half a second, so its last proposal arrives in the next ' +
+    'epoch.',
   teaches:
-    'After syncLimit ticks of silence the followers elect another leader, and the old one gives up. Followers ignore its late ' +
-    'proposal, because they listen only to their current leader.',
+    'After syncLimit ticks of silence, the followers elect a new leader and the old one steps down. The followers ' +
+    'ignore the delayed proposal, because they accept messages only from their current leader.',
   nodes: 3,
   options: { initLimit: 40 },
   until: '1500ms',
@@ -60,13 +63,14 @@ export const connectionReset: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/connection-reset',
   summary:
-    'Time-outs are longer than the run. A follower restarts, then the leader crashes: resets alone drive the recovery.',
+    'A follower restarts and then the leader crashes. Timeouts are longer than the run, so only connection resets ' +
+    'drive recovery.',
   teaches:
-    'A reset connection tells a follower at once that its leader is gone. The ACK-LD of a late follower acknowledges the proposals ' +
-    'that came with its history, so the first write is committed when n1 is back.',
+    'A connection reset tells a follower immediately that its leader is gone. A late follower’s ACK-LD also ' +
+    'acknowledges the proposals in the history that it received, so the first write commits when n1 rejoins.',
   nodes: 3,
   options: { tickMs: 5_000 },
-  // n1 leaves the elections first, so its CEPOCH reaches a node that is still counting votes.
+  // n1 finishes the election first, so its CEPOCH reaches a node that is still counting votes.
   nodeOptions: { n2: { finalizeWaitMs: 50 }, n3: { finalizeWaitMs: 50 } },
   until: '1500ms',
   script: [write('320ms', 'c1', 'n3', 1), write('1s', 'c2', 'n1', 2), read('1100ms', 'c3', 'n1')],
@@ -87,8 +91,8 @@ export const noQuorum: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/no-quorum',
   summary:
-    'n3 is elected, but no ACK-LD reaches it. It gives up after initLimit ticks, and the other two go on without it.',
-  teaches: 'An election does not make a leader. Only a quorum that has stored its history does.',
+    'n3 is elected but receives no ACK-LD. It gives up after initLimit ticks, and the other two continue without it.',
+  teaches: 'Winning the election is not enough. A leader is established only once a quorum has stored its history.',
   nodes: 3,
   until: '1500ms',
   script: [write('1100ms', 'c1', 'n2', 1), read('1200ms', 'c2', 'n2')],

@@ -7,10 +7,11 @@ import { dataCentreConnections, oneCourse, read, write } from './course.js';
 export const happyPath: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/happy-path',
-  summary: 'Nothing goes wrong: the node with the best vote leads, brings all up to date, and broadcasts.',
+  summary: 'No faults: the node with the best vote is elected, synchronises its followers, and broadcasts.',
   teaches:
-    'An epoch begins in three phases: discovery finds a new epoch number and the most recent history, synchronization ' +
-    'gives that history to a quorum, broadcast goes on from there. A write then costs PROPOSE, ACK and COMMIT.',
+    'An epoch has three phases. Discovery finds a new epoch number and the most recent history, synchronization ' +
+    'copies that history to a quorum, and broadcast appends to it. Each write then costs a PROPOSE, an ACK and a ' +
+    'COMMIT.',
   nodes: 5,
   until: '5s',
   network: dataCentre,
@@ -23,10 +24,10 @@ export const leaderCrash: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/leader-crash',
   summary:
-    'The leader crashes three times, each time for a second; the others elect the one with the most recent history.',
+    'The leader crashes three times, for a second each, and the others elect the node with the most recent history.',
   teaches:
-    'Followers notice at once, as their connection is reset. A proposal of the old leader is committed if a quorum ' +
-    'has it, and may be dropped otherwise; no acknowledged write is lost.',
+    'Followers detect the crash immediately, because their connection is reset. A proposal from the old leader is ' +
+    'committed if a quorum has it, and may be dropped otherwise. No acknowledged write is lost.',
   nodes: 5,
   until: '9s',
   network: dataCentreConnections,
@@ -42,11 +43,12 @@ export const lateFollowers: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/late-followers',
   summary:
-    'Followers are away for a moment or for two seconds, and leaders are cut off with writes that no other node has.',
+    'Followers are down briefly or for two seconds, and leaders are partitioned with writes that no other node has.',
   teaches:
-    "ZooKeeper's ways to bring a follower up to date: DIFF sends the missing transactions. SNAP sends the state, if " +
-    'the leader has compacted the history that the follower needs, or if the follower has a transaction that the new ' +
-    'epoch has gone on without. If nothing has followed, TRUNC has that cut: see zab/bug-kept-uncommitted.',
+    'ZooKeeper has three ways to synchronise a follower. DIFF sends the missing transactions. SNAP sends the whole ' +
+    'state, if the leader has compacted the history that the follower needs, or if the follower has an uncommitted ' +
+    'transaction and the new epoch has already committed others. If it has not, TRUNC removes that transaction; see ' +
+    'zab/bug-kept-uncommitted.',
   nodes: 5,
   options: { synchronization: 'zookeeper', snapshotAfter: 30 },
   until: '8s',
@@ -66,13 +68,13 @@ export const twoLeaders: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/two-leaders',
   summary:
-    'The leader is cut off with one follower and goes on proposing; the other three have established the next leader.',
+    'The leader is partitioned with one follower and keeps proposing, while the other three establish a new leader.',
   teaches:
-    'Two established leaders at once do no harm: proposals of the old one are acknowledged by two of five, and so ' +
-    'never committed. Nodes that have promised a higher epoch ignore its epoch. When it is back, the transactions ' +
-    'that only it had are cut.',
+    'Two established leaders can safely coexist. The old leader’s proposals reach only two of five nodes, so they ' +
+    'never commit, and nodes that have promised a higher epoch ignore them. When the old leader rejoins, its ' +
+    'uncommitted transactions are discarded.',
   nodes: 5,
-  // A leader counts its followers every half second: for so long the old one does not notice.
+  // A leader checks its quorum only every 500 ms, so the old leader takes that long to notice the partition.
   options: { tickMs: 500, marksDeliveries: true },
   until: '4s',
   network: dataCentre,
@@ -91,8 +93,8 @@ export const overloaded: ScenarioDefinition = {
   ...oneCourse,
   protocol: zab,
   name: 'zab/overloaded',
-  summary: 'The leader may have one proposal outstanding, and a second write arrives before the first is committed.',
-  teaches: 'A leader refuses requests above outstandingMax instead of queueing them, so its memory stays bounded.',
+  summary: 'The leader allows only one outstanding proposal, and a second write arrives before the first is committed.',
+  teaches: 'A leader rejects requests beyond outstandingMax instead of queueing them, so its memory use stays bounded.',
   nodes: 3,
   options: { outstandingMax: 1 },
   disk: { syncLatency: '30ms' },
@@ -104,10 +106,10 @@ export const overloaded: ScenarioDefinition = {
 export const minority: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/minority',
-  summary: 'Three nodes of five crash and do not come back: the two that are left look for a leader for ever.',
+  summary: 'Three of five nodes crash permanently, and the remaining two look for a leader forever.',
   teaches:
-    'A limit of all protocols of this kind: a minority must not go on alone, because the others may be doing so. ' +
-    'Consistency is paid for with availability.',
+    'Every consensus protocol has this limit: a minority must not proceed alone, because the majority may be doing ' +
+    'the same. Consistency comes at the cost of availability.',
   nodes: 5,
   until: '5s',
   network: dataCentre,

@@ -5,7 +5,7 @@ import { linearizableStore } from '../key-value-workload.js';
 import { servedWithin } from '../liveness-properties.js';
 import { oneCourse, read, write } from './course.js';
 
-/** Clients read from whomever they like, and write through the leader. */
+/** Clients read from random nodes and write through the leader. */
 const readers = {
   nodes: 3,
   until: '6s',
@@ -26,10 +26,11 @@ export const localReads: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/local-reads',
   summary:
-    'Every node answers reads at once, from its own state: one that is a message behind answers with an old value.',
+    'Every node serves reads immediately from its local state, so a node that is one message behind returns a stale ' +
+    'value.',
   teaches:
-    "ZooKeeper's reads are local: fast, and not linearizable. A write is answered when the leader has committed it, " +
-    'and its COMMIT may still be on its way to the follower that a client reads from.',
+    'ZooKeeper’s reads are local, which makes them fast but not linearizable. A write is acknowledged once the ' +
+    'leader has committed it, when its COMMIT may still be in flight to the follower that serves the next read.',
   options: { reads: 'local' },
   expects: { violation: 'linearizable' },
 };
@@ -38,9 +39,10 @@ export const syncReads: ScenarioDefinition = {
   ...readers,
   protocol: zab,
   name: 'zab/sync-reads',
-  summary: 'The same clients, but a node asks the leader for a sync before it answers: no read returns an old value.',
+  summary: 'The clients from zab/local-reads, but a node syncs with the leader before each read, so no read is stale.',
   teaches:
-    'The answer to a sync comes behind every COMMIT that the leader has sent before. While the leader is the leader, that is enough.',
+    'The reply to a sync arrives after every COMMIT that the leader sent earlier. That guarantees a fresh read as ' +
+    'long as the leader has not been deposed.',
   options: { reads: 'sync' },
 };
 
@@ -48,11 +50,13 @@ export const syncDeposed: ScenarioDefinition = {
   ...oneCourse,
   protocol: zab,
   name: 'zab/sync-deposed',
-  summary: 'The leader is cut off with one follower and has not noticed; a client asks for a sync and reads there.',
+  summary:
+    'The leader and one follower are partitioned and have not noticed. A client does a sync and a read at that ' +
+    'follower.',
   teaches:
-    "ZooKeeper's sync asks the leader, and the leader answers without asking the others. So a deposed leader answers, " +
-    'too, until it counts its followers again, and sync and read are not always linearizable. A read that is ' +
-    'broadcast (reads: broadcast) is.',
+    'ZooKeeper’s leader answers a sync without contacting a quorum, so a deposed leader also answers until its next ' +
+    'quorum check. A sync followed by a read is therefore not always linearizable. A broadcast read (reads: ' +
+    'broadcast) is.',
   nodes: 5,
   options: { reads: 'sync', tickMs: 500 },
   until: '1500ms',
@@ -65,9 +69,11 @@ export const broadcastDeposed: ScenarioDefinition = {
   ...syncDeposed,
   name: 'zab/broadcast-deposed',
   summary:
-    'The partition of zab/sync-deposed with broadcast reads: the old leader cannot commit the read, and does not answer it.',
+    'The partition from zab/sync-deposed with broadcast reads. The old leader cannot commit the read, so it does not ' +
+    'reply.',
   teaches:
-    'A broadcast read needs a quorum, like a write. A deposed leader has none, so it cannot return an old value.',
+    'A broadcast read needs a quorum, just like a write. A deposed leader has none, so it cannot return a stale ' +
+    'value.',
   options: { reads: 'broadcast', tickMs: 500 },
   script: [...syncDeposed.script!, read('480ms', 'c3', 'n5'), read('490ms', 'c4', 'n4')],
   properties: servedWithin('100ms', 'c1', 'c4'),
@@ -78,10 +84,10 @@ export const readModes: ScenarioDefinition = {
   ...oneCourse,
   protocol: zab,
   name: 'zab/read-modes',
-  summary: 'n1 reads locally and the other nodes read after a sync, while a write waits for its acknowledgements.',
+  summary: 'n1 reads locally and the other nodes sync before reading, while a write is waiting for acknowledgements.',
   teaches:
-    'A sync waits for the writes that the leader has proposed before it. A local read waits for nothing, not even for the leader, ' +
-    'but a node serves no reads until it has joined a leader.',
+    'A sync waits for the writes that the leader proposed before it. A local read does not wait at all, although a ' +
+    'node serves no reads until it has joined a leader.',
   nodes: 3,
   options: { reads: 'sync' },
   nodeOptions: { n1: { reads: 'local' } },
@@ -95,7 +101,7 @@ export const readModes: ScenarioDefinition = {
     read('520ms', 'c6', 'n1'),
     read('520ms', 'c7', 'n2'),
   ],
-  // The write is committed late, and n1 cannot ask for a sync.
+  // The slow disk delays the commit, and n1's SYNC requests are blocked.
   disk: { syncLatency: '30ms' },
   faults: [{ do: 'link', from: 'n1', to: 'n3', types: ['SYNC'], rule: { hold: true }, at: 0 }],
   properties: servedWithin('300ms', 'c1', 'c2', 'c3', 'c4', 'c5', 'c6', 'c7'),
@@ -105,11 +111,10 @@ export const bugLateSync: ScenarioDefinition = {
   ...oneCourse,
   protocol: zab,
   name: 'zab/bug-late-sync',
-  summary:
-    'n1 asks the leader for a sync that has to wait for a write, restarts, and asks for another one after a second write.',
+  summary: 'n1 sends a sync that has to wait for a write, restarts, and sends another sync after a second write.',
   teaches:
-    'A follower that has restarted counts its questions from 1 again. With --bug answers-earlier-life the answer to its earlier question 1 ' +
-    'arrives late, passes for that to its next one, and n1 answers with the first of two values.',
+    'A restarted follower numbers its syncs from 1 again. With --bug answers-earlier-life, the delayed reply to the ' +
+    'old sync 1 is mistaken for the reply to the new one, and n1 returns the first of the two values.',
   nodes: 3,
   options: { reads: 'sync', syncLimit: 40, initLimit: 40 },
   disk: { syncLatency: '30ms' },
@@ -121,7 +126,7 @@ export const bugLateSync: ScenarioDefinition = {
     read('600ms', 'c4', 'n1'),
   ],
   faults: [
-    // n3 leads, and hears nothing of n2 for a while: so the first write waits, and with it the sync of n1.
+    // Hold n2's messages to the leader n3, which delays the first write and therefore n1's sync.
     { do: 'link', from: 'n2', to: 'n3', rule: { hold: true }, at: '290ms', for: '200ms' },
     { do: 'crash', whom: 'n1', at: '325ms', for: '20ms' },
     { do: 'link', from: 'n3', to: 'n1', types: ['SYNC'], rule: { latency: '400ms' }, at: 0 },

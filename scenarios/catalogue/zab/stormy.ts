@@ -36,9 +36,11 @@ export const stormy: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/stormy',
   summary:
-    'Nodes restart all the time, leaders crash or are cut off, messages are late or sent again, writes torn: one history.',
+    'Nodes restart constantly, leaders crash or are partitioned, messages are delayed or retransmitted, and disk ' +
+    'writes are torn.',
   teaches:
-    'Safety does not depend on luck: whatever the network and the machines do, all deliver one sequence. Fuzz it with --bug.',
+    'Safety does not depend on timing: whatever faults occur, all nodes deliver the same sequence. Fuzz this ' +
+    'scenario with --bug to see how quickly a planted bug is found.',
   options: { snapshotAfter: 20 },
 };
 
@@ -46,10 +48,10 @@ export const zookeeperStormy: ScenarioDefinition = {
   ...weather,
   protocol: zab,
   name: 'zab/zookeeper/stormy',
-  summary: 'The same weather, and followers are brought up to date as ZooKeeper does it: by DIFF, TRUNC or SNAP.',
+  summary: 'The zab/stormy storm with ZooKeeper’s follower synchronization: DIFF, TRUNC and SNAP.',
   teaches:
-    'Sending missing transactions and cutting surplus ones comes to the same as sending whole histories, if the ' +
-    'leader has the most recent history from the beginning.',
+    'Sending missing transactions and truncating extra ones is equivalent to sending whole histories, provided that ' +
+    'the elected leader already has the most recent history.',
   options: { snapshotAfter: 20, synchronization: 'zookeeper' },
 };
 
@@ -58,9 +60,11 @@ export const stormySmall: ScenarioDefinition = {
   nodes: 4,
   name: 'zab/stormy-small',
   summary:
-    'The storm of zab/stormy in small: three or four nodes, options of its own for each seed, and both ways to bring followers up to date.',
+    'The zab/stormy storm with three or four nodes and options chosen by the seed, including both synchronization ' +
+    'methods.',
   teaches:
-    'With a snapshot after every transaction a follower that missed one gets a whole state. Fuzz it: without a swarm it is zab/stormy.',
+    'With a snapshot after every transaction, a follower that misses even one must be sent the whole state. This ' +
+    'scenario is meant for fuzzing; without a swarm it behaves like zab/stormy.',
   options: {},
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };
@@ -69,15 +73,16 @@ export const stormySync: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/stormy-sync',
   summary:
-    'Nodes answer reads after a sync, while followers restart or are cut off, and some messages come more than a second late.',
+    'Nodes sync before each read, while followers restart or are partitioned and some messages are delayed by over a ' +
+    'second.',
   teaches:
-    'As long as no leader is replaced without knowing it, a sync is enough for a fresh read, also while followers ' +
-    'restart or are cut off. Fuzz it with --bug answers-earlier-life.',
+    'A sync guarantees a fresh read as long as no leader is deposed without knowing it, even while followers restart ' +
+    'or are partitioned. Fuzz this scenario with --bug answers-earlier-life.',
   nodes: 5,
-  // No node gives up a leader, or a follower, for being silent.
+  // The limits are long enough that no node ever times out on a leader or follower.
   options: { reads: 'sync', snapshotAfter: 20, syncLimit: 400, initLimit: 400 },
   until: '10s',
-  // A late answer finds the follower restarted, and asking again.
+  // A delayed reply can then reach a follower that has restarted and sent a new request.
   network: { latency: sometimesVeryLate },
   disk: { syncLatency: { uniform: ['0ms', '30ms'] }, torn: 0.5 },
   clients: {
@@ -101,8 +106,9 @@ export const stormySync: ScenarioDefinition = {
     },
   ],
   check: linearizableStore,
-  // Late messages block these connections so often that a few seeds serve no client, although the protocol is correct. The time limit
-  // lies beyond the end of the run, so a run without an answered read or write is undecided instead of a violation.
+  // Delayed messages block these connections so often that a few seeds serve no client, even though the protocol is
+  // correct. The time limit is beyond the end of the run, so a run without a successful read or write is undecided
+  // instead of a violation.
   properties: succeedAtAll('20s', 'read', 'write'),
   swarm: { families: ['link'], late: true },
 };
@@ -112,14 +118,15 @@ export const stormyLocal: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/stormy-local',
   summary:
-    'The weather of zab/stormy for local reads, each client at one server of its own: it may see old values, and never goes back in time.',
+    'The zab/stormy storm with local reads and each client pinned to one server. Reads may be stale but never go ' +
+    'back in time.',
   teaches:
-    "ZooKeeper's promise: all servers go through the same states in the same order, so the clients of one server see " +
-    'one order of all writes (sequential consistency). That holds across restarts, as a server answers only when it ' +
-    'has caught up with a leader. With --set clients.target=random clients go from server to server, and it does not ' +
-    'hold.',
+    'ZooKeeper guarantees sequential consistency: all servers go through the same states in the same order, so a ' +
+    'client that stays with one server sees the writes in that order. This holds across restarts, because a server ' +
+    'replies only after catching up with a leader. With --set clients.target=random, clients switch servers and the ' +
+    'guarantee no longer holds.',
   options: { reads: 'local', snapshotAfter: 20 },
-  // Followers do not forward writes: those that a client asks of a follower fail, and its server's turn to lead comes.
+  // Followers do not forward writes, so a client's writes fail until its own server becomes leader.
   clients: {
     count: 10,
     keys: 3,

@@ -9,15 +9,16 @@ export const refusedEpoch: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/refused-epoch',
   summary:
-    'n3 accepts epochs 1 and 2 alone, and returns to a leader of epoch 1. When n1 crashes, n2 and n3 begin epoch 3.',
+    'Only n3 accepts epochs 1 and 2. It then meets a leader of epoch 1, and when n1 crashes, n2 and n3 start epoch ' +
+    '3.',
   teaches:
-    'A node never follows an epoch below the one that it has accepted (step f.1.2), so n3 stays out until the next election. The next ' +
-    'leader chooses an epoch above those of a whole quorum (step ℓ.1.1).',
+    'A node never follows an epoch lower than the one that it has accepted (step f.1.2), so n3 stays out until the ' +
+    'next election. The next leader chooses an epoch higher than any accepted by its quorum (step ℓ.1.1).',
   nodes: 3,
   until: '1500ms',
   script: [write('400ms', 'c1', 'n2', 1), read('1100ms', 'c2', 'n2')],
   faults: [
-    // n3 is elected twice, and crashes each time before a follower has its NEWEPOCH.
+    // n3 is elected twice, and each time crashes before any follower receives its NEWEPOCH.
     { do: 'link', from: 'n3', types: ['NEWEPOCH'], rule: { hold: true }, at: 0 },
     { do: 'crash', whom: 'n3', at: '100ms', for: '2ms' },
     { do: 'crash', whom: 'n3', at: '200ms', for: '400ms' },
@@ -29,7 +30,7 @@ export const refusedEpoch: ScenarioDefinition = {
   ],
 };
 
-/** Only n3 has the second write. It is down while the others elect n2, and its ACK-E completes the quorum of n2. */
+/** Only n3 has the second write. It is down while the others elect n2, and its ACK-E then completes n2's quorum. */
 const followerAhead = {
   ...oneCourse,
   nodes: 3,
@@ -46,10 +47,10 @@ export const adoptedHistory: ScenarioDefinition = {
   ...followerAhead,
   protocol: zab,
   name: 'zab/adopted-history',
-  summary: 'A follower reports a more recent history than that of the elected leader, which adopts it.',
+  summary: 'A follower reports a more recent history than the elected leader’s, and the leader adopts it.',
   teaches:
-    'The initial history of an epoch is the most recent one in a quorum (step ℓ.1.2), whichever node the election chose. So the ' +
-    'write that only n3 had is delivered in epoch 2.',
+    'An epoch’s initial history is the most recent one in a quorum (step ℓ.1.2), whichever node won the election. ' +
+    'The write that only n3 had is therefore delivered in epoch 2.',
   options: { marksDeliveries: true },
   script: [...followerAhead.script, read('1s', 'c3', 'n2')],
   properties: [
@@ -64,9 +65,11 @@ export const notMostRecent: ScenarioDefinition = {
   ...followerAhead,
   protocol: zab,
   name: 'zab/zookeeper/not-most-recent',
-  summary: 'The faults of zab/adopted-history with the synchronization of ZooKeeper: the elected leader gives up.',
+  summary:
+    'The faults of zab/adopted-history with ZooKeeper’s synchronization, where the elected leader has to give up.',
   teaches:
-    'Followers send only zxids, so a leader cannot adopt a history. It starts another election, which the most recent node wins.',
+    'Followers send only zxids, so a leader cannot adopt a follower’s history. It starts another election, which the ' +
+    'most up-to-date node wins.',
   options: { synchronization: 'zookeeper' },
   script: [...followerAhead.script, read('1200ms', 'c3', 'n3')],
   properties: [
@@ -79,10 +82,10 @@ export const catchUp: ScenarioDefinition = {
   ...oneCourse,
   protocol: zab,
   name: 'zab/zookeeper/catch-up',
-  summary: 'n1 misses two writes, n2 misses nine, and n5 comes back with a write that the next epoch has dropped.',
+  summary: 'n1 misses two writes, n2 misses nine, and n5 restarts with a write that the next epoch has dropped.',
   teaches:
-    'n1 gets a DIFF. n2 gets a SNAP, because the leader has compacted the writes that it lacks. n5 gets a SNAP too, because a TRUNC ' +
-    'would cross the border of an epoch.',
+    'n1 gets a DIFF. n2 gets a SNAP, because the leader has compacted the writes that it is missing. n5 also gets a ' +
+    'SNAP, because a TRUNC would cross an epoch boundary.',
   nodes: 5,
   options: { synchronization: 'zookeeper', snapshotAfter: 4 },
   until: '2s',

@@ -3,7 +3,7 @@ import { showValue } from '../parts/values.js';
 import type { Abd } from './shape.js';
 import { showTag } from './tag.js';
 
-/** Each register with its tag, and the operations that a node has under way. */
+/** Shows a node's registers with their tags, and its operations in progress. */
 export const abdFigure: FigureOf<Abd> = ({ durable: { registers }, volatile }) => {
   const operations = [...(volatile?.operations.values() ?? [])];
   const doing = operations.map(

@@ -4,7 +4,7 @@ import { sameValue, showValue } from '../parts/values.js';
 import type { Abd } from './shape.js';
 import { compareTags, showTag, type Tag } from './tag.js';
 
-/** How many of the newest tags an invariant remembers. */
+/** The number of recent tags that One Value Per Tag remembers. */
 export const REMEMBERED_TAGS_MAX = 20_000;
 
 interface Held {
@@ -14,11 +14,11 @@ interface Held {
 
 export const oneValuePerTag: Invariant<Abd> = invariant({
   name: 'One Value Per Tag',
-  says: 'No two replicas hold different values of a key with the same tag.',
-  source: 'Lynch and Shvartsman 1997: tags of different writes differ',
+  says: 'No two replicas hold different values for the same key and tag.',
+  source: 'Lynch and Shvartsman 1997: every write has a unique tag',
   memory: () => ({
     tags: new Map<string, Held>(),
-    /** By node: what was looked at last. */
+    /** The incarnation and store count of each node when it was last checked. */
     seen: new Map<string, { readonly life: number; readonly stored: number }>(),
   }),
   vacuous: ({ tags }) => (tags.size > 0 ? null : 'no value was stored'),
@@ -34,45 +34,45 @@ export const oneValuePerTag: Invariant<Abd> = invariant({
       tags.set(tag, { value: register.value, at: id });
       if (tags.size > REMEMBERED_TAGS_MAX) tags.delete(tags.keys().next().value!);
     } else if (!sameValue(known.value, register.value)) {
-      return `for tag ${tag} ${known.at} holds ${showValue(known.value)} and ${id} ${showValue(register.value)}`;
+      return `tag ${tag} has two values: ${showValue(known.value)} at ${known.at} and ${showValue(register.value)} at ${id}`;
     }
     return null;
   },
 });
 
-interface Life {
+interface Incarnation {
   readonly life: number;
   readonly stored: number;
   readonly tags: Map<string, Tag>;
 }
 
-/** Judged within a life: what a crash takes of a disk that was not synced was never told to anybody. */
+/** Checked per incarnation: a crash may lose unsynced writes, but those were never acknowledged. */
 export const tagsRise: Invariant<Abd> = invariant({
   name: 'Tags Rise',
-  says: 'While a replica runs, the tag of a register never falls.',
+  says: 'The tag of a register never decreases while its replica is running.',
   source: 'Attiya, Bar-Noy, Dolev 1995: a replica keeps the value with the largest label',
-  memory: () => new Map<string, Life>(),
+  memory: () => new Map<string, Incarnation>(),
   vacuous: (_, { nodes }) => (nodes.some(({ durable }) => durable.registers.size > 0) ? null : 'no value was stored'),
-  afterStep(lives, { id, durable, volatile: { lastStored, stored } }) {
-    const before = lives.get(id);
+  afterStep(incarnations, { id, durable, volatile: { lastStored, stored } }) {
+    const before = incarnations.get(id);
     if (before !== undefined && before.life === durable.life && before.stored === stored) return null;
     const tags = before?.life === durable.life ? before.tags : new Map<string, Tag>();
-    lives.set(id, { life: durable.life, stored, tags });
+    incarnations.set(id, { life: durable.life, stored, tags });
     const register = lastStored === null ? undefined : durable.registers.get(lastStored);
     if (lastStored === null || register === undefined) return null;
     const old = tags.get(lastStored) ?? null;
     tags.set(lastStored, { ...register.tag });
     if (compareTags(register.tag, old) >= 0) return null;
-    return `${id} goes back from ${showTag(old)} to ${showTag(register.tag)} for key ${lastStored}`;
+    return `the tag of key ${lastStored} at ${id} decreased from ${showTag(old)} to ${showTag(register.tag)}`;
   },
 });
 
 export const completedAtMajority: Invariant<Abd> = invariant({
   name: 'Completed Writes At A Majority',
-  says: 'When a write is completed, a majority of replicas holds it or something newer.',
-  source: 'Attiya, Bar-Noy, Dolev 1995: the writer waits for acknowledgements of a majority',
+  says: 'When a write completes, a majority of replicas store its value or a newer one.',
+  source: 'Attiya, Bar-Noy, Dolev 1995: the writer waits for acknowledgements from a majority',
   memory: () => ({ seen: new Map<string, number>(), hasCompleted: false }),
-  vacuous: ({ hasCompleted }) => (hasCompleted ? null : 'no write was completed'),
+  vacuous: ({ hasCompleted }) => (hasCompleted ? null : 'no write completed'),
   afterStep(memory, { id, members, volatile: { lastCompleted, completed } }, world) {
     if (memory.seen.get(id) === completed) return null;
     memory.seen.set(id, completed);
@@ -84,7 +84,7 @@ export const completedAtMajority: Invariant<Abd> = invariant({
       if (compareTags(durable.registers.get(key)?.tag ?? null, tag) >= 0) holders += 1;
     }
     if (holders > members.length / 2) return null;
-    return `${id} has completed a write of ${key} with tag ${showTag(tag)}, which ${holders} of ${members.length} hold`;
+    return `${id} completed a write of ${key} with tag ${showTag(tag)}, but it is stored on only ${holders} of ${members.length} replicas`;
   },
 });
 

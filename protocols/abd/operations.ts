@@ -5,14 +5,17 @@ import { isHigher, store } from './replica.js';
 import type { Abd, AbdNode, Operation, OperationId } from './shape.js';
 import type { Tag } from './tag.js';
 
-// -- What clients ask --
+// -- Client requests --
 
-/** A read: a query, and an update with what it found. */
+/** Starts a read, which queries a majority and then writes back the newest value found. */
 export function onRead(node: AbdNode, ref: RequestRef<Abd, 'read'>, key: string): void {
   begin(node, ref, 'read', key, null);
 }
 
-/** A write: a query for the highest tag, and an update with a higher one. The only writer knows the highest: it is its own. */
+/**
+ * Starts a write, which queries a majority for the highest tag and then stores the value with a higher tag. A single
+ * writer skips the query, because it issued the highest tag itself.
+ */
 export function onWrite(node: AbdNode, ref: RequestRef<Abd, 'write'>, key: string, value: KeyValueDatum): void {
   const { writer } = node.options;
   if (writer !== null && writer !== node.id)
@@ -20,7 +23,10 @@ export function onWrite(node: AbdNode, ref: RequestRef<Abd, 'write'>, key: strin
   begin(node, ref, 'write', key, value);
 }
 
-/** The consensus number of a register is 1: no wait-free algorithm makes of registers what two processes could agree with. */
+/**
+ * Rejects a read-modify-write request. Registers have consensus number 1, so they cannot implement such an operation
+ * wait-free.
+ */
 export function refuse(node: AbdNode, ref: RequestRef<Abd>, what: string): void {
   node.fail(ref, `a register cannot ${what}: its consensus number is 1`);
 }
@@ -51,7 +57,7 @@ function begin(node: AbdNode, ref: RequestRef<Abd>, kind: Operation['kind'], key
   }
 }
 
-// -- First phase: the highest tag --
+// -- Phase 1: query a majority for the highest tag --
 
 export function onQueryReply(node: AbdNode, message: MessageOfType<Abd, 'QueryReply'>, from: NodeId): void {
   const operation = operationOf(node, message.operation, 'query', from);
@@ -63,7 +69,7 @@ export function onQueryReply(node: AbdNode, message: MessageOfType<Abd, 'QueryRe
   if (!isMajority(node, operation)) return;
   const { number } = message.operation;
   if (operation.kind === 'write') return update(node, number, operation);
-  // Nothing was ever written, as far as a majority knows: there is nothing that a later read could miss.
+  // If no replica in the majority has a value, there is nothing to write back.
   if (operation.tag === null || node.bug('reads-without-write-back')) return complete(node, number, operation);
   propagate(node, number, operation);
 }
@@ -71,12 +77,16 @@ export function onQueryReply(node: AbdNode, message: MessageOfType<Abd, 'QueryRe
 function update(node: AbdNode, number: number, operation: Operation): void {
   const tag = nextTag(node, operation.tag);
   operation.tag = tag;
-  // Who does not ask must know its own highest tag after a crash too: it holds the value before anybody else does.
+  // A single writer never queries, so it must remember its highest tag across crashes. It stores the value locally
+  // before sending it.
   if (node.options.writer !== null) store(node, operation.key, { tag, value: copyValue(operation.value) });
   propagate(node, number, operation);
 }
 
-/** Higher than any that a completed write has, and unlike all others: also where one node has two writes under way. */
+/**
+ * Returns a tag that is higher than the tag of any completed write. Tags are unique even for concurrent writes on one
+ * node.
+ */
 function nextTag(node: AbdNode, highest: Tag | null): Tag {
   const { durable, volatile, id } = node;
   if (node.bug('reuses-tags')) return { seq: (highest?.seq ?? 0) + 1, node: id, life: 0 };
@@ -84,7 +94,7 @@ function nextTag(node: AbdNode, highest: Tag | null): Tag {
   return { seq: volatile.issued, node: id, life: durable.life };
 }
 
-// -- Second phase: a majority holds it --
+// -- Phase 2: store the value on a majority --
 
 function propagate(node: AbdNode, number: number, operation: Operation): void {
   operation.phase = 'update';
@@ -107,19 +117,19 @@ function complete(node: AbdNode, number: number, { kind, key, tag, value, ref }:
   node.reply(ref as RequestRef<Abd, 'write'>, null);
 }
 
-// -- Both phases --
+// -- Shared by both phases --
 
-function ask(node: AbdNode, number: number, operation: Operation, whom: readonly NodeId[]): void {
+function ask(node: AbdNode, number: number, operation: Operation, replicas: readonly NodeId[]): void {
   const { key, tag, value, phase } = operation;
   const id: OperationId = { life: node.durable.life, number };
   const message: Message<Abd> =
     phase === 'update' && tag !== null
       ? { type: 'Update', operation: id, key, tag, value }
       : { type: 'Query', operation: id, key };
-  for (const replica of whom) node.send(replica, message);
+  for (const replica of replicas) node.send(replica, message);
 }
 
-/** The operation that a reply counts for, with the replier noted; null where it comes too late or a second time. */
+/** Records the sender of a reply and returns the matching operation. Returns null for a late or duplicated reply. */
 function operationOf(
   node: AbdNode,
   { life, number }: OperationId,
@@ -138,8 +148,10 @@ function isMajority(node: AbdNode, { repliers }: Operation): boolean {
   return repliers.length > node.members.length / 2;
 }
 
-/** The papers have links that lose nothing; here whoever does not answer is asked again. */
-export function onAgain(node: AbdNode): void {
+/**
+ * Retransmits to replicas that have not replied. The papers assume reliable links, but this network can lose messages.
+ */
+export function onRetransmitTimer(node: AbdNode): void {
   const { volatile, options } = node;
   const now = node.monotonic();
   for (const [number, operation] of volatile.operations) {
@@ -154,7 +166,10 @@ export function onAgain(node: AbdNode): void {
   if (volatile.operations.size > 0) node.setTimer('again', ms(options.retransmitMs));
 }
 
-/** A write that has begun to spread may yet be read: of that one nobody can say that it had no effect. */
+/**
+ * Abandons an operation. A write in its update phase may still take effect, so its client gets no reply instead of a
+ * failure.
+ */
 function giveUp(node: AbdNode, number: number, { kind, phase, ref }: Operation): void {
   node.mark('gave-up');
   node.volatile.operations.delete(number);

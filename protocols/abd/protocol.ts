@@ -3,17 +3,20 @@ import { keyValueRequests } from '../parts/key-value.js';
 import { COUNT_FROM_1, NODE_NAME, orNull, POSITIVE } from '../parts/option-rules.js';
 import { abdBugs } from './bugs.js';
 import { abdInvariants } from './invariants.js';
-import { onAgain, onQueryReply, onRead, onUpdateReply, onWrite, refuse } from './operations.js';
+import { onRetransmitTimer, onQueryReply, onRead, onUpdateReply, onWrite, refuse } from './operations.js';
 import { onQuery, onUpdate } from './replica.js';
 import type { Abd } from './shape.js';
 
 export type { Abd, AbdBug, AbdOptions } from './shape.js';
 
-/** Every node is a replica, and the reader or writer for the clients that ask it; what it says to itself is a message too. */
+/**
+ * The ABD atomic register. Every node is a replica and also coordinates the reads and writes of its clients. A node
+ * reaches its own replica by message, like any other replica.
+ */
 export const abd = defineProtocol<Abd>({
   name: 'abd',
   source: 'Attiya, Bar-Noy, Dolev, JACM 1995; Lynch and Shvartsman, FTCS 1997',
-  summary: 'Atomic registers held by a majority: no leader, two round trips for a read and for a write.',
+  summary: 'Leaderless atomic registers replicated on a majority, with two round trips per read or write.',
   options: { writer: null, retransmitMs: 60, giveUpMs: 2_000, pendingMax: 1_000 },
   validOptions: {
     writer: orNull(NODE_NAME),
@@ -33,13 +36,13 @@ export const abd = defineProtocol<Abd>({
     completed: 0,
   }),
   onStart(node, { damage }) {
-    // What was acknowledged there is lost: to answer without it could make a majority forget.
+    // Acknowledged writes may be lost. If this replica kept replying, a majority could miss one of them.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     node.durable.life += 1;
     if (node.bug('forgets-registers')) node.durable.registers = new Map();
   },
   onMessage: { Query: onQuery, QueryReply: onQueryReply, Update: onUpdate, UpdateReply: onUpdateReply },
-  onTimer: { again: onAgain },
+  onTimer: { again: onRetransmitTimer },
   requests: keyValueRequests,
   onRequest: {
     read: (node, { ref, args }) => onRead(node, ref, args.key),

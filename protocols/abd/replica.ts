@@ -2,17 +2,20 @@ import type { MessageOfType, NodeId } from '../../engine/index.js';
 import type { Abd, AbdNode, Register } from './shape.js';
 import { compareTags, type Tag } from './tag.js';
 
-/** The query: what this replica holds. */
+/** Replies with this replica's tag and value for the key. */
 export function onQuery(node: AbdNode, { operation, key }: MessageOfType<Abd, 'Query'>, from: NodeId): void {
   const { tag, value } = node.durable.registers.get(key) ?? { tag: null, value: null };
   node.send(from, { type: 'QueryReply', operation, tag, value });
 }
 
-/** The update: a higher tag takes the place of a lower one. It is acknowledged either way: what is held is as new. */
+/**
+ * Stores the value if its tag is higher than the current one. Always acknowledges, because the stored value is then at
+ * least as new.
+ */
 export function onUpdate(node: AbdNode, message: MessageOfType<Abd, 'Update'>, from: NodeId): void {
   const { operation, key, tag, value } = message;
   if (isHigher(node, tag, node.durable.registers.get(key)?.tag ?? null)) store(node, key, { tag, value });
-  else node.mark('kept-newer', undefined, 'what it holds has this tag or a higher one');
+  else node.mark('kept-newer', undefined, 'the replica already stores this tag or a higher one');
   node.send(from, { type: 'UpdateReply', operation });
 }
 

@@ -2,62 +2,65 @@ import type { Micros, Node, NodeId, RequestRef } from '../../engine/index.js';
 import type { KeyValueDatum, KeyValueRequests } from '../parts/key-value.js';
 import type { Tag } from './tag.js';
 
-/** What a replica holds of one key: one register of the papers. */
+/** A replica's copy of one key. Each key is a separate register in the sense of the papers. */
 export interface Register {
   readonly tag: Tag;
   readonly value: KeyValueDatum;
 }
 
-/** Tells operations apart, those of a node's earlier lives too: a reply that comes late must not count for another one. */
+/** Identifies an operation across restarts, so that a late reply is never counted for a different operation. */
 export interface OperationId {
   readonly life: number;
   readonly number: number;
 }
 
-/** A read or a write under way at the node that a client has asked. */
+/** A read or write in progress on the node that received the client's request. */
 export interface Operation {
   readonly kind: 'read' | 'write';
   readonly key: string;
   readonly ref: RequestRef<Abd>;
   phase: 'query' | 'update';
-  /** In the query phase the highest tag heard of, in the update phase the one that is spread; and its value. */
+  /** The highest tag seen so far (query phase), or the tag being propagated (update phase). */
   tag: Tag | null;
-  /** What is to be written, or, at a read, what came with the tag. */
+  /** The value to write or, for a read, the value that belongs to `tag`. */
   value: KeyValueDatum;
-  /** Who has answered in this phase. */
+  /** The replicas that have replied in the current phase. */
   repliers: NodeId[];
-  /** On this node's monotonic clock. */
+  /** Measured on this node's monotonic clock. */
   readonly startedAt: Micros;
   sentAt: Micros;
 }
 
 export interface AbdOptions {
-  /** The only node that writes (1995), which then needs no query; null: everybody may (1997). */
+  /**
+   * The only node allowed to write, which can then skip the query phase (the 1995 algorithm). If null, any node may
+   * write (1997).
+   */
   writer: string | null;
-  /** After how long those that have not answered are asked again. */
+  /** How long to wait before retransmitting to replicas that have not replied, in milliseconds. */
   retransmitMs: number;
-  /** When an operation that no majority answers is given up. */
+  /** How long to wait for a majority before abandoning an operation, in milliseconds. */
   giveUpMs: number;
-  /** Operations that a node has under way at once. */
+  /** The maximum number of concurrent operations per node. */
   pendingMax: number;
 }
 
 export interface AbdDurable {
-  /** How often this node has started. */
+  /** The incarnation number, incremented on every start. */
   life: number;
   registers: Map<string, Register>;
 }
 
 export interface AbdVolatile {
   operations: Map<number, Operation>;
-  /** How many operations this life has begun. */
+  /** The number of operations started in this incarnation. */
   begun: number;
-  /** The highest number that this life has put into a tag. */
+  /** The highest sequence number used in a tag in this incarnation. */
   issued: number;
-  /** The key whose register was written last, and how many were written in this life. */
+  /** The most recently stored key. `stored` counts the stores in this incarnation. */
   lastStored: string | null;
   stored: number;
-  /** The last write that was completed here, and how many were. */
+  /** The most recent write that completed on this node. `completed` counts the completed writes. */
   lastCompleted: { key: string; tag: Tag } | null;
   completed: number;
 }

@@ -1,8 +1,8 @@
 import type { NodeId } from '../../engine/index.js';
 
 /**
- * What orders values: first the number, then who wrote (Lynch and Shvartsman 1997). `life` counts the writer's starts: in the
- * papers a process that has crashed never comes back, so whoever does is another one.
+ * A timestamp that orders values by sequence number and then by writer (Lynch and Shvartsman 1997). `life` is the
+ * writer's incarnation. The papers assume crash-stop processes, so a restarted node is treated as a new writer.
  */
 export interface Tag {
   readonly seq: number;
@@ -10,7 +10,10 @@ export interface Tag {
   readonly life: number;
 }
 
-/** Below 0: a before b; 0: the same. Null, for what was never written, is before all. */
+/**
+ * Returns a negative number if `a` is older than `b`, and 0 if they are equal. Null (never written) is older than any
+ * tag.
+ */
 export function compareTags(a: Tag | null, b: Tag | null): number {
   if (a === null || b === null) return (a === null ? 0 : 1) - (b === null ? 0 : 1);
   if (a.seq !== b.seq) return a.seq - b.seq;
@@ -18,7 +21,7 @@ export function compareTags(a: Tag | null, b: Tag | null): number {
   return a.life - b.life;
 }
 
-/** For people, and for keys of Maps. */
+/** Formats a tag for display or for use as a map key. */
 export function showTag(tag: Tag | null): string {
   return tag === null ? 'none' : `${tag.seq}.${tag.node}/${tag.life}`;
 }

@@ -1,9 +1,10 @@
 import type { MessageOfType, NodeId, Request } from '../../engine/index.js';
 import { type Asked, type Caching, FETCHES_MAX, type StoreCall, type Value } from './shape.js';
-import { callStore, connectionIsFree, type Site } from './store.js';
+import { callStore, releaseConnection, type Site } from './store.js';
 
 /*
- * An application server: it answers clients with the help of the cache and the store. Where the cache stands aside, it asks both itself.
+ * The application server handles client requests using the cache and the store. With cache-aside, it calls both
+ * directly.
  */
 
 export function onRead(node: Site, { ref, args }: Request<Caching, 'read'>): void {
@@ -39,7 +40,7 @@ function askCache(node: Site, number: number, { key, write, session }: Asked): v
   else node.send(cache, { type: 'Delete', number, key });
 }
 
-/** The cache has no value: this server fetches it. */
+/** Handles a cache miss by fetching the value from the store. */
 export function onMiss(node: Site, { number, lease }: MessageOfType<Caching, 'Miss'>): void {
   const asked = node.volatile.asked.get(number);
   if (asked === undefined) return;
@@ -53,13 +54,14 @@ export function onStoreAnswer(node: Site, { number, key, value }: MessageOfType<
   const asked = node.volatile.asked.get(number);
   // A late reply to a call that was abandoned with its connection holds no slot in the new pool.
   if (asked === undefined) return;
-  connectionIsFree(node);
+  releaseConnection(node);
   const cache = node.members[0]!;
   if (asked.write === undefined) {
     const { lease, refetches = 0 } = asked;
     const last = refetches + 1 === FETCHES_MAX ? ({ isLast: true } as const) : {};
     if (lease !== undefined) node.send(cache, { type: 'Fill', number, key, value, lease, ...last });
-    // Had the lease ended meanwhile, the value might be newer than what the cache goes on to answer others.
+    // Wait for the cache to accept the value. If the lease has been invalidated, this value may be newer than the one
+    // that the cache serves next.
     if (lease !== undefined && node.options.leases) node.volatile.asked.set(number, { ...asked, with: 'cache' });
     else answer(node, number, value);
     return;
@@ -69,18 +71,18 @@ export function onStoreAnswer(node: Site, { number, key, value }: MessageOfType<
     answer(node, number, null);
     return;
   }
-  // The client is answered when no reader gets the old value any more.
+  // Acknowledge the write only after invalidation, when no reader can get the old value.
   const changed: Asked = { ...asked, with: 'cache' };
   node.volatile.asked.set(number, changed);
   askCache(node, number, changed);
 }
 
-/** The cache has a value for a reader. */
+/** Handles a cache hit. */
 export function onValue(node: Site, { number, value }: MessageOfType<Caching, 'Value'>): void {
   answer(node, number, value);
 }
 
-/** The cache has done what a write asks of it. */
+/** Handles the cache's acknowledgement of a `Put` or `Delete`. */
 export function onDone(node: Site, { number }: MessageOfType<Caching, 'Done'>): void {
   const asked = node.volatile.asked.get(number);
   if (asked === undefined) return;
@@ -95,7 +97,7 @@ export function onDone(node: Site, { number }: MessageOfType<Caching, 'Done'>): 
 export function onRefused(node: Site, { number }: MessageOfType<Caching, 'Refused'>, from: NodeId): void {
   const asked = node.volatile.asked.get(number);
   if (asked === undefined) return;
-  if (from === node.members[1]) connectionIsFree(node);
+  if (from === node.members[1]) releaseConnection(node);
   node.volatile.asked.delete(number);
   node.fail(asked.ref, 'the store has too much to do');
 }
@@ -107,8 +109,11 @@ function answer(node: Site, number: number, value: Value): void {
   node.reply(asked.ref, value);
 }
 
-/** What was asked of this node before its connection broke is lost, or its answer is. */
-export function askAgain(node: Site, peer: NodeId): void {
+/**
+ * Retries or fails the requests that were pending at `peer` when the connection broke. Either the request or its reply
+ * was lost.
+ */
+export function retryOrFailRequests(node: Site, peer: NodeId): void {
   const { volatile, members } = node;
   const lostWith = peer === members[0] ? 'cache' : 'store';
   for (const [number, asked] of [...volatile.asked]) {
@@ -119,7 +124,7 @@ export function askAgain(node: Site, peer: NodeId): void {
       continue;
     }
     volatile.asked.delete(number);
-    // A write may have had its effect, so its client gets no answer.
+    // A write may already have taken effect, so it cannot be reported as failed.
     if (asked.write === undefined) node.fail(asked.ref, `the ${lostWith} could not be reached`);
   }
 }

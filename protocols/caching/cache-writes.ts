@@ -2,10 +2,11 @@ import { ms, type MessageOfType, type NodeId } from '../../engine/index.js';
 import { answerWaiting, endFetch, fill, keep, serveWithoutCaching } from './cache.js';
 import { entryOf, keepEntry, removeEntry } from './entries.js';
 import type { Caching, Saving } from './shape.js';
-import { callStore, connectionIsFree, type Site } from './store.js';
+import { callStore, releaseConnection, type Site } from './store.js';
 
 /*
- * Writes that come by way of the cache: it tells the store first and answers then (write-through), or the other way round (write-back).
+ * The write path of the cache. Write-through updates the store before replying; write-back replies first and flushes
+ * later.
  */
 
 export function onPut(node: Site, { number, key, value, session }: MessageOfType<Caching, 'Put'>, from: NodeId): void {
@@ -22,7 +23,7 @@ export function onPut(node: Site, { number, key, value, session }: MessageOfType
   if (!waits) node.setTimer('flush', ms(node.options.flushMs), { key }, key);
 }
 
-/** Write-back: changes to the same key that came in the meantime reach the store as one. */
+/** Flushes a dirty entry. All writes to the key since the last flush are coalesced into one store call. */
 export function onFlush(node: Site, { key }: { readonly key: string }): void {
   const entry = entryOf(node.volatile.cache, key, 0);
   if (entry === undefined || entry.unsaved === 0) return;
@@ -33,7 +34,7 @@ export function onFlush(node: Site, { key }: { readonly key: string }): void {
 
 export function onStoreAnswered(node: Site, { number, key, value }: MessageOfType<Caching, 'Answer'>): void {
   if (isAbandoned(node, number)) return;
-  connectionIsFree(node);
+  releaseConnection(node);
   const { savings, fetches } = node.volatile.cache;
   const saving = savings.get(number);
   if (saving === undefined) {
@@ -47,7 +48,8 @@ export function onStoreAnswered(node: Site, { number, key, value }: MessageOfTyp
     return;
   }
   if (saving.isOvertaken) {
-    // Example: the store applies x=1 and x=2, and a reader fetches 2 before this reply for x=1 arrives. Caching 1 would go back in time.
+    // Example: the store applies x=1 and x=2, and a reader fetches 2 before this reply for x=1 arrives. Caching 1 would
+    // go back in time.
     removeEntry(node.volatile.cache, key);
     endFetch(node, key);
   } else {
@@ -62,7 +64,7 @@ function isAbandoned({ volatile: { lastAbandoned = 0 } }: Site, number: number):
   return number <= lastAbandoned;
 }
 
-/** Write-back: the store has this change. There may be later ones. */
+/** Handles a completed write-back flush. The entry stays dirty if it was written again in the meantime. */
 function saved(node: Site, { key, change }: Saving): void {
   const { cache } = node.volatile;
   const entry = entryOf(cache, key, 0);
@@ -73,7 +75,7 @@ function saved(node: Site, { key, change }: Saving): void {
 
 export function onStoreRefused(node: Site, { number, key }: MessageOfType<Caching, 'Refused'>): void {
   if (isAbandoned(node, number)) return;
-  connectionIsFree(node);
+  releaseConnection(node);
   const { savings } = node.volatile.cache;
   const saving = savings.get(number);
   savings.delete(number);
@@ -82,8 +84,8 @@ export function onStoreRefused(node: Site, { number, key }: MessageOfType<Cachin
   else node.send(saving.then.from, { type: 'Refused', number: saving.then.number, key });
 }
 
-/** What the cache had asked of the store when its connection broke is lost, or the answer is. */
-export function askStoreAgain(node: Site): void {
+/** Recovers from a broken connection to the store, which loses the pending calls or their replies. */
+export function recoverStoreCalls(node: Site): void {
   const { cache, lastNumber } = node.volatile;
   const { reads, writes } = node.options;
   if (reads === 'through' || writes === 'through' || writes === 'back') node.volatile.lastAbandoned = lastNumber;

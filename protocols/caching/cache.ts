@@ -4,10 +4,10 @@ import { type Caching, type Entry, type Fetch, FETCHES_MAX, type Value, type Wai
 import { callStore, type Site } from './store.js';
 
 /*
- * The read path of the cache. A missing key has one fetcher at a time: the cache itself, or the application server that holds the key's
- * lease (Nishtala et al. 2013, section 3.2.1). Other readers wait. A fetched value is cached only if its lease is still valid. A lease
- * becomes invalid when the key changes or another value is cached, but not when it times out: otherwise a store that is slower than
- * `leaseMs` could never fill the cache.
+ * The read path of the cache. A missing key has one fetcher at a time: the cache itself, or the application server that
+ * holds the key's lease (Nishtala et al. 2013, section 3.2.1). Other readers wait. A fetched value is cached only if
+ * its lease is still valid. A lease becomes invalid when the key changes or another value is cached, but not when it
+ * times out: otherwise a store that is slower than `leaseMs` could never fill the cache.
  */
 
 interface Fetched {
@@ -24,24 +24,27 @@ export function onGet(node: Site, { number, key }: MessageOfType<Caching, 'Get'>
     cache.hits += 1;
     useEntry(cache, key, entry, node.options);
     node.send(from, { type: 'Value', number, value: entry.value });
-    if (isOld(node, entry, now) && !cache.fetches.has(key)) fetch(node, key, []);
+    if (needsRefresh(node, entry, now) && !cache.fetches.has(key)) fetch(node, key, []);
     return;
   }
   cache.misses += 1;
   const waiting = { from, number };
-  const under = cache.fetches.get(key);
-  if (under === undefined) fetchFor(node, key, [waiting]);
-  else if (under.isOverdue) grantLease(node, key, waiting, [], oldestValidLease(under));
-  else under.waiting.push(waiting);
+  const pending = cache.fetches.get(key);
+  if (pending === undefined) fetchFor(node, key, [waiting]);
+  else if (pending.isOverdue) grantLease(node, key, waiting, [], oldestValidLease(pending));
+  else pending.waiting.push(waiting);
 }
 
-/** Refresh-ahead: an entry that is asked for near its end is fetched before others have to wait for it. */
-function isOld({ options }: Site, { expiresAt, unsaved }: Entry, now: number): boolean {
+/** Refresh-ahead: true if the entry is about to expire, so that a read should refresh it before other readers miss. */
+function needsRefresh({ options }: Site, { expiresAt, unsaved }: Entry, now: number): boolean {
   if (options.refreshAhead === 0 || options.reads !== 'through' || expiresAt === 0 || unsaved > 0) return false;
   return expiresAt - now < options.refreshAhead * ms(options.ttlMs);
 }
 
-/** The first one of those who wait gets the lease, or the cache fetches the key for all of them. */
+/**
+ * Starts a fetch for the waiting readers. With read-through the cache calls the store; otherwise the first reader gets
+ * a lease.
+ */
 function fetchFor(node: Site, key: string, waiting: readonly Waiting[]): void {
   if (node.options.reads === 'through') {
     fetch(node, key, waiting);
@@ -72,7 +75,10 @@ function fetch(node: Site, key: string, waiting: readonly Waiting[]): void {
   callStore(node, { number, key, session: null });
 }
 
-/** An application server has fetched the key. If the cache refuses the value, the reader starts over, unless a read would starve. */
+/**
+ * An application server has fetched the key. If the cache refuses the value, the reader starts over, unless a read
+ * would starve.
+ */
 export function onFill(node: Site, message: MessageOfType<Caching, 'Fill'>, from: NodeId): void {
   const { number, key, value, lease, isLast } = message;
   const { cache } = node.volatile;
@@ -88,7 +94,7 @@ export function onFill(node: Site, message: MessageOfType<Caching, 'Fill'>, from
   for (const saving of cache.savings.values()) if (saving.key === key) saving.isOvertaken = true;
 }
 
-/** Has this reader waited out too many writes, and would a value fetched under this lease satisfy it? */
+/** True if this reader has waited through too many writes and can accept a value fetched under this lease. */
 function isStarving(reader: Waiting | undefined, lease: number): boolean {
   return reader !== undefined && (reader.invalidations ?? 0) >= FETCHES_MAX && accepts(reader, lease);
 }
@@ -101,7 +107,7 @@ function accepts({ acceptsFrom = Infinity }: Waiting, lease: number): boolean {
 export function fill(node: Site, fetched: Fetched): boolean {
   const { key, value } = fetched;
   if (!mayCache(node, fetched) && !node.bug('fills-without-lease')) {
-    node.mark('refused-fill', { key }, 'the key was changed after it was fetched, or another reader was faster');
+    node.mark('refused-fill', { key }, 'the key changed after it was fetched, or another reader filled it first');
     return false;
   }
   keep(node, key, value, 0);
@@ -112,32 +118,32 @@ export function fill(node: Site, fetched: Fetched): boolean {
 function mayCache({ options, volatile: { cache } }: Site, { key, lease }: Fetched): boolean {
   // Even without leases, a value from the store must not replace an acknowledged write that has not been flushed.
   if (options.reads === 'aside' && !options.leases) return (cache.byKey.get(key)?.unsaved ?? 0) === 0;
-  const under = cache.fetches.get(key);
-  return under !== undefined && lease >= oldestValidLease(under);
+  const pending = cache.fetches.get(key);
+  return pending !== undefined && lease >= oldestValidLease(pending);
 }
 
 /**
- * Gives a refused value to the readers that may still see it. Example: r1 misses x, the store returns 1, and a write of 2 is acknowledged
- * before that value arrives. r1 overlaps the write and may read 1; r2, which arrives after the write, may not. The fetch in progress starts
- * over, because it may have read an older value than the one that is served here.
+ * Gives a refused value to the readers that may still see it. Example: r1 misses x, the store returns 1, and a write of
+ * 2 is acknowledged before that value arrives. r1 overlaps the write and may read 1; r2, which arrives after the write,
+ * may not. The fetch in progress starts over, because it may have read an older value than the one that is served here.
  */
 export function serveWithoutCaching(node: Site, { key, value, lease }: Fetched): void {
-  const under = node.volatile.cache.fetches.get(key);
-  if (under === undefined) return;
-  for (const reader of under.waiting)
+  const pending = node.volatile.cache.fetches.get(key);
+  if (pending === undefined) return;
+  for (const reader of pending.waiting)
     if (accepts(reader, lease)) node.send(reader.from, { type: 'Value', number: reader.number, value });
-  under.waiting = under.waiting.filter((reader) => !accepts(reader, lease));
+  pending.waiting = pending.waiting.filter((reader) => !accepts(reader, lease));
   endFetch(node, key);
 }
 
-/** Ends the fetch of a key, if there is one. @returns those who wait for it */
+/** Ends the fetch of a key, if there is one, and returns the readers that were waiting for it. */
 function takeWaiting(node: Site, key: string): readonly Waiting[] {
   const { fetches } = node.volatile.cache;
-  const under = fetches.get(key);
-  if (under === undefined) return [];
+  const pending = fetches.get(key);
+  if (pending === undefined) return [];
   fetches.delete(key);
   node.cancelTimer('leaseIsOver', key);
-  return under.waiting;
+  return pending.waiting;
 }
 
 /** Invalidates all leases on a key, and starts a new fetch if readers are waiting. */
@@ -148,54 +154,54 @@ export function endFetch(node: Site, key: string): void {
 }
 
 function invalidateLeases(node: Site, key: string): void {
-  const under = node.volatile.cache.fetches.get(key);
-  if (under === undefined) return;
-  for (const reader of under.waiting) reader.acceptsFrom ??= oldestValidLease(under);
-  under.validFrom = under.lease + 1;
+  const pending = node.volatile.cache.fetches.get(key);
+  if (pending === undefined) return;
+  for (const reader of pending.waiting) reader.acceptsFrom ??= oldestValidLease(pending);
+  pending.validFrom = pending.lease + 1;
 }
 
 /** The lease holder is slow or has crashed, so another reader fetches the key as well. */
-export function onLeaseIsOver(node: Site, { key, lease }: { readonly key: string; readonly lease: number }): void {
-  const under = node.volatile.cache.fetches.get(key);
-  if (under?.lease !== lease) return;
+export function onLeaseTimeout(node: Site, { key, lease }: { readonly key: string; readonly lease: number }): void {
+  const pending = node.volatile.cache.fetches.get(key);
+  if (pending?.lease !== lease) return;
   node.mark('lease-over', { key });
   // The cache's own call ends with a reply or a reconnect. A second call would only add load to a slow store.
   if (node.options.reads === 'through') return;
-  const [next, ...others] = under.waiting;
+  const [next, ...others] = pending.waiting;
   if (next === undefined) {
-    under.isOverdue = true;
+    pending.isOverdue = true;
     return;
   }
   // Servers take turns, so that the readers of a crashed server cannot use up one timeout each.
   const elsewhere = others.filter(({ from }) => from !== next.from);
   const sameServer = others.filter(({ from }) => from === next.from);
-  grantLease(node, key, next, [...elsewhere, ...sameServer], oldestValidLease(under));
+  grantLease(node, key, next, [...elsewhere, ...sameServer], oldestValidLease(pending));
 }
 
 /** An application server fails its open reads when it reconnects, and would ignore a lease for one of them. */
 export function forgetReaders(node: Site, server: NodeId): void {
-  for (const under of node.volatile.cache.fetches.values())
-    under.waiting = under.waiting.filter(({ from }) => from !== server);
+  for (const pending of node.volatile.cache.fetches.values())
+    pending.waiting = pending.waiting.filter(({ from }) => from !== server);
 }
 
-/** All who wait for the key are answered; `Refused`: the store has too much to do. */
+/** Replies to all readers waiting for the key. `Refused` means that the store is overloaded. */
 export function answerWaiting(node: Site, key: string, value: Value, type: 'Value' | 'Refused' = 'Value'): void {
   for (const { from, number } of takeWaiting(node, key))
     node.send(from, type === 'Value' ? { type, number, value } : { type, number, key });
 }
 
-/** @param unsaved as in `Entry` */
+/** Caches a value and sets its expiry time. See `Entry` for the meaning of `unsaved`. */
 export function keep(node: Site, key: string, value: Value, unsaved: number): void {
   const { ttlMs, ttlJitter } = node.options;
-  const life = ttlJitter === 0 ? ms(ttlMs) : ms(ttlMs) * (1 - ttlJitter * node.random.unit('jitter'));
+  const ttl = ttlJitter === 0 ? ms(ttlMs) : ms(ttlMs) * (1 - ttlJitter * node.random.unit('jitter'));
   const now = node.monotonic();
-  const expiresAt = ttlMs === 0 ? 0 : now + Math.round(life);
+  const expiresAt = ttlMs === 0 ? 0 : now + Math.round(ttl);
   const uses = entryOf(node.volatile.cache, key, now)?.uses ?? 0;
-  const mayGo = unsaved === 0 || node.bug('evicts-what-is-unsaved');
-  keepEntry(node.volatile.cache, key, { value, expiresAt, uses, unsaved }, node.options, mayGo, now);
+  const isEvictable = unsaved === 0 || node.bug('evicts-what-is-unsaved');
+  keepEntry(node.volatile.cache, key, { value, expiresAt, uses, unsaved }, node.options, isEvictable, now);
 }
 
-/** An application server has changed the key in the store. */
+/** Invalidates a key that an application server has written to the store. */
 export function onDelete(node: Site, { number, key, value }: MessageOfType<Caching, 'Delete'>, from: NodeId): void {
   if (value === undefined) removeEntry(node.volatile.cache, key);
   else keep(node, key, value, 0);

@@ -2,14 +2,14 @@ import type { Micros } from '../../engine/index.js';
 import type { Caching, Entries, Entry } from './shape.js';
 
 /*
- * The entries of the cache, and which of them goes when there is no more room. An entry has a rank, and the first one of the lowest rank
- * goes. With LRU all have the same rank, and each use puts an entry at the end. With LFU the rank is the number of uses, and expired entries
- * go first: their counts would otherwise keep them in the cache for ever.
+ * Cache entries and eviction. Each entry has a rank, and the oldest entry of the lowest rank is evicted first. With
+ * LRU, all entries have the same rank and each use moves an entry to the end. With LFU, the rank is the use count. LFU
+ * evicts expired entries first, because their counts would otherwise keep them cached forever.
  */
 
 type Rules = Pick<Caching['options'], 'capacity' | 'eviction'>;
 
-/** An entry that has not expired. */
+/** Returns the entry for a key. An expired entry is removed instead. */
 export function entryOf(entries: Entries, key: string, now: Micros): Entry | undefined {
   const entry = entries.byKey.get(key);
   if (entry === undefined || !isExpired(entry, now)) return entry;
@@ -22,37 +22,41 @@ function isExpired({ unsaved, expiresAt }: Entry, now: Micros): boolean {
 }
 
 export function useEntry(entries: Entries, key: string, entry: Entry, { eviction }: Rules): void {
-  // An entry that has not been flushed has no rank, as it must not be evicted. LFU counts its uses all the same.
+  // A dirty entry has no rank, because it must not be evicted. LFU still counts its uses.
   if (eviction === 'lru' && entry.unsaved > 0) return;
-  const isRanked = takeOut(entries, key, entry);
+  const isRanked = removeFromOrder(entries, key, entry);
   if (eviction === 'lfu') entry.uses += 1;
-  if (isRanked) putIn(entries, key, entry);
+  if (isRanked) addToOrder(entries, key, entry);
 }
 
-/** @param mayGo may it be the one that goes when there is no more room? */
+/**
+ * Inserts an entry, evicting another if the cache is full. `isEvictable` says whether the new entry may itself be
+ * evicted.
+ */
 export function keepEntry(
   entries: Entries,
   key: string,
   entry: Entry,
   rules: Rules,
-  mayGo: boolean,
+  isEvictable: boolean,
   now: Micros,
 ): void {
   removeEntry(entries, key);
-  // The victim is chosen before the new entry has a rank. With no uses yet, it would always be LFU's victim and never be admitted.
+  // The victim is chosen before the new entry has a rank. With no uses yet, it would always be LFU's victim and never
+  // be admitted.
   const isFull = entries.byKey.size >= rules.capacity;
   const victim = isFull ? victimOf(entries, rules, now) : undefined;
   if (victim !== undefined) removeEntry(entries, victim);
-  else if (isFull && mayGo) return;
+  else if (isFull && isEvictable) return;
   entries.byKey.set(key, entry);
-  if (mayGo) putIn(entries, key, entry);
+  if (isEvictable) addToOrder(entries, key, entry);
 }
 
 export function removeEntry(entries: Entries, key: string): void {
   const entry = entries.byKey.get(key);
   if (entry === undefined) return;
   entries.byKey.delete(key);
-  takeOut(entries, key, entry);
+  removeFromOrder(entries, key, entry);
 }
 
 function victimOf({ byKey, byRank }: Entries, { eviction }: Rules, now: Micros): string | undefined {
@@ -61,14 +65,14 @@ function victimOf({ byKey, byRank }: Entries, { eviction }: Rules, now: Micros):
   return first;
 }
 
-function putIn({ byRank }: Entries, key: string, { uses }: Entry): void {
+function addToOrder({ byRank }: Entries, key: string, { uses }: Entry): void {
   const same = byRank.get(uses);
   if (same === undefined) byRank.set(uses, new Set([key]));
   else same.add(key);
 }
 
-/** @returns whether the entry had a rank */
-function takeOut({ byRank }: Entries, key: string, { uses }: Entry): boolean {
+/** Removes an entry from the eviction order. Returns false if it had no rank. */
+function removeFromOrder({ byRank }: Entries, key: string, { uses }: Entry): boolean {
   const same = byRank.get(uses);
   if (same?.delete(key) !== true) return false;
   if (same.size === 0) byRank.delete(uses);

@@ -3,8 +3,8 @@ import { commandText, dataCells, type FigureCell, type FigureOf } from '../parts
 import type { Asked, Caching, Entry } from './shape.js';
 
 /**
- * Of the cache, its entries (dashed: the store does not have them yet) and the keys that are being fetched, with their leases; of the store,
- * its data and how busy it is; of an application server, what it has asked whom. Keys are in one order, to be compared.
+ * Shows the cache's entries (dashed if dirty) and pending fetches with their leases, the store's data and load, and
+ * each application server's open requests. Keys are sorted so that nodes are easy to compare.
  */
 export const cachingFigure: FigureOf<Caching> = ({ durable: { machine }, volatile }) => {
   const { hits = 0, misses = 0, byKey = [], fetches = new Map<string, never>() } = volatile?.cache ?? {};
@@ -17,7 +17,7 @@ export const cachingFigure: FigureOf<Caching> = ({ durable: { machine }, volatil
   return {
     facts: {
       hits: hits + misses === 0 ? null : `${hits} of ${hits + misses}`,
-      'works on': busy === 0 ? null : busy,
+      running: busy === 0 ? null : busy,
       waiting: waiting.length === 0 ? null : waiting.length,
     },
     rows: [
@@ -25,7 +25,7 @@ export const cachingFigure: FigureOf<Caching> = ({ durable: { machine }, volatil
     ],
     waits: [...fetches]
       .filter(([, { waiting: others }]) => others.length > 0)
-      .map(([key, { waiting: others }]) => `${others.length} readers wait for ${key}, which one of them fetches`),
+      .map(([key, { waiting: others }]) => `${others.length} readers are waiting for another reader to fetch ${key}`),
   };
 };
 
@@ -38,7 +38,7 @@ function askedCell([, { key, write, with: at, lease }]: readonly [number, DeepRe
   return { text, group: lease === undefined ? `at the ${at}` : leaseText(lease) };
 }
 
-/** Leases are counted from a random number on. */
+/** Lease numbers start at an arbitrary value, so only the last three digits are shown. */
 function leaseText(lease: number): string {
   return `lease …${String(lease % 1_000).padStart(3, '0')}`;
 }

@@ -3,24 +3,25 @@ import { type Caching, FETCHES_MAX } from './shape.js';
 
 const noIdleThread: Invariant<Caching> = invariant({
   name: 'No Idle Thread',
-  says: 'No call waits in the store while a thread is free, nor for a connection while one is.',
-  source: 'the definition of a queue with several servers: Kleinrock, Queueing Systems, 1975',
+  says: 'No call is queued in the store while a thread is idle, and no call waits for a connection while one is free.',
+  source: 'Kleinrock, Queueing Systems, 1975: the definition of a multi-server queue',
   memory: () => ({ wasBusy: false }),
   vacuous: ({ wasBusy }) => (wasBusy ? null : 'the store received no call'),
   afterStep(memory, { id, options, volatile: { store, connections } }) {
     memory.wasBusy ||= store.busy > 0;
-    if (store.busy > options.threads) return `${id} works on ${store.busy} calls with ${options.threads} threads`;
+    if (store.busy > options.threads)
+      return `${id} is running ${store.busy} calls but has only ${options.threads} threads`;
     if (store.waiting.length > 0 && store.busy < options.threads)
-      return `${store.waiting.length} calls wait in ${id}, and ${options.threads - store.busy} of its threads are free`;
+      return `${store.waiting.length} calls are queued at ${id} while ${options.threads - store.busy} of its threads are idle`;
     if (connections.waiting.length > 0 && connections.busy < options.connections)
-      return `${connections.waiting.length} calls of ${id} wait for a connection, and one is free`;
+      return `${connections.waiting.length} calls at ${id} are waiting for a connection while one is free`;
     return null;
   },
 });
 
 const fits: Invariant<Caching> = invariant({
   name: 'The Cache Fits',
-  says: 'The cache holds no more entries than it may, but for changes that the store does not have yet.',
+  says: 'The cache never exceeds its capacity, except to hold dirty entries.',
   source: 'Megiddo and Modha 2003: a cache of c pages',
   memory: () => ({ wasUsed: false }),
   disabled: withoutCache,
@@ -30,7 +31,7 @@ const fits: Invariant<Caching> = invariant({
     if (cache.byKey.size <= options.capacity) return null;
     let saved = 0;
     for (const { unsaved } of cache.byKey.values()) if (unsaved === 0) saved += 1;
-    return saved === 0 ? null : `${id} holds ${cache.byKey.size} entries, and has room for ${options.capacity}`;
+    return saved === 0 ? null : `${id} holds ${cache.byKey.size} entries, but its capacity is ${options.capacity}`;
   },
 });
 
@@ -53,7 +54,7 @@ const poolIsCounted: Invariant<Caching> = invariant({
   },
 });
 
-/** A read, and the fetch on which it depends now. */
+/** A pending read and the fetch that it is waiting for. */
 interface PendingRead {
   readonly name: string;
   readonly key: string;
@@ -63,7 +64,10 @@ interface PendingRead {
 /** For each pending read of a node: its latest lease, and the number of different leases so far. */
 type LeaseCounts = ReadonlyMap<string, { readonly lease: number; readonly count: number }>;
 
-/** A scan visits this many requests per step on average, so an overloaded node is scanned less often. That can only undercount. */
+/**
+ * A scan visits this many requests per step on average, so an overloaded node is scanned less often. That can only
+ * undercount.
+ */
 const SCANNED_PER_STEP = 16;
 
 /** With read-through, a reader waits for the fetch in progress and perhaps for the next one. */

@@ -1,9 +1,18 @@
 import { defineProtocol, emptyLine } from '../../engine/index.js';
 import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
-import { askAgain, onDone, onMiss, onRead, onRefused, onStoreAnswer, onValue, onWrite } from './application.js';
+import {
+  retryOrFailRequests,
+  onDone,
+  onMiss,
+  onRead,
+  onRefused,
+  onStoreAnswer,
+  onValue,
+  onWrite,
+} from './application.js';
 import { bugs } from './bugs.js';
-import { askStoreAgain, onFlush, onPut, onStoreAnswered, onStoreRefused } from './cache-writes.js';
-import { forgetReaders, onDelete, onFill, onGet, onLeaseIsOver } from './cache.js';
+import { recoverStoreCalls, onFlush, onPut, onStoreAnswered, onStoreRefused } from './cache-writes.js';
+import { forgetReaders, onDelete, onFill, onGet, onLeaseTimeout } from './cache.js';
 import { invariants } from './invariants.js';
 import type { Caching } from './shape.js';
 import { fenceFlushes, onCall, onServed } from './store.js';
@@ -13,8 +22,8 @@ export type { Caching } from './shape.js';
 export const caching = defineProtocol<Caching>({
   name: 'caching',
   source: 'Nishtala et al., Scaling Memcache at Facebook, NSDI 2013; Vattani, Chierichetti and Lowenstein 2015',
-  summary: 'Application servers, a cache and a store: six ways to keep the cache right, or nearly so.',
-  // The cache hears of changes in the order in which the store made them.
+  summary: 'Application servers, a cache and a store, with six caching strategies and their consistency trade-offs.',
+  // Ordered delivery ensures that the cache sees changes in the order in which the store applied them.
   transport: 'connection',
   options: {
     reads: 'aside',
@@ -71,8 +80,8 @@ export const caching = defineProtocol<Caching>({
         return;
       }
       if (peer === store) volatile.connections = emptyLine();
-      if (node.id !== cache) askAgain(node, peer);
-      else if (peer === store) askStoreAgain(node);
+      if (node.id !== cache) retryOrFailRequests(node, peer);
+      else if (peer === store) recoverStoreCalls(node);
       else forgetReaders(node, peer);
     },
   },
@@ -100,7 +109,7 @@ export const caching = defineProtocol<Caching>({
     Refused: (node, refused, from) =>
       isApplication(node) ? onRefused(node, refused, from) : onStoreRefused(node, refused),
   },
-  onTimer: { served: onServed, leaseIsOver: onLeaseIsOver, flush: onFlush },
+  onTimer: { served: onServed, leaseIsOver: onLeaseTimeout, flush: onFlush },
   roles: ['cache', 'store', 'application'],
   marks: ['lease-over', 'refused-fill'],
   role: ({ id, members }) => ({ name: id === members[0] ? 'cache' : id === members[1] ? 'store' : 'application' }),

@@ -3,31 +3,37 @@ import type { KeyValueMachine, KeyValueRequests, KeyValueDatum } from '../parts/
 
 export type Value = KeyValueDatum;
 
-/** A read starts at most this many fetches, and waits out at most this many writes. Without a limit, frequent writes would starve it. */
+/**
+ * A read starts at most this many fetches and waits through at most this many writes. Without a limit, frequent writes
+ * would starve it.
+ */
 export const FETCHES_MAX = 5;
 
-/** What the cache holds of a key. */
+/** A cached value with its expiry and eviction metadata. */
 export interface Entry {
   value: Value;
-  /** By the cache's clock; 0: never. */
+  /** The expiry time on the cache's clock, or 0 if the entry never expires. */
   expiresAt: Micros;
   uses: number;
-  /** The number of its latest change that the store does not have yet; 0: it has all. */
+  /** The number of the latest write that has not been flushed to the store, or 0 if the entry is clean. */
   unsaved: number;
 }
 
-/** Entries, and the order in which they go when there is no more room. */
+/** The cache entries and their eviction order. */
 export interface Entries {
   byKey: Map<string, Entry>;
-  /** Those that the store has: the first one of the lowest rank goes first. */
+  /** The keys of clean entries, by rank. The first key of the lowest rank is evicted first. */
   byRank: Map<number, Set<string>>;
 }
 
-/** A request of an application server that the cache has not answered yet. */
+/** A request from an application server that the cache has not answered yet. */
 export interface Waiting {
   readonly from: NodeId;
   readonly number: number;
-  /** Set when the key changes while this reader waits: a value fetched under this lease or a later one is still fresh enough for it. */
+  /**
+   * Set when the key changes while this reader waits: a value fetched under this lease or a later one is still fresh
+   * enough for it.
+   */
   acceptsFrom?: number;
   /** The number of writes that have invalidated the key while this reader waits. */
   invalidations?: number;
@@ -38,31 +44,33 @@ export interface Fetch {
   /** The latest lease. */
   readonly lease: number;
   waiting: Waiting[];
-  /** The oldest valid lease; default: `lease`. It is lower after a lease has timed out, and higher if no lease is valid. */
+  /**
+   * The oldest valid lease; default: `lease`. It is lower after a lease has timed out, and higher if no lease is valid.
+   */
   validFrom?: number;
   /** The latest lease timed out while no reader was waiting, so the next reader gets a lease at once. */
   isOverdue?: true;
 }
 
-/** A change that the cache has sent to the store. */
+/** A write that the cache has sent to the store. */
 export interface Saving {
   readonly key: string;
   readonly value: Value;
-  /** Is told when the store has it; null where it has been told already. */
+  /** The request to acknowledge once the store has the write, or null if it was already acknowledged (write-back). */
   readonly then: Waiting | null;
-  /** As `unsaved` of the entry. */
+  /** The entry's `unsaved` number when the write was sent. */
   readonly change: number;
   /** An application server has read the key from the store since this write began, and may have seen a later write. */
   isOvertaken?: true;
 }
 
-/** What a node asks of the store, under a number of its own. */
+/** A call to the store. The caller chooses `number`. */
 export interface StoreCall {
   readonly number: number;
   readonly key: string;
-  /** Absent where the key is read. */
+  /** The value to write. Absent for a read. */
   readonly write?: Value;
-  /** Of the client that writes, so that a write that it repeats takes effect once. */
+  /** The writing client's session, which the store uses to deduplicate retries. */
   readonly session: Session | null;
 }
 
@@ -75,86 +83,112 @@ export interface Job {
 export interface Asked {
   readonly ref: RequestRef<Caching, 'read' | 'write'>;
   readonly key: string;
-  /** Absent where the key is read. */
+  /** The value to write. Absent for a read. */
   readonly write?: Value;
   readonly session: Session | null;
-  /** Who has it now. A write is with the cache when the store has it already, or when the cache passes it on. */
+  /**
+   * The node that this request is waiting for. A write waits for the cache either after updating the store, or because
+   * the cache forwards it.
+   */
   readonly with: 'cache' | 'store';
-  /** Of a read that the cache could not answer: the right to put the store's answer into the cache. */
+  /** After a cache miss, the lease that lets this read put the store's value into the cache. */
   readonly lease?: number;
   /** The number of times that this read has had to fetch its key again, because the cache refused the value. */
   readonly refetches?: number;
 }
 
-/** The first node is the cache, the second one the store; all others are application servers, which clients ask. */
+/**
+ * The shape of the caching protocol. The first node is the cache and the second is the store. All other nodes are
+ * application servers, which handle client requests.
+ */
 export interface Caching {
   options: {
-    /** Asks the application server the store for what the cache has not, or does the cache? Or is there no cache? */
+    /**
+     * How misses are handled. `aside`: the application server reads the store. `through`: the cache reads the store.
+     * `uncached`: the cache is not used.
+     */
     reads: 'aside' | 'through' | 'uncached';
     /**
-     * `aside`: into the store, and the cache forgets the key. `through`: by way of the cache, which answers when the store has it. `back`:
-     * into the cache, which tells the store later. `around`: into the store, and the cache is not told.
+     * The write strategy.
+     * - `aside`: write to the store, then invalidate the cache entry.
+     * - `through`: write to the cache, which replies after updating the store.
+     * - `back`: write to the cache, which updates the store later.
+     * - `around`: write to the store and leave the cache unchanged.
      */
     writes: 'aside' | 'through' | 'back' | 'around';
-    /** How long an entry is good; 0: for ever. */
+    /** The time to live of an entry in milliseconds, or 0 for no expiry. */
     ttlMs: number;
-    /** By up to this share of `ttlMs` entries expire earlier, so that not all do at once. */
+    /**
+     * Entries expire early by a random fraction of `ttlMs` up to this value (0 to 1), so that they do not all expire
+     * together.
+     */
     ttlJitter: number;
-    /** With `reads: through`: an entry that is read in this last share of `ttlMs` is fetched anew before it expires. */
+    /**
+     * With `reads: through`, an entry that is read during this final fraction of `ttlMs` (0 to 1) is refreshed before
+     * it expires.
+     */
     refreshAhead: number;
-    /** How many entries the cache holds. */
+    /** The maximum number of cache entries. */
     capacity: number;
-    /** Which entry goes first: the one whose last use is longest ago, or the one with the fewest uses. */
+    /** The eviction policy: least recently used or least frequently used. */
     eviction: 'lru' | 'lfu';
-    /** With `reads: aside`: does the cache let one application server at a time fetch a key? */
+    /** With `reads: aside`, whether the cache uses leases to let only one application server at a time fetch a key. */
     leases: boolean;
-    /** With `reads: aside`: after this time without a value, another reader may fetch the key as well. */
+    /** With `reads: aside`, the lease timeout in milliseconds. After it, another reader may fetch the key as well. */
     leaseMs: number;
-    /** With `writes: back`: how long a change waits for others of the same key. */
+    /**
+     * With `writes: back`, the delay before a dirty entry is flushed, in milliseconds. Writes during the delay are
+     * coalesced.
+     */
     flushMs: number;
-    /** How many calls to the store a node has open at a time. */
+    /** The size of each node's connection pool, which limits its concurrent calls to the store. */
     connections: number;
-    /** How many calls the store works on at a time, and how long it takes for one: the mean. */
+    /** The number of calls that the store runs concurrently. `storeMs` is the mean service time per call. */
     threads: number;
     storeMs: number;
     storeTimes: 'constant' | 'exponential';
-    /** How many calls wait in the store; it refuses more. */
+    /** The maximum length of the store's queue. Further calls are refused. */
     waitingMax: number;
   };
   durable: {
-    /** Of the store. */
+    /** The store's data and client sessions. */
     machine: KeyValueMachine;
-    /** How many writes it has had. */
+    /** The number of writes that the store has executed. */
     writes: number;
   };
   volatile: {
-    /** Numbers rise for as long as the run lasts, so that no life of a node takes an answer to an earlier one. */
+    /**
+     * The latest call or lease number. Numbers increase across restarts, so a reply to an earlier incarnation never
+     * matches.
+     */
     lastNumber: number;
     cache: Entries & { fetches: Map<string, Fetch>; savings: Map<number, Saving>; hits: number; misses: number };
     store: Line<Job>;
-    /** How many calls the store has answered. */
+    /** The number of calls that the store has answered. */
     served: number;
-    /** At a write-back store, once the cache has reconnected: the call number of the latest flush applied to each key. */
+    /**
+     * At a write-back store, once the cache has reconnected: the call number of the latest flush applied to each key.
+     */
     flushed?: Map<string, number>;
     /** At the cache: calls up to this number were abandoned when it reconnected to the store. */
     lastAbandoned?: number;
-    /** Of an application server. */
+    /** The open client requests at an application server. */
     asked: Map<number, Asked>;
     connections: Line<StoreCall>;
   };
   messages: {
-    /** To the cache. */
+    /** Requests to the cache. */
     Get: { number: number; key: string };
     /** `isLast`: this reader will not fetch the key again, and needs an answer even if the cache refuses the value. */
     Fill: { number: number; key: string; value: Value; lease: number; isLast?: true };
-    /** `value`: with the bug `updates-instead-of-deleting` alone. */
+    /** `value` is set only by the planted bug `updates-instead-of-deleting`. */
     Delete: { number: number; key: string; value?: Value };
     Put: { number: number; key: string; value: Value; session: Session | null };
-    /** Its answers. `Miss`: it has no value, and the application server is to ask the store. */
+    /** Replies from the cache. `Miss` tells the application server to read the store. */
     Value: { number: number; value: Value };
     Miss: { number: number; lease: number };
     Done: { number: number };
-    /** To the store, and its answers. */
+    /** A call to the store, and its possible replies. */
     Call: { call: StoreCall };
     Answer: { number: number; key: string; value: Value };
     Refused: { number: number; key: string };

@@ -4,10 +4,10 @@ import type { Caching, Job, StoreCall, Value } from './shape.js';
 
 export type Site = Node<Caching>;
 
-/** Of how many clients the store knows the last write. */
+/** The number of clients whose last write the store remembers for deduplication. */
 const SESSIONS_MAX = 1_000;
 
-// -- The store: a server with threads, and a queue before them --
+// -- The store: a thread pool with a queue --
 
 export function onCall(node: Site, call: StoreCall, from: NodeId): void {
   const { threads, waitingMax } = node.options;
@@ -28,8 +28,8 @@ function serviceTime(node: Site): number {
 }
 
 /**
- * A call takes effect when it is answered. As connections keep their order, a node hears of the changes to a key in the order in which the
- * store made them.
+ * Executes a call and replies in the same step. Connections preserve order, so a node sees the changes to a key in the
+ * order in which the store applied them.
  */
 export function onServed(node: Site, { from, call }: Job): void {
   node.send(from, { type: 'Answer', number: call.number, key: call.key, value: execute(node, call) });
@@ -38,7 +38,7 @@ export function onServed(node: Site, { from, call }: Job): void {
   if (next !== undefined) begin(node, next);
 }
 
-/** @returns what the key holds then: after a write that its client repeats, that may be a later one */
+/** Executes a call and returns the key's current value. For a retried write, that value may come from a later write. */
 function execute({ durable, volatile: { flushed } }: Site, { number, key, write, session }: StoreCall): Value {
   if (write !== undefined && number > (flushed?.get(key) ?? 0)) {
     flushed?.set(key, number);
@@ -49,23 +49,23 @@ function execute({ durable, volatile: { flushed } }: Site, { number, key, write,
 }
 
 /**
- * A write-back cache has one flush per key in flight, until it reconnects and flushes again. Example: call 7 (x=1) is still running when
- * the connection breaks, and call 9 (x=2) finishes first on another thread. From now on call numbers act as fencing tokens, so the store
- * skips call 7.
+ * A write-back cache has one flush per key in flight, until it reconnects and flushes again. Example: call 7 (x=1) is
+ * still running when the connection breaks, and call 9 (x=2) finishes first on another thread. From now on call numbers
+ * act as fencing tokens, so the store skips call 7.
  */
 export function fenceFlushes({ options, volatile }: Site): void {
   if (options.writes === 'back' && options.reads !== 'uncached') volatile.flushed ??= new Map();
 }
 
-// -- Those who call it, by a pool of connections --
+// -- The caller's connection pool --
 
 export function callStore(node: Site, call: StoreCall): void {
   const outcome = enterLine(node.volatile.connections, node.options.connections, Infinity, call);
   if (outcome === 'begins') node.send(node.members[1]!, { type: 'Call', call });
 }
 
-/** The store has answered a call: the next one may have its connection. */
-export function connectionIsFree(node: Site): void {
+/** Releases a connection after the store has replied, and starts the next queued call. */
+export function releaseConnection(node: Site): void {
   const next = leaveLine(node.volatile.connections);
   if (next !== undefined) node.send(node.members[1]!, { type: 'Call', call: next });
 }

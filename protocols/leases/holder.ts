@@ -1,40 +1,46 @@
 import { ms, type MessageOfType, type NodeId, type Request } from '../../engine/index.js';
-import { clock, countedOn, type Site } from './lease-clock.js';
+import { clock, termAtHolder, type Site } from './lease-clock.js';
 import { compareTokens, showToken, type Leases, type Section } from './shape.js';
 
-/** Who comes then is sent away: clients give up, and what they asked for long ago would keep others from the lock. */
+/**
+ * The maximum queue length at a holder. Clients time out, and serving their stale requests would keep the lock from
+ * other nodes.
+ */
 const WAITING_MAX = 10;
 
-export function beginLife(node: Site): void {
+export function startHolder(node: Site): void {
   node.volatile.holder.notBefore = clock(node);
 }
 
 export function onAdd(node: Site, { ref }: Request<Leases, 'add'>): void {
-  lapse(node);
+  dropIfExpired(node);
   const { waiting } = node.volatile.holder;
   if (waiting.length >= WAITING_MAX) return node.fail(ref, 'too many are waiting for the lock');
   waiting.push(ref);
   proceed(node);
 }
 
-/** A lease counts from when it was asked for, on this node's clock: whatever the answer took, the service began later. */
+/**
+ * Accepts a grant. The lease is measured from when the request was sent: whatever the message delay, the service
+ * started the term later than that.
+ */
 export function onGranted(node: Site, { askedAt, token, termMs }: MessageOfType<Leases, 'Granted'>): void {
   const { holder } = node.volatile;
-  lapse(node);
+  dropIfExpired(node);
   if (askedAt <= holder.notBefore || (holder.lease !== null && compareTokens(token, holder.lease.token) < 0)) return;
   const from = node.bug('counts-from-reply') ? clock(node) : askedAt;
-  const until = from + countedOn(node, termMs);
-  if (until <= clock(node)) return; // Over before it came.
+  const until = from + termAtHolder(node, termMs);
+  if (until <= clock(node)) return; // The lease expired before the grant arrived.
   holder.lease = { token, until, inDoubt: false };
   node.setTimer('lapse', until - clock(node));
-  if (!isLeftEnough(node)) return;
+  if (!hasEnoughTimeLeft(node)) return;
   stopAsking(node);
   proceed(node);
 }
 
-/** Asks again after a while; sooner than an answer would be missed. */
+/** Schedules a retry after a random delay that is shorter than the request timeout. */
 export function onHeld(node: Site): void {
-  lapse(node);
+  dropIfExpired(node);
   const { patienceMs } = node.options;
   node.setTimer('askAgain', node.random.integer('ask-again', ms(patienceMs / 4), ms(patienceMs / 2)));
 }
@@ -44,21 +50,24 @@ export function onAskAgain(node: Site): void {
   proceed(node);
 }
 
-/** The check: is the lease good for the work, and for the way of the write? Nothing after it can be sure of that any more. */
+/**
+ * Checks that enough of the lease remains for the work and for the write to reach the storage. The result can be out of
+ * date by the time of the write.
+ */
 export function onReadOk(node: Site, { section: id, value }: MessageOfType<Leases, 'ReadOk'>): void {
-  lapse(node);
+  dropIfExpired(node);
   const { lease, section } = node.volatile.holder;
   if (section?.id !== id) return;
-  const isGood = lease !== null && compareTokens(lease.token, section.token) === 0 && isLeftEnough(node);
+  const isGood = lease !== null && compareTokens(lease.token, section.token) === 0 && hasEnoughTimeLeft(node);
   if (!isGood) return tryAgain(node, section);
   section.value = value;
   node.mark('checked-lease', { token: showToken(section.token) });
   node.setTimer('work', ms(node.options.workMs));
 }
 
-/** The work is done. Whatever has happened to this node or its lease since the check, it does not know of it. */
+/** Sends the write. The node does not know whether it was paused, or whether its lease expired, since the check. */
 export function onWorkDone(node: Site): void {
-  lapse(node);
+  dropIfExpired(node);
   const { section } = node.volatile.holder;
   if (section === null || section.value === null) return;
   section.wrote = true;
@@ -66,7 +75,7 @@ export function onWorkDone(node: Site): void {
 }
 
 export function onWriteOk(node: Site, { section: id }: MessageOfType<Leases, 'WriteOk'>): void {
-  lapse(node);
+  dropIfExpired(node);
   const { section } = node.volatile.holder;
   if (section?.id !== id) return;
   node.reply(section.ref, section.value! + 1);
@@ -74,18 +83,21 @@ export function onWriteOk(node: Site, { section: id }: MessageOfType<Leases, 'Wr
   proceed(node);
 }
 
-/** Somebody has a higher token: this lease was lost. What was refused has surely had no effect. */
+/**
+ * Handles a fenced request. Another node has a higher token, so this lease is lost. The request had no effect and can
+ * be retried.
+ */
 export function onRefused(node: Site, { section: id }: MessageOfType<Leases, 'Refused'>): void {
-  lapse(node);
+  dropIfExpired(node);
   const { holder } = node.volatile;
   if (holder.section?.id !== id) return;
   if (holder.lease !== null && compareTokens(holder.lease.token, holder.section.token) === 0) drop(node);
   tryAgain(node, holder.section);
 }
 
-/** The storage does not answer. Who has written does not know whether it was written, and neither does its client. */
-export function onPatience(node: Site, id: number): void {
-  lapse(node);
+/** Handles a storage timeout. If the write was already sent, its outcome is unknown and the client gets no reply. */
+export function onStorageTimeout(node: Site, id: number): void {
+  dropIfExpired(node);
   const { section, lease } = node.volatile.holder;
   if (section?.id !== id) return;
   if (!section.wrote) return tryAgain(node, section);
@@ -95,13 +107,15 @@ export function onPatience(node: Site, id: number): void {
   proceed(node);
 }
 
-/** Takes up the next piece of work, asks for a lease that is good for it, or gives back one that is not needed. */
+/**
+ * Starts the next request, acquires a lease that is long enough for it, or releases a lease that is no longer needed.
+ */
 function proceed(node: Site): void {
-  lapse(node);
+  dropIfExpired(node);
   const { holder } = node.volatile;
   if (holder.section !== null) return;
-  if (holder.waiting.length === 0) return giveBack(node);
-  if (holder.lease === null || !isLeftEnough(node)) return holder.isAsking ? undefined : ask(node);
+  if (holder.waiting.length === 0) return releaseLease(node);
+  if (holder.lease === null || !hasEnoughTimeLeft(node)) return holder.isAsking ? undefined : ask(node);
   holder.lastSection = Math.max(node.monotonic(), holder.lastSection + 1);
   const section = { id: holder.lastSection, ref: holder.waiting.shift()!, token: holder.lease.token };
   holder.section = { ...section, value: null, wrote: false };
@@ -109,8 +123,8 @@ function proceed(node: Site): void {
   node.setTimer('patience', ms(node.options.workMs + node.options.patienceMs), { section: section.id });
 }
 
-/** Once its own clock says that it is over, a node has no lease. */
-export function lapse(node: Site): void {
+/** Drops the lease if it has expired on this node's clock. */
+export function dropIfExpired(node: Site): void {
   const { lease } = node.volatile.holder;
   if (lease !== null && clock(node) >= lease.until) drop(node);
 }
@@ -128,7 +142,7 @@ function stopAsking(node: Site): void {
   node.cancelTimer('askAgain');
 }
 
-function giveBack(node: Site): void {
+function releaseLease(node: Site): void {
   const { lease } = node.volatile.holder;
   stopAsking(node);
   if (lease === null || lease.inDoubt) return;
@@ -139,7 +153,7 @@ function giveBack(node: Site): void {
 function drop(node: Site): void {
   const { holder } = node.volatile;
   holder.lease = null;
-  // An extension may be on its way; what it extends is gone.
+  // Ignore any extension that is still in flight for the dropped lease.
   holder.notBefore = clock(node);
   node.cancelTimer('lapse');
 }
@@ -157,7 +171,7 @@ function endSection(node: Site): void {
   node.cancelTimer('work');
 }
 
-function isLeftEnough(node: Site): boolean {
+function hasEnoughTimeLeft(node: Site): boolean {
   const { lease } = node.volatile.holder;
   const { workMs, marginMs } = node.options;
   return lease !== null && lease.until - clock(node) >= ms(workMs + marginMs);

@@ -8,12 +8,14 @@ interface Granted {
 }
 
 /**
- * Leases are told apart by their tokens. A node that acts while its own clock gives it the lease must not find that a later
- * one was acted on already. A node that is frozen does not act; when it wakes, its clock tells it before it does anything.
+ * Leases are identified by their tokens. If a node takes a step while it considers its lease valid, no node may have
+ * used a later lease yet. A paused node takes no steps, and it checks its clock first when it resumes.
  */
 const oneValidLease: Invariant<Leases> = invariant({
   name: 'one valid lease',
-  says: 'As long as clocks keep to their bounds, no node has a lease by its own clock after another has got a later one.',
+  says:
+    'While clock drift stays within its bound, no node considers its lease valid after another node has received a ' +
+    'later lease.',
   source: 'Gray and Cheriton 1989',
   memory: () => ({ latest: null as Granted | null }),
   disabled: ({ clocksKept }) => (clocksKept ? null : 'options.clocksKept is false'),
@@ -25,13 +27,13 @@ const oneValidLease: Invariant<Leases> = invariant({
     const order = latest === null ? 1 : compareTokens(lease.token, latest.token);
     if (order > 0) memory.latest = { token: lease.token, holder: node.id };
     if (order >= 0) return null;
-    return `${node.id} still has the lease ${showToken(lease.token)}, and ${latest!.holder} has got ${showToken(latest!.token)}`;
+    return `${node.id} still considers lease ${showToken(lease.token)} valid, but ${latest!.holder} has received lease ${showToken(latest!.token)}`;
   },
 });
 
 const tokensRise: Invariant<Leases> = invariant({
   name: 'tokens rise',
-  says: 'Every lease that is granted has a higher token than all before it; one that is extended keeps its own.',
+  says: 'Every new lease has a higher token than all earlier leases. An extended lease keeps its token.',
   source: 'Kleppmann 2016; Burrows 2006, section 2.4: the lock generation number',
   memory: () => ({ last: null as Granted | null, isOut: false }),
   vacuous: ({ last }) => (last !== null ? null : 'no lease was granted'),
@@ -44,16 +46,16 @@ const tokensRise: Invariant<Leases> = invariant({
     const order = last === null ? 1 : compareTokens(granted.token, last.token);
     if (order > 0) memory.last = granted;
     if (order > 0 || (order === 0 && isOut && granted.holder === last!.holder)) return null;
-    return `${granted.holder} is granted ${showToken(granted.token)}, after ${showToken(last!.token)} for ${last!.holder}`;
+    return `tokens did not increase: ${granted.holder} was granted ${showToken(granted.token)} after ${last!.holder} was granted ${showToken(last!.token)}`;
   },
 });
 
 const onlyOldTokensAreRefused: Invariant<Leases> = invariant({
   name: 'only old tokens are refused',
-  says: 'The storage refuses a token only after a higher one was granted.',
+  says: 'The storage rejects a token only if a higher token has been granted.',
   source: 'Kleppmann 2016',
   memory: () => ({ highest: null as Token | null, hasRefused: false }),
-  vacuous: ({ hasRefused }) => (hasRefused ? null : 'the storage refused no token'),
+  vacuous: ({ hasRefused }) => (hasRefused ? null : 'the storage never rejected a token'),
   afterStep(memory, node) {
     const { service, refused } = node.volatile;
     const granted = service.granted?.token;
@@ -62,7 +64,7 @@ const onlyOldTokensAreRefused: Invariant<Leases> = invariant({
     }
     if (refused !== null) memory.hasRefused = true;
     if (refused === null || memory.highest === null || compareTokens(refused, memory.highest) < 0) return null;
-    return `${node.id} refuses ${showToken(refused)}, and nobody has a higher token`;
+    return `${node.id} rejected token ${showToken(refused)}, but no higher token has been granted`;
   },
 });
 

@@ -5,18 +5,18 @@ export type Site = Node<Leases>;
 
 const MILLION = 1_000_000;
 
-/** The clock that this node measures leases by. */
+/** Reads the clock that this node uses to measure leases. */
 export function clock(node: Site): Micros {
   return node.options.clock === 'wall' ? node.wall() : node.monotonic();
 }
 
-/** How long whoever grants a lease must wait on its own clock, which may be fast, until the term is surely over. */
-export function waitedOut(node: Site, termMs: number): Micros {
+/** Returns how long the lock service must wait to be sure that a term has expired, even if its clock runs fast. */
+export function termAtService(node: Site, termMs: number): Micros {
   return Math.ceil(ms(termMs) * (1 + drift(node)));
 }
 
-/** How long a holder may count on a lease by its own clock, which may be slow, and the term is surely not over. */
-export function countedOn(node: Site, termMs: number): Micros {
+/** Returns how long a holder can rely on a lease, even if its clock runs slow. */
+export function termAtHolder(node: Site, termMs: number): Micros {
   return Math.floor(ms(termMs) * (1 - drift(node)));
 }
 

@@ -1,15 +1,16 @@
 import type { MessageOfType, NodeId } from '../../engine/index.js';
-import { clock, waitedOut, type Site } from './lease-clock.js';
+import { clock, termAtService, type Site } from './lease-clock.js';
 import { compareTokens, showToken, type Leases, type Token } from './shape.js';
 
 /**
- * Who comes back knows none of the leases that it has granted, and waits until the longest of them is over: the term is all
- * that the paper asks the server to keep on its disk. A new epoch makes tokens of this life higher than all of the last.
+ * Starts the lock service. After a restart it has forgotten its leases, so it waits for the longest term that it ever
+ * granted; the paper requires only that term to be stored on disk. A new epoch makes new tokens higher than all earlier
+ * tokens.
  */
-export function openForService(node: Site): void {
+export function startLockService(node: Site): void {
   const { durable, volatile, options } = node;
   const mayStillRun = node.bug('forgets-leases') ? 0 : durable.longestTermMs;
-  volatile.service.freeAt = clock(node) + waitedOut(node, mayStillRun);
+  volatile.service.freeAt = clock(node) + termAtService(node, mayStillRun);
   if (!node.bug('reuses-tokens')) durable.epoch++;
   durable.longestTermMs = Math.max(durable.longestTermMs, options.termMs);
 }
@@ -19,16 +20,16 @@ export function onAcquire(node: Site, { askedAt, token }: MessageOfType<Leases, 
   const { granted } = service;
   const isHolder = granted?.holder === from;
   if (!isHolder && clock(node) < service.freeAt) return node.send(from, { type: 'Held' });
-  // Extension: the same lease goes on. A holder that has crashed asks without a token, and gets a lease of its own.
-  const goesOn = isHolder && token !== null && compareTokens(token, granted.token) === 0;
-  const given = goesOn ? granted.token : nextToken(node);
+  // An extension keeps the token. A holder that has restarted sends no token and gets a new lease.
+  const isExtension = isHolder && token !== null && compareTokens(token, granted.token) === 0;
+  const given = isExtension ? granted.token : nextToken(node);
   service.granted = { holder: from, token: given };
-  service.freeAt = clock(node) + waitedOut(node, node.options.termMs);
-  if (!goesOn) node.mark('granted', { to: from, token: showToken(given) });
+  service.freeAt = clock(node) + termAtService(node, node.options.termMs);
+  if (!isExtension) node.mark('granted', { to: from, token: showToken(given) });
   node.send(from, { type: 'Granted', askedAt, token: given, termMs: node.options.termMs });
 }
 
-/** Given back before its time. */
+/** Ends a lease early at the holder's request. */
 export function onRelease(node: Site, { token }: MessageOfType<Leases, 'Release'>, from: NodeId): void {
   const { service } = node.volatile;
   if (service.granted?.holder !== from || compareTokens(service.granted.token, token) !== 0) return;
@@ -36,7 +37,10 @@ export function onRelease(node: Site, { token }: MessageOfType<Leases, 'Release'
   service.freeAt = clock(node);
 }
 
-/** Chubby, section 2.4: a sequencer has the lock's generation number. Here a number in memory, under an epoch on disk. */
+/**
+ * Returns the next token, which corresponds to the lock generation number in a Chubby sequencer (section 2.4). It
+ * combines a durable epoch with an in-memory counter.
+ */
 function nextToken({ durable, volatile }: Site): Token {
   return { epoch: durable.epoch, number: ++volatile.service.grants };
 }

@@ -3,20 +3,20 @@ import { emptyStorage } from '../parts/fenced-storage.js';
 import { NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
 import { bugs } from './bugs.js';
 import {
-  beginLife,
-  lapse,
+  startHolder,
+  dropIfExpired,
   onAdd,
   onAskAgain,
   onGranted,
   onHeld,
-  onPatience,
+  onStorageTimeout,
   onReadOk,
   onRefused,
   onWorkDone,
   onWriteOk,
 } from './holder.js';
 import { invariants } from './invariants.js';
-import { onAcquire, onRelease, openForService } from './lock-service.js';
+import { onAcquire, onRelease, startLockService } from './lock-service.js';
 import { showToken, type Leases } from './shape.js';
 import { onRead, onWrite, openStorage } from './storage.js';
 
@@ -26,9 +26,9 @@ export const leases = defineProtocol<Leases>({
   name: 'leases',
   source: 'Gray and Cheriton 1989; Burrows 2006; Kleppmann 2016',
   summary:
-    'A lock for a limited time: a lease measured by clocks that differ, and a token by which the storage recognises ' +
-    'late writes.',
-  // One node's messages to the storage keep their order, so that a token tells holders apart, and need not number writes.
+    'A lease-based lock that tolerates bounded clock drift, with fencing tokens that let the storage reject late ' +
+    'writes.',
+  // Each node's messages reach the storage in order, so a token only needs to identify the lease, not each write.
   transport: 'connection',
   options: {
     termMs: 1000,
@@ -56,9 +56,9 @@ export const leases = defineProtocol<Leases>({
   }),
 
   onStart(node) {
-    if (node.id === node.members[0]) openForService(node);
+    if (node.id === node.members[0]) startLockService(node);
     else if (node.id === node.members[1]) openStorage(node);
-    else beginLife(node);
+    else startHolder(node);
   },
 
   requests: { add: {} },
@@ -84,12 +84,12 @@ export const leases = defineProtocol<Leases>({
 
   onTimer: {
     askAgain: onAskAgain,
-    lapse,
+    lapse: dropIfExpired,
     work: onWorkDone,
-    patience: (node, { section }) => onPatience(node, section),
+    patience: (node, { section }) => onStorageTimeout(node, section),
   },
 
-  /** `leader`, as for other protocols, is whoever may act alone now: the holder of the lease. */
+  /** The lease holder has the role `leader`, because it has exclusive rights like a leader in other protocols. */
   termName: 'token',
   roles: ['lock-service', 'storage', 'leader', 'waiting', 'idle'],
   marks: ['checked-lease', 'fenced', 'granted', 'left-section', 'outcome-unknown'],

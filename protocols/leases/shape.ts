@@ -1,7 +1,7 @@
 import type { Micros, NodeId, RequestRef } from '../../engine/index.js';
 import type { FencedStorage } from '../parts/fenced-storage.js';
 
-/** A fencing token: which life of the lock service granted it, and its number there. */
+/** A fencing token, made of the lock service's incarnation (`epoch`) and a counter within that incarnation. */
 export interface Token {
   readonly epoch: number;
   readonly number: number;
@@ -9,66 +9,73 @@ export interface Token {
 
 export interface Lease {
   readonly token: Token;
-  /** On the holder's own clock. */
+  /** The expiry time on the holder's clock. */
   readonly until: Micros;
-  /** A write was given up for lost, and may still be on its way: this lease is not given back, but left to run out. */
+  /**
+   * True if a write timed out and may still be in flight. The lease is then left to expire instead of being released.
+   */
   inDoubt: boolean;
 }
 
-/** What is done under the lock: read, work, write. */
+/** A critical section: read the counter, do some work, and write the counter. */
 export interface Section {
-  /** Answers carry it, so that those to an earlier section are told apart. Rises in time. */
+  /** An increasing ID that replies echo, so that replies for an earlier section can be ignored. */
   readonly id: Micros;
   readonly ref: RequestRef<Leases, 'add'>;
   readonly token: Token;
-  /** What was read, from then on. */
+  /** The value read from the storage, or null until the read completes. */
   value: number | null;
   wrote: boolean;
 }
 
-/** The first node is the lock service, the second the storage; all others want the lock. */
+/**
+ * The shape of the leases protocol. The first node is the lock service and the second is the storage. All other nodes
+ * compete for the lock.
+ */
 export interface Leases {
   options: {
-    /** For how long a lease is granted, and extended. */
+    /** The duration of a lease or an extension, in milliseconds. */
     termMs: number;
-    /** The assumption, ε of the paper: no clock runs faster or slower than true time by more than this. */
+    /** The assumed bound on clock drift from true time, in parts per million (ε in the paper). */
     driftPpmMax: number;
-    /** Which clock leases are measured by. The wall clock may jump, and is here to show that. */
+    /** The clock used to measure leases. `wall` exists to demonstrate what goes wrong when a clock jumps. */
     clock: 'monotonic' | 'wall';
-    /** Does the storage check tokens? */
+    /** Whether the storage checks fencing tokens. */
     fencing: boolean;
-    /** How long a holder works between its last look at the lease and its write. */
+    /** The time between a holder's last lease check and its write, in milliseconds. */
     workMs: number;
-    /** What must be left of a lease beside that, for the write to get to the storage. */
+    /** The lease time that must remain after the work so that the write can reach the storage, in milliseconds. */
     marginMs: number;
-    /** For how long one waits for an answer, of the storage or of the lock service. */
+    /** The timeout for replies from the storage and the lock service, in milliseconds. */
     patienceMs: number;
-    /** For the invariant alone: does this scenario keep the assumption on clocks? Where not, nothing is said of valid leases. */
+    /**
+     * Whether the scenario keeps clocks within `driftPpmMax`. If false, the invariant `one valid lease` is not checked.
+     */
     clocksKept: boolean;
   };
   durable: {
-    /** Of the lock service: counts its lives. */
+    /** The lock service's incarnation number. */
     epoch: number;
-    /** Of the lock service: the longest term that it has ever granted. Who holds what is not on disk. */
+    /** The longest term that the lock service has ever granted. The current holder is not stored on disk. */
     longestTermMs: number;
-    /** Of the storage. */
+    /** The state of the storage node. */
     storage: FencedStorage<Token>;
   };
   volatile: {
     service: {
       granted: { holder: NodeId; token: Token } | null;
-      /** Before this, on its own clock, nobody but the holder is granted anything. */
+      /** The time on the service's clock before which only the current holder can be granted the lease. */
       freeAt: Micros;
-      /** How many tokens this life has made. */
+      /** The number of tokens issued in this incarnation. */
       grants: number;
     };
-    /** Of the storage: the last token that was refused. */
+    /** The last token that the storage rejected. */
     refused: Token | null;
     holder: {
       lease: Lease | null;
-      /** Has the lock service been asked, and is its answer still to come? */
+      /** True while an `Acquire` request is outstanding. */
       isAsking: boolean;
-      /** What is granted in answer to something asked up to this moment is not taken any more. */
+      /** Grants for requests sent at or before this time are ignored. */
       notBefore: Micros;
       section: Section | null;
       lastSection: Micros;
@@ -76,10 +83,13 @@ export interface Leases {
     };
   };
   messages: {
-    /** Asks for a lease, or for more of the one that `token` names. `askedAt` is the asker's own clock, and comes back. */
+    /**
+     * Requests a lease, or an extension of the lease identified by `token`. The grant echoes `askedAt`, the sender's
+     * clock reading.
+     */
     Acquire: { askedAt: Micros; token: Token | null };
     Granted: { askedAt: Micros; token: Token; termMs: number };
-    /** Somebody else has it, or may have it. */
+    /** Another node holds the lease, or may still hold it. */
     Held: object;
     Release: { token: Token };
     Read: { section: Micros; token: Token };
@@ -90,7 +100,7 @@ export interface Leases {
   };
   timers: { askAgain: void; lapse: void; work: void; patience: { section: Micros } };
   requests: {
-    /** Adds one to the count in the storage, under the lock; answers with the count. */
+    /** Increments the counter in the storage while holding the lock, and returns the new count. */
     add: { args: object; result: number };
   };
   bugs:
@@ -104,7 +114,7 @@ export interface Leases {
     | 'ignores-drift';
 }
 
-/** Below 0: a was granted before b. */
+/** Returns a negative number if `a` was granted before `b`, and 0 if they are equal. */
 export function compareTokens(a: Token, b: Token): number {
   return a.epoch === b.epoch ? a.number - b.number : a.epoch - b.epoch;
 }

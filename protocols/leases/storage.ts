@@ -3,12 +3,12 @@ import { admits, store } from '../parts/fenced-storage.js';
 import type { Site } from './lease-clock.js';
 import { compareTokens, showToken, type Leases, type Token } from './shape.js';
 
-/** A storage that keeps the highest token in memory begins every life without one. */
+/** Starts the storage. The planted bug simulates keeping the highest token only in memory. */
 export function openStorage(node: Site): void {
   if (node.bug('storage-forgets-token')) node.durable.storage.highest = null;
 }
 
-/** Reads bring their token too: from the moment that a new holder has read, no older write may get through. */
+/** Reads carry a token too: once a new holder has read, the storage must reject writes from earlier holders. */
 export function onRead(node: Site, { section, token }: MessageOfType<Leases, 'Read'>, from: NodeId): void {
   if (!node.bug('reads-without-token') && !isAdmitted(node, token)) return refuse(node, section, token, from);
   node.send(from, { type: 'ReadOk', section, value: node.durable.storage.value });
@@ -33,7 +33,7 @@ function refuse(node: Site, section: number, token: Token, from: NodeId): void {
   node.mark(
     'fenced',
     { from, token: showToken(token) },
-    `it has seen token ${highest === null ? 'none' : showToken(highest)}`,
+    `the storage has already seen token ${highest === null ? 'none' : showToken(highest)}`,
   );
   node.send(from, { type: 'Refused', section });
 }

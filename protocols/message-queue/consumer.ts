@@ -2,14 +2,14 @@ import { ms } from '../../engine/index.js';
 import type { Site } from './queue.js';
 import type { Delivery } from './shape.js';
 
-/** With `remembers-later`. */
+/** The delay used by the planted bug `remembers-later`. */
 const REMEMBERS_AFTER_MS = 30;
 
-export function beginLife(node: Site): void {
+export function startConsumer(node: Site): void {
   node.setTimer('poll', ms(node.options.pollMs));
 }
 
-/** Without work it asks for some. An answer may be lost, so it asks again. */
+/** Polls the queue while the consumer is idle. Polling is periodic because a reply may be lost. */
 export function onPollTimer(node: Site): void {
   if (node.volatile.consumer.backlog.length === 0) node.send(node.members[0]!, { type: 'Poll' });
   node.setTimer('poll', ms(node.options.pollMs));
@@ -24,8 +24,8 @@ export function onDeliver(node: Site, delivery: Delivery): void {
 }
 
 /**
- * The work is done: its effect, and the memory of it, in one write of the disk. The acknowledgement goes out when that is
- * synced, so that what is acknowledged has had its effect.
+ * Finishes processing a message. Its effect and its ID are stored in one disk write. The acknowledgement is sent after
+ * that write is synced, so every acknowledged message has taken effect.
  */
 export function onWorkDone(node: Site): void {
   const { backlog } = node.volatile.consumer;
@@ -66,7 +66,10 @@ export function rememberLate(node: Site, { id, receipt }: Receipt): void {
   acknowledge(node, { id, receipt });
 }
 
-/** What cannot come again need not be remembered. Messages come, and are worked on, in the order in which they were sent out. */
+/**
+ * Discards the IDs of messages that can no longer be redelivered. This is safe because deliveries are processed in the
+ * order in which they were sent.
+ */
 function forget(node: Site, oldest: number): void {
   const { database } = node.durable;
   const { consumer } = node.volatile;

@@ -1,32 +1,32 @@
 import { invariant, toJson, type Invariant, type NodeView, type Plain } from '../../engine/index.js';
-import { payloadText } from '../parts/payload-text.js';
+import { showValue } from '../parts/values.js';
 import type { MessageQueue, Promised } from './shape.js';
 
-/** What has happened to the messages with one body. Bodies are compared by content, and need not be unique. */
+/** The counts for all messages with the same body. Bodies are compared by content and need not be unique. */
 interface Account {
   readonly body: Plain;
-  /** How often producers have sent the body, without their retries. */
+  /** The number of times that producers sent this body, excluding retries. */
   sent: number;
   effects: number;
-  /** The numbers of the messages that have left the queue. */
+  /** The IDs of the messages that have left the queue. */
   readonly removed: Set<number>;
 }
 
 /**
- * What was sent, and what has taken effect, consumer by consumer, in order. A crash takes back effects that were not synced yet: nothing
- * outside of the consumer's own database knows of them.
+ * Tracks the messages sent and each consumer's effects, in order. A crash rolls back unsynced effects, which is safe
+ * because they are not visible outside the consumer's database.
  */
 class Ledger {
   /** The account of the message that took effect in this step. */
   fresh: Account | null = null;
   hasEffects = false;
-  /** The accounts of the messages that have left the queue, in that order. */
+  /** The accounts of the messages that have left the queue, in order of removal. */
   readonly left = new Set<Account>();
   readonly accounts = new Map<string, Account>();
   private readonly effects = new Map<string, Account[]>();
-  /** By producer, its highest sequence number, and the account of that message. */
+  /** Each producer's highest sequence number, and the account of that message. */
   private readonly producers = new Map<string, { readonly sequence: number; readonly account: Account }>();
-  /** The queue, and the count of its removals, after its previous step. */
+  /** The queue's state and removal count after its previous step. */
   private queue: NodeView<MessageQueue>['durable']['queue'] = { lastId: 0, messages: [], taken: {} };
   private removals = 0;
 
@@ -60,7 +60,10 @@ class Ledger {
     this.queue = queue;
   }
 
-  /** A message is new if it raises its producer's sequence number, or if its producer has no session and so never retries. */
+  /**
+   * A message is new if it raises its producer's sequence number, or if its producer has no session and so never
+   * retries.
+   */
   private countSent(body: Plain, taken: Taken, before: Taken): void {
     const account = this.accountOf(body);
     const producer = Object.keys(taken).find((client) => taken[client] !== before[client]);
@@ -98,14 +101,14 @@ const atMostOnce: Invariant<MessageQueue> = invariant({
   disabled: disabledBy('at-least-once'),
   afterStep({ fresh }, { id }) {
     if (fresh === null || fresh.effects <= Math.max(1, fresh.sent)) return null;
-    return `message ${payloadText(fresh.body)} has taken effect again, at ${id}`;
+    return `duplicate processing: message ${showValue(fresh.body)} took effect again at ${id}`;
   },
   vacuous: ({ hasEffects }) => (hasEffects ? null : 'no message took effect'),
 });
 
 const noMessageIsLost: Invariant<MessageQueue> = invariant({
   name: 'no message is lost',
-  says: 'Every message that has left the queue has had its effect when the run ends.',
+  says: 'By the end of the run, every message removed from the queue has taken effect.',
   source: 'Gray and Reuter 1993, chapter 10; Helland 2012',
   memory,
   note,
@@ -114,15 +117,15 @@ const noMessageIsLost: Invariant<MessageQueue> = invariant({
   atEnd({ left }) {
     const lost = [...left].filter(({ sent, effects, removed }) => effects < Math.min(sent, removed.size));
     if (lost[0] === undefined) return null;
-    return `message ${payloadText(lost[0].body)} left the queue and had no effect, one of ${lost.length}`;
+    return `message ${showValue(lost[0].body)} was removed from the queue but never took effect (${lost.length} lost in total)`;
   },
   vacuous: ({ left }) => (left.size > 0 ? null : 'no message left the queue'),
 });
 
 const deliveredInTheEnd: Invariant<MessageQueue> = invariant({
   name: 'delivered in the end',
-  says: 'Where there is time, nothing is left in the queue.',
-  source: 'Helland 2012: retries until it works',
+  says: 'Given enough time, the queue drains.',
+  source: 'Helland 2012: a message is retried until it is processed',
   memory,
   note,
   disabled: ({ settles }) => (settles ? null : 'options.settles is false'),
@@ -130,7 +133,7 @@ const deliveredInTheEnd: Invariant<MessageQueue> = invariant({
   atEnd(_, { nodes }) {
     const { messages } = nodes[0]!.durable.queue;
     if (messages[0] === undefined) return null;
-    return `message ${payloadText(messages[0].body)} is still in the queue, one of ${messages.length}`;
+    return `message ${showValue(messages[0].body)} is still in the queue at the end of the run (${messages.length} left in total)`;
   },
   vacuous: ({ accounts }) => (accounts.size > 0 ? null : 'no message entered the queue'),
 });

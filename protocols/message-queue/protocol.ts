@@ -1,6 +1,6 @@
 import { defineProtocol } from '../../engine/index.js';
 import { bugs } from './bugs.js';
-import { beginLife, onDeliver, onPollTimer, onWorkDone, rememberLate } from './consumer.js';
+import { startConsumer, onDeliver, onPollTimer, onWorkDone, rememberLate } from './consumer.js';
 import { invariants } from './invariants.js';
 import { onAck, onPoll, onSend, onVisible, openQueue } from './queue.js';
 import type { MessageQueue } from './shape.js';
@@ -10,8 +10,8 @@ export type { MessageQueue } from './shape.js';
 export const messageQueue = defineProtocol<MessageQueue>({
   name: 'message-queue',
   source: 'Gray and Reuter 1993; Helland 2012; Saltzer, Reed and Clark 1984',
-  summary: 'A queue with acknowledgements and redelivery, and consumers that process no message twice.',
-  // What cannot come again is known from the order in which messages come.
+  summary: 'A message queue with acknowledgements, redelivery and idempotent consumers.',
+  // Consumers rely on ordered delivery to know which messages can no longer be redelivered.
   transport: 'connection',
   options: {
     delivery: 'at-least-once',
@@ -41,7 +41,7 @@ export const messageQueue = defineProtocol<MessageQueue>({
 
   onStart(node) {
     if (node.id === node.members[0]) openQueue(node);
-    else beginLife(node);
+    else startConsumer(node);
   },
   requests: { send: { value: 'any' } },
   onRequest: {

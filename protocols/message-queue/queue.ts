@@ -1,19 +1,19 @@
 import { ms, type Node, type NodeId, type Request } from '../../engine/index.js';
 import { consumersOf, type Message, type MessageQueue } from './shape.js';
 
-/** With `reuses-numbers`. */
-const NUMBERS_AT_ONCE = 8;
+/** The persistence interval used by the planted bug `reuses-numbers`. */
+const ID_PERSIST_INTERVAL = 8;
 
 export type Site = Node<MessageQueue>;
 
 export function openQueue(node: Site): void {
-  // Whatever was invisible is visible again: nobody knows what became of it.
+  // The set of invisible messages is volatile, so every unacknowledged message becomes visible again after a restart.
   const { queue } = node.durable;
   if (node.bug('reuses-numbers'))
-    node.durable.queue = { ...queue, lastId: queue.lastId - (queue.lastId % NUMBERS_AT_ONCE) };
+    node.durable.queue = { ...queue, lastId: queue.lastId - (queue.lastId % ID_PERSIST_INTERVAL) };
 }
 
-/** A message is in the queue before its producer hears so. One that is sent again, as no answer came, is taken once. */
+/** Stores a message durably before acknowledging it. A producer's retries are deduplicated by sequence number. */
 export function onSend(node: Site, { ref, args, session }: Request<MessageQueue, 'send'>): void {
   const { queue } = node.durable;
   const repeated = session !== null && session.sequence <= (queue.taken[session.client] ?? 0);
@@ -29,7 +29,7 @@ export function onSend(node: Site, { ref, args, session }: Request<MessageQueue,
   node.reply(ref, null);
 }
 
-/** Hands out the oldest message that is visible, and for this consumer. */
+/** Delivers the oldest visible message that this consumer may receive. */
 export function onPoll(node: Site, from: NodeId): void {
   const { messages } = node.durable.queue;
   const next = messages.find(({ id }) => !node.volatile.queue.invisible.has(id) && isFor(node, id, from));
@@ -37,7 +37,7 @@ export function onPoll(node: Site, from: NodeId): void {
   const oldest = messages[0]!.id;
   const receipt = next.receives + 1;
   if (node.options.delivery === 'at-most-once' || node.bug('removes-at-delivery')) {
-    // Gone before it is sent out: should the queue crash now, it is not sent out again.
+    // Delete the message before sending it, so that it is not redelivered even if the queue crashes now.
     remove(node, next);
   } else {
     const { queue } = node.durable;
@@ -54,7 +54,7 @@ function isFor({ members, options }: Site, id: number, consumer: NodeId): boolea
   return !options.sticky || consumers[id % consumers.length] === consumer;
 }
 
-/** Nobody has acknowledged it in time: whoever asks next gets it. */
+/** Makes a message available for redelivery when its visibility timeout expires. */
 export function onVisible(node: Site, { id }: { readonly id: number }): void {
   if (node.bug('redelivers-to-nobody')) return;
   node.volatile.queue.invisible.delete(id);
@@ -62,14 +62,14 @@ export function onVisible(node: Site, { id }: { readonly id: number }): void {
 }
 
 /**
- * Done. As in Amazon SQS only the latest receipt deletes a message: an acknowledgement that comes after somebody else has got the
- * message changes nothing, and the message comes again unless that other consumer is done in time.
+ * Deletes an acknowledged message. As in Amazon SQS, only the latest receipt is valid. An acknowledgement that arrives
+ * after a redelivery is ignored, and the message is delivered again unless the new recipient acknowledges it in time.
  */
 export function onAck(node: Site, { id, receipt }: { readonly id: number; readonly receipt: number }): void {
   const done = node.durable.queue.messages.find((message) => message.id === id);
   if (done === undefined) return;
   if (done.receives !== receipt)
-    return node.mark('late-acknowledgement', { id }, 'the message was handed out again since');
+    return node.mark('late-acknowledgement', { id }, 'the message has been redelivered since');
   node.volatile.queue.invisible.delete(id);
   node.cancelTimer('visible', `${id}`);
   remove(node, done);

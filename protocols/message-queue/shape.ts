@@ -1,71 +1,81 @@
 import type { NodeId } from '../../engine/index.js';
 
-/** What a producer sends. */
+/** A message from a producer. */
 export interface Message {
-  /** The queue's own number, which rises. */
+  /** An increasing ID assigned by the queue. */
   readonly id: number;
   readonly body: number | string;
 }
 
 /** A message in the queue. */
 export interface Queued extends Message {
-  /** How often it was handed out: the number of its latest receipt. On the disk, so that no receipt is given twice. */
+  /**
+   * The number of deliveries so far, which is also the latest receipt. It is durable so that receipts are never reused.
+   */
   readonly receives: number;
 }
 
 export interface Delivery extends Message {
-  /** Which delivery of this message it is. Only the latest one's acknowledgement deletes the message. */
+  /** The delivery count of this message. Only an acknowledgement with the latest receipt deletes the message. */
   readonly receipt: number;
-  /** No message below this one is left in the queue: none of them can come again. */
+  /** The lowest ID still in the queue. Messages with lower IDs can never be redelivered. */
   readonly oldest: number;
 }
 
 export type Promised = 'at-most-once' | 'at-least-once' | 'exactly-once';
 
-/** The first node is the queue, all others are consumers; clients are the producers. */
+/**
+ * The shape of the message queue protocol. The first node is the queue and all other nodes are consumers. Clients act
+ * as producers.
+ */
 export interface MessageQueue {
   options: {
-    /** Does the queue keep a message until it is acknowledged, or only until it is sent out? */
+    /**
+     * Whether the queue keeps a message until it is acknowledged (`at-least-once`) or deletes it on delivery
+     * (`at-most-once`).
+     */
     delivery: 'at-least-once' | 'at-most-once';
-    /** Does a consumer remember what it has done, and not do it again? */
+    /** Whether consumers deduplicate messages (`idempotent`) or process every delivery (`careless`). */
     consumer: 'idempotent' | 'careless';
-    /** Does each message always go to the same consumer? Consumers share no memory. */
+    /** Whether a message is always delivered to the same consumer. Consumers do not share their deduplication state. */
     sticky: boolean;
-    /** For how long nobody else gets a message that was sent out and is not acknowledged yet. */
+    /** The visibility timeout: how long an unacknowledged message is hidden after delivery, in milliseconds. */
     visibilityMs: number;
-    /** How long a consumer works on a message. */
+    /** The time that a consumer takes to process a message, in milliseconds. */
     workMs: number;
-    /** How often a consumer without work asks for some. */
+    /** The polling interval of an idle consumer, in milliseconds. */
     pollMs: number;
-    /** How many messages wait at most; producers are sent away then. */
+    /** The maximum queue length. Further messages are rejected. */
     lengthMax: number;
-    /** For the invariants alone: what this scenario is judged by. */
+    /** The delivery guarantee that the invariants check. It does not affect behaviour. */
     promise: Promised;
-    /** For `delivered in the end` alone: is there time, at the end of this scenario, for all that was sent? */
+    /**
+     * Whether the scenario leaves enough time for the queue to drain. If false, `delivered in the end` is not checked.
+     */
     settles: boolean;
   };
   durable: {
-    /** One write of the disk each time, so that its parts always fit. */
+    /** The queue's state. It is a single field so that it is written atomically. */
     queue: {
       lastId: number;
       messages: readonly Queued[];
-      /** By producer, its last message that was taken: what it repeats is taken once. */
+      /** The sequence number of each producer's last accepted message, used to deduplicate retries. */
       taken: Readonly<Record<string, number>>;
     };
-    /** Of a consumer: what it has done, and, written together with it, what it remembers of that. */
+    /** A consumer's effects and processed message IDs, which are written atomically. */
     database: { effects: number; last: Message['body'] | null; seen: readonly number[] };
   };
   volatile: {
     queue: {
-      /** Sent out, and invisible to all until they are acknowledged or their time is up. */
+      /** The IDs of delivered messages that are hidden until they are acknowledged or time out. */
       invisible: Set<number>;
-      /** For the invariants: the last message that left the queue, and how many have. */
+      /** The number of removed messages and the body of the last one. Used only by invariants. */
       removed: { count: number; body: Message['body'] } | null;
     };
     consumer: {
-      /** In the order of coming; the first is worked on. */
+      /** Deliveries in arrival order. The first is being processed. */
       backlog: Delivery[];
-      /** With `remembers-in-memory`. */
+      /** The processed IDs used by the planted bug `remembers-in-memory`. */
       seen: number[];
     };
   };
@@ -76,7 +86,7 @@ export interface MessageQueue {
   };
   timers: { poll: void; work: void; visible: { id: number }; remember: { id: number; receipt: number } };
   requests: {
-    /** Puts a message into the queue; answers when it is there. */
+    /** Enqueues a message and replies once it is stored. */
     send: { args: { value: Message['body'] }; result: null };
   };
   bugs:

@@ -44,8 +44,10 @@ export function onFetchTimer(node: PartitionedLogNode): void {
 }
 
 /**
- * What the controller has decided. A message to an earlier life of this broker is ignored. Say n1 leads, asks for n3 to be in sync, and
- * crashes. An old message would make it lead again with n2 alone in sync. It would commit records without n3, which may be elected.
+ * Applies cluster metadata from the controller. A message addressed to an earlier incarnation of this broker is
+ * ignored. For example, leader n1 asks to add n3 to the in-sync replicas (ISR) and crashes. An old message would make
+ * n1 the leader again with only n2 as an in-sync follower. It would then commit records without n3, although n3 can be
+ * elected.
  */
 export function onMetadata(
   node: PartitionedLogNode,
@@ -66,7 +68,7 @@ function learn(node: PartitionedLogNode, partition: number, state: PartitionStat
   if (state.leaderEpoch > replica.leaderEpoch) {
     replica.leader = state.leader;
     replica.leaderEpoch = state.leaderEpoch;
-    // Producers that wait get no answer: the next leader may have their records, or not.
+    // Waiting producers get no reply, because the next leader may or may not have their records.
     replica.waiting = [];
     replica.progress = new Map();
     if (replica.role === 'leader' && state.leader !== node.id) node.mark('stepped-down', { partition });

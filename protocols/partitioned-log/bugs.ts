@@ -1,49 +1,54 @@
 import type { PlantedBug } from '../../engine/index.js';
 import type { PartitionedLogBug } from './shape.js';
 
-/** Each is the smallest change at the place of the rule: search the sources for its name. */
+/** Each planted bug is a minimal change to one rule. Search the sources for its name to find the change. */
 export const partitionedLogBugs: { readonly [Name in PartitionedLogBug]: PlantedBug } = {
   'truncates-to-high-watermark': {
-    summary: 'A follower cuts its log at its own high watermark, and not where the leader’s last common epoch ends.',
+    summary:
+      'A follower truncates its log to its own high watermark instead of to the end of the last epoch it shares with ' +
+      'the leader.',
     property: 'Acknowledged Records Survive',
     source: 'KIP-101',
     scenario: 'partitioned-log/bug-high-watermark',
   },
   'trusts-first-epoch-end': {
-    summary: 'A follower cuts its log where its leader says, without looking at the epoch that the leader speaks of.',
+    summary:
+      'A follower truncates to the offset in the leader’s first reply, without checking which epoch that offset ' +
+      'belongs to.',
     property: 'Log Matching',
     source: 'KIP-279 (KAFKA-6361)',
     scenario: 'partitioned-log/bug-fast-leader-changes',
   },
   'joins-before-epoch-start': {
     summary:
-      'A replica counts as in sync again when it has all up to the high watermark of a new leader, which lags behind.',
+      'A replica rejoins the in-sync replicas as soon as it reaches a new leader’s high watermark, which may be stale.',
     property: 'Acknowledged Records Survive',
     source: 'Gustafson, TLA+ specification of Kafka’s replication, Kip320: FencedLeaderExpandIsr',
     scenario: 'partitioned-log/bug-early-join',
   },
   'drops-before-recorded': {
-    summary: 'A leader commits without a silent replica as soon as it asks the controller to leave it out.',
+    summary:
+      'A leader stops waiting for a lagging replica before the controller has removed it from the in-sync replicas.',
     property: 'Acknowledged Records Survive',
     source: 'KIP-497; Gustafson, TLA+ specification of Kafka’s replication, AsyncIsr',
     scenario: 'partitioned-log/bug-early-drop',
   },
   'forgets-producers': {
-    summary: 'A leader appends what a producer sends again, as no answer came.',
+    summary: 'A leader does not deduplicate producer retries, so a retried record is appended twice.',
     property: 'No Record Twice',
     source: 'KIP-98: sequence numbers',
     scenario: 'partitioned-log/lost-answers',
   },
   'ignores-generations': {
-    summary: 'The coordinator takes the offsets of a consumer whose partitions have gone to others.',
+    summary: 'The coordinator accepts offset commits from a consumer whose partitions have been reassigned.',
     property: 'No Effect Twice',
-    source: 'Kafka’s protocol: a commit from an earlier generation is refused (ILLEGAL_GENERATION)',
+    source: 'Kafka protocol: a commit from an earlier generation is rejected (ILLEGAL_GENERATION)',
     scenario: 'partitioned-log/paused-consumer',
   },
   'commits-polled-records': {
-    summary: 'A consumer commits all records that it has polled, and not only those that it has processed.',
+    summary: 'A consumer commits the offsets of all polled records, including those it has not processed yet.',
     property: 'No Record Skipped',
-    source: 'Kafka’s documentation of the consumer: automatic commits, and records that are processed later',
+    source: 'Kafka consumer documentation: automatic offset commits with deferred processing',
     scenario: 'partitioned-log/consumer-crash',
   },
 };

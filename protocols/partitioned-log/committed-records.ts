@@ -2,19 +2,22 @@ import { plainEquals, type DeepReadonly, type Micros } from '../../engine/index.
 import { endOf, epochBefore } from './log.js';
 import type { LogRecord, PartitionLog, PolledRecord, Replica } from './shape.js';
 
-/** The number of offsets that are remembered. It must exceed the lag of consumers, or their records cannot be checked. */
+/**
+ * The number of offsets that are remembered. It must exceed the lag of consumers, or their records cannot be checked.
+ */
 const OFFSETS_MAX = 20_000;
 
 export interface CommittedRecord extends Pick<LogRecord, 'epoch' | 'value'> {
   readonly offset: number;
-  /** The epoch of the record before it. */
+  /** The epoch of the preceding record. */
   readonly before: number;
   readonly committedAt: Micros;
 }
 
 /**
- * For invariants: all records that any leader of one partition has committed. After an unclean election several records have the same
- * offset, so they form a tree, in which offset and epoch identify a record.
+ * Tracks, for the invariants, every record that any leader of one partition has committed. After an unclean election,
+ * several records can have the same offset. The records therefore form a tree, in which offset and epoch identify a
+ * record.
  */
 export class CommittedRecords {
   /** The last committed record of the latest leader. */
@@ -54,7 +57,7 @@ export class CommittedRecords {
     return records.some((record) => (epoch ?? record.epoch) === record.epoch && plainEquals(record.value, value));
   }
 
-  /** This record and those before it in its log, backwards. */
+  /** Yields this record and then its predecessors, newest first. */
   *back(last: CommittedRecord | undefined): Generator<CommittedRecord> {
     for (let record = last; record !== undefined; record = this.find(record.offset - 1, record.before)) yield record;
   }

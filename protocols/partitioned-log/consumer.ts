@@ -3,10 +3,10 @@ import { controllerOf } from './layout.js';
 import { epochField, withRead } from './read-epochs.js';
 import type { Assigned, Assignment, Effect, PartitionedLog, PartitionedLogNode, Task } from './shape.js';
 
-/** No consumer can process a record with this value. */
+/** The value of a poison record, which no consumer can process. */
 const POISON = 'poison';
 
-// A consumer: one record at a time, of those that it has polled from the partitions that it was assigned.
+// A consumer polls its assigned partitions and processes one record at a time.
 
 export function startConsumer(node: PartitionedLogNode): void {
   onStillHereTimer(node);
@@ -31,7 +31,7 @@ export function onStillHereTimer(node: PartitionedLogNode): void {
   node.setTimer('stillHere', ms(node.options.heartbeatMs));
 }
 
-/** Gives up all partitions, with what is being worked on. Their next consumers begin at the committed offsets. */
+/** Gives up all partitions and abandons the current record. The next owners resume from the committed offsets. */
 export function onRejoin(node: PartitionedLogNode, { generation }: MessageOfType<PartitionedLog, 'Rejoin'>): void {
   if (node.volatile.consumer.generation === generation) join(node);
 }
@@ -56,7 +56,10 @@ function begin({ leader, offset, read }: Assignment): Assigned {
 
 // -- Polling --
 
-/** A consumer asks for more only while it has few records left. If it is slow, its backlog stays in the log, and not in its memory. */
+/**
+ * Polls a partition only while few of its records are buffered, so that a slow consumer's backlog stays in the log
+ * instead of in memory.
+ */
 export function onPollTimer(node: PartitionedLogNode): void {
   const { consumer } = node.volatile;
   const { pollMs, recordsPerPollMax } = node.options;
@@ -69,8 +72,8 @@ export function onPollTimer(node: PartitionedLogNode): void {
 }
 
 /**
- * An answer counts only if it is for the present position. After a truncation the same offset can occur again with another record before
- * it, so the epochs are compared too.
+ * Accepts a response only if it matches the current position. After a truncation, the same offset can follow a
+ * different record, so the epochs are compared too.
  */
 export function onPolled(
   node: PartitionedLogNode,
@@ -79,26 +82,27 @@ export function onPolled(
   const assigned = node.volatile.consumer.assigned.get(partition);
   if (assigned === undefined || assigned.position !== asked || !plainEquals(assigned.read, read)) return;
   const move = { partition, from: asked, to: offset };
-  if (diverged) node.mark('detected-truncation', move, 'an unclean election has replaced records that it read');
-  else if (offset !== asked) node.mark('skipped', move, 'these records are deleted');
+  if (diverged)
+    node.mark('detected-truncation', move, 'an unclean election replaced records that the consumer had read');
+  else if (offset !== asked) node.mark('skipped', move, 'these records have been deleted by retention');
   records.forEach(({ epoch }, i) => {
     if (epoch !== undefined) assigned.read = withRead(assigned.read!, epoch, offset + i + 1);
   });
   assigned.records.push(...records.map((record, i) => ({ ...record, offset: offset + i })));
   assigned.position = offset + records.length;
-  goOn(node);
+  processNext(node);
 }
 
 // -- Processing --
 
-/** Takes the next record, from the partitions in turn. */
-function goOn(node: PartitionedLogNode): void {
+/** Starts processing the next record, visiting the partitions round-robin. */
+function processNext(node: PartitionedLogNode): void {
   const { consumer } = node.volatile;
   if (consumer.task !== null) return;
   for (const [partition, assigned] of consumer.assigned) {
     const record = assigned.records.shift();
     if (record === undefined) continue;
-    // The last one in the order now.
+    // Move this partition to the end of the order.
     consumer.assigned.delete(partition);
     consumer.assigned.set(partition, assigned);
     const next = node.bug('commits-polled-records') ? assigned.position : record.offset + 1;
@@ -126,7 +130,7 @@ export function onWorkTimer(node: PartitionedLogNode): void {
   } else if (options.delivery === 'effectively-once') {
     node.mark('processed', { ...effectOf(task) });
   } else {
-    // Something outside that cannot be taken back, such as a letter that is posted.
+    // An external side effect that cannot be undone, such as sending an email.
     const effect = effectOf(task);
     volatile.consumer.effects = { ...effect, count: volatile.consumer.effects.count + 1 };
     node.mark('effect', { ...effect });
@@ -170,5 +174,5 @@ export function onCommitted(
 
 function finish(node: PartitionedLogNode): void {
   node.volatile.consumer.task = null;
-  goOn(node);
+  processNext(node);
 }

@@ -4,19 +4,21 @@ import { consumersOf, controllerOf } from './layout.js';
 import { hasRead } from './read-epochs.js';
 import type { Effect, Group, PartitionedLog } from './shape.js';
 
-/** The number of records of a partition whose effects are remembered. */
+/** The number of records per partition whose effects are remembered. */
 const REMEMBERED_MAX = 500;
 
 type RecordId = Pick<CommittedRecord, 'offset' | 'epoch'>;
 
-/** For invariants: the committed records of one partition, and what the consumer group has done with them. */
+/**
+ * Tracks, for the invariants, the committed records of one partition and the consumer group's progress through them.
+ */
 export class PartitionConsumption {
   readonly committed = new CommittedRecords();
   /** The group's committed offset, its value before the coordinator's latest step, and the time of its last change. */
   offset = 0;
   offsetBefore = 0;
   movedAt: Micros = 0;
-  /** Did the coordinator's latest step change the group's position? */
+  /** True if the coordinator's latest step changed the group's position. */
   hasMoved = false;
   private read: NonNullable<Group['read']>[number] | undefined = undefined;
   private readonly effects = new Map<string, RecordId & { times: number }>();
@@ -45,17 +47,17 @@ export class PartitionConsumption {
     return this.committed.find(this.offset - 1, this.read?.at(-1)?.epoch);
   }
 
-  /** Is this record behind the group's committed position? */
+  /** True if the group's committed position is past this record. */
   isConsumed({ offset, epoch }: RecordId): boolean {
     return this.read === undefined ? offset < this.offset : hasRead(this.read, epoch, offset + 1);
   }
 
-  /** Has this record had its effect, or was it set aside? */
+  /** True if this record has taken effect or was dead-lettered. */
   isDone(record: RecordId): boolean {
     return this.effects.has(keyOf(record)) || this.setAside.has(keyOf(record));
   }
 
-  /** Counts an effect, or with `by` = -1 takes it back. @returns how many effects the record has had */
+  /** Counts an effect, or undoes one if `by` is -1. Returns the record's new effect count. */
   count(record: RecordId, by: 1 | -1): number {
     const key = keyOf(record);
     const times = (this.effects.get(key)?.times ?? 0) + by;
@@ -65,7 +67,10 @@ export class PartitionConsumption {
     return times;
   }
 
-  /** Has a later record of the same log had its effect? Records that an unclean election has separated from it have no order with it. */
+  /**
+   * True if a later record of the same log has taken effect. Records on different branches of an unclean election are
+   * not ordered.
+   */
   isOvertaken(record: RecordId): boolean {
     for (const later of this.effects.values()) {
       if (later.offset <= record.offset) continue;
@@ -91,7 +96,7 @@ function keyOf({ offset, epoch }: RecordId): string {
   return `${offset}/${epoch}`;
 }
 
-/** The memory that the invariants of consumers share. */
+/** The memory shared by the consumer invariants. */
 export class Consumption {
   /** The effect of this step, with the number of effects that its record has had. */
   fresh: (Effect & { readonly times: number; readonly isLate: boolean }) | null = null;
@@ -100,7 +105,7 @@ export class Consumption {
   /** Empty if there are no consumers. */
   readonly partitions: PartitionConsumption[] = [];
   private readonly counts = new Map<string, number>();
-  /** Effects that were written with the offsets: a crash may take back the latest. */
+  /** Effects that were written atomically with the offsets. A crash may roll back the most recent ones. */
   private readonly written: (RecordId & { readonly partition: number })[] = [];
 
   follow(node: NodeView<PartitionedLog>, { now }: World<PartitionedLog>): void {

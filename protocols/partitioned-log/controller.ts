@@ -3,7 +3,7 @@ import { checkMembers, startCoordinator } from './group.js';
 import { brokersOf, replicasOf } from './layout.js';
 import type { Cluster, PartitionedLog, PartitionedLogNode, PartitionState } from './shape.js';
 
-// The controller: which brokers live, who leads each partition, and which replicas are in sync.
+// The controller tracks broker liveness, partition leaders and the in-sync replicas (ISR) of each partition.
 
 export function startController(node: PartitionedLogNode): void {
   const { durable, volatile, options } = node;
@@ -16,7 +16,8 @@ export function startController(node: PartitionedLogNode): void {
       return { leader: replicas[0]!, leaderEpoch: 1, inSync: replicas, version: 1 };
     }),
   };
-  // After a restart the controller does not know which brokers live. Each has a whole session to report.
+  // After a restart the controller does not know which brokers are alive, so each gets a full session timeout to
+  // report.
   for (const broker of brokers) volatile.sessions.set(broker, node.monotonic());
   informAll(node);
   node.setTimer('sessions', ms(options.heartbeatMs));
@@ -44,7 +45,7 @@ export function onHeartbeat(
   const isKnown = sessions.has(from);
   sessions.set(from, node.monotonic());
   if (life > cluster.lives[from]!) {
-    // The broker has restarted, and no longer knows what its followers have. Even if it leads again, it needs a new epoch.
+    // The broker has restarted and lost its followers' progress. It needs a new epoch even if it stays the leader.
     change(node, { lives: { ...cluster.lives, [from]: life } });
     elect(node, ({ leader }) => leader === from || leader === null);
   } else if (!isKnown) elect(node, ({ leader }) => leader === null);
@@ -61,9 +62,9 @@ export function onSessionsTimer(node: PartitionedLogNode): void {
   node.setTimer('sessions', ms(options.heartbeatMs));
 }
 
-/** Takes a broker for dead. */
+/** Declares a broker dead, removes it from every ISR and elects new leaders for its partitions. */
 function fence(node: PartitionedLogNode, broker: NodeId): void {
-  node.mark('fenced', { broker }, 'its heartbeats stay away');
+  node.mark('fenced', { broker }, 'the broker’s session timed out');
   node.volatile.sessions.delete(broker);
   const partitions = node.durable.cluster!.partitions.map((state) => without(state, broker));
   change(node, { partitions });
@@ -71,7 +72,7 @@ function fence(node: PartitionedLogNode, broker: NodeId): void {
   informAll(node);
 }
 
-/** The last replica in sync stays, as no other one has all committed records. */
+/** Removes a broker from the ISR, unless it is the last member: no other replica would have all committed records. */
 function without(state: PartitionState, broker: NodeId): PartitionState {
   if (!state.inSync.includes(broker) || state.inSync.length === 1) return state;
   return { ...state, inSync: state.inSync.filter((replica) => replica !== broker), version: state.version + 1 };
@@ -82,7 +83,7 @@ function change(node: PartitionedLogNode, changes: Partial<Cluster>): void {
   node.durable.cluster = { ...cluster, ...changes, version: cluster.version + 1 };
 }
 
-/** Finds new leaders for these partitions. */
+/** Elects a leader for each partition that matches `needsLeader`. */
 function elect(node: PartitionedLogNode, needsLeader: (state: PartitionState) => boolean): void {
   const { partitions } = node.durable.cluster!;
   const next = partitions.map((state, partition) => (needsLeader(state) ? elected(node, state, partition) : state));
@@ -97,17 +98,18 @@ function elected(node: PartitionedLogNode, state: PartitionState, partition: num
   if (leader !== null) return { ...next, leader, inSync: state.inSync };
   const unclean = node.options.uncleanElection ? alive[0] : undefined;
   if (unclean !== undefined) {
-    node.mark('elected-unclean', { partition, leader: unclean }, 'no replica in sync lives');
+    node.mark('elected-unclean', { partition, leader: unclean }, 'no in-sync replica is alive');
     return { ...next, leader: unclean, inSync: [unclean] };
   }
   if (state.leader === null) return state;
-  node.mark('without-leader', { partition }, 'no replica in sync lives');
+  node.mark('without-leader', { partition }, 'no in-sync replica is alive');
   return { ...next, leader: null, inSync: state.inSync };
 }
 
 /**
- * A leader asks for another set of replicas in sync (KIP-497). Each version is changed once: a request that comes late or again
- * names an old version, and changes nothing. So a request is granted without the brokers that are taken for dead, and never refused.
+ * Handles a leader's request to change the ISR (KIP-497). Each version can be changed only once, so a late or
+ * duplicated request has no effect. A request for the current version is never rejected; brokers that are considered
+ * dead are just left out of the new ISR.
  */
 export function onAlterInSync(
   node: PartitionedLogNode,

@@ -1,11 +1,11 @@
 import type { DeepReadonly } from '../../engine/index.js';
 import type { FigureOf, FigureRow } from '../parts/figure.js';
-import { payloadText } from '../parts/payload-text.js';
+import { showValue } from '../parts/values.js';
 import type { Assigned, Cluster, Group, PartitionedLog, PartitionLog, Replica } from './shape.js';
 
 /**
- * Of the controller, who leads each partition, which replicas are in sync, and how far it was consumed. Of a broker, its log of each
- * partition with offsets and epochs: committed records have a solid line. Of a consumer, the records that it has at hand.
+ * Shows each partition's leader, ISR and committed offset at the controller, the logs with offsets and epochs at a
+ * broker, and the buffered records at a consumer. Committed records have a solid border.
  */
 export const partitionedLogFigure: FigureOf<PartitionedLog> = ({ durable: { cluster, group, logs }, volatile }) => {
   if (cluster !== null) return { facts: factsOf(cluster, group), rows: [] };
@@ -45,16 +45,16 @@ function logRow(
     name: `p${partition}`,
     first: log.start,
     cells: log.records.map(({ epoch, value }, i) => ({
-      text: payloadText(value),
+      text: showValue(value),
       group: epoch,
       isFinal: log.start + i < committed,
     })),
   };
 }
 
-/** Below the logs of the brokers: what the consumer has at hand, and from where it asks for more. */
+/** Shows a consumer's buffered records and next poll offset, aligned with the brokers' logs. */
 function polledRow({ records, position }: DeepReadonly<Assigned>, partition: number): FigureRow {
-  const polled = records.map(({ value }) => ({ text: payloadText(value), isFinal: true }));
+  const polled = records.map(({ value }) => ({ text: showValue(value), isFinal: true }));
   return { name: `p${partition}`, first: records[0]?.offset ?? position, cells: [...polled, { text: 'next' }] };
 }
 
@@ -62,6 +62,6 @@ function waitsOf({ waiting, inSync, progress, highWatermark }: DeepReadonly<Repl
   const behind = inSync.filter((replica) => (progress.get(replica)?.end ?? 0) <= highWatermark);
   if (waiting.length === 0 || behind.length === 0) return [];
   return [
-    `offset ${highWatermark} of p${partition} is not committed: ${behind.join(', ')} must have it, or be out of sync`,
+    `offset ${highWatermark} of p${partition} is not committed until ${behind.join(', ')} fetch it or leave the in-sync replicas`,
   ];
 }

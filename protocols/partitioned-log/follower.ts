@@ -2,17 +2,18 @@ import type { MessageOfType } from '../../engine/index.js';
 import { append, emptyLog, endOf, endOfEpoch, epochBefore, truncate } from './log.js';
 import type { PartitionedLog, PartitionedLogNode, PartitionLog, Replica } from './shape.js';
 
-// A follower first cuts off what its leader does not have, and then fetches what it lacks.
+// A follower first truncates any records that its leader does not have, and then fetches the records that it is
+// missing.
 
 export function follow(node: PartitionedLogNode, partition: number): void {
   const replica = node.volatile.replicas[partition]!;
   const log = node.durable.logs[partition]!;
-  if (node.bug('truncates-to-high-watermark')) cut(node, partition, replica.highWatermark);
+  if (node.bug('truncates-to-high-watermark')) truncateTo(node, partition, replica.highWatermark);
   replica.matches = endOf(log) === 0 || node.bug('truncates-to-high-watermark');
   ask(node, partition, false);
 }
 
-/** Any question may have been lost with its connection. */
+/** Resends the request to each leader, because the previous one may have been lost with its connection. */
 export function askLeaders(node: PartitionedLogNode): void {
   node.volatile.replicas.forEach(({ role }, partition) => {
     if (role === 'follower') ask(node, partition, true);
@@ -26,18 +27,20 @@ function ask(node: PartitionedLogNode, partition: number, waited: boolean): void
   else node.send(leader!, { type: 'EpochEnd', partition, leaderEpoch, epoch: epochBefore(log, endOf(log)) });
 }
 
-/** Null unless the answer is from the leader and the epoch that this node follows now. */
+/** Returns the replica if it is a follower in this leader epoch, and null otherwise. */
 function following(node: PartitionedLogNode, partition: number, epoch: number): Replica | null {
   const replica = node.volatile.replicas[partition]!;
   return replica.role === 'follower' && replica.leaderEpoch === epoch ? replica : null;
 }
 
 /**
- * KIP-101: a follower cuts its log where the leader's last common epoch ends. KIP-279: the leader may not have that epoch, and names
- * an earlier one. That one may end earlier here; the follower then cuts there, and asks again for what is left.
+ * Truncates the log to the end of the last epoch shared with the leader (KIP-101). If the leader does not have the
+ * requested epoch, it replies with an earlier one, which may end earlier in the follower's log. The follower then
+ * truncates to that point and asks again (KIP-279).
  *
- * @example The leader has epochs 1 1 3, the follower 1 2. Asked for the end of epoch 2, the leader answers: epoch 1 ends at offset 2. Here it
- * ends at 1. A follower that trusts the first answer keeps its record of epoch 2, and the logs differ for good.
+ * For example, the leader's records have epochs 1 1 3 and the follower's have 1 2. Asked for the end of epoch 2, the
+ * leader replies that epoch 1 ends at offset 2. In the follower's log it ends at offset 1. A follower that trusted the
+ * first reply would keep its epoch 2 record, and the logs would diverge permanently.
  */
 export function onEpochEnds(
   node: PartitionedLogNode,
@@ -48,16 +51,17 @@ export function onEpochEnds(
   const log = node.durable.logs[partition]!;
   const own = endOfEpoch(log, epoch);
   if (own === null) replaceLog(node, partition, emptyLog());
-  else cut(node, partition, node.bug('trusts-first-epoch-end') ? end : Math.min(end, own.end));
+  else truncateTo(node, partition, node.bug('trusts-first-epoch-end') ? end : Math.min(end, own.end));
   replica.matches = own === null || own.epoch === epoch || node.bug('trusts-first-epoch-end');
   ask(node, partition, false);
 }
 
 /**
- * Truncates the log to `end`. After an unclean election, `end` can be below the start of the log. The summary of the deleted records (their
- * last epoch and their producers) then describes records that the leader does not have, so the follower discards the whole log.
+ * Truncates the log to `end`. After an unclean election, `end` can be below the start of the log. The summary of the
+ * deleted records (their last epoch and their producers) then describes records that the leader does not have, so the
+ * follower discards the whole log.
  */
-function cut(node: PartitionedLogNode, partition: number, end: number): void {
+function truncateTo(node: PartitionedLogNode, partition: number, end: number): void {
   const log = node.durable.logs[partition]!;
   const replica = node.volatile.replicas[partition]!;
   const surplus = endOf(log) - end;
@@ -69,8 +73,8 @@ function cut(node: PartitionedLogNode, partition: number, end: number): void {
 }
 
 /**
- * The high watermark belongs to the log and is replaced with it. A replica that kept high watermark 5 with an empty log would, as
- * leader, acknowledge and serve its next five records before any follower had them.
+ * The high watermark belongs to the log and is replaced with it. A replica that kept high watermark 5 with an empty log
+ * would, as leader, acknowledge and serve its next five records before any follower had them.
  */
 function replaceLog(node: PartitionedLogNode, partition: number, log: PartitionLog): void {
   node.durable.logs[partition] = log;
@@ -90,8 +94,10 @@ export function onRecords(
 }
 
 /**
- * The log is given up, so the answer must be to the present question. Say a follower asked twice for offset 41. The first answer had records
- * 41 and 42, and the leader counts on them here. Then it deletes 41, and answers the second question: begin at 42.
+ * Discards the log and restarts it at the leader's first offset. This is safe only if the reply matches the current
+ * request. For example, a follower fetches offset 41 twice. The first reply contains records 41 and 42, and the leader
+ * now counts on this follower to have them. The leader then deletes record 41 and answers the second fetch with "begin
+ * at 42".
  */
 export function onBeginAt(
   node: PartitionedLogNode,
@@ -101,6 +107,6 @@ export function onBeginAt(
   if (replica === null || asked !== (replica.matches ? endOf(node.durable.logs[partition]!) : null)) return;
   replaceLog(node, partition, emptyLog(start, deleted));
   replica.matches = true;
-  node.mark('began-anew', { partition, start }, 'its leader has deleted the records that it lacks');
+  node.mark('began-anew', { partition, start }, 'the leader has already deleted the records that this follower needs');
   ask(node, partition, false);
 }

@@ -7,7 +7,7 @@ import {
   type NodeView,
   type World,
 } from '../../engine/index.js';
-import { payloadText } from '../parts/payload-text.js';
+import { showValue } from '../parts/values.js';
 import type { CommittedRecord } from './committed-records.js';
 import { Consumption, type PartitionConsumption } from './consumption.js';
 import { brokersOf, consumersOf, controllerOf, copiesMin } from './layout.js';
@@ -21,7 +21,10 @@ function disabledBy(weaker: Delivery): (options: { readonly promise: Delivery })
   return ({ promise }) => (promise === weaker ? `options.promise is "${weaker}"` : null);
 }
 
-/** The reason why an invariant of consumers compared nothing: `missing`, unless there are no consumers at all. */
+/**
+ * Builds a `vacuous` function for a consumer invariant. It reports `missing` if there are consumers but `hasInput` is
+ * false.
+ */
 function vacuousUnless(hasInput: (consumption: Consumption) => boolean, missing: string) {
   return (consumption: Consumption): string | null => {
     if (consumption.partitions.length === 0) return 'there are no consumers';
@@ -29,51 +32,51 @@ function vacuousUnless(hasInput: (consumption: Consumption) => boolean, missing:
   };
 }
 
-const withoutEffects = vacuousUnless(({ hasEffects }) => hasEffects, 'no record had an effect');
+const withoutEffects = vacuousUnless(({ hasEffects }) => hasEffects, 'no record took effect');
 
 export const noEffectTwice: Invariant<PartitionedLog> = invariant({
   name: 'No Effect Twice',
-  says: 'No record has its effect twice.',
+  says: 'No record takes effect twice.',
   source: 'Kafka’s documentation, Message Delivery Semantics',
   memory,
   note,
   disabled: disabledBy('at-least-once'),
   afterStep({ fresh }, { id }) {
     if (fresh === null || fresh.times === 1) return null;
-    return `record ${fresh.offset} of partition ${fresh.partition} (${payloadText(fresh.value)}) has its effect again, at ${id}`;
+    return `duplicate processing: record ${fresh.offset} of partition ${fresh.partition} (${showValue(fresh.value)}) took effect again at ${id}`;
   },
   vacuous: withoutEffects,
 });
 
 export const effectsInOrder: Invariant<PartitionedLog> = invariant({
   name: 'Effects In Order',
-  says: 'The records of a partition first have their effects in the order of their offsets.',
+  says: 'The records of a partition first take effect in offset order.',
   source: 'Kafka’s documentation, Message Delivery Semantics',
   memory,
   note,
   disabled: disabledBy('at-most-once'),
   afterStep({ fresh }, { id }) {
     if (fresh === null || !fresh.isLate) return null;
-    return `record ${fresh.offset} of partition ${fresh.partition} has its effect at ${id}, after a later one`;
+    return `record ${fresh.offset} of partition ${fresh.partition} took effect at ${id} after a later record`;
   },
   vacuous: withoutEffects,
 });
 
 export const noRecordSkipped: Invariant<PartitionedLog> = invariant({
   name: 'No Record Skipped',
-  says: 'Every record below the committed offset of its partition has had its effect, or was set aside.',
+  says: 'Every record below a partition’s committed offset has taken effect or was dead-lettered.',
   source: 'Kafka’s documentation, Message Delivery Semantics; KIP-320',
   memory,
   note,
   disabled: disabledBy('at-most-once'),
   afterStep({ partitions }, node) {
     if (node.id !== controllerOf(node)) return null;
-    // At most once: the record of a commit is only worked on afterwards, and must be done by the next one.
+    // With at-most-once delivery, a record is processed after its commit, so it only has to be done by the next commit.
     const late = node.options.delivery === 'at-most-once' ? 1 : 0;
     for (const [partition, one] of partitions.entries()) {
       const skipped = one.hasMoved ? firstSkipped(one, late) : undefined;
       if (skipped === undefined) continue;
-      return `record ${skipped.offset} of partition ${partition} had no effect, and consumers go on at ${one.offset}`;
+      return `record ${skipped.offset} of partition ${partition} never took effect, but the group has committed offset ${one.offset}`;
     }
     return null;
   },
@@ -84,8 +87,8 @@ export const noRecordSkipped: Invariant<PartitionedLog> = invariant({
 });
 
 /**
- * Checks the records that the group's offset has just passed. After an unclean election, new records can also be below the previous
- * offset, so the search continues back to a record that is done.
+ * Checks the records that the group's offset has just passed. After an unclean election, new records can also be below
+ * the previous offset, so the search continues back to a record that is done.
  */
 function firstSkipped(partition: PartitionConsumption, late: number): CommittedRecord | undefined {
   let skipped: CommittedRecord | undefined;
@@ -99,21 +102,21 @@ function firstSkipped(partition: PartitionConsumption, late: number): CommittedR
 
 export const deadLettersWereTried: Invariant<PartitionedLog> = invariant({
   name: 'Dead Letters Were Tried',
-  says: 'A record is set aside after exactly triesMax tries.',
-  source: 'The README of this protocol, Poison',
+  says: 'A record is dead-lettered after exactly triesMax attempts.',
+  source: 'this protocol’s README, Poison records',
   memory: () => null,
   afterStep(_, { durable, options }) {
     const letter = durable.group.deadLetters.at(-1);
     if (letter === undefined || letter.tries === options.triesMax) return null;
-    return `record ${letter.offset} of partition ${letter.partition} is set aside after ${letter.tries} tries, but triesMax is ${options.triesMax}`;
+    return `record ${letter.offset} of partition ${letter.partition} was dead-lettered after ${letter.tries} attempts, but triesMax is ${options.triesMax}`;
   },
   vacuous: (_, { nodes }) =>
-    nodes.some(({ durable }) => durable.group.deadLetters.length > 0) ? null : 'no record was set aside',
+    nodes.some(({ durable }) => durable.group.deadLetters.length > 0) ? null : 'no record was dead-lettered',
 });
 
 export const consumersReadCommitted: Invariant<PartitionedLog> = invariant({
   name: 'Consumers Read Committed',
-  says: 'A consumer works only on records that a leader has committed, with the offsets that they have in the log.',
+  says: 'A consumer processes only committed records, and sees them at their offsets in the log.',
   source: 'Kafka’s documentation, Replication',
   memory,
   note,
@@ -121,7 +124,7 @@ export const consumersReadCommitted: Invariant<PartitionedLog> = invariant({
     const { task } = volatile.consumer;
     if (task === null || partitions[task.partition]!.committed.mayInclude(task.record)) return null;
     const { offset, value } = task.record;
-    return `${id} works on ${payloadText(value)} at offset ${offset} of partition ${task.partition}, where no leader has committed it`;
+    return `${id} is processing ${showValue(value)} at offset ${offset} of partition ${task.partition}, but no leader committed it at that offset`;
   },
   vacuous: vacuousUnless(({ hasTasks }) => hasTasks, 'no consumer received a record'),
 });
@@ -129,7 +132,9 @@ export const consumersReadCommitted: Invariant<PartitionedLog> = invariant({
 /** An invariant cannot see faults, so the scenario states with `stallMsMax` that its faults end early enough. */
 export const consumersMakeProgress: Invariant<PartitionedLog> = invariant({
   name: 'Consumers Make Progress',
-  says: 'When the run ends, no partition has had unconsumed committed records, and no commit of a consumer, for longer than stallMsMax.',
+  says:
+    'At the end of the run, no partition with unconsumed committed records has gone longer than stallMsMax without ' +
+    'an offset commit.',
   source: 'Kafka’s documentation, The Consumer',
   memory,
   note,
@@ -142,7 +147,7 @@ export const consumersMakeProgress: Invariant<PartitionedLog> = invariant({
       if (next === undefined || !canBeConsumed(world, partition)) continue;
       const since = Math.max(next.committedAt, one.movedAt);
       if (now - since <= ms(nodes[0]!.options.stallMsMax)) continue;
-      return `record ${next.offset} of partition ${partition} has been the next to be consumed since ${formatDuration(since)}, and is still not consumed`;
+      return `consumption stalled: record ${next.offset} of partition ${partition} has been next in line since ${formatDuration(since)} and is still not consumed`;
     }
     return null;
   },
@@ -152,7 +157,10 @@ export const consumersMakeProgress: Invariant<PartitionedLog> = invariant({
   ),
 });
 
-/** Consumption needs the coordinator, a consumer, and enough replicas in sync for a new leader to learn the high watermark. */
+/**
+ * Consumption needs the coordinator, a consumer, and enough in-sync replicas for a new leader to learn the high
+ * watermark.
+ */
 function canBeConsumed(world: World<PartitionedLog>, partition: number): boolean {
   const any = world.nodes[0]!;
   const isUp = (id: NodeId): boolean => world.node(id)?.up === true;

@@ -3,9 +3,9 @@ import { consumersOf } from './layout.js';
 import { epochField, hasRead, withRead } from './read-epochs.js';
 import type { Assignment, Group, PartitionedLog, PartitionedLogNode } from './shape.js';
 
-// The coordinator of the consumer group: who consumes which partition, and how far each was consumed.
+// The group coordinator assigns partitions to consumers and stores their committed offsets.
 
-/** After a start the coordinator knows no members. Consumers have the time of a rebalance to join. */
+/** Starts a rebalance, because the coordinator forgets its members on restart. Consumers have `rebalanceMs` to join. */
 export function startCoordinator(node: PartitionedLogNode): void {
   if (consumersOf(node).length > 0) rebalance(node);
 }
@@ -16,28 +16,28 @@ function rebalance(node: PartitionedLogNode): void {
 }
 
 /**
- * A member that restarts within its session gets its partitions again (static membership, KIP-345). A newcomer makes all members give
- * theirs up. It may not be the only one, so the rebalance does not end before it asks again.
+ * A member that restarts within its session keeps its partitions (static membership, KIP-345). A new member triggers a
+ * rebalance. More new members may follow, so the rebalance does not end before the new member sends `Join` again.
  */
 export function onJoin(node: PartitionedLogNode, _: object, from: NodeId): void {
   const { group } = node.volatile;
   const isMember = group.members.has(from);
   group.members.set(from, node.monotonic());
-  if (group.joined === null && isMember) return tell(node, from);
+  if (group.joined === null && isMember) return sendAssignment(node, from);
   if (group.joined === null) rebalance(node);
   group.joined!.add(from);
   if (isMember && group.joined!.size === group.members.size) assign(node);
 }
 
 /**
- * All members have given up their partitions, or their time is up. Each generation divides the partitions anew, and what members of
- * earlier ones still commit is refused.
+ * Ends a rebalance, after all members have rejoined or the timeout has expired. The partitions are reassigned in a new
+ * generation, and commits from earlier generations are rejected from now on.
  */
 export function assign(node: PartitionedLogNode): void {
   const { durable, volatile, options } = node;
   const { group } = volatile;
   node.cancelTimer('rebalance');
-  // Members that have not joined are removed. They learn of it when they speak again.
+  // Members that have not rejoined are removed. They find out from the reply to their next message.
   for (const member of group.members.keys()) if (!group.joined!.has(member)) group.members.delete(member);
   group.joined = null;
   const members = consumersOf(node).filter((consumer) => group.members.has(consumer));
@@ -48,11 +48,11 @@ export function assign(node: PartitionedLogNode): void {
     (_, partition) => members[partition % members.length] ?? null,
   );
   node.mark('rebalanced', { generation: generation + 1, owners: group.owners });
-  for (const member of members) tell(node, member);
+  for (const member of members) sendAssignment(node, member);
 }
 
-/** What a member is to consume, from where, and who leads there now. */
-function tell(node: PartitionedLogNode, member: NodeId): void {
+/** Sends a member its partitions, with the committed offset and current leader of each. */
+function sendAssignment(node: PartitionedLogNode, member: NodeId): void {
   const { durable, volatile } = node;
   const { generation, offsets, read } = durable.group;
   const partitions = volatile.group.owners.flatMap((owner, partition): Assignment[] => {
@@ -73,10 +73,10 @@ export function onStillHere(
   const isMember = group.joined === null && group.members.has(from) && generation === node.durable.group.generation;
   if (!isMember) return node.send(from, { type: 'Rejoin', generation });
   group.members.set(from, node.monotonic());
-  tell(node, from);
+  sendAssignment(node, from);
 }
 
-/** A consumer that is silent for a whole session is taken for dead, and its partitions go to others. */
+/** Removes consumers whose session has timed out, and starts a rebalance to reassign their partitions. */
 export function checkMembers(node: PartitionedLogNode): void {
   const { group } = node.volatile;
   if (group.joined !== null) return;
@@ -87,8 +87,8 @@ export function checkMembers(node: PartitionedLogNode): void {
 }
 
 /**
- * How far a partition was consumed. With effectively-once delivery the effect of the last record comes with it, and both are written at
- * once: there is never one without the other.
+ * Stores a committed offset. With effectively-once delivery, the commit also carries the last record's effect, and both
+ * are written atomically.
  */
 export function onCommit(
   node: PartitionedLogNode,
@@ -98,7 +98,7 @@ export function onCommit(
   const { durable, options } = node;
   const { group } = durable;
   if (generation !== group.generation && !node.bug('ignores-generations')) {
-    node.mark('refused-commit', { partition, offset, consumer: from }, 'it is from an earlier generation');
+    node.mark('refused-commit', { partition, offset, consumer: from }, 'the commit is from an earlier generation');
     return node.send(from, { type: 'Rejoin', generation });
   }
   if (!isRepeated(group, partition, offset, epoch)) {
@@ -118,7 +118,10 @@ export function onCommit(
   node.send(from, { type: 'Committed', generation, partition, offset, ...epochField(epoch) });
 }
 
-/** A consumer repeats a commit whose answer was lost. After a truncation, a commit of the same offset with another epoch is a new one. */
+/**
+ * True if this commit is a retry after a lost reply. After a truncation, a commit of the same offset with a different
+ * epoch is not a retry.
+ */
 function isRepeated(group: Group, partition: number, offset: number, epoch: number | undefined): boolean {
   if (epoch === undefined) return offset === (group.offsets[partition] ?? 0);
   return hasRead(group.read?.[partition] ?? [], epoch, offset);

@@ -7,7 +7,7 @@ import {
   type NodeView,
   type World,
 } from '../../engine/index.js';
-import { payloadText } from '../parts/payload-text.js';
+import { showValue } from '../parts/values.js';
 import { groupInvariants } from './group-invariants.js';
 import { brokersOf, controllerOf, copiesMin } from './layout.js';
 import { endOf, epochBefore } from './log.js';
@@ -15,7 +15,7 @@ import type { LogRecord, PartitionedLog, PartitionLog, Replica } from './shape.j
 
 type View = NodeView<PartitionedLog>;
 
-/** How many of the latest elections, records and producers of a partition an invariant remembers. */
+/** The number of recent elections, records and producers that an invariant remembers per partition. */
 const REMEMBERED_MAX = 2_000;
 
 function remember<K, V>(memory: Map<K, V>, key: K, value: V): void {
@@ -29,14 +29,14 @@ function get<K, V>(memory: Map<K, V>, key: K, make: () => V): V {
   return found;
 }
 
-/** The first complaint about a replica of this node. */
+/** Checks each replica on this node and returns the first violation, or null. */
 function eachReplica(
   node: View,
-  judge: (replica: DeepReadonly<Replica>, log: DeepReadonly<PartitionLog>, partition: number) => string | null,
+  check: (replica: DeepReadonly<Replica>, log: DeepReadonly<PartitionLog>, partition: number) => string | null,
 ): string | null {
   for (const [partition, replica] of node.volatile.replicas.entries()) {
-    const complaint = judge(replica, node.durable.logs[partition]!, partition);
-    if (complaint !== null) return complaint;
+    const violation = check(replica, node.durable.logs[partition]!, partition);
+    if (violation !== null) return violation;
   }
   return null;
 }
@@ -64,7 +64,7 @@ export const oneLeaderPerEpoch: Invariant<PartitionedLog> = invariant({
 
 // -- Log Matching --
 
-/** A record as it was first seen, the epoch of the record before it, and where. */
+/** A record as it was first seen, with the epoch of the preceding record and the node that had it. */
 interface Seen extends Pick<LogRecord, 'value'> {
   readonly before: number;
   readonly at: string;
@@ -72,27 +72,27 @@ interface Seen extends Pick<LogRecord, 'value'> {
 
 interface LogMemory {
   readonly seen: Map<string, Seen>;
-  /** By node and partition, how much of the log was looked at. */
+  /** The offset up to which each log has been checked, by node and partition. */
   readonly ends: Map<string, number>;
   hasCompared: boolean;
 }
 
 /**
- * It is enough to compare each record and the epoch before it: if two logs agree in the record at offset 7 and in the epoch of the one
- * before, they agree in the record at offset 6, and so on.
+ * Comparing each record and the epoch of its predecessor is enough, by induction. If two logs agree on the record at
+ * offset 7 and on the epoch at offset 6, they also agree on the record at offset 6, and so on.
  */
 export const logMatching: Invariant<PartitionedLog> = invariant({
   name: 'Log Matching',
-  says: 'Two replicas with a record of the same epoch at the same offset hold the same records up to there.',
+  says: 'If two replicas have a record with the same epoch at the same offset, their logs are identical up to that offset.',
   source: 'KIP-279',
   memory: (): LogMemory => ({ seen: new Map(), ends: new Map(), hasCompared: false }),
   afterStep: (memory, node) =>
     eachReplica(node, (_, log, partition) => {
       const { seen, ends } = memory;
-      const place = `${node.id}/${partition}`;
+      const logId = `${node.id}/${partition}`;
       const end = endOf(log);
-      const from = Math.max(log.start, Math.min(ends.get(place) ?? 0, end));
-      ends.set(place, end);
+      const from = Math.max(log.start, Math.min(ends.get(logId) ?? 0, end));
+      ends.set(logId, end);
       for (let offset = from; offset < end; offset++) {
         const { epoch, value } = log.records[offset - log.start]!;
         const before = epochBefore(log, offset);
@@ -101,11 +101,11 @@ export const logMatching: Invariant<PartitionedLog> = invariant({
         memory.hasCompared ||= known !== undefined && known.at !== node.id;
         if (known === undefined) remember(seen, name, { value, before, at: node.id });
         else if (!plainEquals(known.value, value) || known.before !== before) {
-          const tell = (one: Omit<Seen, 'at'>): string =>
-            `${payloadText(one.value)} after a record of epoch ${one.before}`;
+          const describe = (one: Omit<Seen, 'at'>): string =>
+            `${showValue(one.value)} after a record of epoch ${one.before}`;
           return (
-            `partition ${partition} has at offset ${offset}, in epoch ${epoch}, ${tell(known)} at ${known.at}, ` +
-            `and ${tell({ value, before })} at ${node.id}`
+            `the logs of partition ${partition} differ at offset ${offset} (epoch ${epoch}): ${known.at} has ${describe(known)}, ` +
+            `but ${node.id} has ${describe({ value, before })}`
           );
         }
       }
@@ -135,15 +135,23 @@ export const highWatermarkInLog: Invariant<PartitionedLog> = invariant({
 // -- Committed Records Are Replicated --
 
 interface Commits {
-  /** By broker and partition, the offset below which records were committed or acknowledged after the broker's previous step. */
+  /**
+   * The offset below which records were committed or acknowledged after the broker's previous step, by broker and
+   * partition.
+   */
   readonly ends: Map<string, number[]>;
   hasCompared: boolean;
 }
 
-/** Unlike Acknowledged Records Survive, this also holds with unclean elections, and does not need an election to find a fault. */
+/**
+ * Unlike Acknowledged Records Survive, this also holds with unclean elections, and does not need an election to find a
+ * fault.
+ */
 export const committedRecordsAreReplicated: Invariant<PartitionedLog> = invariant({
   name: 'Committed Records Are Replicated',
-  says: 'When a leader commits a record, or acknowledges it with acks=all, all replicas in sync have it on disk, and at least minInSync replicas.',
+  says:
+    'When a leader commits a record or acknowledges it with acks=all, it is on disk at every in-sync replica and at ' +
+    'no fewer than minInSync replicas.',
   source: 'Kafka’s documentation, Replication; KIP-966',
   memory: (): Commits => ({ ends: new Map(), hasCompared: false }),
   afterStep: (memory, node, world) =>
@@ -167,7 +175,7 @@ export const committedRecordsAreReplicated: Invariant<PartitionedLog> = invarian
   vacuous: ({ hasCompared }) => (hasCompared ? null : 'no record was committed'),
 });
 
-/** Has this broker synced its log up to offset `end`? Log Matching checks that the records are the same. */
+/** True if this broker has synced its log up to offset `end`. Log Matching checks that the records are the same. */
 function holds(world: World<PartitionedLog>, broker: NodeId, partition: number, end: number): boolean {
   const log = world.node(broker)?.synced.logs[partition];
   return log !== undefined && end <= endOf(log);
@@ -177,7 +185,9 @@ function holds(world: World<PartitionedLog>, broker: NodeId, partition: number, 
 
 export const leaderCountsElectableReplicas: Invariant<PartitionedLog> = invariant({
   name: 'Leader Counts Electable Replicas',
-  says: 'Every replica that the controller has recorded as in sync is in the leader’s own set, or in the set that the leader has proposed.',
+  says:
+    'Every replica that the controller has recorded as in sync is in the leader’s own set, or in the set that the ' +
+    'leader has proposed.',
   source: 'KIP-497; Gustafson, TLA+ specification of Kafka’s replication, AsyncIsr',
   memory: () => ({ hasCompared: false }),
   afterStep: (memory, node, world) =>
@@ -196,7 +206,7 @@ export const leaderCountsElectableReplicas: Invariant<PartitionedLog> = invarian
 
 // -- Acknowledged Records Survive --
 
-/** The epochs of the records that a leader had when it took over. */
+/** A leader's log at the time of its election, reduced to the epoch of each record. */
 interface TakeOver {
   readonly leader: string;
   readonly epoch: number;
@@ -213,7 +223,7 @@ interface Acknowledged {
 interface Survival {
   readonly records: Map<number, Acknowledged>;
   readonly takeOvers: TakeOver[];
-  /** How far was acknowledged, by leader epoch. */
+  /** The offset up to which records were acknowledged, by leader epoch. */
   readonly ends: Map<number, number>;
   hasCompared: boolean;
 }
@@ -222,7 +232,9 @@ const TAKE_OVERS_MAX = 20;
 
 export const acknowledgedRecordsSurvive: Invariant<PartitionedLog> = invariant({
   name: 'Acknowledged Records Survive',
-  says: 'A record that is committed, or acknowledged to its producer, is in the log of every later leader, at its offset.',
+  says:
+    'A record that is committed or acknowledged to its producer is at the same offset in the log of every later ' +
+    'leader.',
   source: 'Kafka’s documentation, Replication; KIP-101',
   memory: () => new Map<number, Survival>(),
   disabled: ({ keepsAcknowledged }) => (keepsAcknowledged ? null : 'options.keepsAcknowledged is false'),
@@ -236,8 +248,8 @@ export const acknowledgedRecordsSurvive: Invariant<PartitionedLog> = invariant({
         hasCompared: false,
       }));
       return (
-        judgeTakeOver(survival, node.id, replica, log, partition) ??
-        judgeAcknowledged(survival, node.id, replica, log, partition)
+        checkTakeOver(survival, node.id, replica, log, partition) ??
+        checkAcknowledged(survival, node.id, replica, log, partition)
       );
     });
   },
@@ -247,7 +259,7 @@ export const acknowledgedRecordsSurvive: Invariant<PartitionedLog> = invariant({
       : 'no leader was elected after a record was acknowledged',
 });
 
-function judgeTakeOver(
+function checkTakeOver(
   survival: Survival,
   leader: string,
   { leaderEpoch }: DeepReadonly<Replica>,
@@ -261,12 +273,12 @@ function judgeTakeOver(
   if (takeOvers.length > TAKE_OVERS_MAX) takeOvers.shift();
   survival.hasCompared ||= records.size > 0;
   for (const [offset, record] of records) {
-    if (lacks(takeOver, offset, record)) return tell(partition, offset, record, takeOver);
+    if (lacks(takeOver, offset, record)) return describeLostRecord(partition, offset, record, takeOver);
   }
   return null;
 }
 
-function judgeAcknowledged(
+function checkAcknowledged(
   { records, takeOvers, ends }: Survival,
   leader: string,
   { leaderEpoch, highWatermark, acknowledged }: DeepReadonly<Replica>,
@@ -280,7 +292,7 @@ function judgeAcknowledged(
     const record = { epoch: log.records[offset - log.start]!.epoch, leader, leaderEpoch };
     remember(records, offset, record);
     const without = takeOvers.find((takeOver) => lacks(takeOver, offset, record));
-    if (without !== undefined) return tell(partition, offset, record, without);
+    if (without !== undefined) return describeLostRecord(partition, offset, record, without);
   }
   return null;
 }
@@ -289,10 +301,15 @@ function lacks({ epoch, start, epochs }: TakeOver, offset: number, record: Ackno
   return epoch > record.leaderEpoch && offset >= start && epochs[offset - start] !== record.epoch;
 }
 
-function tell(partition: number, offset: number, { leader, leaderEpoch }: Acknowledged, later: TakeOver): string {
+function describeLostRecord(
+  partition: number,
+  offset: number,
+  { leader, leaderEpoch }: Acknowledged,
+  later: TakeOver,
+): string {
   return (
     `${leader} acknowledged the record at offset ${offset} of partition ${partition} in epoch ${leaderEpoch}, ` +
-    `and ${later.leader} became leader of epoch ${later.epoch} without it`
+    `but ${later.leader} became leader in epoch ${later.epoch} without it`
   );
 }
 
@@ -306,18 +323,19 @@ export const noRecordTwice: Invariant<PartitionedLog> = invariant({
   afterStep: (memory, node) =>
     eachReplica(node, ({ role }, { start, records }, partition) => {
       const { ends } = memory;
-      const place = `${node.id}/${partition}`;
+      const logId = `${node.id}/${partition}`;
       const end = start + records.length;
-      const isNew = role === 'leader' && ends.get(place) === end - 1;
-      ends.set(place, end);
+      const isNew = role === 'leader' && ends.get(logId) === end - 1;
+      ends.set(logId, end);
       const last = records.at(-1);
       if (!isNew || last === undefined || last.producer === null) return null;
       memory.hasCompared = true;
       const known = records.findIndex((one) => one.producer === last.producer && one.sequence === last.sequence);
       if (known === records.length - 1) return null;
-      return `partition ${partition} has ${payloadText(last.value)} at offset ${start + known}, and ${node.id} appends it at ${end - 1}`;
+      return `duplicate record: partition ${partition} already has ${showValue(last.value)} at offset ${start + known}, but ${node.id} appends it again at offset ${end - 1}`;
     }),
-  vacuous: ({ hasCompared }) => (hasCompared ? null : 'no leader appended a record of a producer that retries'),
+  vacuous: ({ hasCompared }) =>
+    hasCompared ? null : 'no leader appended a record from a producer with retries enabled',
 });
 
 export const partitionedLogInvariants: readonly Invariant<PartitionedLog>[] = [

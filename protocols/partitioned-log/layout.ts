@@ -16,14 +16,20 @@ export function consumersOf({ members, options }: Site): readonly NodeId[] {
   return members.slice(1 + options.brokers);
 }
 
-/** In the order in which the controller prefers them as leaders: each partition begins with another broker. */
+/**
+ * Returns a partition's replicas in order of leader preference. The order is rotated per partition to spread
+ * leadership.
+ */
 export function replicasOf(node: Site, partition: number): readonly NodeId[] {
   const brokers = brokersOf(node);
   const first = partition % brokers.length;
   return [...brokers.slice(first), ...brokers.slice(0, first)];
 }
 
-/** The number of copies that a committed record needs: `minInSync`, or all replicas if there are fewer (Kafka's effective min ISR). */
+/**
+ * The number of copies that a committed record needs: `minInSync`, or all replicas if there are fewer (Kafka's
+ * effective min ISR).
+ */
 export function copiesMin({ options }: Pick<Site, 'options'>): number {
   return Math.min(options.minInSync, options.brokers);
 }

@@ -3,7 +3,8 @@ import { brokersOf, controllerOf, copiesMin, partitionOf } from './layout.js';
 import { append, copyOf, endOf, endOfEpoch, offsetOfRepeated } from './log.js';
 import type { NewRecord, PartitionedLog, PartitionedLogNode, Progress } from './shape.js';
 
-// A leader takes records, sends them to followers that ask, and learns from their next question what they have.
+// A leader appends records and serves fetches. The offset in a follower's next fetch acknowledges the records before
+// it.
 
 export function lead(node: PartitionedLogNode, partition: number): void {
   const replica = node.volatile.replicas[partition]!;
@@ -15,11 +16,13 @@ export function lead(node: PartitionedLogNode, partition: number): void {
     });
   }
   node.mark('became-leader', { partition, epoch: replica.leaderEpoch });
-  sayWritten(node, partition);
+  notifyWhenSynced(node, partition);
 }
 
-/** A message to itself leaves when the disk has all that was written before. */
-function sayWritten(node: PartitionedLogNode, partition: number): void {
+/**
+ * Sends `Written` to this node. The message is held until earlier writes are synced, so it acts as an fsync callback.
+ */
+function notifyWhenSynced(node: PartitionedLogNode, partition: number): void {
   const { leaderEpoch } = node.volatile.replicas[partition]!;
   node.send(node.id, { type: 'Written', partition, leaderEpoch, end: endOf(node.durable.logs[partition]!) });
 }
@@ -31,12 +34,15 @@ export function onWritten(
   const own = progressOf(node, partition, leaderEpoch, node.id);
   if (own === null) return;
   own.end = Math.max(own.end ?? 0, end);
-  // The answers to these records have just left, too.
+  // The replies for these records were released by the same sync.
   if (node.options.acks !== 'all') node.volatile.replicas[partition]!.acknowledged = own.end;
   advance(node, partition);
 }
 
-/** Null unless this node leads the partition in this epoch: a question from another epoch tells nothing (KIP-320). */
+/**
+ * Returns a replica's progress, or null unless this node leads the partition in this epoch. Requests from other epochs
+ * are ignored (KIP-320).
+ */
 function progressOf(node: PartitionedLogNode, partition: number, epoch: number, of: NodeId): Progress | null {
   const replica = node.volatile.replicas[partition]!;
   if (replica.role !== 'leader' || replica.leaderEpoch !== epoch) return null;
@@ -53,29 +59,29 @@ export function onSend(node: PartitionedLogNode, { ref, args, session }: Request
   const { key, value } = args;
   const record = { key, value, producer: session?.client ?? null, sequence: session?.sequence ?? 0 };
   if (options.acks === 'none') {
-    // An answer waits for what its step writes, so the record is written in the next one.
+    // A reply is held until its step's writes are synced, so append the record in a separate step.
     node.reply(ref, { partition, offset: null });
     return node.send(node.id, { type: 'Take', partition, record });
   }
   if (options.acks === 'all' && replica.inSync.length < options.minInSync) {
     return node.fail(ref, 'too few replicas are in sync');
   }
-  answer(node, partition, ref, take(node, partition, record));
+  answer(node, partition, ref, appendRecord(node, partition, record));
 }
 
 export function onTake(node: PartitionedLogNode, { partition, record }: MessageOfType<PartitionedLog, 'Take'>): void {
-  if (node.volatile.replicas[partition]!.role === 'leader') take(node, partition, record);
+  if (node.volatile.replicas[partition]!.role === 'leader') appendRecord(node, partition, record);
 }
 
-/** @returns the offset of the record, which may be in the log already */
-function take(node: PartitionedLogNode, partition: number, record: NewRecord): number {
+/** Appends a record unless it is a retry, and returns its offset. */
+function appendRecord(node: PartitionedLogNode, partition: number, record: NewRecord): number {
   const { leaderEpoch, highWatermark } = node.volatile.replicas[partition]!;
   const log = node.durable.logs[partition]!;
   const repeated = node.bug('forgets-producers') ? null : offsetOfRepeated(log, record);
   if (repeated !== null) return repeated;
   const offset = endOf(log);
   append(log, [{ epoch: leaderEpoch, ...record }], highWatermark, node.options);
-  sayWritten(node, partition);
+  notifyWhenSynced(node, partition);
   sendRecords(node, partition);
   return offset;
 }
@@ -94,7 +100,7 @@ function answer(
 
 function serve(node: PartitionedLogNode, partition: number): void {
   const replica = node.volatile.replicas[partition]!;
-  // Records that came while enough were in sync wait until there are enough again.
+  // Records that were accepted before the ISR shrank wait until it has `minInSync` members again.
   if (replica.inSync.length < node.options.minInSync) return;
   replica.waiting = replica.waiting.filter(({ ref, offset }) => {
     if (offset >= replica.highWatermark) return true;
@@ -119,26 +125,27 @@ export function onFetch(
     return sendBeginning(node, partition, from, offset);
   }
   const now = node.monotonic();
-  // It is not behind if it now has all that there was when it asked before: new records come all the time.
+  // New records keep arriving, so a follower counts as caught up if it has reached the log end as of its previous
+  // fetch.
   if (offset >= end) progress.caughtUpAt = now;
   else if (offset >= progress.endWhenAsked) progress.caughtUpAt = Math.max(progress.caughtUpAt, progress.askedAt);
   progress.end = offset;
   progress.askedAt = now;
   progress.endWhenAsked = end;
   progress.waits = true;
-  welcome(node, partition, from, offset);
+  addIfCaughtUp(node, partition, from, offset);
   advance(node, partition);
   sendRecords(node, partition, waited ? from : null);
 }
 
-/** Answers the followers whose questions wait: with new records, or, where one has waited long enough, with what there is. */
-function sendRecords(node: PartitionedLogNode, partition: number, impatient: NodeId | null = null): void {
+/** Answers pending fetches with new records. The fetch from `timedOut` is answered even if there are none. */
+function sendRecords(node: PartitionedLogNode, partition: number, timedOut: NodeId | null = null): void {
   const { highWatermark, leaderEpoch, progress } = node.volatile.replicas[partition]!;
   const { start, records } = node.durable.logs[partition]!;
   for (const [follower, known] of progress) {
     if (!known.waits || known.end === null) continue;
     const first = known.end - start;
-    if (first >= records.length && follower !== impatient) continue;
+    if (first >= records.length && follower !== timedOut) continue;
     known.waits = false;
     const some = records.slice(first, first + node.options.recordsPerFetchMax);
     node.send(follower, {
@@ -165,14 +172,15 @@ function sendBeginning(node: PartitionedLogNode, partition: number, to: NodeId, 
   node.send(to, { type: 'BeginAt', partition, leaderEpoch, asked, start, deleted: copyOf(deleted) });
 }
 
-// -- The replicas in sync, and the high watermark --
+// -- In-sync replicas (ISR) and the high watermark --
 
 /**
- * A record is committed when all replicas in sync have it. While the controller has not answered, both the old and the new set
- * count: any replica that may be elected is in one of them (KIP-497).
+ * Advances the high watermark. A record is committed when all in-sync replicas have it. While an ISR change is pending,
+ * the leader waits for both the old and the new set, because any electable replica is in one of them (KIP-497).
  *
- * KIP-966, strict min ISR: the high watermark does not advance while the recorded set is smaller than `minInSync`, whatever `acks` is.
- * Otherwise a leader whose followers have just crashed would commit a record that only it has, and consumers would read that record.
+ * KIP-966, strict min ISR: the high watermark does not advance while the recorded ISR is smaller than `minInSync`,
+ * regardless of `acks`. Otherwise a leader whose followers have just crashed would commit a record that only it has,
+ * and consumers would read that record.
  */
 export function advance(node: PartitionedLogNode, partition: number): void {
   const replica = node.volatile.replicas[partition]!;
@@ -187,18 +195,18 @@ export function advance(node: PartitionedLogNode, partition: number): void {
 }
 
 /**
- * A replica that has caught up counts as in sync again. It must have all committed records. Those of earlier epochs are committed up
- * to some offset that a new leader does not know: its own high watermark lags behind. So a replica must have everything from before
- * this epoch, too.
+ * Proposes adding a follower that has caught up to the ISR. The follower must have all committed records. A new
+ * leader's high watermark lags, so the leader does not know how many records from earlier epochs are committed. The
+ * follower must therefore also have every record from before this epoch.
  */
-function welcome(node: PartitionedLogNode, partition: number, follower: NodeId, end: number): void {
+function addIfCaughtUp(node: PartitionedLogNode, partition: number, follower: NodeId, end: number): void {
   const { inSync, highWatermark, epochStart } = node.volatile.replicas[partition]!;
   if (inSync.includes(follower) || end < highWatermark) return;
   if (end < epochStart && !node.bug('joins-before-epoch-start')) return;
   propose(node, partition, [...inSync, follower]);
 }
 
-/** Leaves out the followers that lag behind. Repeats a request that was not answered. */
+/** Proposes removing lagging followers from the ISR, or resends a proposal that is still unanswered. */
 export function checkLag(node: PartitionedLogNode, partition: number): void {
   const { proposed, inSync, progress } = node.volatile.replicas[partition]!;
   if (proposed !== null) return askController(node, partition);
@@ -207,7 +215,10 @@ export function checkLag(node: PartitionedLogNode, partition: number): void {
   if (present.length < inSync.length) propose(node, partition, present);
 }
 
-/** One request at a time: two for one version could leave the leader with another set than the controller. */
+/**
+ * Allows one proposal at a time. With two proposals for the same version, the leader and the controller could disagree
+ * on the ISR.
+ */
 function propose(node: PartitionedLogNode, partition: number, inSync: NodeId[]): void {
   const replica = node.volatile.replicas[partition]!;
   if (replica.proposed !== null) return;

@@ -14,20 +14,20 @@ export function copyOf({ epoch, producers }: DeepReadonly<Deleted>): Deleted {
   return { epoch, producers: new Map([...producers].map(([producer, last]) => [producer, { ...last }])) };
 }
 
-/** The offset that the next record gets. */
+/** Returns the log end offset, which the next record will get. */
 export function endOf({ start, records }: ReadLog): number {
   return start + records.length;
 }
 
-/** The epoch of the record before this offset; -1 before the first record of all. */
+/** Returns the epoch of the record before this offset, or -1 at offset 0. */
 export function epochBefore({ start, records, deleted }: ReadLog, offset: number): number {
   return offset === start ? deleted.epoch : records[offset - start - 1]!.epoch;
 }
 
 /**
- * The latest epoch up to this one that the log has, and the offset at which it ends. Null if the records that tell are deleted.
- *
- * @example In a log with epochs 1 1 4, epoch 2 is answered by epoch 1, which ends at offset 2.
+ * Returns the latest epoch in the log that is not greater than `epoch`, and its end offset. Returns null if retention
+ * has deleted the records needed to answer. For example, in a log with epochs 1 1 4, a query for epoch 2 returns epoch
+ * 1 and end offset 2.
  */
 export function endOfEpoch(log: ReadLog, epoch: number): { readonly epoch: number; readonly end: number } | null {
   let end = endOf(log);
@@ -42,7 +42,7 @@ export function truncate(log: PartitionLog, end: number): void {
   log.highWatermark = Math.min(log.highWatermark, end);
 }
 
-/** Appends records and notes the high watermark, in one write. Then it deletes what is too old. */
+/** Appends records and stores the high watermark in one write, and then applies retention. */
 export function append(
   log: PartitionLog,
   records: readonly LogRecord[],
@@ -51,13 +51,13 @@ export function append(
 ): void {
   for (const record of records) log.records.push({ ...record });
   log.highWatermark = highWatermark;
-  // What is not committed may be needed, and may have to go.
+  // Only committed records are deleted. Uncommitted records may still have to be replicated or truncated.
   const surplus = Math.min(log.records.length - retainedMax, highWatermark - log.start);
   if (surplus <= 0) return;
   const { producers } = log.deleted;
   for (const { epoch, producer, sequence } of log.records.splice(0, surplus)) {
     log.deleted.epoch = epoch;
-    // Producers stand in the order of their last records.
+    // Reinsert the producer to keep the map ordered by most recent record.
     if (producer !== null) {
       producers.delete(producer);
       producers.set(producer, { sequence, offset: log.start });
@@ -71,8 +71,8 @@ export function append(
 }
 
 /**
- * Where the record is that a producer sends again, or a later one of the same producer; null if the record is new. The log itself
- * tells, so every replica knows the same when it becomes the leader.
+ * Returns the offset of a retried record (or of a later record from the same producer), or null if the record is new.
+ * The answer is derived from the log, so deduplication survives a change of leader.
  */
 export function offsetOfRepeated(
   { start, records, deleted }: ReadLog,

@@ -3,8 +3,9 @@ import { resumeOffset } from './read-epochs.js';
 import type { PartitionedLog, PartitionedLogNode } from './shape.js';
 
 /**
- * Consumers get committed records only. If the records at their offset are deleted, they continue at the first record that is kept. If an
- * unclean election has replaced records that they read, they continue where the logs diverge (KIP-320).
+ * Consumers get committed records only. If the records at their offset are deleted, they continue at the first record
+ * that is kept. If an unclean election has replaced records that they read, they continue where the logs diverge
+ * (KIP-320).
  */
 export function onPoll(
   node: PartitionedLogNode,

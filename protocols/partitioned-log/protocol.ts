@@ -28,8 +28,8 @@ const DELIVERIES = ['at-most-once', 'at-least-once', 'effectively-once'] as cons
 
 export const partitionedLog = defineProtocol<PartitionedLog>({
   name: 'partitioned-log',
-  source: 'Kafka’s documentation; KIP-98, KIP-101, KIP-279, KIP-497; Gustafson’s specification in TLA+',
-  summary: 'Partitions with leaders and replicas in sync, and a group of consumers, in Kafka’s manner.',
+  source: 'Kafka’s documentation; KIP-98, KIP-101, KIP-279, KIP-497; Gustafson’s TLA+ specification',
+  summary: 'A Kafka-style log with partition leaders, in-sync replicas and a consumer group.',
   transport: 'connection',
   options: {
     brokers: 3,
@@ -97,7 +97,7 @@ export const partitionedLog = defineProtocol<PartitionedLog>({
     consumer: { generation: null, assigned: new Map(), task: null, effects: NO_EFFECTS },
   }),
   onStart(node, { damage }) {
-    // Other nodes count on what this one had synced. It must not go on as if it still had it.
+    // Other nodes rely on the data that this node had synced, so it must not continue without that data.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     if (node.id === controllerOf(node)) startController(node);
     else if (consumersOf(node).includes(node.id)) startConsumer(node);
@@ -164,7 +164,7 @@ export const partitionedLog = defineProtocol<PartitionedLog>({
     const { replicas } = node.volatile;
     if (node.id === controllerOf(node)) return { name: 'controller' };
     if (consumersOf(node).includes(node.id)) return { name: 'consumer' };
-    // The epoch of a node that leads several partitions is that of the first.
+    // A node that leads several partitions shows the epoch of the first one.
     const led = replicas.find(({ role }) => role === 'leader');
     return led === undefined ? { name: 'follower' } : { name: 'leader', term: led.leaderEpoch };
   },

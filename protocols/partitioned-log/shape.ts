@@ -1,158 +1,170 @@
 import type { Micros, Node, NodeId, RequestRef } from '../../engine/index.js';
 
-/** When a producer is answered (Kafka's `acks` 0, 1 and all): before its record is written, when the leader has it, or when it is committed. */
+/**
+ * When a record is acknowledged: before it is written, when the leader has it, or when it is committed (Kafka's `acks`
+ * 0, 1 and all).
+ */
 export type Acks = 'none' | 'leader' | 'all';
 
-/** When a consumer commits the offset of a record: before it works on it, afterwards, or together with the effect. */
+/**
+ * When a consumer commits a record's offset: before processing it, after processing it, or atomically with its effect.
+ */
 export type Delivery = 'at-most-once' | 'at-least-once' | 'effectively-once';
 
-/** The first node is the controller, the next ones are brokers, all others are consumers. */
+/**
+ * The options of the partitioned log. The first node is the controller, the next `brokers` nodes are brokers, and the
+ * rest are consumers.
+ */
 export interface PartitionedLogOptions {
-  /** How many of the nodes are brokers. Each has a replica of every partition. */
+  /** The number of brokers. Each broker has a replica of every partition. */
   brokers: number;
   partitions: number;
   acks: Acks;
-  /** Records are committed, and with `acks: all` accepted, only while this many replicas are in sync. */
+  /** The number of in-sync replicas required to commit a record and, with `acks: all`, to accept it. */
   minInSync: number;
-  /** May a replica that is not in sync lead, where no other is left? */
+  /** Whether an out-of-sync replica may be elected when no in-sync replica is alive. */
   uncleanElection: boolean;
-  /** How often a broker makes itself heard at the controller. */
+  /** The interval between heartbeats to the controller, in milliseconds. */
   heartbeatMs: number;
-  /** After this silence the controller takes a broker for dead. */
+  /** The session timeout, after which the controller considers a silent broker dead, in milliseconds. */
   sessionMs: number;
-  /** A follower that has not caught up with its leader for so long is no longer in sync. */
+  /** A follower that has not caught up for this many milliseconds is removed from the in-sync replicas. */
   lagMs: number;
-  /** A follower without an answer asks its leader again after this time. */
+  /** The interval at which a follower resends its fetch request, in milliseconds. */
   fetchMs: number;
   recordsPerFetchMax: number;
-  /** Above so many records, a partition deletes its oldest committed ones. */
+  /** The retention limit. A partition with more records than this deletes its oldest committed records. */
   retainedMax: number;
-  /** Producers that a partition remembers after their records are deleted. */
+  /** The number of producers whose sequence numbers a partition remembers after their records are deleted. */
   producersMax: number;
 
   delivery: Delivery;
-  /** How long a consumer works on a record. */
+  /** The time that a consumer takes to process a record, in milliseconds. */
   workMs: number;
-  /** How often a consumer asks for records. */
+  /** A consumer's polling interval, in milliseconds. */
   pollMs: number;
-  /** How many records of a partition a consumer gets at once, and how many it holds at most before it asks for more. */
+  /**
+   * The maximum number of records per poll. A consumer stops polling a partition while it has this many records
+   * buffered.
+   */
   recordsPerPollMax: number;
-  /** How often a consumer tries a record that it cannot process, before it sets it aside. */
+  /** The number of attempts before a consumer dead-letters a record that it cannot process. */
   triesMax: number;
-  /** How many of the records that were set aside are kept. */
+  /** The number of dead letters that are kept. */
   deadLettersMax: number;
-  /** For how long a rebalance waits for members that do not answer. */
+  /** How long a rebalance waits for members to rejoin, in milliseconds. */
   rebalanceMs: number;
 
-  /** For the invariants alone: by which promise of delivery is this scenario judged? */
+  /** The delivery guarantee that the invariants check. It does not affect behaviour. */
   promise: Delivery;
-  /** For the invariants alone: is it a fault in this scenario if an acknowledged record is lost? */
+  /** Whether losing an acknowledged record counts as a violation. It does not affect behaviour. */
   keepsAcknowledged: boolean;
   /**
-   * For the invariants alone: when the run ends, how long may a partition with unconsumed records have gone without a commit of its
-   * consumer? 0 disables the check, for scenarios whose faults last until the end.
+   * At the end of the run, the longest time in milliseconds that a partition with unconsumed records may have gone
+   * without an offset commit. Use 0 to disable the check in scenarios whose faults last until the end. It does not
+   * affect behaviour.
    */
   stallMsMax: number;
 }
 
 export interface LogRecord {
-  /** That of the leader that took it. */
+  /** The epoch of the leader that appended the record. */
   readonly epoch: number;
   readonly key: string;
   readonly value: number | string;
-  /** Its producer, and the number that the producer gave it. Null: the producer repeats nothing. */
+  /** The producer, which also assigns `sequence`. Null if the producer never retries. */
   readonly producer: string | null;
   readonly sequence: number;
 }
 
-/** A record that no leader has taken yet. */
+/** A record that has not been appended yet. */
 export type NewRecord = Omit<LogRecord, 'epoch'>;
 
-/** One replica of a partition, as it lies on the disk. */
+/** The on-disk state of one replica of a partition. */
 export interface PartitionLog {
-  /** The offset of the first record that is kept. */
+  /** The offset of the first retained record. */
   start: number;
   records: LogRecord[];
-  /** What is known of the deleted records before `start`. */
+  /** A summary of the deleted records before `start`. */
   deleted: Deleted;
-  /** As it was at the last write. Kafka has it in a file that it writes every few seconds. */
+  /** The high watermark as of the last write. Kafka checkpoints it to a file every few seconds instead. */
   highWatermark: number;
 }
 
 export interface Deleted {
-  /** The epoch of the last one; -1 if there was none. */
+  /** The epoch of the last deleted record, or -1 if there is none. */
   epoch: number;
-  /** By producer, the last number that it gave one of them, and the offset of that record. */
+  /** The sequence number and offset of each producer's last deleted record. */
   producers: Map<string, { sequence: number; offset: number }>;
 }
 
-/** What the controller says of a partition. */
+/** The controller's metadata for a partition. */
 export interface PartitionState {
   readonly leader: NodeId | null;
-  /** Rises with every election. */
+  /** Incremented by every election. */
   readonly leaderEpoch: number;
-  /** The replicas that hold every committed record. */
+  /** The in-sync replicas (ISR), which hold every committed record. */
   readonly inSync: readonly NodeId[];
-  /** Rises with every change. Kafka calls it the partition epoch. */
+  /** Incremented by every change. Kafka calls it the partition epoch. */
   readonly version: number;
 }
 
 export interface Cluster {
   readonly version: number;
-  /** The life that each broker has registered with. */
+  /** The incarnation that each broker has registered with. */
   readonly lives: Readonly<Record<string, number>>;
   readonly partitions: readonly PartitionState[];
 }
 
-/** What a leader knows of a replica, its own included. */
+/** A leader's view of one replica, which may be its own. */
 export interface Progress {
-  /** It holds all records below this offset. Null: it has not asked in this epoch yet. */
+  /** The replica has all records below this offset. Null until its first fetch in this epoch. */
   end: number | null;
-  /** When it asked last, and where the log ended then. */
+  /** The time of the replica's last fetch. `endWhenAsked` is the leader's log end offset at that time. */
   askedAt: Micros;
   endWhenAsked: number;
-  /** When it last had all that there was. */
+  /** The last time at which the replica was fully caught up. */
   caughtUpAt: Micros;
-  /** Its question waits for records. */
+  /** True while the replica's fetch is waiting for new records. */
   waits: boolean;
 }
 
-/** A producer that waits until its record is committed. */
+/** A produce request that is waiting for its record to be committed. */
 export interface Waiting {
   readonly ref: RequestRef<PartitionedLog>;
   readonly offset: number;
 }
 
-/** What a broker knows of its replica of a partition, beside the log. */
+/** A broker's in-memory state for one partition. */
 export interface Replica {
   role: 'leader' | 'follower' | 'none';
   leader: NodeId | null;
   leaderEpoch: number;
   version: number;
-  /** All records below it are committed. */
+  /** All records below this offset are committed. */
   highWatermark: number;
 
-  /** As leader: the replicas in sync, and the set that the controller is asked for. */
+  /** On a leader, the current ISR. `proposed` is the ISR requested from the controller, if a change is pending. */
   inSync: NodeId[];
   proposed: NodeId[] | null;
-  /** Where the log ended when this leader took over. */
+  /** The log end offset when this leader was elected. */
   epochStart: number;
   progress: Map<NodeId, Progress>;
   waiting: Waiting[];
-  /** For invariants: producers were answered for records up to here. */
+  /** The offset up to which records were acknowledged to producers. Used only by invariants. */
   acknowledged: number;
 
-  /** As follower: does the log agree with that of the leader as far as it goes? Before that it may not fetch. */
+  /** On a follower, true once its log is known to be a prefix of the leader's log. It may not fetch before then. */
   matches: boolean;
 }
 
 /**
- * For each leader epoch, the offset after the last record of that epoch that was read; the latest read comes last (KIP-320). Only an
- * unclean election can replace a committed record, so all fields with epochs of consumers are absent without `uncleanElection`.
+ * For each leader epoch, the offset after the last record read in that epoch, most recent last (KIP-320). Only an
+ * unclean election can replace a committed record, so all consumer epoch fields are absent without `uncleanElection`.
  */
 export type ReadEpochs = readonly { readonly epoch: number; readonly end: number }[];
 
-/** A partition that a consumer is to consume, from this offset on. */
+/** A partition assigned to a consumer, with the offset to start from. */
 export interface Assignment {
   readonly partition: number;
   readonly offset: number;
@@ -160,7 +172,7 @@ export interface Assignment {
   readonly read?: ReadEpochs;
 }
 
-/** What processing a record comes to. */
+/** The result of processing a record. */
 export interface Effect {
   readonly partition: number;
   readonly offset: number;
@@ -168,7 +180,7 @@ export interface Effect {
   readonly epoch?: number;
 }
 
-/** How many effects there were, and the last one. */
+/** The most recent effect, and the total number of effects. */
 export interface Effects extends Effect {
   readonly count: number;
 }
@@ -180,23 +192,23 @@ export interface DeadLetter {
   readonly tries: number;
 }
 
-/** What the coordinator knows of the consumer group, in one write of its disk. */
+/** The coordinator's durable state for the consumer group, which is written atomically. */
 export interface Group {
-  /** Rises with every rebalance. */
+  /** Incremented by every rebalance. */
   readonly generation: number;
-  /** By partition, where consumers go on. */
+  /** The committed offset of each partition. */
   readonly offsets: readonly number[];
-  /** By partition, the epochs of the records that the group has consumed. */
+  /** The epochs of the records that the group has consumed, by partition. */
   readonly read?: readonly ReadEpochs[];
-  /** With effectively-once delivery the effects are here, beside the offsets. */
+  /** With effectively-once delivery, the effects are stored here together with the offsets. */
   readonly effects: Effects;
   readonly deadLetters: readonly DeadLetter[];
 }
 
-/** A partition that a consumer has. */
+/** A consumer's state for one assigned partition. */
 export interface Assigned {
   leader: NodeId | null;
-  /** From where it asks for more. */
+  /** The offset of the next poll. */
   position: number;
   records: PolledRecord[];
   /** The epochs of all records that the group has consumed or this consumer has polled. */
@@ -208,15 +220,15 @@ export interface PolledRecord extends Pick<LogRecord, 'key' | 'value'> {
   readonly epoch?: number;
 }
 
-/** The record that a consumer is at. */
+/** The record that a consumer is processing. */
 export interface Task {
   readonly partition: number;
   readonly record: PolledRecord;
-  /** Where another consumer is to go on after it. */
+  /** The offset to commit for this record. */
   readonly next: number;
   step: 'working' | 'committing';
   tries: number;
-  /** Has it been processed, or given up? */
+  /** True once the record has been processed or abandoned. */
   isDone: boolean;
 }
 
@@ -232,46 +244,49 @@ export type PartitionedLogBug =
 export interface PartitionedLog {
   options: PartitionedLogOptions;
   durable: {
-    /** Of a broker: how often it has started. A message to an earlier life changes nothing. */
+    /** A broker's incarnation number. Messages addressed to an earlier incarnation are ignored. */
     lives: number;
-    /** Of a broker, by partition. One field: a crash takes back a whole write or nothing of it. */
+    /** A broker's logs, by partition. They are a single field, so a crash loses either a whole write or none of it. */
     logs: Record<number, PartitionLog>;
-    /** Of the controller. */
+    /** The cluster metadata. Null except on the controller. */
     cluster: Cluster | null;
     group: Group;
   };
   volatile: {
-    /** Of a broker: the version of the cluster that it knows, and its replicas by partition. */
+    /** The latest metadata version that a broker has received. `replicas` is indexed by partition. */
     known: number;
     replicas: Replica[];
-    /** Of the controller: when it last heard each broker that it takes for alive. */
+    /** On the controller, the time of the last heartbeat from each live broker. */
     sessions: Map<NodeId, Micros>;
     /**
-     * Of the coordinator: when it last heard each member, and who consumes which partition. During a rebalance, which members have
-     * given up theirs.
+     * On the coordinator: each member's last heartbeat, each partition's owner and, during a rebalance, the members
+     * that have rejoined.
      */
     group: { members: Map<NodeId, Micros>; owners: (NodeId | null)[]; joined: Set<NodeId> | null };
     consumer: {
-      /** Null: it has no partitions, and waits for some. */
+      /** Null while the consumer is waiting for an assignment. */
       generation: number | null;
       assigned: Map<number, Assigned>;
       task: Task | null;
-      /** Effects outside, such as letters that were posted. */
+      /** External side effects, such as emails sent. */
       effects: Effects;
     };
   };
   messages: {
-    /** From a broker to the controller: I live, and know this version of the cluster. */
+    /** A broker's heartbeat to the controller, with its incarnation and metadata version. */
     Heartbeat: { life: number; version: number };
     Metadata: { life: number; version: number; partitions: readonly PartitionState[] };
-    /** From a leader to the controller: these replicas are in sync now. */
+    /** A leader's request to the controller to change the ISR. */
     AlterInSync: { partition: number; leaderEpoch: number; version: number; inSync: readonly NodeId[] };
 
-    /** From a follower to its leader: where does this epoch end in your log? */
+    /** A follower's request for the end offset of `epoch` in the leader's log. */
     EpochEnd: { partition: number; leaderEpoch: number; epoch: number };
-    /** The latest epoch up to the one that was asked for, and the offset at which it ends. */
+    /** The leader's latest epoch that is not greater than the requested one, and its end offset. */
     EpochEnds: { partition: number; leaderEpoch: number; epoch: number; end: number };
-    /** From a follower to its leader: I hold all below this offset. `waited`: answer even if there is nothing new. */
+    /**
+     * A follower's request for records, which acknowledges all records below `offset`. If `waited` is set, the leader
+     * replies even without new records.
+     */
     Fetch: { partition: number; leaderEpoch: number; offset: number; waited: boolean };
     Records: {
       partition: number;
@@ -280,23 +295,26 @@ export interface PartitionedLog {
       records: readonly LogRecord[];
       highWatermark: number;
     };
-    /** What you ask for is deleted: begin here, with an empty log. `asked`: the offset; null if the question was for an epoch. */
+    /**
+     * The requested records are deleted, so the follower must restart with an empty log at `start`. `asked` is the
+     * requested offset, or null for an epoch request.
+     */
     BeginAt: { partition: number; leaderEpoch: number; asked: number | null; start: number; deleted: Deleted };
-    /** From a leader to itself: a record whose producer waits for nothing. */
+    /** A leader's message to itself, to append a record with `acks: none`. */
     Take: { partition: number; record: NewRecord };
-    /** From a leader to itself, when its log is on the disk up to here. */
+    /** A leader's message to itself, delivered when its log is synced up to `end`. */
     Written: { partition: number; leaderEpoch: number; end: number };
 
-    /** From a consumer to the coordinator: I have no partitions, and would like some. */
+    /** A consumer's request to the coordinator for an assignment. */
     Join: object;
     Assign: { generation: number; partitions: readonly Assignment[] };
     StillHere: { generation: number };
-    /** This generation is over: give up its partitions, and join again. */
+    /** Tells a consumer that this generation has ended, so it must give up its partitions and rejoin. */
     Rejoin: { generation: number };
     Commit: {
       generation: number;
       partition: number;
-      /** Where consumers go on. */
+      /** The offset from which consumption resumes. */
       offset: number;
       /** The epoch of the record before `offset`. */
       epoch?: number;
@@ -304,9 +322,9 @@ export interface PartitionedLog {
       deadLetter: DeadLetter | null;
     };
     Committed: { generation: number; partition: number; offset: number; epoch?: number };
-    /** From a consumer to a leader: what is there from this offset on? */
+    /** A consumer's request to a leader for the records from `offset` on. */
     Poll: { partition: number; offset: number; read?: ReadEpochs };
-    /** The offset is another one than was asked for if the records there are gone. */
+    /** The response to a poll. `offset` differs from `asked` if the requested records no longer exist. */
     Polled: {
       partition: number;
       asked: number;
@@ -332,7 +350,7 @@ export interface PartitionedLog {
     /** Appends a record to the partition of its key. */
     send: {
       args: { key: string; value: number | string };
-      /** No offset where the producer is answered before the record is written. */
+      /** `offset` is null with `acks: none`, because the reply is sent before the record is written. */
       result: { partition: number; offset: number | null };
     };
   };

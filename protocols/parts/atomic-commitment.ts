@@ -11,67 +11,74 @@ import {
 
 export type Decision = 'commit' | 'abort';
 
-/** Where the properties come from. */
 const SOURCE = 'Bernstein, Hadzilacos, Goodman 1987, section 7.3';
 
-/** What a node knows of a transaction, whatever the protocol: it has voted Yes and not decided (`yes`), or has decided. */
+/**
+ * A node's state for a transaction, independent of the protocol: it has voted Yes and is uncertain (`yes`), or it has
+ * decided.
+ */
 export type CommitmentState = 'yes' | Decision;
 
-/** How the properties look at a protocol of atomic commitment. */
+/** An adapter that lets the invariants inspect an atomic commitment protocol. */
 export interface Commitment<P, LogRecord> {
-  /** The log, by transaction. Records of live transactions are few. */
+  /** Returns the log records by transaction. The log is assumed to be small. */
   log(durable: NodeView<P>['durable']): ReadonlyMap<string, LogRecord>;
-  /** Newer records of some of them, where there are any that are not in the log. */
+  /** Returns any records that are newer than those in the log. */
   newer?(node: NodeView<P>): ReadonlyMap<string, LogRecord>;
-  /** What a record says. */
   stateOf(record: LogRecord): CommitmentState;
-  /** Has this node ever been down? */
+  /** True if this node has ever been down. */
   hasRestarted(node: NodeView<P>): boolean;
-  /** How long one waits for somebody; and from when on nothing fails any more in this scenario, where it says so. */
+  /**
+   * Returns the protocol's timeout, and the time after which the scenario injects no more faults (null if not
+   * specified).
+   */
   patience(options: NodeView<P>['options']): { readonly timeoutMs: number; readonly repairedAfterMs: number | null };
 }
 
-/** What was seen of one transaction. */
-interface Course {
+/** The observed history of one transaction. */
+interface TransactionHistory {
   readonly beganAt: Micros;
   readonly votes: Set<NodeId>;
   readonly decided: Map<NodeId, Decision>;
-  /** The decision that was first seen. */
+  /** The first decision observed. */
   first: { readonly decision: Decision; readonly node: NodeId } | null;
-  /** Who has aborted it before anybody may have timed out. */
+  /** The node that aborted the transaction before any timeout could have expired. */
   aborter: NodeId | null;
 }
 
-/** What the last step has changed of a transaction, at the node that stepped. */
+/** A change to a transaction's state on the node that took the last step. */
 interface Change {
   readonly txn: string;
   readonly state: CommitmentState;
-  readonly course: Course;
+  readonly course: TransactionHistory;
 }
 
-/** What a node's records said when it was last looked at. */
+/** A node's transaction states when it was last checked. */
 interface Known {
-  /** In the order in which they lie there: most are where they were, and say the same. */
+  /** In log order. Most records keep their index and state between steps, which makes comparison fast. */
   readonly txns: string[];
   readonly states: CommitmentState[];
   readonly byTxn: Map<string, CommitmentState>;
 }
 
-/** What the properties remember together: each looks at what changed, and none at all there is. */
-class Ghost<P, LogRecord> {
-  readonly courses = new Map<string, Course>();
+/**
+ * The memory shared by the invariants. It finds each step's changes once, so that no invariant has to scan the whole
+ * log.
+ */
+class CommitmentTracker<P, LogRecord> {
+  readonly courses = new Map<string, TransactionHistory>();
   readonly changes: Change[] = [];
   /**
-   * Of these, or of earlier ones, what the disk has called synced in this step: a decision is reached when its record is in
-   * stable storage.
+   * The changes that were synced to disk in this step, which may have been made earlier. A decision is reached only
+   * when its record is in stable storage.
    */
   stable: readonly Change[] = this.changes;
-  /** A crash makes AC4 hold vacuously, for this run. */
+  /** True after any crash, which makes AC4 hold vacuously for the rest of the run. */
   crashed = false;
   /** True once AC4 has seen a decision that no crash can excuse. */
   hasDecidedWithoutCrash = false;
   private readonly known = new Map<NodeId, Known>();
-  /** Of nodes whose disk was ever seen to lag behind. */
+  /** The synced states, tracked only for nodes that have had unsynced writes. */
   private readonly knownStable = new Map<NodeId, Known>();
 
   constructor(private readonly of: Commitment<P, LogRecord>) {}
@@ -81,7 +88,7 @@ class Ghost<P, LogRecord> {
     if (known === undefined) this.known.set(node.id, (known = { txns: [], states: [], byTxn: new Map() }));
     let stable = this.knownStable.get(node.id);
     if (stable === undefined && node.synced !== node.durable) {
-      // So far there was no difference.
+      // Until now, the synced state was equal to the current state.
       stable = { txns: [...known.txns], states: [...known.states], byTxn: new Map(known.byTxn) };
       this.knownStable.set(node.id, stable);
     }
@@ -106,14 +113,14 @@ class Ghost<P, LogRecord> {
   ): void {
     const log = this.of.log(durable);
     const newer = this.of.newer?.(node);
-    let place = 0;
+    let count = 0;
     const lookAt = (record: LogRecord, txn: string): void => {
       const state = this.of.stateOf(record);
-      const at = place++;
+      const at = count++;
       if (txns[at] === txn && states[at] === state) return;
       txns[at] = txn;
       states[at] = state;
-      // It may only have moved up, as an older one was forgotten.
+      // The record may only have shifted because an older record was removed.
       if (byTxn.get(txn) === state) return;
       byTxn.set(txn, state);
       changes.push({ txn, state, course: this.courseOf(txn, world.now) });
@@ -122,12 +129,12 @@ class Ghost<P, LogRecord> {
       if (newer?.has(txn) !== true) lookAt(record, txn);
     });
     newer?.forEach(lookAt);
-    if (txns.length > place) txns.length = states.length = place;
-    if (byTxn.size === place) return;
+    if (txns.length > count) txns.length = states.length = count;
+    if (byTxn.size === count) return;
     for (const txn of byTxn.keys()) if (!log.has(txn) && newer?.has(txn) !== true) byTxn.delete(txn);
   }
 
-  private courseOf(txn: string, now: Micros): Course {
+  private courseOf(txn: string, now: Micros): TransactionHistory {
     let course = this.courses.get(txn);
     if (course === undefined) {
       course = { beganAt: now, votes: new Set(), decided: new Map(), first: null, aborter: null };
@@ -137,35 +144,36 @@ class Ghost<P, LogRecord> {
   }
 }
 
-/** A restart, a question, its answer and what was lost with the last of the failures: five time-outs are plenty. */
+/** Five timeouts are enough for a restart, a request, its reply, and a retry of anything lost in the last failure. */
 const LONG_ENOUGH_TIMEOUTS = 5;
-/** On a connection that loses all the time a question and its answer may each be sent again eight times, after 100 ms each. */
-const SENT_AGAIN = ms(1_600);
+/** On a very lossy connection, a request and its reply may each be retransmitted eight times, 100 ms apart. */
+const RETRANSMIT_TIME_MAX = ms(1_600);
 
 function timeToDecide(timeoutMs: number): Micros {
-  return LONG_ENOUGH_TIMEOUTS * ms(timeoutMs) + SENT_AGAIN;
+  return LONG_ENOUGH_TIMEOUTS * ms(timeoutMs) + RETRANSMIT_TIME_MAX;
 }
 
-/** The five properties of atomic commitment, in their order. What was seen is kept by transaction. */
+/** Returns the five atomic commitment properties, AC1 to AC5, as invariants. */
 export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): readonly Invariant<P>[] {
-  const memory = (): Ghost<P, LogRecord> => new Ghost(of);
-  const note = (ghost: Ghost<P, LogRecord>, node: NodeView<P>, world: World<P>): void => ghost.note(node, world);
-  const property = (definition: Omit<Invariant<P, Ghost<P, LogRecord>>, 'memory' | 'note'>): Invariant<P> =>
+  const memory = (): CommitmentTracker<P, LogRecord> => new CommitmentTracker(of);
+  const note = (tracker: CommitmentTracker<P, LogRecord>, node: NodeView<P>, world: World<P>): void =>
+    tracker.note(node, world);
+  const property = (definition: Omit<Invariant<P, CommitmentTracker<P, LogRecord>>, 'memory' | 'note'>): Invariant<P> =>
     invariant({ ...definition, memory, note });
   return [
     property({
       name: 'AC1 agreement',
-      says: 'No two nodes decide differently on one transaction.',
+      says: 'No two nodes reach different decisions on the same transaction.',
       source: `${SOURCE}, AC1`,
       vacuous: withoutDecision,
-      afterStep: ({ stable }, node) => firstSaid(stable, disagreement, node),
+      afterStep: ({ stable }, node) => firstViolation(stable, disagreement, node),
     }),
     property({
       name: 'AC2 no reversal',
       says: 'No node reverses a decision.',
       source: `${SOURCE}, AC2`,
       vacuous: withoutDecision,
-      afterStep: ({ stable }, node) => firstSaid(stable, reversal, node),
+      afterStep: ({ stable }, node) => firstViolation(stable, reversal, node),
     }),
     property({
       name: 'AC3 unanimity',
@@ -173,25 +181,25 @@ export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): re
       source: `${SOURCE}, AC3`,
       vacuous: ({ courses }) =>
         [...courses.values()].some(({ first }) => first?.decision === 'commit') ? null : 'no transaction committed',
-      afterStep: ({ changes }, node) => firstSaid(changes, missingVotes, node),
+      afterStep: ({ changes }, node) => firstViolation(changes, missingVotes, node),
     }),
     property({
       name: 'AC4 non-triviality',
-      says: 'Without failures, a transaction for which every node has voted Yes commits.',
+      says: 'If there are no failures and every node votes Yes, the transaction commits.',
       source: `${SOURCE}, AC4`,
       vacuous: ({ hasDecidedWithoutCrash }) =>
         hasDecidedWithoutCrash ? null : 'no transaction was decided before the first crash',
-      afterStep(ghost, node, world) {
-        const { changes, crashed } = ghost;
+      afterStep(tracker, node, world) {
+        const { changes, crashed } = tracker;
         if (crashed || changes.length === 0) return null;
-        ghost.hasDecidedWithoutCrash ||= changes.some(({ state }) => state !== 'yes');
+        tracker.hasDecidedWithoutCrash ||= changes.some(({ state }) => state !== 'yes');
         const { timeoutMs } = of.patience(node.options);
-        return firstSaid(changes, (change) => needlessAbort(change, node, world.now, timeoutMs), node);
+        return firstViolation(changes, (change) => needlessAbort(change, node, world.now, timeoutMs), node);
       },
     }),
     property({
       name: 'AC5 termination',
-      says: 'When all failures are repaired for long enough, every node decides.',
+      says: 'If all failures stay repaired for long enough, every node decides.',
       source: `${SOURCE}, AC5`,
       disabled: (options) =>
         of.patience(options).repairedAfterMs === null ? 'options.repairedAfterMs is not set' : null,
@@ -202,18 +210,18 @@ export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): re
   ];
 }
 
-function withoutDecision({ courses }: { readonly courses: ReadonlyMap<string, Course> }): string | null {
+function withoutDecision({ courses }: { readonly courses: ReadonlyMap<string, TransactionHistory> }): string | null {
   return [...courses.values()].some(({ first }) => first !== null) ? null : 'no transaction was decided';
 }
 
-function firstSaid(
+function firstViolation(
   changes: readonly Change[],
-  judge: (change: Change, node: NodeView<unknown>) => string | null,
+  check: (change: Change, node: NodeView<unknown>) => string | null,
   node: NodeView<unknown>,
 ): string | null {
   for (const change of changes) {
-    const said = judge(change, node);
-    if (said !== null) return said;
+    const violation = check(change, node);
+    if (violation !== null) return violation;
   }
   return null;
 }
@@ -223,7 +231,7 @@ function disagreement({ txn, state, course }: Change, { id }: NodeView<unknown>)
   if (state === 'yes') return null;
   course.first ??= { decision: state, node: id };
   const { decision, node } = course.first;
-  return decision === state ? null : `${id} decides ${state} on ${txn}, on which ${node} has decided ${decision}`;
+  return decision === state ? null : `${id} decided to ${state} ${txn}, but ${node} decided to ${decision} it`;
 }
 
 /** AC2: a process cannot reverse its decision after it has reached one. */
@@ -233,20 +241,20 @@ function reversal({ txn, state, course }: Change, { id }: NodeView<unknown>): st
   if (decided === undefined) course.decided.set(id, state);
   return decided === undefined || decided === state
     ? null
-    : `${id} decides ${state} on ${txn} after it had decided ${decided}`;
+    : `${id} decided to ${state} ${txn} after it had decided to ${decided} it`;
 }
 
 /** AC3: Commit can only be reached if all processes voted Yes. */
 function missingVotes({ txn, state, course }: Change, { id, members }: NodeView<unknown>): string | null {
   if (state !== 'commit') return null;
   const missing = members.filter((member) => !course.votes.has(member));
-  return missing.length === 0 ? null : `${id} commits ${txn} without a Yes of ${missing.join(', ')}`;
+  return missing.length === 0 ? null : `${id} committed ${txn} without a Yes vote from ${missing.join(', ')}`;
 }
 
 /**
- * AC4: if there are no failures and all processes voted Yes, then the decision is Commit. What counts as a failure: a node
- * was down, or the transaction took so long that somebody may have timed out (half a time-out of true time: no clock that
- * the engine allows runs twice as fast).
+ * AC4: if there are no failures and all processes voted Yes, then the decision is Commit. A crash counts as a failure,
+ * and so does a transaction that lasts long enough for a timeout to expire. The limit is half a timeout in true time,
+ * because no simulated clock runs twice as fast.
  */
 function needlessAbort(
   { txn, state, course }: Change,
@@ -257,16 +265,16 @@ function needlessAbort(
   const mayHaveTimedOut = 2 * (now - course.beganAt) >= ms(timeoutMs);
   if (state === 'abort' && !mayHaveTimedOut) course.aborter ??= id;
   if (course.aborter === null || course.votes.size !== members.length) return null;
-  return `${course.aborter} has aborted ${txn}, for which all have voted Yes and nothing has failed`;
+  return `${course.aborter} aborted ${txn}, although every node voted Yes and there were no failures`;
 }
 
 /**
  * AC5: once existing failures are repaired and no new ones occur for sufficiently long, all processes reach a decision.
- * Only the scenario knows when its failures are repaired: where it does not say (`repairedAfterMs`), AC5 is disabled.
+ * Only the scenario knows when its failures are repaired, so AC5 is disabled unless it sets `repairedAfterMs`.
  */
 function undecided<P, LogRecord>(
   of: Commitment<P, LogRecord>,
-  courses: ReadonlyMap<string, Course>,
+  courses: ReadonlyMap<string, TransactionHistory>,
   world: World<P>,
 ): string | null {
   if (world.nodes.some(({ up }) => !up)) return null;
@@ -275,7 +283,7 @@ function undecided<P, LogRecord>(
     for (const txn of uncertainAt(of, node)) {
       const quietUs = world.now - Math.max(ms(repairedAfterMs ?? 0), courses.get(txn)!.beganAt);
       if (quietUs < timeToDecide(timeoutMs)) continue;
-      return `${node.id} has not decided on ${txn}, though nothing has failed for ${formatDuration(quietUs)}`;
+      return `${node.id} has not decided ${txn}, although there have been no failures for ${formatDuration(quietUs)}`;
     }
   }
   return null;
@@ -287,10 +295,10 @@ function uncertainAt<P, LogRecord>(of: Commitment<P, LogRecord>, node: NodeView<
   return [...records].filter(([, record]) => of.stateOf(record) === 'yes').map(([txn]) => txn);
 }
 
-/** The reason why the run cannot show that transactions terminate, or null. */
+/** Returns the reason why this run could not check termination, or null if it could. */
 function whyNoneWasDue<P, LogRecord>(
   of: Commitment<P, LogRecord>,
-  courses: ReadonlyMap<string, Course>,
+  courses: ReadonlyMap<string, TransactionHistory>,
   world: World<P>,
 ): string | null {
   const down = world.nodes.find(({ up }) => !up);

@@ -1,15 +1,15 @@
 import type { NodeId } from '../../engine/index.js';
 
 /**
- * The number of a proposal. Whoever proposes uses numbers of its own, so that no two proposers ever share one (Lamport,
- * Paxos Made Simple, section 2.2): first the number counts, then the name.
+ * A proposal number, ordered by `number` and then by `node`. Including the node ensures that no two proposers use the
+ * same ballot (Lamport, Paxos Made Simple, section 2.2).
  */
 export interface Ballot {
   readonly number: number;
   readonly node: NodeId;
 }
 
-/** Below 0: a before b; 0: the same. Null, for none, is before all. */
+/** Returns a negative number if `a` is lower than `b`, and 0 if they are equal. Null is lower than any ballot. */
 export function compareBallots(a: Ballot | null, b: Ballot | null): number {
   if (a === null || b === null) return (a === null ? 0 : 1) - (b === null ? 0 : 1);
   if (a.number !== b.number) return a.number - b.number;
@@ -25,7 +25,7 @@ export function laterBallot<B extends Ballot | null>(a: B, b: B): B {
   return compareBallots(a, b) >= 0 ? a : b;
 }
 
-/** For people, and for keys of Maps. */
+/** Formats a ballot for display or for use as a map key. */
 export function showBallot(ballot: Ballot | null): string {
   return ballot === null ? 'none' : `${ballot.number}.${ballot.node}`;
 }

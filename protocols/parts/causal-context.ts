@@ -1,13 +1,13 @@
-/** One event of one actor, counted from 1 (of one object, where objects are counted apart). */
+/** Identifies one event of one actor. Counters start at 1, and may be kept per object. */
 export interface Dot {
   readonly actor: string;
   readonly counter: number;
 }
 
 /**
- * A set of dots: what a version's writer had seen. Of each actor the counters as intervals, rising: `[1, 4, 7, 7]` is 1 to 4,
- * and 7. While nothing is missing it is as small as a version vector (Parker et al. 1983); where something is, it does not
- * claim to have seen it (dotted version vectors: Preguiça, Baquero, Almeida, Fonte, Gonçalves 2010).
+ * The set of dots that a version's writer had seen. Each actor's counters are stored as ascending intervals: `[1, 4, 7,
+ * 7]` means 1 to 4, and 7. Without gaps it is as compact as a version vector (Parker et al. 1983), but it can also
+ * represent gaps (dotted version vectors: Preguiça, Baquero, Almeida, Fonte, Gonçalves 2010).
  */
 export type CausalContext = Readonly<Record<string, readonly number[]>>;
 
@@ -44,19 +44,21 @@ function joinIntervals(a: readonly number[], b: readonly number[]): readonly num
     if (fromA) i += 2;
     else j += 2;
     const last = joined.length - 1;
-    // Neighbours are one interval: 1 to 4 and 5 to 6.
+    // Merge adjacent intervals too, such as 1 to 4 and 5 to 6.
     if (last > 0 && from <= joined[last]! + 1) joined[last] = Math.max(joined[last]!, to);
     else joined.push(from, to);
   }
   return joined;
 }
 
-/** The highest counter of an actor, 0 for none: what a plain version vector would hold. */
+/**
+ * Returns an actor's highest counter, or 0 if there is none. This is the entry that a plain version vector would hold.
+ */
 export function latest(context: CausalContext, actor: string): number {
   return context[actor]?.at(-1) ?? 0;
 }
 
-/** As plain version vectors, which know of no gaps: a has seen all that b has. */
+/** True if `a` has seen everything in `b` when both are treated as plain version vectors, ignoring gaps. */
 export function descends(a: CausalContext, b: CausalContext): boolean {
   return Object.keys(b).every((actor) => latest(a, actor) >= latest(b, actor));
 }
@@ -65,7 +67,7 @@ export function sameDot(a: Dot, b: Dot): boolean {
   return a.counter === b.counter && a.actor === b.actor;
 }
 
-/** For people, and for keys of Maps. */
+/** Formats a dot for display or for use as a map key. */
 export function showDot({ actor, counter }: Dot): string {
   return `${actor}:${counter}`;
 }

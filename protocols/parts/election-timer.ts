@@ -2,14 +2,14 @@ import { ms, type Micros, type Random } from '../../engine/index.js';
 import { POSITIVE } from './option-rules.js';
 
 /*
- * The election timer of a follower. Every message of a leader resets it. So that this costs little, a reset only notes
- * the time (`timerResetAt`), and the timer looks at it when it fires.
+ * A follower's election timer, which every message from the leader resets. To keep resets cheap, a reset only records
+ * the time in `timerResetAt`, and the timer checks that time when it fires.
  */
 
 /** The parts of a node that the timer uses. */
 export interface ElectionTimerNode {
   readonly options: {
-    /** Election time-outs are drawn evenly from [min, max] milliseconds on the node's own clock. */
+    /** Election timeouts are drawn uniformly from [min, max] milliseconds on the node's clock. */
     readonly electionTimeoutMsMin: number;
     readonly electionTimeoutMsMax: number;
   };
@@ -20,14 +20,14 @@ export interface ElectionTimerNode {
 }
 
 export interface ElectionTimerState {
-  /** When the election timer was last reset, on the node's monotonic clock, and for how long. */
+  /** The time of the last reset on the node's monotonic clock. The timer expires `electionTimeout` later. */
   timerResetAt: Micros;
   electionTimeout: Micros;
 }
 
 export const validElectionTimeouts = { electionTimeoutMsMin: POSITIVE, electionTimeoutMsMax: POSITIVE } as const;
 
-/** An `optionConflict` for the range of election time-outs. */
+/** An `optionConflict` check for the election timeout range. */
 export function electionTimeoutConflict({
   electionTimeoutMsMin: min,
   electionTimeoutMsMax: max,
@@ -35,7 +35,7 @@ export function electionTimeoutConflict({
   return min > max ? `electionTimeoutMsMin (${min}) must not exceed electionTimeoutMsMax (${max})` : null;
 }
 
-/** Draws a new time-out and starts it now. */
+/** Draws a new election timeout and starts the timer. */
 export function armElectionTimer(node: ElectionTimerNode): void {
   const { electionTimeoutMsMin, electionTimeoutMsMax } = node.options;
   const { volatile } = node;
@@ -49,7 +49,8 @@ export function armElectionTimer(node: ElectionTimerNode): void {
 }
 
 /**
- * Called when the timer fires: is the time-out over? If it was reset meanwhile, the timer is set for the rest of it.
+ * Call this when the timer fires. Returns true if the timeout has expired. If the timer was reset in the meantime, it
+ * is rearmed for the remaining time.
  */
 export function electionTimedOut(node: ElectionTimerNode): boolean {
   const { timerResetAt, electionTimeout } = node.volatile;

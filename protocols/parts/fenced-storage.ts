@@ -1,17 +1,17 @@
 import { invariant, type Invariant, type NodeId, type NodeView } from '../../engine/index.js';
 
 /**
- * A storage that several nodes write to, each after reading, and that checks who may: whoever comes with a lower token than
- * one that was here already is refused (Kleppmann, How to do distributed locking, 2016). What it stores is a count, so that
- * a write that was based on an old read shows.
+ * Shared storage that rejects any request whose fencing token is lower than one it has already seen (Kleppmann, How to
+ * do distributed locking, 2016). It stores a counter that nodes read and then increment, so a write based on a stale
+ * read is detectable.
  */
 export interface FencedStorage<Token> {
   value: number;
-  /** How many writes were accepted. As each of them adds one, `value` says the same, as long as none of them got lost. */
+  /** The number of accepted writes. Each write adds one, so this equals `value` unless an update was lost. */
   writes: number;
-  /** Who wrote last. */
+  /** The node that wrote last. */
   by: NodeId | null;
-  /** The highest token that has come, with a read or a write. On disk: forgotten, it protects from nobody. */
+  /** The highest token seen in any read or write. It must be durable, or fencing would stop working after a restart. */
   highest: Token | null;
 }
 
@@ -19,7 +19,7 @@ export function emptyStorage<Token>(): FencedStorage<Token> {
   return { value: 0, writes: 0, by: null, highest: null };
 }
 
-/** May whoever has this token read and write? Remembers the token, if so. */
+/** Returns true if a request with this token is allowed, and records the token in that case. */
 export function admits<Token>(
   storage: FencedStorage<Token>,
   token: Token,
@@ -36,7 +36,7 @@ export function store(storage: FencedStorage<unknown>, value: number, by: NodeId
   storage.by = by;
 }
 
-/** What mutual exclusion is for: between somebody's read and the write that follows from it, nobody else writes. */
+/** Checks the purpose of mutual exclusion: no other write happens between a node's read and its dependent write. */
 export function noWriteIsLost<P>(source: string): Invariant<P> {
   return invariant({
     name: 'no write is lost',
@@ -44,17 +44,17 @@ export function noWriteIsLost<P>(source: string): Invariant<P> {
     source,
     memory: () => null,
     vacuous: (_, { nodes }) =>
-      nodes.some((node) => storageOf(node).writes > 0) ? null : 'the storage accepted no write',
+      nodes.some((node) => storageOf(node).writes > 0) ? null : 'the storage never accepted a write',
     afterStep(_, node) {
       const { value, writes, by } = storageOf(node);
       return value === writes
         ? null
-        : `${node.id} has accepted ${writes} writes, and counts ${value} after that of ${by}`;
+        : `lost update: ${node.id} accepted ${writes} increments, but the counter is ${value} after the write from ${by}`;
     },
   });
 }
 
 function storageOf(node: NodeView<unknown>): FencedStorage<unknown> {
-  // The shape of the protocol is a parameter here, so that its state has no type that could be read from.
+  // The protocol's shape is generic here, so its state can be read only through a cast.
   return (node.durable as { readonly storage: FencedStorage<unknown> }).storage;
 }

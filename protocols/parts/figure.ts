@@ -3,37 +3,41 @@ import type { KeyValueCommand, KeyValueData } from './key-value.js';
 import { showValue } from './values.js';
 
 /**
- * What a textbook draws of a node: a few facts, and rows of cells such as a log. A page draws the figures of all nodes side by side.
+ * A textbook-style picture of one node's state: a few facts, and rows of cells such as a log. The visualizer draws the
+ * figures of all nodes side by side.
  */
 export interface Figure {
-  /** Short facts, by their names in the paper. What is null is left out. */
+  /** Short facts, keyed by their names in the paper. Null values are not shown. */
   readonly facts: Readonly<Record<string, string | number | null>>;
   readonly rows?: readonly FigureRow[];
-  /** Why has it not happened yet? What the node waits for, and the rule that makes it wait: a sentence each, without its end. */
+  /** Sentences that explain what the node is waiting for and why, without final full stops. */
   readonly waits?: readonly string[];
 }
 
 export interface FigureRow {
-  /** Stands before the cells, where a node has several rows. */
+  /** A label shown before the cells, for nodes with several rows. */
   readonly name?: string;
   /**
-   * The number of the first cell, such as the index of an entry; the others are counted on. Rows of several nodes with numbers and one name
-   * are copies of one log, and are drawn with equal numbers below each other. Absent where cells have no numbers.
+   * The number of the first cell, such as a log index; later cells are numbered consecutively. Numbered rows with the
+   * same name are treated as replicas of one log and are aligned across nodes. Omit this for unnumbered cells.
    */
   readonly first?: number;
-  /** Null where a node has nothing at a number, and something at a later one. */
+  /** The cells of the row. Null marks a gap, such as a missing log entry. */
   readonly cells: readonly (FigureCell | null)[];
 }
 
 export interface FigureCell {
   readonly text: string;
-  /** Cells of one group have one colour, and show it in small letters: the term of an entry, the ballot of a vote. */
+  /**
+   * A label shown in small print, such as an entry's term or a vote's ballot. Cells of the same group have the same
+   * colour.
+   */
   readonly group?: string | number;
-  /** Committed, chosen, acknowledged: what cannot be undone has a solid line. */
+  /** True for something irreversible (committed, chosen or acknowledged), which is drawn with a solid border. */
   readonly isFinal?: boolean;
 }
 
-/** A node as a figure needs it. Without `volatile` while it is down. */
+/** The node state from which a figure is drawn. `volatile` is null while the node is down. */
 export interface PicturedNode<P> {
   readonly id: NodeId;
   readonly durable: DeepReadonly<DurableOf<P>>;
@@ -42,7 +46,7 @@ export interface PicturedNode<P> {
 
 export type FigureOf<P> = (node: PicturedNode<P>) => Figure;
 
-/** A command as a cell shows it: `x=2`, `x:1→2`, `x+=3`. */
+/** Formats a command for a cell: `x=2`, `x:1→2` or `x+=3`. */
 export function commandText(command: KeyValueCommand | { readonly op: 'noop' | 'reconfigure' | string }): string {
   if (!('key' in command)) return command.op;
   switch (command.op) {
@@ -57,7 +61,7 @@ export function commandText(command: KeyValueCommand | { readonly op: 'noop' | '
   }
 }
 
-/** What a replicated store holds, one cell a key. */
+/** Returns one cell for each key of a replicated store. */
 export function dataCells(data: DeepReadonly<KeyValueData>): readonly FigureCell[] {
   return [...data].map(([key, value]) => ({
     text: `${key}=${Array.isArray(value) ? value.map(showValue).join(' ') : showValue(value)}`,

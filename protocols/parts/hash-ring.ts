@@ -1,38 +1,41 @@
 import type { NodeId } from '../../engine/index.js';
 import { hash32 } from './hash.js';
 
-/** Positions on a ring are whole numbers from 0 to RING_SIZE − 1; after the last comes the first. */
+/** Ring positions are integers from 0 to RING_SIZE − 1, and wrap around. */
 export const RING_SIZE = 4_294_967_296;
 
 /**
- * Consistent hashing (Karger et al., STOC 1997) with virtual nodes: every node has many places on a ring, and a key belongs
- * to the first place at or after its own. Plain data, so that it may stand in a node's state.
+ * Consistent hashing (Karger et al., STOC 1997) with virtual nodes. Every node has many tokens on the ring, and a key
+ * belongs to the first token at or after its position. The ring is plain data, so it can be stored in a node's state.
  */
 export interface HashRing {
-  /** Rising. */
+  /** The token positions, in ascending order. */
   readonly tokens: readonly number[];
-  /** Whose place each is. */
+  /** The owner of each token. */
   readonly owners: readonly NodeId[];
 }
 
-/** @param virtualNodes places of each member, 1 or more; a member's places depend on nobody else. */
+/**
+ * Builds a ring with `virtualNodes` tokens (1 or more) per member. A member's tokens do not depend on the other
+ * members.
+ */
 export function hashRing(members: readonly NodeId[], virtualNodes: number): HashRing {
-  const places = members.flatMap((owner) =>
+  const entries = members.flatMap((owner) =>
     Array.from({ length: virtualNodes }, (_, i) => ({ token: hash32(`${owner}#${i}`), owner })),
   );
-  places.sort((a, b) => a.token - b.token || (a.owner < b.owner ? -1 : 1));
-  return { tokens: places.map(({ token }) => token), owners: places.map(({ owner }) => owner) };
+  entries.sort((a, b) => a.token - b.token || (a.owner < b.owner ? -1 : 1));
+  return { tokens: entries.map(({ token }) => token), owners: entries.map(({ owner }) => owner) };
 }
 
-/** Where a key lies. */
+/** Returns a key's position on the ring. */
 export function positionOf(key: string): number {
   return hash32(key);
 }
 
-/** The first `count` different nodes clockwise from a position; fewer when there are no more. */
+/** Returns the first `count` distinct nodes clockwise from a position, or all nodes if there are fewer. */
 export function nodesFrom({ tokens, owners }: HashRing, position: number, count: number): NodeId[] {
   const found: NodeId[] = [];
-  const first = firstPlaceFrom(tokens, position);
+  const first = firstTokenFrom(tokens, position);
   for (let i = 0; i < tokens.length && found.length < count; i++) {
     const owner = owners[(first + i) % tokens.length]!;
     if (!found.includes(owner)) found.push(owner);
@@ -40,8 +43,8 @@ export function nodesFrom({ tokens, owners }: HashRing, position: number, count:
   return found;
 }
 
-/** The index of the first place at or after a position, around the end if need be. */
-function firstPlaceFrom(tokens: readonly number[], position: number): number {
+/** Returns the index of the first token at or after a position, wrapping around if necessary. */
+function firstTokenFrom(tokens: readonly number[], position: number): number {
   let low = 0;
   let high = tokens.length;
   while (low < high) {
@@ -52,7 +55,7 @@ function firstPlaceFrom(tokens: readonly number[], position: number): number {
   return low === tokens.length ? 0 : low;
 }
 
-/** Which share of the ring, from 0 to 1, belongs to each node. */
+/** Returns the fraction of the ring, from 0 to 1, that each node owns. */
 export function sharesOf({ tokens, owners }: HashRing): Map<NodeId, number> {
   const shares = new Map<NodeId, number>();
   for (const [i, token] of tokens.entries()) {

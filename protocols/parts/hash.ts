@@ -1,11 +1,14 @@
-/** 0 to 2^32 − 1, evenly spread and the same everywhere: FNV-1a over the UTF-16 units, then `mix32`. Not for secrets. */
+/**
+ * Returns a uniform, platform-independent hash from 0 to 2^32 − 1: FNV-1a over the UTF-16 code units, then `mix32`. It
+ * is not cryptographic.
+ */
 export function hash32(text: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   return mix32(hash);
 }
 
-/** Spreads every bit of a 32-bit number over all others (the last step of MurmurHash3). One to one. */
+/** The MurmurHash3 finaliser: a bijection on 32-bit integers in which every input bit affects every output bit. */
 export function mix32(bits: number): number {
   let hash = bits;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);

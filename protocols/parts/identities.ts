@@ -1,10 +1,10 @@
 import type { Node, ValidOptions } from '../../engine/index.js';
 
-/** Which unique number each node of an election has. */
+/** The options that assign each node its unique number in an election. */
 export interface Numbering {
-  /** Rising or falling in the order of members, or drawn by every node for itself. */
+  /** Whether identities ascend or descend in member order, or are drawn at random by each node. */
   placement: 'ascending' | 'descending' | 'random';
-  /** The numbers one by one, in the order of members; where there are any, `placement` does not count. */
+  /** Explicit identities, in member order. If this list is not empty, `placement` is ignored. */
   identities: readonly number[];
 }
 
@@ -19,7 +19,7 @@ export const validNumbering: ValidOptions<Numbering> = {
 
 const DRAWN_MAX = 1_073_741_823;
 
-/** Drawn numbers are made unique by the node's position: the papers take it for granted that they are. */
+/** Returns this node's identity. The papers assume unique identities, so random ones also encode the node's index. */
 export function identityOf({
   id,
   members,

@@ -4,7 +4,10 @@ import { copyValue, sameValue } from './values.js';
 
 type Scalar = string | number | boolean | null;
 type DatumMap = { readonly [field: string]: KeyValueDatum };
-/** Lists may nest to any depth at run time. The type stops early, because `DeepReadonly` cannot expand a recursive list type. */
+/**
+ * Lists may nest to any depth at run time. The type stops early, because `DeepReadonly` cannot expand a recursive list
+ * type.
+ */
 type DatumList = readonly (Scalar | DatumMap | readonly Scalar[])[];
 
 /** The value of a key: any JSON value, treated as immutable. A key that was never written holds null. */
@@ -14,16 +17,15 @@ export type KeyValueDatum = Scalar | DatumList | DatumMap;
 export interface KeyValueRequests {
   read: { args: { key: string }; result: KeyValueDatum };
   write: { args: { key: string; value: KeyValueDatum }; result: null };
-  /** Compare and set. False: the key did not hold `from`, nothing was changed. */
+  /** Compare-and-set. Returns false, and changes nothing, if the key does not hold `from`. */
   cas: { args: { key: string; from: KeyValueDatum; to: KeyValueDatum }; result: boolean };
   /**
-   * Appends to a list. A key that holds something else, or nothing, holds a new list afterwards; the `kv` model of the
-   * checkers agrees.
+   * Appends to a list. If the key does not hold a list, a new list replaces its value, as in the checkers' `kv` model.
    */
   append: { args: { key: string; value: number }; result: null };
 }
 
-/** The same for run time: the `requests` part of a protocol. */
+/** The run-time description of `KeyValueRequests`, for the `requests` part of a protocol. */
 export const keyValueRequests: RequestKinds<{ requests: KeyValueRequests }> = {
   read: { key: 'string' },
   write: { key: 'string', value: 'any' },
@@ -31,7 +33,7 @@ export const keyValueRequests: RequestKinds<{ requests: KeyValueRequests }> = {
   append: { key: 'string', value: 'number' },
 };
 
-/** A request as it stands in a replicated log. `read` is for protocols that order reads like writes. */
+/** A request as stored in a replicated log. `read` is for protocols that order reads through the log. */
 export type KeyValueCommand =
   | { readonly op: 'read'; readonly key: string }
   | { readonly op: 'write'; readonly key: string; readonly value: KeyValueDatum }
@@ -42,7 +44,7 @@ export type KeyValueResult = KeyValueDatum;
 
 export type KeyValueData = Map<string, KeyValueDatum>;
 
-/** The replicated state machine: the data, and what makes retried commands safe. */
+/** The replicated state machine: the data, and the client sessions that deduplicate retries. */
 export interface KeyValueMachine {
   data: KeyValueData;
   sessions: SessionTable<KeyValueResult>;
@@ -52,14 +54,14 @@ export function emptyKeyValueMachine(): KeyValueMachine {
   return { data: new Map(), sessions: new Map() };
 }
 
-/** A copy that shares nothing with the original, lists included: for snapshots. */
+/** Returns a deep copy, for use in snapshots. */
 export function copyKeyValueMachine({ data, sessions }: DeepReadonly<KeyValueMachine>): KeyValueMachine {
   const copy: KeyValueData = new Map();
   for (const [key, datum] of data) copy.set(key, copyResult(datum));
   return { data: copy, sessions: copySessions(sessions, copyResult) };
 }
 
-/** A result that shares nothing with the state that it came from. */
+/** Returns a deep copy of a result. */
 export function copyResult<R extends KeyValueResult>(result: R): R {
   return copyValue(result);
 }
@@ -68,7 +70,7 @@ export function readKey(data: ReadonlyMap<string, KeyValueDatum>, key: string): 
   return data.get(key) ?? null;
 }
 
-/** A key whose value differs, or null where the two hold the same: for checks of replicas. */
+/** Returns a key whose value differs between two replicas, or null if they are equal. */
 export function differingKey(
   a: ReadonlyMap<string, KeyValueDatum>,
   b: ReadonlyMap<string, KeyValueDatum>,
@@ -92,7 +94,7 @@ export function applyCommand(data: KeyValueData, command: KeyValueCommand): KeyV
       return true;
     case 'append': {
       const list = readKey(data, command.key);
-      // A new list, as the old one may stand in a snapshot or in an answer.
+      // Create a new list, because a snapshot or a reply may still refer to the old one.
       data.set(command.key, isList(list) ? [...list, command.value] : [command.value]);
       return null;
     }
@@ -110,10 +112,10 @@ export interface Application {
 }
 
 /**
- * Applies a command that may be a client's retry, in place: with a session it takes effect once, and a retry gets the
- * first result (Ongaro's thesis, section 6.3).
+ * Applies a command in place, deduplicating retries. With a session, the command takes effect once and a retry returns
+ * the original result (Ongaro's thesis, section 6.3).
  *
- * @param position the command's place in the log.
+ * @param position the command's index in the log.
  */
 export function applyOnce(
   machine: KeyValueMachine,

@@ -1,30 +1,30 @@
 import { mix32 } from './hash.js';
 
-/** Children of each inner node. */
+/** The number of children of each inner node. */
 export const FAN_OUT = 8;
 const GOLDEN = 0x9e3779b9;
 const POSITIONS = 4_294_967_296;
 
 /**
- * A hash tree over a set of items (Merkle, CRYPTO 1987): two replicas compare roots, then the children of what differs, and
- * so find the few leaves that differ without telling each other the rest. Level 0 is the root; what is empty is left out,
- * and has the hash 0.
+ * A hash tree over a set of items (Merkle, CRYPTO 1987). Two replicas compare their roots and descend only into
+ * subtrees that differ, which finds the differing leaves without transferring the rest. Level 0 is the root. Empty
+ * subtrees are omitted and have hash 0.
  */
 export interface MerkleTree {
   readonly levels: readonly ReadonlyMap<number, number>[];
 }
 
-/** The hash of one node of a tree, told to somebody else. */
+/** The hash of one tree node, as sent to a peer. */
 export type NodeHash = readonly [index: number, hash: number];
 
-/** The leaf at this depth in which an item at this position (0 to 2^32 − 1) lies. */
+/** Returns the index of the leaf that contains this position (0 to 2^32 − 1) in a tree of this depth. */
 export function leafAt(position: number, depth: number): number {
   let leaves = 1;
   for (let level = 0; level < depth; level++) leaves *= FAN_OUT;
   return Math.floor((position / POSITIONS) * leaves);
 }
 
-/** @param items position and hash of each; their order does not matter. */
+/** Builds a tree from the position and hash of each item. The order of the items does not matter. */
 export function merkleTree(items: Iterable<readonly [position: number, hash: number]>, depth: number): MerkleTree {
   let level = new Map<number, number>();
   for (const [position, hash] of items) add(level, leafAt(position, depth), hash);
@@ -47,12 +47,12 @@ export function hashOf({ levels }: MerkleTree, level: number, index: number): nu
   return levels[level]?.get(index) ?? 0;
 }
 
-/** Which of the nodes of this level that the other side tells of are not the same here. */
-export function differing(tree: MerkleTree, level: number, told: readonly NodeHash[]): number[] {
-  return told.filter(([index, hash]) => hashOf(tree, level, index) !== hash).map(([index]) => index);
+/** Returns the indexes at this level for which the peer's hash differs from the local hash. */
+export function differing(tree: MerkleTree, level: number, remote: readonly NodeHash[]): number[] {
+  return remote.filter(([index, hash]) => hashOf(tree, level, index) !== hash).map(([index]) => index);
 }
 
-/** The children of these nodes of the level above `level`, with their hashes. */
+/** Returns the indexes and hashes of the children of `parents`, which are nodes one level above `level`. */
 export function childrenOf(tree: MerkleTree, level: number, parents: readonly number[]): NodeHash[] {
   return parents.flatMap((parent) =>
     Array.from({ length: FAN_OUT }, (_, i): NodeHash => {

@@ -23,13 +23,13 @@ export const SOME_NODE_NAMES: CustomRule = {
 };
 
 export const TIME_OR_NULL = orNull({
-  expected: 'a number from 0',
+  expected: 'a non-negative number',
   accepts: (value) => typeof value === 'number' && value >= 0,
 });
 
 export function wholeNumberOrNull(min: number): CustomRule {
   return orNull({
-    expected: `a whole number from ${min}`,
+    expected: `an integer of at least ${min}`,
     accepts: (value) => Number.isInteger(value) && (value as number) >= min,
   });
 }

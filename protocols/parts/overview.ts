@@ -1,13 +1,13 @@
 import type { Message } from '../../engine/index.js';
 import type { PicturedNode } from './figure.js';
 
-/** What a textbook draws of a whole system, where the figures of single nodes do not show it. */
+/** A textbook-style picture of the whole system, for structure that per-node figures cannot show. */
 export type Overview = RingOverview | GraphsOverview;
 
-/** Places on the ring are shares of a turn, from 0 at the top to 1, clockwise. */
+/** A hash ring. Positions are fractions of a full turn, from 0 at the top clockwise to 1. */
 export interface RingOverview {
   readonly kind: 'ring';
-  /** Rising. Each has the arc from the place before it. */
+  /** The tokens, in ascending order. Each token owns the arc that starts at the previous token. */
   readonly places: readonly { readonly at: number; readonly owner: string }[];
   readonly keys: readonly { readonly at: number; readonly name: string; readonly keptBy: readonly string[] }[];
 }
@@ -15,33 +15,33 @@ export interface RingOverview {
 export interface GraphsOverview {
   readonly kind: 'graphs';
   readonly graphs: readonly Graph[];
-  /** Is said where there is no graph. */
+  /** The message shown when there are no graphs. */
   readonly whyNone: string;
 }
 
-/** Things that come from one another, such as the versions of a key. */
+/** A graph of items derived from one another, such as the versions of a key. */
 export interface Graph {
   readonly name: string;
-  /** Each after those that it comes from. */
+  /** The items in topological order, parents first. */
   readonly items: readonly GraphItem[];
 }
 
 export interface GraphItem {
   readonly text: string;
-  /** In small letters below the text. */
+  /** Shown in small print below the text. */
   readonly detail: string;
-  /** Places in `items` of those that it comes from directly. */
+  /** The indexes in `items` of this item's direct parents. */
   readonly from: readonly number[];
-  /** What nothing has come from yet has a solid line. */
+  /** True if the item has no children yet. It is then drawn with a solid border. */
   readonly isLatest: boolean;
 }
 
 /** The system at one instant. */
 export interface PicturedSystem<P> {
   readonly nodes: readonly PicturedNode<P>[];
-  /** The messages of a type that were sent lately, the oldest first. */
+  /** Returns the recently sent messages of one type, oldest first. */
   sent<Type extends string>(type: Type): readonly Extract<Message<P>, { readonly type: Type }>[];
 }
 
-/** By the names that a page offers them under. */
+/** A protocol's overviews, keyed by the names shown in the visualizer. */
 export type OverviewsOf<P> = Readonly<Record<string, (system: PicturedSystem<P>) => Overview>>;

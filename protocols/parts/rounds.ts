@@ -1,17 +1,19 @@
 import type { Micros } from '../../engine/index.js';
 
 /**
- * Synchronous rounds on a network that is not synchronous, in the simplest way that Lynch's model allows to be built: by the
- * clock. Round r takes a fixed time; every node, by its own clock, sends at its beginning and looks at its end at what came.
- * That is sound while messages and clocks keep their bounds: latency + the difference of any two clocks < the length of a
- * round, and nobody pauses. What comes after its round is over is too late, and as good as lost.
+ * Lynch's synchronous rounds, implemented with clocks on an asynchronous network. Each round has a fixed length. By its
+ * own clock, every node sends at the start of a round and processes its inbox at the end. This is sound as long as no
+ * node pauses and latency plus clock skew is less than the round length. A message that arrives after its round has
+ * ended is treated as lost.
  */
 export interface Rounds<M> {
-  /** The round that is under way, from 1. */
+  /** The current round, starting at 1. */
   round: number;
-  /** When round 1 began, by this node's clock. */
+  /** The start of round 1 on this node's clock. */
   startedAt: Micros;
-  /** What came for this round, and (from those whose clocks are ahead) for the next ones. */
+  /**
+   * The messages received for each round. Peers whose clocks are ahead may already have sent messages for later rounds.
+   */
   inbox: Map<number, M[]>;
 }
 
@@ -19,7 +21,7 @@ export function newRounds<M>(): Rounds<M> {
   return { round: 1, startedAt: 0, inbox: new Map() };
 }
 
-/** @returns false when that round is over, and the message therefore lost. */
+/** Adds a message to the inbox. Returns false, and drops the message, if its round has ended. */
 export function arrive<M>(rounds: Rounds<M>, round: number, message: M): boolean {
   if (round < rounds.round) return false;
   const waiting = rounds.inbox.get(round);
@@ -28,7 +30,7 @@ export function arrive<M>(rounds: Rounds<M>, round: number, message: M): boolean
   return true;
 }
 
-/** Ends the round that is under way and begins the next. @returns what came in it, in the order of arrival. */
+/** Ends the current round and starts the next. Returns the messages of the finished round in arrival order. */
 export function endRound<M>(rounds: Rounds<M>): readonly M[] {
   const came = rounds.inbox.get(rounds.round) ?? [];
   rounds.inbox.delete(rounds.round);
@@ -36,7 +38,10 @@ export function endRound<M>(rounds: Rounds<M>): readonly M[] {
   return came;
 }
 
-/** How long the round still takes. Counted from the first one, so that late timers do not add up. */
+/**
+ * Returns the time left in the current round. It is computed from the start of round 1, so timer delays do not
+ * accumulate.
+ */
 export function restOfRound(rounds: Rounds<unknown>, length: Micros, now: Micros): Micros {
   return Math.max(0, rounds.startedAt + rounds.round * length - now);
 }

@@ -1,19 +1,19 @@
 import type { Session } from '../../engine/index.js';
 
 /**
- * What a replicated state machine remembers of one client, so that a retried command takes effect once (Ongaro's
- * thesis, section 6.3). It is part of the replicated state: every replica remembers the same, and snapshots carry it.
+ * A replicated state machine's record of one client, used to deduplicate retries (Ongaro's thesis, section 6.3). It is
+ * part of the replicated state, so it is identical on every replica and is included in snapshots.
  */
 export interface SessionRecord<Result> {
-  /** The last operation of this client that took effect. */
+  /** The sequence number of this client's last applied operation. */
   sequence: number;
-  /** What that operation returned. */
+  /** The result of that operation. */
   result: Result;
-  /** The position in the log at which that was. */
+  /** The log index of that operation. */
   usedAt: number;
 }
 
-/** The same name for every attempt of a client to have one command executed. */
+/** Returns an ID for a command that stays the same across the client's retries. */
 export function commandName(session: Session | null, ref: string | null): string {
   return session === null ? `request ${ref}` : `${session.client} ${session.sequence}`;
 }
@@ -33,8 +33,9 @@ export function sessionState<R>(table: SessionTable<R>, session: Session): Sessi
 }
 
 /**
- * Notes what a session's operation returned. Above `sessionsMax` clients the one that was silent for longest (in log
- * positions, so that every replica forgets the same one) is forgotten: should it still retry, its command runs again.
+ * Records the result of a session's operation. With more than `sessionsMax` clients, the least recently active session
+ * is evicted. Recency is measured by log index, so every replica evicts the same session. If that client retries, its
+ * command runs again.
  */
 export function rememberResult<R>(
   table: SessionTable<R>,
@@ -59,7 +60,7 @@ function forgetOldest<R>(table: SessionTable<R>): void {
   if (oldest !== null) table.delete(oldest);
 }
 
-/** A copy that shares nothing with the original. */
+/** Returns a deep copy of a session table. */
 export function copySessions<R>(
   table: ReadonlyMap<string, Readonly<SessionRecord<R>>>,
   copyResult: (result: R) => R,

@@ -1,23 +1,30 @@
 import type { NodeId } from '../../engine/index.js';
+import { mix32 } from './hash.js';
 
-/** Graphs that a protocol may run on. Each is connected, and every edge can be used both ways. */
+/** The graphs that a protocol can run on. All are connected and undirected. */
 export const TOPOLOGIES = ['ring', 'line', 'star', 'grid', 'tree', 'random', 'complete'] as const;
 export type TopologyName = (typeof TOPOLOGIES)[number];
 
 export interface Topology {
   readonly kind: TopologyName;
-  /** Of `random`: how many edges are drawn beside the n − 1 of a random tree; those that exist already count too. */
+  /**
+   * For `random`, the number of edges drawn in addition to the n − 1 edges of a random tree. Duplicates count towards
+   * this number.
+   */
   readonly extraEdges?: number;
-  /** Of `random`: which graph. It is configuration, not chance: every node works out the same one. */
+  /**
+   * For `random`, the number that selects the graph. It is configuration rather than a random choice, so every node
+   * computes the same graph.
+   */
   readonly graph?: number;
 }
 
-/** The neighbours of each of n nodes, by index, rising. */
+/** The neighbours of each node, as indexes in ascending order. */
 export type Adjacency = readonly (readonly number[])[];
 
 /**
- * @param n how many nodes, 1 or more. A `grid` is as square as may be, its last row filled from the left; a `tree` is the
- *   complete binary one in the order of levels; a `star` has its centre at 0.
+ * Returns the adjacency lists of a topology with `n` nodes (1 or more). A `grid` is as square as possible, with its
+ * last row filled from the left. A `tree` is a complete binary tree in level order. A `star` has node 0 at its centre.
  */
 export function adjacencyOf(topology: Topology, n: number): Adjacency {
   const name = `${topology.kind} ${topology.extraEdges} ${topology.graph} ${n}`;
@@ -25,14 +32,14 @@ export function adjacencyOf(topology: Topology, n: number): Adjacency {
   return latest.adjacency;
 }
 
-/** Every node works out the same graph: it is worked out once. */
+/** Caches the last graph, because every node asks for the same one. */
 let latest: { readonly name: string; readonly adjacency: Adjacency } = { name: '', adjacency: [] };
 
 function connect(topology: Topology, n: number): Adjacency {
   const edges = edgesOf(topology, n);
   const neighbours = Array.from({ length: n }, () => new Set<number>());
   for (const [a, b] of edges) {
-    if (a === b) continue; // A ring of one.
+    if (a === b) continue; // A ring of one node has a self-loop.
     neighbours[a]!.add(b);
     neighbours[b]!.add(a);
   }
@@ -75,19 +82,15 @@ function randomEdges(n: number, extraEdges: number, graph: number): (readonly [n
   return edges;
 }
 
-/** Two integers to one of 32 bits that looks like any other: the finaliser of MurmurHash3 (Appleby), applied twice. */
+/** Hashes two integers to 32 bits by applying the MurmurHash3 finaliser (Appleby) twice. */
 function scramble(a: number, b: number): number {
-  return finalise(finalise(a + 0x9e3779b9) ^ b);
+  return mix32(mix32(a + 0x9e3779b9) ^ b);
 }
 
-function finalise(value: number): number {
-  let h = value | 0;
-  h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
-  h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
-  return (h ^ (h >>> 16)) >>> 0;
-}
-
-/** The longest of all shortest ways, in edges. By a breadth-first search from every node: O(n · edges), the first time. */
+/**
+ * Returns the length in edges of the longest shortest path. The first call runs a breadth-first search from every node,
+ * in O(n · edges); the result is cached.
+ */
 export function diameterOf(adjacency: Adjacency): number {
   const known = diameters.get(adjacency);
   if (known !== undefined) return known;
@@ -103,7 +106,7 @@ function eccentricity(adjacency: Adjacency, start: number): number {
   const distance = new Array<number>(adjacency.length).fill(-1);
   distance[start] = 0;
   const reached = [start];
-  // What is added on the way is walked too: the last one reached is the farthest.
+  // The loop also visits nodes appended during iteration, so the last node reached is the farthest.
   for (const at of reached) {
     for (const next of adjacency[at]!) {
       if (distance[next]! >= 0) continue;
@@ -114,12 +117,12 @@ function eccentricity(adjacency: Adjacency, start: number): number {
   return distance[reached.at(-1)!]!;
 }
 
-/** How many messages one round takes in which everybody tells all neighbours. */
+/** Returns the number of messages in a round in which every node sends to all its neighbours. */
 export function directedEdges(adjacency: Adjacency): number {
   return adjacency.reduce((sum, neighbours) => sum + neighbours.length, 0);
 }
 
-/** The neighbour to whom messages go on a ring in one direction: the next member, and after the last the first. */
+/** Returns the next member on a unidirectional ring, wrapping from the last member to the first. */
 export function successor(members: readonly NodeId[], id: NodeId): NodeId {
   return members[(members.indexOf(id) + 1) % members.length]!;
 }

@@ -26,7 +26,7 @@ function copyParts(value: object): Plain {
   return Object.fromEntries(Object.entries(value).map(([key, item]: [string, Plain]) => [key, copyValue(item)]));
 }
 
-/** Formats a value for messages and figures: a scalar as it is, a list or a map as JSON. */
+/** Formats a value for messages and figures. Scalars are printed directly, and lists and maps as JSON. */
 export function showValue(value: Plain): string {
   return typeof value === 'object' && value !== null ? JSON.stringify(toJson(value)) : String(value);
 }

@@ -3,7 +3,7 @@ import { applyOnce, copyKeyValueMachine } from '../parts/key-value.js';
 import { followPrimary, isData } from './epochs.js';
 import type { PrimaryBackup, PrimaryBackupNode, Update } from './shape.js';
 
-/** A copy of an update: applied when all before it are, and acknowledged with how far this backup is. */
+/** Applies a replicated update once all earlier updates have been applied, and acknowledges this backup's position. */
 export function onCopy(node: PrimaryBackupNode, message: MessageOfType<PrimaryBackup, 'Copy'>, from: NodeId): void {
   const { epoch, update } = message;
   if (!followPrimary(node, epoch, from)) return;
@@ -36,7 +36,10 @@ function apply(node: PrimaryBackupNode, { seq, command, session }: Update): void
   replica.seq = seq;
 }
 
-/** The whole state takes the place of the own one: that may hold updates of an earlier primary that nobody else has. */
+/**
+ * Replaces the local state with the primary's. The local state may contain updates from an earlier primary that no
+ * other node has.
+ */
 export function onState(node: PrimaryBackupNode, message: MessageOfType<PrimaryBackup, 'State'>, from: NodeId): void {
   const { epoch, seq, machine } = message;
   if (!followPrimary(node, epoch, from)) return;

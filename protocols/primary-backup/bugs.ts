@@ -1,63 +1,65 @@
 import type { PlantedBug } from '../../engine/index.js';
 import type { PrimaryBackupBug } from './shape.js';
 
-/** Each is the smallest change at the place of the rule: search the sources for its name. */
+/** Each planted bug is a minimal change to one rule. Search the sources for its name to find the change. */
 export const primaryBackupBugs: { readonly [Name in PrimaryBackupBug]: PlantedBug } = {
   'acknowledges-before-copies': {
-    summary: 'The primary answers a write as soon as it has it itself, though copies are promised.',
+    summary: 'The primary acknowledges a write before replicating it, even in synchronous or semi-synchronous mode.',
     property: 'Acknowledged Writes Survive',
     source:
-      'Alsberg and Day 1976: the answer comes after the first backup has the update; Redis Sentinel’s documentation',
+      'Alsberg and Day 1976: the reply is sent after the first backup has the update; Redis Sentinel’s documentation',
     scenario: 'primary-backup/bug-early-answer',
   },
   'applies-out-of-order': {
-    summary: 'A backup applies each update when it comes, also before an earlier one.',
+    summary: 'A backup applies updates in arrival order instead of sequence order.',
     property: 'Same State',
-    source: 'Alsberg and Day 1976: updates are applied in the order of their numbers',
+    source: 'Alsberg and Day 1976: updates are applied in sequence order',
     scenario: 'primary-backup/bug-overtaken-copy',
   },
   'ignores-epochs': {
-    summary: 'Copies of an old primary are taken and acknowledged like those of the present one.',
+    summary: 'A backup accepts and acknowledges updates from a deposed primary.',
     property: 'Acknowledged Writes Survive',
     source: 'Budhiraja, Marzullo, Schneider, Toueg 1993, Pb1; Kleppmann 2016 on fencing tokens',
     scenario: 'primary-backup/bug-stale-primary',
   },
   'promotes-out-of-sync': {
-    summary: 'A node with a majority of votes takes over even if it is not among the backups in sync.',
+    summary: 'A node with a majority of votes becomes primary even if it is not in the in-sync set.',
     property: 'Acknowledged Writes Survive',
     source: 'Lin et al., PacificA, 2008; Kafka’s unclean leader election',
     scenario: 'primary-backup/bug-lagging-backup',
   },
   'forgets-vote': {
-    summary: 'After a restart a witness grants an epoch a second time.',
+    summary: 'A witness forgets its vote on restart and votes again in the same epoch.',
     property: 'One Primary Per Epoch',
-    source: 'as Raft paper, Figure 2: votedFor is persistent',
+    source: 'Raft paper, Figure 2: votedFor is persistent',
     scenario: 'primary-backup/bug-forgotten-vote',
   },
   'drops-before-recorded': {
     summary:
-      'The primary does without a silent backup as soon as it asks the witnesses, and not when a majority has recorded it.',
+      'The primary stops waiting for an unresponsive backup before a majority has recorded the smaller in-sync set.',
     property: 'Acknowledged Writes Survive',
-    source: 'Lin et al., PacificA, 2008; as Kafka’s KIP-497, where writes wait for the larger of two in-sync sets',
+    source:
+      'Lin et al., PacificA, 2008; see also Kafka’s KIP-497, where writes wait for the larger of two in-sync sets',
     scenario: 'primary-backup/bug-early-drop',
   },
   'joins-before-caught-up': {
-    summary: 'A backup counts as in sync when it is sent the state, and not when it has it.',
+    summary: 'A backup joins the in-sync set when the state transfer is sent instead of when it completes.',
     property: 'Acknowledged Writes Survive',
     source: 'Lin et al., PacificA, 2008: a new secondary joins after it has caught up',
     scenario: 'primary-backup/bug-early-join',
   },
   'reads-local': {
-    summary: 'The primary answers reads by itself, without asking whether there is a later one.',
+    summary: 'The primary serves reads locally without confirming that it is still the primary.',
     property: 'linearizable',
-    source: 'Lin et al., PacificA, 2008: leases, without which a primary may not answer by itself',
+    source: 'Lin et al., PacificA, 2008: a primary needs a lease to serve reads locally',
     scenario: 'primary-backup/bug-stale-read',
   },
   'counts-rounds-of-earlier-lives': {
     summary:
-      'After a restart the primary counts its questions from 1 again: an answer that was given before its crash confirms a new read.',
+      'The primary reuses heartbeat round numbers after a restart, so an acknowledgement from before the crash can ' +
+      'confirm a new read.',
     property: 'linearizable',
-    source: 'found by fuzzing: an answer must name its question',
+    source: 'found by fuzzing: a reply must identify its request',
     scenario: 'primary-backup/bug-late-confirmation',
   },
 };

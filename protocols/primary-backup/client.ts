@@ -5,7 +5,10 @@ import { isData } from './epochs.js';
 import type { PrimaryBackup, PrimaryBackupNode } from './shape.js';
 import { sendHeartbeat } from './take-over.js';
 
-/** The primary applies an update at once, sends it to its backups, and answers when there are as many copies as the mode asks for. */
+/**
+ * Applies an update on the primary and replicates it. The client gets its reply once the update has as many copies as
+ * the mode requires.
+ */
 export function onUpdate(
   node: PrimaryBackupNode,
   ref: RequestRef<PrimaryBackup>,
@@ -24,9 +27,9 @@ export function onUpdate(
 }
 
 /**
- * A read sees the state as it is now, and is answered when that state is safe. An update that only this primary holds is lost if it
- * crashes, and a client that had read it would find it gone. A confirmed read also waits for the nodes that must hold writes: each must
- * have answered a heartbeat that was sent after the read came, and so know of no later primary.
+ * Reads the current state, but delays the reply until that state is replicated. Otherwise a client could read an update
+ * that is then lost when the primary crashes. A confirmed read also waits until the nodes required for a write have
+ * acknowledged a heartbeat sent after the read arrived, which shows that they know of no later primary.
  */
 export function onRead(node: PrimaryBackupNode, ref: RequestRef<PrimaryBackup, 'read'>, key: string): void {
   const { durable, volatile, options } = node;

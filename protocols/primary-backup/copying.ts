@@ -1,21 +1,23 @@
 import { ms, type MessageOfType, type NodeId } from '../../engine/index.js';
 import { dataPeers, ownEpoch } from './epochs.js';
-import { inSyncWith, reconcile, tellAgain } from './in-sync.js';
+import { inSyncWith, reconcile, resendProposal } from './in-sync.js';
 import type { PrimaryBackup, PrimaryBackupNode, Progress, Update, Waiting } from './shape.js';
 import { sendHeartbeat } from './take-over.js';
 
-// -- From the primary to its backups --
+// -- Replication to the backups --
 
-/** Notes a new update and sends it to the backups: at once, or after `copyDelayMs` where copies are asynchronous. */
+/**
+ * Records a new update and sends it to the backups, either immediately or, in asynchronous mode, after `copyDelayMs`.
+ */
 export function copyUpdate(node: PrimaryBackupNode, update: Update): void {
   const { volatile, options } = node;
   volatile.updates.set(update.seq, update);
   volatile.updates.delete(update.seq - options.windowMax);
-  // The primary's own copy counts once it is on the disk. A message to itself leaves only then.
+  // The primary's own copy counts only once it is on disk. A message to itself is held until the write is synced.
   if (options.mode !== 'asynchronous')
     node.send(node.id, { type: 'Acknowledge', epoch: ownEpoch(node), seq: update.seq, round: 0 });
   if (options.mode !== 'asynchronous' || options.copyDelayMs === 0) return sendCopies(node);
-  // A timer for each update, so that each waits as long.
+  // Each update has its own timer, so all updates are delayed equally.
   node.setTimer('copy', ms(options.copyDelayMs), undefined, `${update.seq}`);
 }
 
@@ -32,8 +34,8 @@ export function sendCopies(node: PrimaryBackupNode, upTo: number = node.durable.
 
 export function onHeartbeatTimer(node: PrimaryBackupNode): void {
   const { volatile, options } = node;
-  tellAgain(node);
-  for (const peer of dataPeers(node)) copyAgain(node, peer, volatile.progress.get(peer));
+  resendProposal(node);
+  for (const peer of dataPeers(node)) retransmit(node, peer, volatile.progress.get(peer));
   volatile.copiedBefore = volatile.copied;
   sendHeartbeat(node);
   reconcile(node);
@@ -41,8 +43,8 @@ export function onHeartbeatTimer(node: PrimaryBackupNode): void {
   node.setTimer('heartbeat', ms(options.heartbeatMs));
 }
 
-/** Sends again the updates that a backup has not acknowledged for a whole interval: they may be lost. */
-function copyAgain(node: PrimaryBackupNode, to: NodeId, progress: Progress | undefined): void {
+/** Retransmits the updates that a backup has not acknowledged for a whole heartbeat interval. */
+function retransmit(node: PrimaryBackupNode, to: NodeId, progress: Progress | undefined): void {
   const { volatile, options } = node;
   if (progress === undefined || progress.seq === null || progress.seq >= volatile.copiedBefore) return;
   if (!volatile.updates.has(progress.seq + 1)) return sendState(node, to);
@@ -58,7 +60,7 @@ function sendState(node: PrimaryBackupNode, to: NodeId): void {
   node.send(to, { type: 'State', epoch: ownEpoch(node), seq, machine });
 }
 
-// -- And back --
+// -- Acknowledgements from the backups --
 
 export function onAcknowledge(
   node: PrimaryBackupNode,
@@ -79,18 +81,19 @@ export function onAcknowledge(
     !inSyncWith(node).includes(from) &&
     (known.seq !== null || node.bug('joins-before-caught-up'))
   ) {
-    // Writes wait for this backup from now on. It counts as in sync once it has all updates that were acknowledged without it.
+    // Writes wait for this backup from now on. It joins the in-sync set once it has all updates that were acknowledged
+    // without it.
     volatile.joining.set(from, node.durable.replica.seq);
   }
   reconcile(node);
   serve(node);
 }
 
-// -- Clients that wait --
+// -- Waiting clients --
 
 /**
- * Answers every waiting client whose update has as many copies as the mode asks for. Sequence numbers and rounds rise along the list, so
- * the first one that is not safe ends it.
+ * Replies to every waiting client whose update is sufficiently replicated. The list is ordered by sequence number and
+ * round, so the scan stops at the first request that must keep waiting.
  */
 export function serve(node: PrimaryBackupNode): void {
   const { volatile } = node;

@@ -2,7 +2,7 @@ import type { NodeId } from '../../engine/index.js';
 import { armElectionTimer } from '../parts/election-timer.js';
 import type { PrimaryBackupNode } from './shape.js';
 
-/** Which nodes hold data; the others only vote. */
+/** True if this node stores data. Witnesses only vote. */
 export function isData(node: Pick<PrimaryBackupNode, 'options'>, id: NodeId): boolean {
   return !node.options.witnesses.includes(id);
 }
@@ -11,21 +11,20 @@ export function dataPeers(node: PrimaryBackupNode): NodeId[] {
   return node.peers.filter((peer) => isData(node, peer));
 }
 
-/** The epoch under which this node speaks as primary. */
+/** Returns the epoch that this node uses in its messages as primary. */
 export function ownEpoch(node: PrimaryBackupNode): number {
   return node.options.fencing === 'none' ? node.durable.replica.epoch : node.durable.vote.epoch;
 }
 
 /**
- * Fencing: what comes from an older epoch is refused, and its sender told; a newer one makes a primary or candidate give way.
- *
- * @returns true where the message may be acted on.
+ * Applies fencing to an incoming message, and returns true if the message should be processed. A message from an older
+ * epoch is rejected with `Refuse`. A newer epoch makes a primary or candidate step down.
  */
 export function acceptsEpoch(node: PrimaryBackupNode, epoch: number, from: NodeId): boolean {
   if (node.options.fencing === 'none') return true;
   const known = node.durable.vote.epoch;
   if (epoch < known) {
-    node.mark('refused-epoch', { epoch, known }, 'it knows a newer epoch');
+    node.mark('refused-epoch', { epoch, known }, 'the receiver knows a newer epoch');
     node.send(from, { type: 'Refuse', epoch: known });
     return false;
   }
@@ -36,11 +35,14 @@ export function acceptsEpoch(node: PrimaryBackupNode, epoch: number, from: NodeI
 export function adoptEpoch(node: PrimaryBackupNode, epoch: number): void {
   node.durable.vote = { epoch, votedFor: null };
   node.volatile.early = new Map();
-  if (node.volatile.role === 'primary' || node.volatile.role === 'candidate') giveWay(node);
+  if (node.volatile.role === 'primary' || node.volatile.role === 'candidate') stepDown(node);
 }
 
-/** A primary or candidate becomes a backup. Who waits for a write stays without an answer: it may be in what the next one has. */
-export function giveWay(node: PrimaryBackupNode): void {
+/**
+ * Turns a primary or candidate into a backup. Pending writes get no reply, because the next primary may or may not have
+ * them.
+ */
+export function stepDown(node: PrimaryBackupNode): void {
   const { volatile, options } = node;
   node.mark('gave-way', { from: volatile.role });
   for (const { ref, isRead } of volatile.waiting) if (isRead) node.redirect(ref, null);
@@ -55,23 +57,27 @@ export function giveWay(node: PrimaryBackupNode): void {
   volatile.progress = new Map();
   node.cancelTimer('heartbeat');
   node.cancelTimer('copy');
-  if (options.failover === 'automatic' || isNamed(node)) armElectionTimer(node);
+  if (options.failover === 'automatic' || isDesignatedPrimary(node)) armElectionTimer(node);
 }
 
 /**
- * Has the operator made this node primary, and may it try again? With witnesses it may, until it has found another primary: the one
- * that has deposed it may turn out not to be in sync, and then nobody else would stand.
+ * True if the operator designated this node as primary and it should keep trying. With witnesses, it tries until it
+ * hears from another primary: the candidate that deposed it may turn out not to be in sync, and no other node would
+ * then start an election.
  */
-function isNamed({ id, options }: PrimaryBackupNode): boolean {
+function isDesignatedPrimary({ id, options }: PrimaryBackupNode): boolean {
   return options.fencing === 'witnesses' && options.primary === id;
 }
 
-/** The primary speaks. Of two in one epoch, which fencing by witnesses rules out, neither listens to the other. */
+/**
+ * Handles any message from a primary, and returns true if it should be processed. Two primaries in the same epoch
+ * (impossible with witnesses) ignore each other.
+ */
 export function followPrimary(node: PrimaryBackupNode, epoch: number, from: NodeId): boolean {
   if (!node.bug('ignores-epochs') && !acceptsEpoch(node, epoch, from)) return false;
   const { volatile } = node;
   if (volatile.role === 'primary') return node.bug('ignores-epochs');
-  if (volatile.role === 'candidate') giveWay(node);
+  if (volatile.role === 'candidate') stepDown(node);
   const now = node.monotonic();
   volatile.primary = from;
   volatile.letsPass = 0;

@@ -1,15 +1,15 @@
 import { ms, type MessageOfType, type NodeId, type Start } from '../../engine/index.js';
 import { armElectionTimer, electionTimedOut } from '../parts/election-timer.js';
-import { acceptsEpoch, adoptEpoch, giveWay, isData } from './epochs.js';
+import { acceptsEpoch, adoptEpoch, stepDown, isData } from './epochs.js';
 import { configurationOf, copyOf, laterConfiguration, propose } from './in-sync.js';
 import type { Position, PrimaryBackup, PrimaryBackupNode } from './shape.js';
 import { leadAll, takeOver } from './take-over.js';
 
-// -- Who begins, and who comes back --
+// -- Start-up and restart --
 
 export function onStart(node: PrimaryBackupNode, { reason, damage }: Start): void {
   const { durable, volatile, options } = node;
-  // What was acknowledged or voted there is lost: to act without it could lose what others count on.
+  // Acknowledged writes or votes may be lost, and other nodes rely on them, so this node must not continue.
   if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
   durable.lives += 1;
   repairVote(node);
@@ -21,49 +21,53 @@ export function onStart(node: PrimaryBackupNode, { reason, damage }: Start): voi
   } else if (options.failover === 'automatic') {
     armElectionTimer(node);
   } else if (options.primary === node.id) {
-    // The operator has just made it primary, or it was and comes back: then unless it has heard of another one.
-    if (reason === 'upgrade' || options.fencing === 'witnesses') stand(node);
+    // Either the operator has just promoted this node, or it was the primary and has restarted. In the second case it
+    // resumes unless it knows of a later epoch.
+    if (reason === 'upgrade' || options.fencing === 'witnesses') tryToBecomePrimary(node);
     else if (durable.vote.epoch === durable.replica.epoch) leadAll(node, null);
   }
 }
 
-/** Of a torn write, the state may be there and not the epoch that it came with. */
+/** Repairs the effect of a torn write, which may have persisted new state without the matching epoch. */
 function repairVote(node: PrimaryBackupNode): void {
   const { durable } = node;
   const epoch = Math.max(durable.replica.epoch, durable.configuration?.epoch ?? 0);
   if (epoch > durable.vote.epoch) durable.vote = { epoch, votedFor: null };
 }
 
-// -- The failure detector: silence for a whole time-out is taken for a crash --
+// -- Failure detection: a primary that is silent for a whole timeout is presumed dead --
 
-/** How many time-outs a node waits that has found itself out of sync: another one, or a later configuration, may do better. */
+/**
+ * The number of timeouts that an out-of-sync node skips before running again. This gives another node, or a later
+ * configuration, a chance.
+ */
 const OUT_OF_SYNC_TIMEOUTS = 3;
 
 export function onElectionTimer(node: PrimaryBackupNode): void {
   const { volatile } = node;
   if (volatile.role === 'primary') return;
-  // The operator decides: a node that was told to stand tries until there is a primary, and does not take over from that one by itself.
+  // With manual failover, a promoted node retries until there is a primary, but never replaces that primary on its own.
   if (node.options.failover === 'manual' && volatile.primary !== null) return;
   if (!electionTimedOut(node)) return;
-  if (volatile.letsPass === 0) return stand(node);
+  if (volatile.letsPass === 0) return tryToBecomePrimary(node);
   volatile.letsPass -= 1;
   armElectionTimer(node);
 }
 
-/** Without witnesses nobody is asked: to be the next primary it is enough to think that there is none. */
-function stand(node: PrimaryBackupNode): void {
+/** Tries to become primary. Without witnesses there is no election, and the node simply takes over. */
+function tryToBecomePrimary(node: PrimaryBackupNode): void {
   const { durable, options } = node;
   if (options.fencing === 'witnesses') return claim(node);
   if (options.fencing === 'epochs') durable.vote = { epoch: durable.vote.epoch + 1, votedFor: node.id };
   takeOver(node);
 }
 
-// -- With witnesses: an epoch is granted by a majority, once --
+// -- Elections with witnesses: a majority grants each epoch to at most one node --
 
 function claim(node: PrimaryBackupNode): void {
   const { durable, volatile } = node;
   const epoch = durable.vote.epoch + 1;
-  // On the disk before anything leaves. From here on nothing of an older primary is acknowledged.
+  // The vote is synced before any message is sent. From now on, this node acknowledges nothing from an older primary.
   durable.vote = { epoch, votedFor: node.id };
   volatile.early = new Map();
   volatile.role = 'candidate';
@@ -85,7 +89,7 @@ export function onClaim(
   from: NodeId,
 ): void {
   const { durable, volatile } = node;
-  // Who hears a primary helps nobody to depose it. That is for progress alone.
+  // A node that still hears from a primary does not vote. This rule is needed for liveness only.
   if (hearsPrimary(node)) return;
   if (!acceptsEpoch(node, epoch, from)) return;
   if (durable.vote.votedFor !== null && durable.vote.votedFor !== from) return;
@@ -101,7 +105,7 @@ function hearsPrimary(node: PrimaryBackupNode): boolean {
   return heardPrimaryAt !== null && node.monotonic() - heardPrimaryAt < ms(node.options.electionTimeoutMsMin);
 }
 
-/** Where not all backups hold all, the next primary must have at least what each of its voters has. */
+/** Outside synchronous mode, backups may lag, so a candidate must be at least as up to date as each of its voters. */
 function isAheadOf(node: PrimaryBackupNode, { epoch, seq }: Position): boolean {
   if (node.options.mode === 'synchronous') return false;
   const { replica } = node.durable;
@@ -120,19 +124,22 @@ export function onGrant(
   countGrants(node);
 }
 
-/** Any majority knows the configuration that was recorded last. In synchronous mode only who is in sync there may take over. */
+/**
+ * Checks whether the election is won. Any majority includes a node with the latest recorded configuration. In
+ * synchronous mode, the candidate must be in that configuration's in-sync set.
+ */
 function countGrants(node: PrimaryBackupNode): void {
   const { volatile, options } = node;
   if (volatile.proposed !== null || volatile.grants.length <= node.members.length / 2) return;
   if (options.mode !== 'synchronous') return takeOver(node);
   if (volatile.found?.inSync.includes(node.id) === true || node.bug('promotes-out-of-sync')) {
-    // The record may take as long again as the votes did.
+    // Restart the timer, because recording the configuration may take as long as the vote did.
     armElectionTimer(node);
     return propose(node, [node.id]);
   }
-  node.mark('not-in-sync', undefined, 'the latest configuration that a majority knows leaves it out');
+  node.mark('not-in-sync', undefined, 'this node is not in the latest in-sync set known to a majority');
   volatile.letsPass = OUT_OF_SYNC_TIMEOUTS;
-  giveWay(node);
+  stepDown(node);
 }
 
 export function onRefuse(node: PrimaryBackupNode, { epoch }: MessageOfType<PrimaryBackup, 'Refuse'>): void {

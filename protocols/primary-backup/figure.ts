@@ -2,7 +2,7 @@ import type { DeepReadonly } from '../../engine/index.js';
 import { dataCells, type FigureOf } from '../parts/figure.js';
 import type { PrimaryBackup, PrimaryBackupVolatile } from './shape.js';
 
-/** How far each copy is, and which backups the primary counts as in sync. */
+/** Shows each replica's position and data, and the primary's in-sync set. */
 export const primaryBackupFigure: FigureOf<PrimaryBackup> = ({ durable: { vote, replica }, volatile }) => ({
   facts: {
     'up to': replica.seq,
@@ -18,8 +18,9 @@ function waitsOf(
   seq: number,
   { role, grants, recorded, progress, waiting }: DeepReadonly<PrimaryBackupVolatile>,
 ): string[] {
-  if (role === 'candidate') return [`is not the primary: only ${grants.join(', ')} voted for it, and a majority must`];
+  if (role === 'candidate')
+    return [`is not the primary yet: it needs a majority, and only ${grants.join(', ')} voted for it`];
   const behind = recorded.filter((backup) => progress.has(backup) && (progress.get(backup)?.seq ?? -1) < seq);
   if (role !== 'primary' || waiting.length === 0 || behind.length === 0) return [];
-  return [`a client waits: ${behind.join(', ')} must have the update, too, or be out of the configuration`];
+  return [`a client is waiting until ${behind.join(', ')} acknowledge the update or leave the in-sync set`];
 }

@@ -3,16 +3,19 @@ import { acceptsEpoch, isData } from './epochs.js';
 import type { Configuration, PrimaryBackup, PrimaryBackupNode } from './shape.js';
 import { takeOver } from './take-over.js';
 
-// Which backups are in sync: only in synchronous mode does it matter, and only there is it kept.
+// Maintains the set of in-sync backups, which is used only in synchronous mode.
 
-/** What was recorded here last; at first that every data node is in sync, as nothing was written. */
+/**
+ * Returns the last configuration recorded on this node. Initially nothing has been written, so every data node is in
+ * sync.
+ */
 export function configurationOf(node: PrimaryBackupNode): Configuration {
   const { configuration } = node.durable;
   if (configuration !== null) return copyOf(configuration);
   return { epoch: 1, version: 0, inSync: node.members.filter((member) => isData(node, member)) };
 }
 
-/** What lies on the disk, what waits in memory and what travels share nothing. */
+/** Copies a configuration, so that durable state, volatile state and messages never share an object. */
 export function copyOf({ epoch, version, inSync }: Configuration): Configuration {
   return { epoch, version, inSync: [...inSync] };
 }
@@ -23,8 +26,8 @@ export function laterConfiguration(a: Configuration | null, b: Configuration): C
 }
 
 /**
- * Those whose copies writes wait for, the primary's own included: those recorded, those that are being recorded, and those about
- * to be. While a smaller set is not recorded by a majority, a new primary may yet be chosen by the larger one.
+ * Returns the nodes that a write must wait for, including the primary: the recorded set, any proposed set, and joining
+ * backups. Until a majority has recorded a smaller set, a new primary may still be elected from the larger one.
  */
 export function inSyncWith(node: PrimaryBackupNode): NodeId[] {
   const { recorded, proposed, joining } = node.volatile;
@@ -34,7 +37,10 @@ export function inSyncWith(node: PrimaryBackupNode): NodeId[] {
   return node.members.filter(isAmong);
 }
 
-/** Takes in who has caught up, and leaves out who has not been heard for the longest time-out. */
+/**
+ * Adds backups that have caught up to the in-sync set, and removes those that have been silent for the maximum election
+ * timeout.
+ */
 export function reconcile(node: PrimaryBackupNode): void {
   const { volatile, options } = node;
   if (options.mode !== 'synchronous' || volatile.role !== 'primary' || volatile.proposed !== null) return;
@@ -57,7 +63,7 @@ function isWanted(node: PrimaryBackupNode, backup: NodeId, since: number): boole
   return (known.seq ?? -1) >= joinedAt || node.bug('joins-before-caught-up');
 }
 
-/** The next configuration. Without witnesses the primary's own word is enough. */
+/** Proposes the next configuration. Without witnesses it takes effect immediately. */
 export function propose(node: PrimaryBackupNode, inSync: NodeId[]): void {
   const { durable, volatile, options } = node;
   node.mark('changed-in-sync', { inSync });
@@ -70,8 +76,8 @@ export function propose(node: PrimaryBackupNode, inSync: NodeId[]): void {
   countRecorders(node);
 }
 
-/** Asks those again that have not recorded yet. */
-export function tellAgain(node: PrimaryBackupNode): void {
+/** Resends the proposed configuration to the nodes that have not recorded it yet. */
+export function resendProposal(node: PrimaryBackupNode): void {
   const { proposed } = node.volatile;
   if (proposed === null) return;
   for (const peer of node.peers) {

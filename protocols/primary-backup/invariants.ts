@@ -3,11 +3,11 @@ import { differingKey, type KeyValueDatum } from '../parts/key-value.js';
 import { keepsAcknowledgedWrites } from './promises.js';
 import type { Position, PrimaryBackup, PrimaryBackupOptions } from './shape.js';
 
-/** How many of the newest epochs an invariant remembers. */
+/** The number of recent epochs that an invariant remembers. */
 export const REMEMBERED_EPOCHS_MAX = 1_000;
 
-function forgetOldest<K, V>(memory: Map<K, V>, most: number): void {
-  if (memory.size <= most) return;
+function forgetOldest<K, V>(memory: Map<K, V>, sizeMax: number): void {
+  if (memory.size <= sizeMax) return;
   const oldest = memory.keys().next().value;
   if (oldest !== undefined) memory.delete(oldest);
 }
@@ -40,7 +40,7 @@ export const onePrimaryPerEpoch: Invariant<PrimaryBackup> = invariant({
 
 // -- Same State --
 
-/** States are compared at every so many updates: each comparison walks through all keys. */
+/** States are compared only once per this many updates, because each comparison visits every key. */
 export const COMPARED_EVERY = 10;
 const REMEMBERED_STATES_MAX = 20;
 
@@ -52,12 +52,12 @@ interface StateMemory {
 
 export const sameState: Invariant<PrimaryBackup> = invariant({
   name: 'Same State',
-  says: 'Two nodes that have the same updates of the same epoch hold the same data.',
-  source: 'Alsberg and Day 1976: backups do what the primary did, in its order',
+  says: 'Two nodes that have applied the same updates in the same epoch hold the same data.',
+  source: 'Alsberg and Day 1976: backups apply the primary’s updates in the same order',
   memory: (): StateMemory => ({ states: new Map(), latest: new Map(), hasCompared: false }),
   disabled: withoutFencing,
   vacuous: ({ hasCompared }) =>
-    hasCompared ? null : `no two nodes had the same multiple of ${COMPARED_EVERY} updates`,
+    hasCompared ? null : `no two nodes reached the same comparison point (one every ${COMPARED_EVERY} updates)`,
   afterStep(memory, { id, durable: { replica } }) {
     const { states, latest } = memory;
     if (replica.seq === 0 || replica.seq % COMPARED_EVERY !== 0) return null;
@@ -72,24 +72,26 @@ export const sameState: Invariant<PrimaryBackup> = invariant({
     }
     memory.hasCompared = true;
     const key = differingKey(known.data, replica.machine.data);
-    return key === null ? null : `after update ${at} ${known.at} and ${id} hold different values of ${key}`;
+    return key === null
+      ? null
+      : `replicas diverged: ${known.at} and ${id} hold different values for ${key} after update ${at}`;
   },
 });
 
 // -- Acknowledged Writes Survive --
 
 interface SurvivalMemory {
-  /** By epoch: what its primary had when it took over. */
+  /** The position of each epoch's primary when it took over. */
   readonly from: Map<number, Position & { readonly node: string }>;
-  /** By epoch: the last update that was acknowledged to a client, and by whom. */
+  /** The last update acknowledged to a client in each epoch, and the node that acknowledged it. */
   readonly acknowledged: Map<number, { seq: number; readonly node: string }>;
 }
 
-/** Only where the configuration promises it: see promises.ts. */
+/** Checked only for options that guarantee it; see promises.ts. */
 export const acknowledgedWritesSurvive: Invariant<PrimaryBackup> = invariant({
   name: 'Acknowledged Writes Survive',
   says: 'A write that a primary has acknowledged is in the initial state of every later primary.',
-  source: 'Budhiraja, Marzullo, Schneider, Toueg 1993, Pb4: no request is lost that was answered',
+  source: 'Budhiraja, Marzullo, Schneider, Toueg 1993, Pb4: no acknowledged request is lost',
   memory: (): SurvivalMemory => ({ from: new Map(), acknowledged: new Map() }),
   disabled({ fencing, mode }) {
     if (fencing !== 'witnesses') return `options.fencing is "${fencing}"`;
@@ -104,7 +106,7 @@ export const acknowledgedWritesSurvive: Invariant<PrimaryBackup> = invariant({
       : 'no primary took over after a write was acknowledged';
   },
   afterStep({ from, acknowledged }, { id, members, durable, volatile, options }) {
-    // `disabled` cannot decide this for semi-synchronous copies: it depends on the number of nodes.
+    // `disabled` cannot decide this in semi-synchronous mode, where it depends on the number of nodes.
     if (!keepsAcknowledgedWrites(options, members.length)) return null;
     const { epoch } = durable.vote;
     if (volatile.role === 'primary' && volatile.tookOverFrom !== null && !from.has(epoch)) {
@@ -112,7 +114,7 @@ export const acknowledgedWritesSurvive: Invariant<PrimaryBackup> = invariant({
       forgetOldest(from, REMEMBERED_EPOCHS_MAX);
       for (const [earlier, { seq, node }] of acknowledged) {
         const lost = lostAt({ epoch: earlier, seq }, epoch, volatile.tookOverFrom);
-        if (lost) return tell(node, { epoch: earlier, seq }, id, epoch, volatile.tookOverFrom);
+        if (lost) return describeLostWrite(node, { epoch: earlier, seq }, id, epoch, volatile.tookOverFrom);
       }
     }
     const last = volatile.acknowledged;
@@ -120,7 +122,7 @@ export const acknowledgedWritesSurvive: Invariant<PrimaryBackup> = invariant({
     acknowledged.set(last.epoch, { seq: last.seq, node: id });
     forgetOldest(acknowledged, REMEMBERED_EPOCHS_MAX);
     for (const [later, position] of from) {
-      if (lostAt(last, later, position)) return tell(id, last, position.node, later, position);
+      if (lostAt(last, later, position)) return describeLostWrite(id, last, position.node, later, position);
     }
     return null;
   },
@@ -133,10 +135,16 @@ function lostAt(acknowledged: Position, later: number, tookOver: Position): bool
   );
 }
 
-function tell(by: string, { epoch, seq }: Position, primary: string, later: number, tookOver: Position): string {
+function describeLostWrite(
+  by: string,
+  { epoch, seq }: Position,
+  primary: string,
+  later: number,
+  tookOver: Position,
+): string {
   return (
-    `${by} has acknowledged update ${seq} of epoch ${epoch}, and ${primary} became primary of epoch ${later} ` +
-    `with what there was up to update ${tookOver.seq} of epoch ${tookOver.epoch}`
+    `lost write: ${by} acknowledged update ${seq} of epoch ${epoch}, but ${primary} became primary in epoch ${later} ` +
+    `with only the updates up to ${tookOver.seq} of epoch ${tookOver.epoch}`
   );
 }
 

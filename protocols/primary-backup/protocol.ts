@@ -17,7 +17,7 @@ export type { Fencing, Mode, PrimaryBackup, PrimaryBackupBug, PrimaryBackupOptio
 export const primaryBackup = defineProtocol<PrimaryBackup>({
   name: 'primary-backup',
   source: 'Alsberg and Day 1976; Budhiraja, Marzullo, Schneider, Toueg 1993; Lin et al., PacificA, 2008',
-  summary: 'One node does and copies, others stand by: with all that this may promise, or not, by its options.',
+  summary: 'A primary replicates updates to backups; the options select the replication mode, failover and fencing.',
   options: {
     mode: 'synchronous',
     acknowledgements: 1,
@@ -56,7 +56,7 @@ export const primaryBackup = defineProtocol<PrimaryBackup>({
   optionsToTry: [
     { windowMax: [1, 2] },
     { updatesPerCopyMax: [1, 2] },
-    // The narrower the range, the more candidates split the vote: Raft, figure 16.
+    // A narrower range causes more split votes (Raft paper, Figure 16).
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50] },
   ],
   durable: () => ({

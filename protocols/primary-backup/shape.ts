@@ -2,52 +2,65 @@ import type { Micros, Node, NodeId, RequestRef, Session } from '../../engine/ind
 import type { ElectionTimerState } from '../parts/election-timer.js';
 import type { KeyValueCommand, KeyValueMachine, KeyValueRequests, KeyValueResult } from '../parts/key-value.js';
 
-/** How many copies there are of a write before its client is answered: all, `acknowledgements` of them, or none. */
+/**
+ * The number of backups that must have a write before it is acknowledged: all in-sync backups, `acknowledgements`
+ * backups, or none.
+ */
 export type Mode = 'synchronous' | 'semi-synchronous' | 'asynchronous';
 
 /**
- * What keeps an old primary from going on beside a new one. `none`: nothing. `epochs`: every primary has a higher number, which it
- * gives itself, and who has heard of a higher one refuses lower ones. `witnesses`: a majority of all nodes grants the number,
- * once to one node, and knows which backups are in sync.
+ * The mechanism that stops an old primary from running alongside a new one.
+ * - `none`: there is no fencing.
+ * - `epochs`: each new primary picks a higher epoch, and nodes that have seen it reject lower epochs.
+ * - `witnesses`: a majority of all nodes grants each epoch to at most one node, and records which backups are in sync.
  */
 export type Fencing = 'none' | 'epochs' | 'witnesses';
 
 export interface PrimaryBackupOptions {
   mode: Mode;
-  /** Semi-synchronous: how many backups must hold a write. */
+  /** In semi-synchronous mode, the number of backups that must acknowledge a write. */
   acknowledgements: number;
-  /** Asynchronous: how long a write waits before it is copied. */
+  /** In asynchronous mode, the delay before a write is replicated, in milliseconds. */
   copyDelayMs: number;
-  /** Automatic: who does not hear the primary for long enough takes over. Manual: the operator makes a node primary. */
+  /** With `automatic`, a backup takes over when the primary times out. With `manual`, the operator promotes a node. */
   failover: 'automatic' | 'manual';
   fencing: Fencing;
-  /** Who is primary at first; with manual failover, whom the operator has made primary. */
+  /** The initial primary or, with manual failover, the node that the operator has promoted. */
   primary: string;
-  /** Nodes that vote and hold no data. All others are data nodes, and vote too. */
+  /** The nodes that vote but store no data. All other nodes store data and also vote. */
   witnesses: readonly string[];
-  /** How often the primary makes itself heard. */
+  /** The primary's heartbeat interval, in milliseconds. */
   heartbeatMs: number;
-  /** Who hears no primary for a time drawn from [min, max] milliseconds takes it for crashed. */
+  /**
+   * A backup presumes the primary dead after a random timeout between this value and `electionTimeoutMsMax`, in
+   * milliseconds.
+   */
   electionTimeoutMsMin: number;
   electionTimeoutMsMax: number;
-  /** Reads are confirmed by whoever must hold writes; or the primary answers by itself; or every replica does. */
+  /**
+   * How reads are served: by the primary after confirmation from the nodes that a write would need (`confirmed`), by
+   * the primary alone (`local`), or by any replica (`replica`).
+   */
   readMode: 'confirmed' | 'local' | 'replica';
-  /** Requests that may wait for copies at once; and updates that are kept for backups that lag behind. */
+  /** The maximum number of requests waiting for replication, and the number of updates kept for lagging backups. */
   windowMax: number;
-  /** Updates sent again at once to a backup that lags behind. */
+  /** The maximum number of updates retransmitted to a lagging backup per heartbeat. */
   updatesPerCopyMax: number;
-  /** Clients whose last result is remembered. */
+  /** The number of clients whose last result is remembered for deduplication. */
   sessionsMax: number;
 }
 
-/** One change of the state, the seq-th of all. */
+/** A state change, with its sequence number. */
 export interface Update {
   readonly seq: number;
   readonly command: KeyValueCommand;
   readonly session: Session | null;
 }
 
-/** A state: all updates up to `seq`, under the primary of `epoch` or copied from it. One field on disk: it cannot tear apart. */
+/**
+ * The state after all updates up to `seq`, as produced by or copied from the primary of `epoch`. It is a single durable
+ * field, so it cannot be torn.
+ */
 export interface Replica {
   epoch: number;
   seq: number;
@@ -59,24 +72,28 @@ export interface Position {
   readonly seq: number;
 }
 
-/** Which data nodes hold all that was acknowledged. Later versions, and later epochs, take the place of earlier ones. */
+/**
+ * The set of data nodes that have every acknowledged write. Configurations are ordered by epoch and then by version.
+ */
 export interface Configuration {
   readonly epoch: number;
   readonly version: number;
   readonly inSync: readonly NodeId[];
 }
 
-/** What a primary knows of a backup. */
+/** A primary's view of one backup. */
 export interface Progress {
-  /** All updates up to here are held there. Null: the backup has no state of this epoch yet. */
+  /** The backup has all updates up to this one. Null if it has no state from this epoch yet. */
   seq: number | null;
-  /** The last round of questions that it has answered. */
+  /** The last heartbeat round that the backup has acknowledged. */
   round: number;
-  /** On the primary's monotonic clock. */
+  /** The time of the backup's last acknowledgement, on the primary's monotonic clock. */
   heardAt: Micros;
 }
 
-/** A client that waits until the state up to `seq` is safe and, at a read, until `round` was answered. */
+/**
+ * A request that is waiting until update `seq` is replicated and, for a confirmed read, until `round` is acknowledged.
+ */
 export interface Waiting {
   readonly ref: RequestRef<PrimaryBackup>;
   readonly isRead: boolean;
@@ -86,12 +103,12 @@ export interface Waiting {
 }
 
 export interface PrimaryBackupDurable {
-  /** The highest epoch that this node has heard of, and whom it has voted for there. */
+  /** The highest epoch that this node has seen, and its vote in that epoch. */
   vote: { epoch: number; votedFor: NodeId | null };
   replica: Replica;
-  /** What this node was last told to record. Null: how it all began. */
+  /** The last configuration recorded on this node, or null for the initial configuration. */
   configuration: Configuration | null;
-  /** How often this node has started. Rounds of questions are counted from there, see `lead`. */
+  /** The incarnation number, which keeps heartbeat rounds unique across restarts; see `firstRound`. */
   lives: number;
 }
 
@@ -99,36 +116,46 @@ export type PrimaryBackupRole = 'backup' | 'candidate' | 'primary' | 'witness';
 
 export interface PrimaryBackupVolatile extends ElectionTimerState {
   role: PrimaryBackupRole;
-  /** Whom to send clients to. */
+  /** The node to redirect clients to. */
   primary: NodeId | null;
   heardPrimaryAt: Micros | null;
 
-  /** How many time-outs it still lets pass before it stands: who is not in sync cannot win, and only keeps others from it. */
+  /**
+   * The number of election timeouts to skip. An out-of-sync node cannot win, and running would only disrupt other
+   * candidates.
+   */
   letsPass: number;
 
-  /** As candidate: who has voted for it, and the latest configuration that they know. */
+  /** On a candidate, the nodes that voted for it. `found` is the latest configuration that they reported. */
   grants: NodeId[];
   found: Configuration | null;
 
-  /** As primary: the backups in sync, itself included, as recorded; and what is being recorded. */
+  /**
+   * On a primary, the recorded in-sync set, including itself. `proposed` is the configuration being recorded, if any.
+   */
   recorded: NodeId[];
   proposed: { configuration: Configuration; recorders: NodeId[] } | null;
   version: number;
-  /** Backups that writes wait for already, and how far they must be before they are recorded. */
+  /**
+   * Backups that writes already wait for, each with the sequence number it must reach before it is recorded as in sync.
+   */
   joining: Map<NodeId, number>;
   progress: Map<NodeId, Progress>;
-  /** The last updates, by number. */
+  /** The most recent updates, by sequence number. */
   updates: Map<number, Update>;
-  /** All up to here were sent once; and how far that was at the last heartbeat. */
+  /** All updates up to this one have been sent at least once. `copiedBefore` is its value at the last heartbeat. */
   copied: number;
   copiedBefore: number;
   round: number;
   waiting: Waiting[];
 
-  /** As backup: updates that came before an earlier one. */
+  /** On a backup, updates that arrived out of order. */
   early: Map<number, Update>;
 
-  /** For invariants: where this primary took over from, and the last update acknowledged to a client. */
+  /**
+   * This primary's position when it took over. Like `acknowledged` (the last update acknowledged to a client), it is
+   * used only by invariants.
+   */
   tookOverFrom: Position | null;
   acknowledged: Position | null;
 }
@@ -149,22 +176,22 @@ export interface PrimaryBackup {
   durable: PrimaryBackupDurable;
   volatile: PrimaryBackupVolatile;
   messages: {
-    /** From a primary to its backups. */
+    /** An update, sent by the primary to its backups. */
     Copy: { epoch: number; update: Update };
-    /** The whole state, for who has none of this epoch or lags too far behind. */
+    /** A full state transfer, for a backup that has no state from this epoch or lags too far behind. */
     State: { epoch: number; seq: number; machine: KeyValueMachine };
-    /** I am here, and you should have all up to `seq`. */
+    /** The primary's heartbeat. All updates up to `seq` have been sent. */
     Heartbeat: { epoch: number; seq: number; round: number };
-    /** I hold all up to `seq`; null: I have no state of this epoch. */
+    /** The sender has all updates up to `seq`, or no state from this epoch if `seq` is null. */
     Acknowledge: { epoch: number; seq: number | null; round: number };
 
-    /** From a candidate to all: vote for me. */
+    /** A candidate's request for votes. */
     Claim: { epoch: number; position: Position };
     Grant: { epoch: number; configuration: Configuration };
-    /** From a primary, or a candidate that has its votes, to all. */
+    /** A request to record a configuration, from a primary or from a candidate that has won the vote. */
     Record: { configuration: Configuration };
     Recorded: { epoch: number; version: number };
-    /** I have heard of this epoch, which is higher than yours. */
+    /** Rejects a message from an older epoch, and reports the current epoch. */
     Refuse: { epoch: number };
   };
   timers: { election: void; heartbeat: void; copy: void };

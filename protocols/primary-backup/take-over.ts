@@ -2,7 +2,7 @@ import { ms, type NodeId } from '../../engine/index.js';
 import { dataPeers, isData, ownEpoch } from './epochs.js';
 import type { PrimaryBackupNode } from './shape.js';
 
-/** Becomes primary with the state that this node has. All others must copy that state before they count as in sync. */
+/** Becomes primary with this node's current state. Other nodes must install that state before they count as in sync. */
 export function takeOver(node: PrimaryBackupNode): void {
   const { durable, volatile } = node;
   const { epoch, seq } = durable.replica;
@@ -13,9 +13,9 @@ export function takeOver(node: PrimaryBackupNode): void {
 }
 
 /**
- * Becomes primary with all data nodes in sync: as the first primary, or as one that comes back.
+ * Becomes primary with all data nodes in sync, either as the first primary or after a restart.
  *
- * @param held the number of updates that each backup has: 0 at first; null if it is unknown, as after a restart.
+ * @param held the number of updates that each backup has: 0 initially, or null if unknown (after a restart).
  */
 export function leadAll(node: PrimaryBackupNode, held: number | null): void {
   node.volatile.version = 0;
@@ -26,15 +26,16 @@ export function leadAll(node: PrimaryBackupNode, held: number | null): void {
   );
 }
 
-/** More rounds than a node begins between two crashes. */
-const ROUNDS_A_LIFE = 1_000_000_000;
+/** An upper bound on the number of rounds in one incarnation. */
+const ROUNDS_PER_INCARNATION = 1_000_000_000;
 
 /**
- * Without witnesses, a primary that restarts goes on in its old epoch. Its rounds must not begin at 1 again. Else an answer that was sent
- * before the restart could confirm a read after it, although another primary may have begun in between.
+ * Without witnesses, a primary that restarts continues in its old epoch, so it must not reuse round numbers. Otherwise
+ * an acknowledgement sent before the restart could confirm a later read, although another primary may have taken over
+ * in between.
  */
 function firstRound(node: PrimaryBackupNode): number {
-  return node.bug('counts-rounds-of-earlier-lives') ? 0 : node.durable.lives * ROUNDS_A_LIFE;
+  return node.bug('counts-rounds-of-earlier-lives') ? 0 : node.durable.lives * ROUNDS_PER_INCARNATION;
 }
 
 function lead(node: PrimaryBackupNode, recorded: NodeId[], held: number | null): void {
@@ -60,7 +61,7 @@ function lead(node: PrimaryBackupNode, recorded: NodeId[], held: number | null):
   node.setTimer('heartbeat', ms(options.heartbeatMs));
 }
 
-/** Tells all other nodes that there is a primary, and asks its backups how far they are. */
+/** Announces this primary to all other nodes, and asks the backups for their positions. */
 export function sendHeartbeat(node: PrimaryBackupNode): void {
   const { copied, round } = node.volatile;
   node.broadcast({ type: 'Heartbeat', epoch: ownEpoch(node), seq: copied, round });

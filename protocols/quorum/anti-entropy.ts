@@ -3,18 +3,20 @@ import { showDot } from '../parts/causal-context.js';
 import { hash32 } from '../parts/hash.js';
 import { positionOf } from '../parts/hash-ring.js';
 import { childrenOf, differing, hashOf, leafAt, merkleTree, type MerkleTree } from '../parts/merkle-tree.js';
-import { ringName, tellMembers } from './membership.js';
+import { ringName, sendMembership } from './membership.js';
 import { ownersOf } from './placement.js';
 import { keep } from './replica.js';
 import type { Entry, Quorum, QuorumNode, Versions } from './shape.js';
 import { copyVersion } from './versions.js';
 
-// Dynamo, 4.7. Two nodes compare hash trees over the keys that both of them keep, from the root down to the leaves that
-// differ. Every message says all that is needed to go on, so that nothing waits for one that is lost.
+// Anti-entropy (Dynamo, 4.7). Two nodes compare Merkle trees over the keys that they both replicate, from the root down
+// to the leaves that differ. The exchange is stateless, so a lost message never leaves a node waiting.
 
-/** 8³ leaves. */
+/** The tree has 8³ leaves. */
 const DEPTH = 3;
-/** Leaves, or inner nodes, that one comparison follows; the next one finds the rest. */
+/**
+ * The maximum number of differing tree nodes that one comparison follows per level. Later comparisons find the rest.
+ */
 const FOLLOWED_MAX = 64;
 
 export function onAntiEntropyTimer(node: QuorumNode): void {
@@ -27,7 +29,7 @@ export function onAntiEntropyTimer(node: QuorumNode): void {
   node.send(other, { type: 'Compare', ring: ringName(node), level: 0, nodes });
 }
 
-/** What this node and another one both keep. */
+/** Yields the stored keys, with their versions, that both this node and `other` replicate. */
 function* shared(node: QuorumNode, other: NodeId): Generator<readonly [string, Versions]> {
   for (const entry of node.durable.store) {
     const owners = ownersOf(node, entry[0]);
@@ -46,8 +48,8 @@ function treeWith(node: QuorumNode, other: NodeId): MerkleTree {
 
 export function onCompare(node: QuorumNode, message: MessageOfType<Quorum, 'Compare'>, from: NodeId): void {
   const ring = ringName(node);
-  // With different rings they would compare different keys.
-  if (message.ring !== ring) return tellMembers(node, from);
+  // Nodes with different rings would compare different sets of keys.
+  if (message.ring !== ring) return sendMembership(node, from);
   const { level, nodes } = message;
   const tree = treeWith(node, from);
   const followed = differing(tree, level, nodes).slice(0, FOLLOWED_MAX);

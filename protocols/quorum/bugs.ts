@@ -4,75 +4,75 @@ import type { QuorumBug } from './shape.js';
 export const quorumBugs: Readonly<Record<QuorumBug, PlantedBug>> = {
   'repairs-blindly': {
     summary:
-      'Read repair overwrites the versions of a replica instead of merging with them: a late repair brings back old ' +
-      'versions.',
+      'Read repair overwrites a replica’s versions instead of merging them, so a delayed repair restores old versions.',
     property: 'Monotonic Replicas',
-    source: 'own construction',
+    source: 'devised for this project',
     scenario: 'quorum/bug-late-repair',
   },
   'drops-siblings': {
-    summary: 'Of siblings a replica keeps only one.',
+    summary: 'A replica keeps only one of several siblings.',
     property: 'Monotonic Replicas',
-    source: 'own construction; Dynamo, 4.4 rule left out',
+    source: 'devised for this project; omits a rule of Dynamo, 4.4',
     scenario: 'quorum/siblings',
   },
   'forgets-hint-at-once': {
-    summary: 'A hint is deleted when it is sent, and not when it has arrived.',
+    summary: 'A hint is deleted when it is sent instead of when it is acknowledged.',
     property: 'No Lost Write',
-    source: 'own construction; Dynamo, 4.6 rule left out',
+    source: 'devised for this project; omits a rule of Dynamo, 4.6',
     scenario: 'quorum/bug-lost-hint',
   },
   'deletes-before-copy-is-synced': {
     summary:
-      'When the ring has changed, a node copies and deletes the keys of other nodes in one step: a crash may keep the ' +
-      'deletion alone.',
+      'After a ring change, a node copies a key into a hint and deletes it in the same step, so a crash may persist ' +
+      'only the deletion.',
     property: 'No Lost Write',
-    source: 'a mistake that this protocol had, found with torn disks just after a change of members',
+    source: 'a real bug in this implementation, found with torn writes just after a membership change',
     scenario: 'quorum/bug-torn-give-away',
   },
   'ignores-ring-of-handoff': {
     summary:
-      'A handover counts even if the two nodes know different rings: each keeps a key for the other, and deletes it ' +
-      'because the other has it.',
+      'A handoff is accepted even if the two nodes have different rings, so each can hand a key to the other and ' +
+      'then delete its own copy.',
     property: 'No Lost Write',
-    source: 'a mistake that this protocol had, found with members that change while messages are late',
+    source: 'a real bug in this implementation, found with membership changes and delayed messages',
     scenario: 'quorum/bug-crossed-handovers',
   },
   'keeps-counter': {
     summary:
-      'A coordinator does not increase its counter: two versions have one clock, and one of them is taken for the other.',
+      'A coordinator does not increment its counter, so two different versions get the same clock and are treated as ' +
+      'one.',
     property: 'One Version Per Dot',
-    source: 'own construction; Dynamo, 4.4 rule left out',
+    source: 'devised for this project; omits a rule of Dynamo, 4.4',
     scenario: 'quorum/siblings',
   },
   'values-beat-tombstones': {
-    summary: 'In a merge a value wins over a tombstone, however old it is.',
+    summary: 'In a merge, a value overrides a tombstone even if the value is older.',
     property: 'No Resurrection',
-    source: 'own construction',
+    source: 'devised for this project',
     scenario: 'quorum/deleted',
   },
   'counts-acknowledgements-not-replicas': {
-    summary: 'An acknowledgement that the network has doubled counts twice in W.',
+    summary: 'A duplicated acknowledgement counts twice towards W.',
     property: 'Fresh Reads',
-    source: 'own construction; as in Raft, akka-raft#45',
+    source: 'devised for this project; see akka-raft#45 for the same bug in Raft',
     scenario: 'quorum/bug-doubled-acknowledgement',
   },
   'forgets-context': {
-    summary: 'A coordinator does not pass on the context of a put: the versions that it should replace stay beside it.',
+    summary: 'A coordinator drops the context of a put, so the versions that it should replace remain as siblings.',
     property: 'Siblings Are Concurrent',
-    source: 'own construction; Dynamo, 4.4 rule left out',
+    source: 'devised for this project; omits a rule of Dynamo, 4.4',
     scenario: 'quorum/siblings',
   },
   'hashes-keys-only': {
-    summary: 'The hash trees cover the keys and not their versions: replicas that differ look the same.',
+    summary: 'The Merkle trees hash keys but not their versions, so replicas that differ appear equal.',
     property: 'Convergence',
-    source: 'own construction; Dynamo, 4.7 rule left out',
+    source: 'devised for this project; omits a rule of Dynamo, 4.7',
     scenario: 'quorum/anti-entropy',
   },
   'answers-with-first-reply': {
-    summary: 'A read is answered with the first reply, even if R is larger.',
+    summary: 'A read returns after the first reply, even if R is greater than 1.',
     property: 'Fresh Reads',
-    source: 'own construction; Dynamo, 4.5 rule left out',
+    source: 'devised for this project; omits a rule of Dynamo, 4.5',
     scenario: 'quorum/bug-first-reply',
   },
 };

@@ -15,7 +15,7 @@ import type {
 } from './shape.js';
 import { clockOf, contextOf, copyContext, copyVersion, merge, sameVersions } from './versions.js';
 
-/** How many answers a request needs: the level that it names, or the option. */
+/** Returns the number of replies required for a consistency level, or `usual` if the request has no level. */
 function neededFor(node: QuorumNode, level: Level | undefined, usual: number): number {
   const { n } = node.options;
   switch (level) {
@@ -35,12 +35,15 @@ export interface WriteRequest {
   readonly ref: RequestRef<Quorum, 'write' | 'put'>;
   readonly key: string;
   readonly value: KeyValueDatum;
-  /** Null: a blind write. */
+  /** Null for a blind write. */
   readonly context: CausalContext | null;
   readonly consistency: Level | undefined;
 }
 
-/** Dynamo, 4.5: the coordinator makes the new version and its clock, and sends both to the owners; W answers make a success. */
+/**
+ * Dynamo, 4.5: the coordinator creates the new version and its clock and sends them to the key's replicas. The write
+ * succeeds after W acknowledgements.
+ */
 export function beginWrite(node: QuorumNode, request: WriteRequest): void {
   const { kind, ref, key, value, consistency } = request;
   const context = request.context === null ? null : copyContext(request.context);
@@ -68,7 +71,7 @@ export function beginWrite(node: QuorumNode, request: WriteRequest): void {
   begin(node, operation);
 }
 
-/** Counted up on the disk before the version leaves: no two versions of a key ever share a dot. */
+/** The counter is synced to disk before the version is sent, so no two versions of a key share a dot. */
 function nextCounter(node: QuorumNode, key: string): number {
   const { counters } = node.durable;
   const counter = node.bug('keeps-counter') ? 1 : (counters.get(key) ?? 0) + 1;
@@ -83,7 +86,7 @@ export interface ReadRequest {
   readonly consistency: Level | undefined;
 }
 
-/** Dynamo, 4.5: the coordinator asks all owners, and waits for R of them. */
+/** Dynamo, 4.5: the coordinator queries all of the key's replicas and waits for R replies. */
 export function beginRead(node: QuorumNode, { kind, ref, key, consistency }: ReadRequest): void {
   const needed = neededFor(node, consistency, node.options.r);
   node.volatile.begun = { ref, key, needed, version: null, context: null };
@@ -103,7 +106,7 @@ function begin(node: QuorumNode, operation: Operation): void {
   const { volatile, options } = node;
   volatile.operations.set(operation.ref, operation);
   for (const owner of operation.owners) {
-    // Where nobody stands in for it, it is asked all the same.
+    // A suspected replica is still contacted if no fallback node is available.
     const passed = options.sloppy && isSuspect(node, owner) && findStandIn(node, operation, owner);
     if (!passed) ask(node, operation, owner, null);
   }
@@ -111,17 +114,20 @@ function begin(node: QuorumNode, operation: Operation): void {
   node.setTimer('request', ms(options.requestTimeoutMs), { ref: operation.ref }, operation.ref);
 }
 
-function ask(node: QuorumNode, operation: Operation, whom: NodeId, hintFor: NodeId | null): void {
+function ask(node: QuorumNode, operation: Operation, target: NodeId, hintFor: NodeId | null): void {
   const { ref, key } = operation;
-  if (isRead(operation)) node.send(whom, { type: 'Fetch', ref, key });
-  else node.send(whom, { type: 'Replicate', ref, key, version: operation.version, hintFor });
+  if (isRead(operation)) node.send(target, { type: 'Fetch', ref, key });
+  else node.send(target, { type: 'Replicate', ref, key, version: operation.version, hintFor });
 }
 
 function isRead(operation: Operation): operation is ReadOperation {
   return operation.kind === 'read' || operation.kind === 'get';
 }
 
-/** Dynamo, 4.6: the next healthy node on the ring, after the owners, stands in for one that cannot be reached. */
+/**
+ * Dynamo, 4.6: the next healthy node on the ring after the key's replicas acts as a fallback for an unreachable
+ * replica.
+ */
 function findStandIn(node: QuorumNode, operation: Operation, owner: NodeId): boolean {
   const { owners, standIns } = operation;
   const busy = [...standIns.values()];
@@ -135,7 +141,10 @@ function findStandIn(node: QuorumNode, operation: Operation, owner: NodeId): boo
   return true;
 }
 
-/** These owners have not answered in time: others stand in for them, and what is meant for them is kept until they can take it. */
+/**
+ * Handles replicas that have not replied in time. They become suspects, and the request goes to a fallback node or is
+ * stored as a hint.
+ */
 export function onReplicasTimer(node: QuorumNode, { ref }: { readonly ref: string }): void {
   const { volatile, options } = node;
   const operation = volatile.operations.get(ref);
@@ -150,7 +159,7 @@ export function onReplicasTimer(node: QuorumNode, { ref }: { readonly ref: strin
   }
 }
 
-/** A write that was not answered stays so, as it may have had an effect; a read has none. */
+/** Times out a request. A read fails, but a write gets no reply because it may have taken effect. */
 export function onRequestTimer(node: QuorumNode, { ref }: { readonly ref: string }): void {
   const operation = node.volatile.operations.get(ref);
   if (operation === undefined) return;
@@ -171,7 +180,7 @@ export function onReplicated(node: QuorumNode, { ref }: MessageOfType<Quorum, 'R
   const operation = node.volatile.operations.get(ref);
   if (operation === undefined || isRead(operation)) return;
   const counted = operation.acknowledged.includes(from) && !node.bug('counts-acknowledgements-not-replicas');
-  // Who stands in is asked in a sloppy quorum only, and there it counts.
+  // Fallback nodes are used only in a sloppy quorum, where their acknowledgements count.
   if (!counted) operation.acknowledged.push(from);
   if (operation.owners.includes(from) && !operation.stored.includes(from)) operation.stored.push(from);
   if (!operation.answered && operation.acknowledged.length >= operation.needed) answerWrite(node, operation);
@@ -186,7 +195,7 @@ function answerWrite(node: QuorumNode, operation: WriteOperation): void {
   else node.reply(ref as RequestRef<Quorum, 'put'>, { context: seenAfter(version) });
 }
 
-/** Who has written has seen what it passed back, and its own version; of others that were written meanwhile it knows nothing. */
+/** Returns the writer's new context: its previous context plus its own version, without any concurrent versions. */
 function seenAfter(version: Version): CausalContext {
   return version.context === null ? withDot(NOTHING_SEEN, version.dot) : clockOf(version);
 }
@@ -202,8 +211,8 @@ export function onFetched(node: QuorumNode, message: MessageOfType<Quorum, 'Fetc
   end(node, operation);
 }
 
-/** Dynamo, 4.5: all versions that are causally unrelated; with timestamps, the last. */
-function found(node: QuorumNode, { replies }: ReadOperation): Versions {
+/** Dynamo, 4.5: merges the replies into all causally unrelated versions or, with timestamps, the latest version. */
+function mergeReplies(node: QuorumNode, { replies }: ReadOperation): Versions {
   let versions: Versions = [];
   for (const reply of replies.values()) versions = merge(node.options.versions, versions, reply);
   return versions;
@@ -211,7 +220,7 @@ function found(node: QuorumNode, { replies }: ReadOperation): Versions {
 
 function answerRead(node: QuorumNode, operation: ReadOperation): void {
   const { ref, key, needed } = operation;
-  const versions = found(node, operation);
+  const versions = mergeReplies(node, operation);
   operation.answered = true;
   node.volatile.answered = { ref, key, needed, versions: versions.map(copyVersion) };
   if (operation.kind === 'get') {
@@ -221,9 +230,12 @@ function answerRead(node: QuorumNode, operation: ReadOperation): void {
   node.reply(ref as RequestRef<Quorum, 'read'>, versions.at(-1)?.value ?? null);
 }
 
-/** Dynamo, 5: the coordinator waits a little for the others, and brings those up to date that answered with old versions. */
+/**
+ * Read repair (Dynamo, 5): after waiting briefly for the remaining replies, the coordinator updates the replicas that
+ * returned stale versions.
+ */
 function repair(node: QuorumNode, operation: ReadOperation): void {
-  const versions = found(node, operation);
+  const versions = mergeReplies(node, operation);
   for (const [replica, reply] of operation.replies) {
     if (!operation.owners.includes(replica) || sameVersions(reply, versions)) continue;
     node.mark('repaired', { replica, key: operation.key });

@@ -1,7 +1,7 @@
 import type { FigureCell, FigureOf } from '../parts/figure.js';
 import type { Quorum, Versions } from './shape.js';
 
-/** The versions that a node keeps of each key, siblings side by side, and what it keeps for others. */
+/** Shows a node's versions of each key, with siblings side by side, and its hints for other nodes. */
 export const quorumFigure: FigureOf<Quorum> = ({ durable: { store, hints } }) => {
   const rows = [{ cells: [...store].flatMap(([key, versions]) => cellsOf(key, versions)) }];
   const hinted = [...hints].flatMap(([owner, keys]) =>

@@ -1,10 +1,10 @@
 import { ms, type MessageOfType, type NodeId } from '../../engine/index.js';
-import { ringName, tellMembers } from './membership.js';
+import { ringName, sendMembership } from './membership.js';
 import { collectTombstones, dropHint, keep } from './replica.js';
 import type { Entry, Quorum, QuorumNode } from './shape.js';
 import { copyVersion, dotsOf } from './versions.js';
 
-/** Dynamo, 4.6: whoever keeps hints tries from time to time to deliver them. */
+/** Dynamo, 4.6: a node periodically tries to deliver its hints. */
 export function onHandoffTimer(node: QuorumNode): void {
   const { durable, options } = node;
   node.setTimer('handoff', ms(options.handoffMs));
@@ -30,12 +30,12 @@ function dropAll(node: QuorumNode, to: NodeId, entries: readonly Entry[]): void 
 }
 
 /**
- * Taken only where both know the same ring. Otherwise n1 could keep x for n6, n6 keep x for n1, and each delete its copy because the
- * other one has said that it has x.
+ * Accepts a handoff only if both nodes have the same ring. Otherwise n1 could hand x to n6 while n6 hands x to n1, and
+ * each would delete its copy after the other's acknowledgement.
  */
 export function onHandoff(node: QuorumNode, message: MessageOfType<Quorum, 'Handoff'>, from: NodeId): void {
   const { ring, entries } = message;
-  if (ring !== ringName(node) && !node.bug('ignores-ring-of-handoff')) return tellMembers(node, from);
+  if (ring !== ringName(node) && !node.bug('ignores-ring-of-handoff')) return sendMembership(node, from);
   node.volatile.touched = [];
   for (const { key, versions } of entries) keep(node, key, versions);
   node.send(from, {
@@ -46,8 +46,8 @@ export function onHandoff(node: QuorumNode, message: MessageOfType<Quorum, 'Hand
 }
 
 /**
- * Dynamo, 4.6: once the transfer has succeeded, the hint may go; what came to it meanwhile stays. An answer of an earlier ring says
- * nothing of this one: its sender may have left since, and given back what it had.
+ * Dynamo, 4.6: deletes the transferred versions from a hint, and keeps any that were added since. An acknowledgement
+ * from an earlier ring is ignored, because its sender may since have left and handed its keys back.
  */
 export function onHandedOff(node: QuorumNode, message: MessageOfType<Quorum, 'HandedOff'>, from: NodeId): void {
   const { ring, entries } = message;

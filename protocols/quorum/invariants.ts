@@ -6,9 +6,9 @@ import { newest, replicaInvariants, showVersion, Touched, type View } from './re
 import type { Answered, Begun, Quorum, Version, Versions } from './shape.js';
 import { isTombstone, merge, replaces, sameVersions } from './versions.js';
 
-// What clients may rely on, as far as they may.
+// Invariants for the guarantees that clients can observe.
 
-/** What coordinators have begun and answered, each told once. */
+/** Reports each request once when its coordinator starts it, and once when the coordinator replies. */
 class Requests {
   private readonly begun = new Map<string, string>();
   private readonly answered = new Map<string, string>();
@@ -26,7 +26,10 @@ class Requests {
   }
 }
 
-/** By key, tombstones that were held anywhere and that none held later replaces: what they deleted may be gone. */
+/**
+ * Tracks the newest tombstones that any replica has stored, by key. Versions that they replace may legitimately be
+ * gone.
+ */
 class Deletes {
   private readonly byKey = new Map<string, Versions>();
   private readonly touched = new Touched();
@@ -54,20 +57,22 @@ interface Acknowledged {
 interface FreshMemory {
   requests: Requests;
   deletes: Deletes;
-  /** By key, acknowledged writes that no other acknowledged one replaces. */
+  /** The acknowledged writes that no other acknowledged write replaces, by key. */
   acknowledged: Map<string, Acknowledged[]>;
-  /** Reads under way, and what each must see. */
+  /** The reads in progress, each with the versions that it must see. */
   reads: Map<string, readonly Version[]>;
   writes: Set<string>;
   compared: boolean;
 }
 
-const UNDER_WAY_MAX = 1_000;
+const IN_PROGRESS_MAX = 1_000;
 
-/** The promise of a strict quorum while the ring stays as it is. It says nothing of reads that overlap a write. */
+/** The guarantee of a strict quorum while the ring is unchanged. It does not constrain reads that overlap a write. */
 export const freshReads: Invariant<Quorum> = invariant({
   name: 'Fresh Reads',
-  says: 'With R + W > N, a read after an acknowledged write returns it, or what replaced it.',
+  says:
+    'With R + W > N, a read that starts after a write is acknowledged returns that write or a version that replaces ' +
+    'it.',
   source: 'Gifford, SOSP 1979; Dynamo, 4.5: R + W > N yields a quorum-like system',
   memory: (): FreshMemory => ({
     ...{ requests: new Requests(), deletes: new Deletes(), acknowledged: new Map() },
@@ -89,27 +94,27 @@ export const freshReads: Invariant<Quorum> = invariant({
     const missed = must?.find((version) => !isSeen(memory, node, answered, version));
     if (missed === undefined) return null;
     const found = answered.versions.map(showVersion).join(', ') || 'nothing';
-    return `${answered.ref} at ${node.id} finds ${found} of ${answered.key}, and not ${showVersion(missed)}, which was acknowledged before`;
+    return `stale read: ${answered.ref} at ${node.id} returned ${found} for ${answered.key} and missed ${showVersion(missed)}, which had already been acknowledged`;
   },
 });
 
 function noteBegun({ reads, writes, acknowledged }: FreshMemory, { options }: View, begun: Begun): void {
   if (begun.version !== null) {
     writes.add(begun.ref);
-    if (writes.size > UNDER_WAY_MAX) writes.delete(writes.values().next().value!);
+    if (writes.size > IN_PROGRESS_MAX) writes.delete(writes.values().next().value!);
     return;
   }
   const known = acknowledged.get(begun.key) ?? [];
   const must = known.filter(({ needed }) => needed + begun.needed > options.n).map(({ version }) => version);
   reads.set(begun.ref, must);
-  if (reads.size > UNDER_WAY_MAX) reads.delete(reads.keys().next().value!);
+  if (reads.size > IN_PROGRESS_MAX) reads.delete(reads.keys().next().value!);
 }
 
 function noteAcknowledged({ acknowledged }: FreshMemory, { options }: View, answered: Answered): void {
   const { key, needed, versions } = answered;
   const version = versions[0]!;
   const known = acknowledged.get(key) ?? [];
-  // A write that fewer nodes have may replace one that more have, and yet be missed: both are remembered.
+  // A write with a smaller quorum may replace one with a larger quorum and still be missed by a read, so remember both.
   const kept = known.filter((one) => one.needed > needed || !replaces(options.versions, version, one.version));
   acknowledged.set(key, [...kept, { version, needed }]);
 }
@@ -124,7 +129,7 @@ function isSeen({ deletes }: FreshMemory, { options }: View, { key, versions }: 
 
 interface Written {
   readonly version: Version;
-  /** What its client had seen; null: it wrote blindly. */
+  /** The context that the client supplied, or null for a blind write. */
   readonly context: CausalContext | null;
   readonly begunAt: Micros;
   acknowledgedAt: Micros;
@@ -133,23 +138,26 @@ interface Written {
 interface LostMemory {
   requests: Requests;
   deletes: Deletes;
-  /** By key and dot: everything that was begun, the latest of it. */
+  /** The most recently started writes, by key and dot. */
   writes: Map<string, Written>;
   byRef: Map<string, string>;
-  /** By key: acknowledged writes that no acknowledged one makes superfluous. */
+  /** The acknowledged writes that no other acknowledged write supersedes, by key. */
   acknowledged: Map<string, Written[]>;
 }
 
 const REMEMBERED_WRITES_MAX = 20_000;
 
 /**
- * An acknowledged write is there in the end, or what is there was meant to replace it. A put means to replace what its client
- * had seen. Who writes blindly means to replace whatever there is, except for what comes later.
+ * At the end of the run, each acknowledged write must still exist or have been replaced intentionally. A put intends to
+ * replace the versions in its context. A blind write intends to replace every write that began before it was
+ * acknowledged.
  */
 export const noLostWrite: Invariant<Quorum> = invariant({
   name: 'No Lost Write',
-  says: 'An acknowledged write is there in the end, or something that was meant to replace it.',
-  source: 'Dynamo, 1 and 4.4: an add to the cart is never forgotten',
+  says:
+    'At the end of the run, every acknowledged write still exists or was replaced by a write that was meant to ' +
+    'replace it.',
+  source: 'Dynamo, 1 and 4.4: an “add to cart” operation is never lost',
   memory: (): LostMemory => ({
     ...{ requests: new Requests(), deletes: new Deletes(), writes: new Map() },
     ...{ byRef: new Map(), acknowledged: new Map() },
@@ -169,7 +177,7 @@ export const noLostWrite: Invariant<Quorum> = invariant({
       });
       memory.byRef.set(begun.ref, name);
       if (memory.writes.size > REMEMBERED_WRITES_MAX) memory.writes.delete(memory.writes.keys().next().value!);
-      if (memory.byRef.size > UNDER_WAY_MAX) memory.byRef.delete(memory.byRef.keys().next().value!);
+      if (memory.byRef.size > IN_PROGRESS_MAX) memory.byRef.delete(memory.byRef.keys().next().value!);
     }
     const answered = memory.requests.hasAnswered(node);
     const written = answered === null ? undefined : memory.writes.get(memory.byRef.get(answered.ref) ?? '');
@@ -194,8 +202,8 @@ export const noLostWrite: Invariant<Quorum> = invariant({
       if (lost === undefined) continue;
       const there = heldAnywhere(world, key).map(showVersion).join(', ') || 'nothing';
       return (
-        `${showVersion(lost.version)} of ${key} was acknowledged at ${formatDuration(lost.acknowledgedAt)} and is gone; ` +
-        `there is ${there}, which was not meant to replace it`
+        `lost write: ${showVersion(lost.version)} for ${key} was acknowledged at ${formatDuration(lost.acknowledgedAt)} and is gone; ` +
+        `the replicas hold ${there}, which was not meant to replace it`
       );
     }
     return null;
@@ -206,7 +214,7 @@ function wasMeantToReplace(newer: Written, older: Written): boolean {
   return newer.context === null ? newer.acknowledgedAt >= older.begunAt : includes(newer.context, older.version.dot);
 }
 
-/** If the older one gets lost, so does the newer: only that one needs to be remembered. */
+/** True if losing the older write implies losing the newer one, so that only the newer one has to be remembered. */
 function makesSuperfluous(newer: Written, older: Written): boolean {
   return newer.context === null
     ? older.context === null && older.acknowledgedAt < newer.begunAt
@@ -224,7 +232,7 @@ function heldAnywhere({ nodes }: World<Quorum>, key: string): Version[] {
 
 export const convergence: Invariant<Quorum> = invariant({
   name: 'Convergence',
-  says: 'When faults are over and some time has passed, all replicas of a key are the same.',
+  says: 'Some time after the last fault, all replicas of a key are identical.',
   source: 'Dynamo, 4.6 and 4.7',
   memory: () => null,
   disabled: ({ settledAfterMs }) => (settledAfterMs === 0 ? 'options.settledAfterMs is 0' : null),
@@ -243,7 +251,7 @@ export const convergence: Invariant<Quorum> = invariant({
     const { virtualNodes, n, versions: ordering } = first.options;
     const { members } = first.durable.membership;
     const behind = up.find((node) => ringName(node) !== ringName(first));
-    if (behind !== undefined) return `${behind.id} does not know the ring that ${first.id} knows`;
+    if (behind !== undefined) return `${behind.id} and ${first.id} disagree about the ring`;
     const ring = hashRing(members, virtualNodes);
     for (const key of keysAnywhere(world)) {
       const expected = heldAnywhere(world, key).reduce<Versions>((all, one) => merge(ordering, all, [one]), []);
@@ -251,7 +259,7 @@ export const convergence: Invariant<Quorum> = invariant({
       const odd = up.find(({ id, durable }) => owners.includes(id) && !isSame(durable.store.get(key) ?? [], expected));
       if (odd === undefined) continue;
       const has = (odd.durable.store.get(key) ?? []).map(showVersion).join(', ') || 'nothing';
-      return `${odd.id} has ${has} of ${key}, and all together have ${expected.map(showVersion).join(', ')}`;
+      return `replicas did not converge: ${odd.id} has ${has} for ${key}, but merging all copies gives ${expected.map(showVersion).join(', ')}`;
     }
     return null;
   },
@@ -270,7 +278,7 @@ function keysAnywhere({ nodes }: World<Quorum>): Set<string> {
   );
 }
 
-/** Whether a tombstone has been forgotten or not makes no difference. */
+/** Compares two replicas, treating a garbage-collected tombstone as equal to one that is still stored. */
 function isSame(a: Versions, b: Versions): boolean {
   return sameVersions(a, b) || (a.every(isTombstone) && b.every(isTombstone));
 }

@@ -1,9 +1,10 @@
 import type { MessageOfType, NodeId, RequestRef } from '../../engine/index.js';
 import { ringOf } from './placement.js';
-import { giveAway } from './replica.js';
+import { transferKeys } from './replica.js';
 import type { Membership, Quorum, QuorumNode } from './shape.js';
 
-// Dynamo, 4.8.1: an administrator tells any node who joins or leaves; nodes tell each other, and reconcile what they know.
+// Membership (Dynamo, 4.8.1). An administrator sends a join or leave to any node. Nodes then exchange and merge their
+// membership changes.
 
 type Changes = Membership['changes'];
 
@@ -14,20 +15,20 @@ interface Ringed {
 
 type Nodes = Pick<QuorumNode, 'members' | 'options'>;
 
-/** Each change of a node turns it round: in the ring, or out of it. */
+/** Each change toggles a node between being in the ring and being out of it. */
 function isInside({ options: { ring } }: Nodes, changes: Changes, id: NodeId): boolean {
   const first = ring.length === 0 || ring.includes(id);
   return first === ((changes[id] ?? 0) % 2 === 0);
 }
 
-/** N replicas need N nodes; a ring that begins with fewer keeps as many. */
+/** Returns the minimum ring size, which is N, or the initial size if that is smaller. */
 function membersMin({ members, options: { n, ring } }: Nodes): number {
   return Math.min(n, ring.length === 0 ? members.length : ring.length);
 }
 
 /**
- * Two nodes may each have been told that another one leaves, and too few would be left to keep the keys. Then the first of those
- * that leave, in the order of nodes, stay until others have joined.
+ * Computes the membership that results from a set of changes. Concurrent leaves at different nodes could leave too few
+ * members to hold the keys. In that case the first leaving nodes, in member order, stay until others have joined.
  */
 export function membershipAfter(node: Nodes, changes: Changes): Membership {
   const inside = node.members.filter((id) => isInside(node, changes, id));
@@ -38,14 +39,14 @@ export function membershipAfter(node: Nodes, changes: Changes): Membership {
   return { number, members: node.members.filter((id) => inside.includes(id) || staying.includes(id)), changes };
 }
 
-/** Tells rings apart, whatever changes at whichever nodes have led to them: `n5:1 n6:2`. */
+/** Returns a string that identifies a ring by its changes, regardless of where they were made, such as `n5:1 n6:2`. */
 export function ringName({ durable, members }: Ringed): string {
   const changes = durable.membership?.changes ?? {};
   const changed = members.filter((id) => changes[id] !== undefined);
   return changed.map((id) => `${id}:${changes[id]}`).join(' ');
 }
 
-/** The administrator's request. What is so already stays as it is. */
+/** Handles an administrator's join or leave. The request is idempotent. */
 export function onChange(
   node: QuorumNode,
   ref: RequestRef<Quorum, 'join' | 'leave'>,
@@ -69,14 +70,17 @@ function adopt(node: QuorumNode, changes: Changes): void {
   node.durable.membership = membership;
   node.volatile.ring = ringOf(membership, node.options.virtualNodes);
   node.mark('ring-changed', { members: membership.members.length });
-  giveAway(node);
+  transferKeys(node);
 }
 
-export function tellMembers(node: QuorumNode, to: NodeId): void {
+export function sendMembership(node: QuorumNode, to: NodeId): void {
   node.send(to, { type: 'Members', membership: node.durable.membership! });
 }
 
-/** Of each node the higher count is the later news, so that changes which were asked of different nodes are all in force. */
+/**
+ * Merges memberships by taking each node's higher change count, so that changes made at different nodes all take
+ * effect.
+ */
 export function onMembers(node: QuorumNode, { membership }: MessageOfType<Quorum, 'Members'>, from: NodeId): void {
   const mine = node.durable.membership!.changes;
   const theirs = membership.changes;
@@ -84,5 +88,5 @@ export function onMembers(node: QuorumNode, { membership }: MessageOfType<Quorum
   const merged = Object.fromEntries(ids.map((id) => [id, Math.max(mine[id] ?? 0, theirs[id] ?? 0)]));
   const isNewTo = (known: Changes): boolean => ids.some((id) => merged[id] !== (known[id] ?? 0));
   if (isNewTo(mine)) adopt(node, merged);
-  if (isNewTo(theirs)) tellMembers(node, from);
+  if (isNewTo(theirs)) sendMembership(node, from);
 }

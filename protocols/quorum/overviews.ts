@@ -6,12 +6,15 @@ import { clockOf, replaces } from './versions.js';
 
 type System = PicturedSystem<Quorum>;
 
-/** So many versions of a key are drawn, the latest ones. */
+/** The number of recent versions drawn per key. */
 const VERSIONS_MAX = 6;
 
 export const quorumOverviews: OverviewsOf<Quorum> = { ring, versions };
 
-/** Dynamo, Figure 2: the ring with its virtual nodes, as the node with the newest membership knows it, and who keeps each key. */
+/**
+ * Dynamo, Figure 2: the ring with its virtual nodes and the replicas of each key, as seen by the node with the newest
+ * membership.
+ */
 function ring({ nodes }: System): RingOverview {
   const numberOf = ({ durable }: System['nodes'][number]): number => durable.membership?.number ?? 0;
   const [newest] = nodes.filter(({ volatile }) => volatile !== null).sort((a, b) => numberOf(b) - numberOf(a));
@@ -31,7 +34,10 @@ function keysOf(nodes: System['nodes']): string[] {
   return [...new Set(nodes.flatMap(({ durable }) => [...durable.store.keys()]))].sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** Dynamo, Figure 3: which version of a key was written by a client that had seen which. Versions that end side by side are siblings. */
+/**
+ * Dynamo, Figure 3: the version history of each key. An edge means that the writer had seen the earlier version. Leaves
+ * are siblings.
+ */
 function versions(system: System): GraphsOverview {
   const { nodes } = system;
   const written = system.sent('Replicate');
@@ -41,7 +47,7 @@ function versions(system: System): GraphsOverview {
     const all = [...new Map([...sent, ...kept].map((one) => [showDot(one.dot), one])).values()];
     return all.some(({ context }) => context !== null) ? [graphOf(key, all)] : [];
   });
-  return { kind: 'graphs', graphs, whyNone: 'No client has written with the context of what it had read.' };
+  return { kind: 'graphs', graphs, whyNone: 'No client has written with the context from an earlier read.' };
 }
 
 function graphOf(name: string, all: Versions): Graph {
@@ -61,7 +67,7 @@ function graphOf(name: string, all: Versions): Graph {
   return { name, items };
 }
 
-/** As a vector clock: `n1:2 n3:1`. */
+/** Formats a version's vector clock, such as `n1:2 n3:1`. */
 function clockText(version: Version): string {
   const clock = clockOf(version);
   const actors = Object.keys(clock).sort((a, b) => (a < b ? -1 : 1));

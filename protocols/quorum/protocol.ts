@@ -8,13 +8,13 @@ import { onHandedOff, onHandoff, onHandoffTimer } from './handoff.js';
 import { quorumInvariants } from './invariants.js';
 import { membershipAfter, onChange, onMembers } from './membership.js';
 import { ringOf } from './placement.js';
-import { giveAway, onCopied, onFetch, onRepair, onReplicate } from './replica.js';
+import { transferKeys, onCopied, onFetch, onRepair, onReplicate } from './replica.js';
 import type { Quorum, QuorumNode } from './shape.js';
 
 export type { Quorum, QuorumBug, QuorumOptions } from './shape.js';
 
-/** Who is heard of is not down. */
-function heard<K extends MessageType<Quorum>>(
+/** Wraps a handler so that any message from a node clears the suspicion that it is down. */
+function clearingSuspicion<K extends MessageType<Quorum>>(
   handler: (node: QuorumNode, message: MessageOfType<Quorum, K>, from: NodeId) => void,
 ): (node: QuorumNode, message: MessageOfType<Quorum, K>, from: NodeId) => void {
   return (node, message, from) => {
@@ -24,7 +24,7 @@ function heard<K extends MessageType<Quorum>>(
   };
 }
 
-/** What a restart finds: a crash may have kept a version and not its number. */
+/** Restores state after a restart. A crash may have persisted a version without its counter. */
 function restore(node: QuorumNode): void {
   const { durable, volatile, options } = node;
   durable.membership ??= membershipAfter(node, {});
@@ -37,19 +37,20 @@ function restore(node: QuorumNode): void {
       }
     }
   }
-  giveAway(node);
+  transferKeys(node);
 }
 
 const NAMES_MAX = 1_073_741_823;
 
 const LEVELS = ['ONE', 'QUORUM', 'ALL'] as const;
 
-/** Dynamo: every node keeps some keys, and coordinates any request that it is asked. */
+/** A Dynamo-style store. Every node replicates some of the keys and coordinates any request that it receives. */
 export const quorum = defineProtocol<Quorum>({
   name: 'quorum',
   source:
     'DeCandia et al., Dynamo, SOSP 2007; Preguiça et al., Dotted Version Vectors, 2010; Bailis et al., PBS, VLDB 2012',
-  summary: 'A key-value store without a leader: R of N answer a read and W of N a write, and replicas converge later.',
+  summary:
+    'A leaderless key-value store: reads wait for R of N replicas, writes wait for W, and replicas converge later.',
   options: {
     ...{ n: 3, r: 2, w: 2, versions: 'timestamps', sloppy: false, hintedHandoff: true, readRepair: true },
     ...{ antiEntropyMs: 1_000, handoffMs: 500, replicaTimeoutMs: 50, suspectMs: 500, requestTimeoutMs: 800 },
@@ -72,13 +73,13 @@ export const quorum = defineProtocol<Quorum>({
     settledAfterMs: NON_NEGATIVE,
   },
   optionConflict: ({ n, r, w }) =>
-    Math.max(r, w) > n ? `r (${r}) and w (${w}) must not be above n (${n}), the number of replicas of a key` : null,
+    Math.max(r, w) > n ? `r (${r}) and w (${w}) must not exceed n (${n}), the number of replicas per key` : null,
   optionsToTry: [
     { readRepair: [false] },
     { hintedHandoff: [false] },
     { virtualNodes: [1, 4] },
     { batchMax: [1, 2] },
-    // Any two of these quorums meet.
+    // All of these read and write quorums intersect.
     { n: [3], r: [2, 3], w: [2, 3] },
   ],
   durable: () => ({ store: new Map(), hints: new Map(), counters: new Map(), actor: null, membership: null }),
@@ -93,7 +94,7 @@ export const quorum = defineProtocol<Quorum>({
   }),
   onStart(node, { reason, damage }) {
     const { durable, volatile, options } = node;
-    // What was promised to be kept may be lost: to answer without it would break quorums.
+    // Acknowledged writes may be lost, so replying would break the quorum guarantee.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     durable.actor ??= reason === 'first' ? node.id : `${node.id}~${node.random.integer('name', 0, NAMES_MAX)}`;
     volatile.startedAt = node.monotonic();
@@ -104,17 +105,17 @@ export const quorum = defineProtocol<Quorum>({
     }
   },
   onMessage: {
-    Replicate: heard<'Replicate'>(onReplicate),
-    Replicated: heard<'Replicated'>(onReplicated),
-    Fetch: heard<'Fetch'>(onFetch),
-    Fetched: heard<'Fetched'>(onFetched),
-    Repair: heard<'Repair'>(onRepair),
-    Handoff: heard<'Handoff'>(onHandoff),
-    HandedOff: heard<'HandedOff'>(onHandedOff),
+    Replicate: clearingSuspicion<'Replicate'>(onReplicate),
+    Replicated: clearingSuspicion<'Replicated'>(onReplicated),
+    Fetch: clearingSuspicion<'Fetch'>(onFetch),
+    Fetched: clearingSuspicion<'Fetched'>(onFetched),
+    Repair: clearingSuspicion<'Repair'>(onRepair),
+    Handoff: clearingSuspicion<'Handoff'>(onHandoff),
+    HandedOff: clearingSuspicion<'HandedOff'>(onHandedOff),
     Copied: onCopied,
-    Compare: heard<'Compare'>(onCompare),
-    Exchange: heard<'Exchange'>(onExchange),
-    Members: heard<'Members'>(onMembers),
+    Compare: clearingSuspicion<'Compare'>(onCompare),
+    Exchange: clearingSuspicion<'Exchange'>(onExchange),
+    Members: clearingSuspicion<'Members'>(onMembers),
   },
   onTimer: {
     replicas: onReplicasTimer,
@@ -145,7 +146,7 @@ export const quorum = defineProtocol<Quorum>({
     put(node, { ref, args: { key, value, context, consistency } }) {
       beginWrite(node, { kind: 'put', ref, key, value, context: context ?? {}, consistency });
     },
-    // Either needs one order of all updates of a key, which there is not.
+    // Both operations need a total order on a key's updates, which this store does not have.
     cas: (node, { ref }) => node.fail(ref, 'not in an eventually consistent store'),
     append: (node, { ref }) => node.fail(ref, 'not in an eventually consistent store'),
     join: (node, { ref, args }) => onChange(node, ref, args.node, true),

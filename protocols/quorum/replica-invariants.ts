@@ -4,7 +4,7 @@ import { nodesFrom, positionOf } from '../parts/hash-ring.js';
 import type { Quorum, Version, Versions } from './shape.js';
 import { isTombstone, replaces } from './versions.js';
 
-// What holds of every replica for itself, whatever the network does.
+// Invariants that hold on each replica individually, regardless of network faults.
 
 export type View = NodeView<Quorum>;
 
@@ -12,8 +12,11 @@ export function showVersion({ value, dot }: Version): string {
   return `${value === null ? 'a delete' : JSON.stringify(value)} (${showDot(dot)})`;
 }
 
-/** What a ghost remembers of the nodes' present lives. What a crash leaves of a disk that was not synced, nobody was told. */
-class Lives<T> {
+/**
+ * Invariant memory that is reset when a node restarts. A crash may lose unsynced writes, but those were never
+ * acknowledged.
+ */
+class PerIncarnation<T> {
   private readonly lives = new Map<string, { readonly startedAt: Micros; readonly memory: T }>();
 
   constructor(private readonly born: (node: View) => T) {}
@@ -30,7 +33,7 @@ class Lives<T> {
 const NONE: Versions = [];
 const NO_KEYS: readonly string[] = [];
 
-/** The keys that a node has touched, each told once: `touched` stays as it is until a step touches some again. */
+/** Reports each change to a node's `touched` list once. The list stays the same until a later step touches keys. */
 export class Touched {
   private readonly seen = new Map<string, { keys: readonly string[]; count: number }>();
 
@@ -48,11 +51,11 @@ export class Touched {
 
 export const monotonicReplicas: Invariant<Quorum> = invariant({
   name: 'Monotonic Replicas',
-  says: 'A replica gives up a version only for one that replaces it.',
-  source: 'Dynamo, 4.4: what is causally older can be forgotten, and nothing else',
+  says: 'A replica discards a version only for a version that replaces it.',
+  source: 'Dynamo, 4.4: only causally older versions can be discarded',
   memory: () => ({
     touched: new Touched(),
-    lives: new Lives((node: View) => new Map<string, Versions>(node.durable.store)),
+    lives: new PerIncarnation((node: View) => new Map<string, Versions>(node.durable.store)),
     compared: false,
   }),
   vacuous: ({ compared }) => (compared ? null : 'no replica changed a key that it held'),
@@ -66,7 +69,8 @@ export const monotonicReplicas: Invariant<Quorum> = invariant({
       held.set(key, now);
       memory.compared ||= before.length > 0;
       const lost = before.find((old) => !isKept(node, key, old, now));
-      if (lost !== undefined) return `${node.id} gives up ${showVersion(lost)} of ${key}, and has ${showAll(now)}`;
+      if (lost !== undefined)
+        return `${node.id} discarded ${showVersion(lost)} for ${key} without a replacement; it now has ${showAll(now)}`;
     }
     return null;
   },
@@ -76,7 +80,7 @@ function isKept(node: View, key: string, old: Version, now: Versions): boolean {
   const { durable, volatile, options } = node;
   if (now.some((version) => sameDot(version.dot, old.dot) || replaces(options.versions, version, old))) return true;
   if (isTombstone(old)) return now.length === 0;
-  // The ring has changed, and it goes to others.
+  // After a ring change, the key is being handed off to its new replicas.
   return !nodesFrom(volatile.ring, positionOf(key), options.n).includes(node.id) && durable.hints.size > 0;
 }
 
@@ -86,9 +90,13 @@ function showAll(versions: Versions): string {
 
 export const noResurrection: Invariant<Quorum> = invariant({
   name: 'No Resurrection',
-  says: 'A value that a replica has seen deleted does not come back to it.',
-  source: 'tombstones: Demers et al., PODC 1987, section 2 (death certificates)',
-  memory: () => ({ touched: new Touched(), lives: new Lives(() => new Map<string, Versions>()), sawDelete: false }),
+  says: 'A value never reappears on a replica that has seen it deleted.',
+  source: 'Demers et al., PODC 1987, section 2: tombstones (death certificates)',
+  memory: () => ({
+    touched: new Touched(),
+    lives: new PerIncarnation(() => new Map<string, Versions>()),
+    sawDelete: false,
+  }),
   vacuous: ({ sawDelete }) => (sawDelete ? null : 'no replica stored a delete'),
   afterStep(memory, node) {
     const { touched, lives } = memory;
@@ -103,7 +111,7 @@ export const noResurrection: Invariant<Quorum> = invariant({
         } else {
           const deleted = known.find((tombstone) => replaces(ordering, tombstone, version));
           if (deleted === undefined) continue;
-          return `${showVersion(version)} of ${key} is back at ${node.id}, which has seen it deleted (${showDot(deleted.dot)})`;
+          return `deleted value ${showVersion(version)} for ${key} reappeared at ${node.id}, which had already seen the delete (${showDot(deleted.dot)})`;
         }
       }
     }
@@ -111,32 +119,32 @@ export const noResurrection: Invariant<Quorum> = invariant({
   },
 });
 
-/** The versions that nothing else here replaces, `version` among them or not. */
+/** Adds `version` to `known` and returns the versions that no other version replaces. */
 export function newest(ordering: Quorum['options']['versions'], known: Versions, version: Version): Versions {
   if (known.some((one) => sameDot(one.dot, version.dot) || replaces(ordering, one, version))) return known;
   return [...known.filter((one) => !replaces(ordering, version, one)), version];
 }
 
-/** Dots whose origin is remembered. */
+/** The number of dots whose origin is remembered. */
 const REMEMBERED_DOTS_MAX = 5_000;
 
 interface Origin {
   readonly ref: string;
   readonly coordinator: NodeId;
   readonly timestamp: Micros;
-  /** What its client passed back. */
+  /** The context that the client supplied. */
   readonly context: CausalContext | null;
   /**
-   * Has another node had it, or a client been answered with it? If only the coordinator's own store has, and a crash takes it from
-   * there before it is synced, then the dot is free again: nothing that is left could be taken for the new version.
+   * True once the version has reached another node or a client. Until then, a crash can erase the coordinator's
+   * unsynced copy. The dot may then be reused safely, because no trace of the old version remains.
    */
   told: boolean;
 }
 
 interface Origins {
-  /** By key and dot. */
+  /** Keyed by key and dot. */
   dots: Map<string, Origin>;
-  /** By node: which write was noted last. */
+  /** The last write recorded for each node. */
   latest: Map<string, string>;
   touched: Touched;
 }
@@ -145,9 +153,9 @@ function newOrigins(): Origins {
   return { dots: new Map(), latest: new Map(), touched: new Touched() };
 }
 
-/** @returns to which other version the dot of the one that this node has just begun to write was given, or null. */
+/** Records the write that this node has just started. Returns the earlier write that had the same dot, or null. */
 function noteOrigin(origins: Origins, node: View, touched: readonly string[]): Origin | null {
-  noteTold(origins, node, touched);
+  noteReplicated(origins, node, touched);
   noteAnswered(origins, node);
   const { begun } = node.volatile;
   if (begun === null || begun.version === null || origins.latest.get(node.id) === begun.ref) return null;
@@ -162,7 +170,7 @@ function noteOrigin(origins: Origins, node: View, touched: readonly string[]): O
   return null;
 }
 
-function noteTold({ dots }: Origins, { id, durable }: View, touched: readonly string[]): void {
+function noteReplicated({ dots }: Origins, { id, durable }: View, touched: readonly string[]): void {
   for (const key of touched) {
     for (const { dot, timestamp } of durable.store.get(key) ?? NONE) {
       const origin = dots.get(`${key} ${showDot(dot)}`);
@@ -179,7 +187,7 @@ function noteAnswered({ dots }: Origins, { volatile: { answered } }: View): void
   }
 }
 
-/** Does the coordinator's own store still have the earlier version of this dot? */
+/** True if the coordinator's own store still has the earlier version with this dot. */
 function holds({ durable }: View, key: string, { timestamp }: Origin, dot: Dot): boolean {
   return (durable.store.get(key) ?? NONE).some((held) => sameDot(held.dot, dot) && held.timestamp === timestamp);
 }
@@ -187,20 +195,20 @@ function holds({ durable }: View, key: string, { timestamp }: Origin, dot: Dot):
 export const oneVersionPerDot: Invariant<Quorum> = invariant({
   name: 'One Version Per Dot',
   says: 'No two writes of a key get the same actor and counter.',
-  source: 'Dynamo, 4.4 and Figure 3: the node that handles a write increases its counter',
+  source: 'Dynamo, 4.4 and Figure 3: the node that handles a write increments its counter',
   memory: newOrigins,
   vacuous: ({ dots }) => (dots.size > 1 ? null : 'there were fewer than two writes'),
   afterStep(origins, node) {
     const twice = noteOrigin(origins, node, origins.touched.by(node));
     if (twice === null) return null;
     const { ref, key, version } = node.volatile.begun!;
-    return `${node.id} gives ${showDot(version!.dot)} of ${key} to ${ref}, as it has been given to ${twice.ref}`;
+    return `${node.id} assigned dot ${showDot(version!.dot)} of ${key} to ${ref}, but it was already assigned to ${twice.ref}`;
   },
 });
 
 export const siblingsAreConcurrent: Invariant<Quorum> = invariant({
   name: 'Siblings Are Concurrent',
-  says: 'Of two siblings, neither was seen by the writer of the other.',
+  says: 'If two versions are siblings, neither writer had seen the other version.',
   source: 'Dynamo, 4.4: versions that are causally related need no reconciliation',
   memory: () => ({ origins: newOrigins(), compared: false }),
   vacuous: ({ compared }) => (compared ? null : 'no replica held siblings'),
@@ -216,7 +224,7 @@ export const siblingsAreConcurrent: Invariant<Quorum> = invariant({
         const seen = origins.dots.get(`${key} ${showDot(newer.dot)}`)?.context ?? null;
         const older = seen === null ? undefined : versions.find(({ dot }) => includes(seen, dot));
         if (older === undefined) continue;
-        return `${node.id} has ${showVersion(older)} of ${key} beside ${showVersion(newer)}, whose writer had seen it`;
+        return `${node.id} keeps ${showVersion(older)} for ${key} as a sibling of ${showVersion(newer)}, whose writer had already seen it`;
       }
     }
     return null;

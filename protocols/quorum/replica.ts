@@ -6,7 +6,10 @@ import { copyVersion, dotsOf, isTombstone, merge } from './versions.js';
 
 const NONE: Versions = [];
 
-/** Takes over what is new in `versions`, of one key; where the key belongs to others, until they have it. */
+/**
+ * Merges versions of a key into the store. If this node is not one of the key's replicas, it stores them as hints
+ * instead.
+ */
 export function keep(node: QuorumNode, key: string, versions: Versions): void {
   const { durable, volatile } = node;
   const owners = ownersOf(node, key);
@@ -24,14 +27,16 @@ function keepForOwners(node: QuorumNode, owners: readonly NodeId[], key: string,
 }
 
 /**
- * Dynamo, 4.9: the ring has changed, and what no longer belongs here goes to those whom it belongs to. First a copy is made: of
- * what lies in the store as a hint for each owner, and of a hint for a node that is no owner where it belongs.
+ * Dynamo, 4.9: after a ring change, transfers keys to their new replicas. It first makes copies. A stored key that no
+ * longer belongs here becomes a hint for each replica, and a hint for a node that is no longer a replica is stored
+ * where it now belongs.
  *
- * The old place is emptied in a later step (`onCopied`). `store` and `hints` are two fields of the disk, and a crash may keep one
- * of them without the other: done in one step, x could be deleted from the store and be in no hint either. The message to itself
- * leaves when the disk has the copies, and where a crash loses it, the restart begins here again.
+ * The originals are deleted in a later step (`onCopied`). `store` and `hints` are separate durable fields, so a crash
+ * may persist one without the other. In a single step, x could be deleted from the store without being saved as a hint.
+ * The `Copied` message is held until the copies are synced. If a crash loses that message, the transfer is repeated on
+ * restart.
  */
-export function giveAway(node: QuorumNode): void {
+export function transferKeys(node: QuorumNode): void {
   const { store, hints } = node.durable;
   const copied: Copied[] = [];
   node.volatile.touched = [];
@@ -49,20 +54,20 @@ export function giveAway(node: QuorumNode): void {
     }
   }
   if (copied.length === 0) return;
-  if (node.bug('deletes-before-copy-is-synced')) emptyOldPlaces(node, copied);
+  if (node.bug('deletes-before-copy-is-synced')) deleteOriginals(node, copied);
   else node.send(node.id, { type: 'Copied', copied });
 }
 
-/** The disk has the copies of what was given away. */
+/** Deletes the originals now that their copies are on disk. */
 export function onCopied(node: QuorumNode, { copied }: MessageOfType<Quorum, 'Copied'>): void {
   node.volatile.touched = [];
-  emptyOldPlaces(node, copied);
+  deleteOriginals(node, copied);
 }
 
-function emptyOldPlaces(node: QuorumNode, copied: readonly Copied[]): void {
+function deleteOriginals(node: QuorumNode, copied: readonly Copied[]): void {
   const { durable, volatile } = node;
   for (const { key, hintFor, dots } of copied) {
-    // The ring may have changed back meanwhile.
+    // The ring may have changed back in the meantime.
     if (ownersOf(node, key).includes(hintFor ?? node.id)) continue;
     if (hintFor !== null) {
       dropHint(node, hintFor, key, dots);
@@ -79,7 +84,7 @@ function without(versions: Versions, dots: readonly Dot[]): Version[] {
   return versions.filter(({ dot }) => !dots.some((other) => sameDot(dot, other)));
 }
 
-/** The versions with these dots are kept elsewhere; what came to the hint meanwhile stays. */
+/** Removes the versions with these dots from a hint, and keeps any that were added since. */
 export function dropHint({ durable }: QuorumNode, to: NodeId, key: string, dots: readonly Dot[]): void {
   const kept = durable.hints.get(to);
   if (kept === undefined) return;
@@ -89,7 +94,7 @@ export function dropHint({ durable }: QuorumNode, to: NodeId, key: string, dots:
   if (kept.size === 0) durable.hints.delete(to);
 }
 
-/** `merge`, and what planted bugs make of it. */
+/** Calls `merge` and applies any planted bug to the result. */
 function mergeHere(node: QuorumNode, held: Versions, versions: Versions): Versions {
   const merged = merge(node.options.versions, held, versions);
   if (node.bug('drops-siblings') && merged.length > 1) return merged.slice(-1);
@@ -100,7 +105,7 @@ function mergeHere(node: QuorumNode, held: Versions, versions: Versions): Versio
   return merged;
 }
 
-/** Dynamo, 4.6: kept apart, with the name of whom it is for. */
+/** Dynamo, 4.6: stores versions separately from the main store, labelled with their intended recipient. */
 export function keepHint(node: QuorumNode, to: NodeId, key: string, versions: Versions): void {
   const { hints } = node.durable;
   let kept = hints.get(to);
@@ -112,7 +117,7 @@ export function keepHint(node: QuorumNode, to: NodeId, key: string, versions: Ve
   node.mark('kept-hint', { to, key });
 }
 
-/** A coordinator's write arrives. Answered when the disk has it. */
+/** Stores a write from a coordinator. The acknowledgement is sent after the write is synced. */
 export function onReplicate(node: QuorumNode, message: MessageOfType<Quorum, 'Replicate'>, from: NodeId): void {
   const { ref, key, version, hintFor } = message;
   node.volatile.touched = [];
@@ -125,7 +130,7 @@ export function onFetch(node: QuorumNode, { ref, key }: MessageOfType<Quorum, 'F
   node.send(from, { type: 'Fetched', ref, key, versions: versionsHere(node, key) });
 }
 
-/** What this node knows of a key; what it keeps for others too, so that who stands in can answer for them. */
+/** Returns this node's versions of a key, including hints, so that a fallback node can serve reads. */
 function versionsHere(node: QuorumNode, key: string): Versions {
   const { durable, options } = node;
   let versions = durable.store.get(key) ?? NONE;
@@ -133,7 +138,7 @@ function versionsHere(node: QuorumNode, key: string): Versions {
   return versions;
 }
 
-/** Dynamo, 5: a replica that answered a read with old versions, or none, is told what the read has found. */
+/** Read repair (Dynamo, 5): merges the result of a read into a replica that returned stale or no versions. */
 export function onRepair(node: QuorumNode, { key, versions }: MessageOfType<Quorum, 'Repair'>): void {
   node.volatile.touched = [];
   if (node.bug('repairs-blindly')) {
@@ -143,8 +148,8 @@ export function onRepair(node: QuorumNode, { key, versions }: MessageOfType<Quor
 }
 
 /**
- * Forgets tombstones whose grace is over. Who has not heard of the delete by then never will, and what it still holds
- * comes back.
+ * Garbage-collects tombstones whose grace period has expired. A replica that missed the delete will now never learn of
+ * it, and its old value can reappear.
  */
 export function collectTombstones(node: QuorumNode): void {
   const { durable, options, volatile } = node;

@@ -4,84 +4,98 @@ import type { HashRing } from '../parts/hash-ring.js';
 import type { KeyValueRequests, KeyValueDatum } from '../parts/key-value.js';
 import type { NodeHash } from '../parts/merkle-tree.js';
 
-/** One value of a key, and where it comes from. All of it is fixed by the coordinator of the write. */
+/** One value of a key with its causal metadata. The coordinator of the write sets all fields. */
 export interface Version {
-  /** Null: a tombstone, what a delete leaves. */
+  /** Null for a tombstone, which records a delete. */
   readonly value: KeyValueDatum;
-  /** The event that made it: which coordinator, and its how manieth write of this key. */
+  /** Identifies the write by its coordinator and that coordinator's counter for the key. */
   readonly dot: Dot;
-  /** What its writer had seen, and therefore replaces. Null: a blind write, by a client that did not say. */
+  /** The versions that the writer had seen, which this version replaces. Null for a blind write. */
   readonly context: CausalContext | null;
   /** The coordinator's wall clock. */
   readonly timestamp: Micros;
 }
 
-/** The versions of one key that a replica holds: one, or siblings of which none replaces another. */
+/** A replica's versions of one key: a single version, or several concurrent siblings. */
 export type Versions = readonly Version[];
 
 export type Level = 'ONE' | 'QUORUM' | 'ALL';
 
 export interface QuorumOptions {
-  /** How many nodes keep a key; how many must answer a read, and how many a write, that names no level. */
+  /**
+   * The number of replicas per key. `r` and `w` are the read and write quorums for requests without a consistency
+   * level.
+   */
   n: number;
   r: number;
   w: number;
   /**
-   * When one version replaces another. `timestamps`: the later, by its coordinator's clock (last writer wins). `vectors`: by
-   * version vectors as Dynamo has them. `dotted`: by exactly what its writer had seen.
+   * The rule that decides when one version replaces another.
+   * - `timestamps`: last writer wins, by the coordinators' wall clocks.
+   * - `vectors`: version vectors, as in Dynamo.
+   * - `dotted`: dotted version vectors, which replace exactly the versions that the writer had seen.
    */
   versions: 'timestamps' | 'vectors' | 'dotted';
-  /** Do hinted writes on nodes that stand in count in W, and their answers in R? */
+  /** Whether to use a sloppy quorum, in which replies from fallback nodes count towards R and W. */
   sloppy: boolean;
   hintedHandoff: boolean;
   readRepair: boolean;
-  /** How often a node compares its replicas with another one's. 0: never. */
+  /** The interval between a node's anti-entropy rounds in milliseconds, or 0 to disable them. */
   antiEntropyMs: number;
-  /** How often hints are tried, and keys that a node keeps no longer. */
+  /** The interval between attempts to deliver hints and transfer keys after a ring change, in milliseconds. */
   handoffMs: number;
-  /** Who has not answered in this time is taken for down, and another node stands in … */
+  /**
+   * A replica that does not reply within this many milliseconds is suspected to be down, and a fallback node may be
+   * used.
+   */
   replicaTimeoutMs: number;
-  /** … and it is not asked for so long, unless it is heard of. */
+  /** How long a replica stays suspected, in milliseconds. Any message from it ends the suspicion. */
   suspectMs: number;
-  /** When an operation is given up. */
+  /** The coordinator's timeout for a whole request, in milliseconds. */
   requestTimeoutMs: number;
-  /** A tombstone is kept for so long, by its timestamp and the clock of who keeps it. */
+  /** How long a tombstone is kept, in milliseconds. Its timestamp is compared with the replica's wall clock. */
   graceMs: number;
-  /** Places on the ring of each node. */
+  /** The number of tokens that each node has on the ring. */
   virtualNodes: number;
-  /** Who is in the ring at first. Empty: every node. */
+  /** The initial members of the ring. If empty, all nodes are members. */
   ring: readonly string[];
-  /** Keys that are handed over at once to one node. */
+  /** The maximum number of keys in one handoff message. */
   batchMax: number;
-  /** From then on all faults are over: at the end of the run all replicas must be the same. 0: not judged. */
+  /**
+   * The time in milliseconds by which all faults have ended. If the run lasts that long, replicas must have converged
+   * at its end. Use 0 to disable the check.
+   */
   settledAfterMs: number;
 }
 
-/** Who is in the ring. */
+/** The members of the ring. */
 export interface Membership {
-  /** 1, and one more for each change. */
+  /** Starts at 1 and is incremented by each change. */
   readonly number: number;
   readonly members: readonly NodeId[];
-  /** How often each node has joined or left; a node that never did is not named. */
+  /** The number of times that each node has joined or left. Nodes without changes are omitted. */
   readonly changes: Readonly<Record<string, number>>;
 }
 
 export interface QuorumDurable {
   store: Map<string, Versions>;
-  /** For other nodes: by node, then by key. */
+  /** The hints stored for other nodes, by recipient and then by key. */
   hints: Map<NodeId, Map<string, Versions>>;
-  /** How many writes of each key this node has coordinated under the name `actor`. */
+  /** The number of writes per key that this node has coordinated as `actor`. */
   counters: Map<string, number>;
-  /** Whoever loses its disk takes another name: its old counters are gone, and dots must be unique. */
+  /**
+   * This node's name in dots. A node that loses its disk also loses its counters, so it takes a new name to keep dots
+   * unique.
+   */
   actor: string | null;
   membership: Membership | null;
 }
 
 interface OperationBase {
   key: string;
-  /** How many answers make it a success. */
+  /** The number of replies required for success. */
   needed: number;
-  /** Who keeps the key. */
+  /** The key's replicas. */
   owners: NodeId[];
   answered: boolean;
 }
@@ -90,11 +104,11 @@ export interface WriteOperation extends OperationBase {
   kind: 'write' | 'put';
   ref: RequestRef<Quorum, 'write' | 'put'>;
   version: Version;
-  /** Nodes whose acknowledgements count. */
+  /** The nodes whose acknowledgements count towards W. */
   acknowledged: NodeId[];
-  /** Owners that have acknowledged, hints aside. */
+  /** The replicas that have acknowledged, excluding fallback nodes. */
   stored: NodeId[];
-  /** Who stands in for which owner. */
+  /** The fallback node for each unreachable replica. */
   standIns: Map<NodeId, NodeId>;
 }
 
@@ -107,14 +121,14 @@ export interface ReadOperation extends OperationBase {
 
 export type Operation = WriteOperation | ReadOperation;
 
-/** What the invariants hear of: the coordinator's view of an operation, at its begin and at its answer. */
+/** The coordinator's view of an operation when it starts. Like `Answered`, it exists for the invariants. */
 export interface Begun {
   readonly ref: string;
   readonly key: string;
   readonly needed: number;
-  /** The version that a write makes; null for reads. */
+  /** The version that a write creates, or null for a read. */
   readonly version: Version | null;
-  /** What the client passed back. */
+  /** The context that the client supplied. */
   readonly context: CausalContext | null;
 }
 
@@ -122,23 +136,26 @@ export interface Answered {
   readonly ref: string;
   readonly key: string;
   readonly needed: number;
-  /** What was written, or what the read found. */
+  /** The version that was written, or the versions that were read. */
   readonly versions: Versions;
 }
 
 export interface QuorumVolatile {
   ring: HashRing;
   operations: Map<string, Operation>;
-  /** Until when nobody is asked that has not answered, on this node's monotonic clock. */
+  /** The time until which each unresponsive node is skipped, on this node's monotonic clock. */
   suspects: Map<NodeId, Micros>;
   startedAt: Micros;
   begun: Begun | null;
   answered: Answered | null;
-  /** Keys whose replicas the latest step that changed any has changed. */
+  /** The keys changed by the most recent step that changed any. */
   touched: string[];
 }
 
-/** These versions lay in the store (`hintFor` is null) or in the hints for a node, and lie where they belong as well. */
+/**
+ * Versions that have been copied to their new location from the store (`hintFor` is null) or from the hints for
+ * `hintFor`.
+ */
 export interface Copied {
   readonly key: string;
   readonly hintFor: NodeId | null;
@@ -158,19 +175,24 @@ export type QuorumBug =
   | 'hashes-keys-only'
   | 'answers-with-first-reply';
 
-/** The common interface, with a level that each request may name; and Dynamo's own, with contexts. */
+/**
+ * The common key-value requests with an optional consistency level, plus Dynamo's `get` and `put` with causal contexts.
+ */
 export interface QuorumRequests extends Omit<KeyValueRequests, 'read' | 'write'> {
   read: { args: { key: string; consistency?: Level }; result: KeyValueDatum };
-  /** Replaces whatever there is. Null deletes. Only with timestamps. */
+  /** A blind write. A null value deletes the key. Available only with `versions: timestamps`. */
   write: { args: { key: string; value: KeyValueDatum; consistency?: Level }; result: null };
-  /** All siblings, rising by their dots, and what a put that means to replace them passes back. */
+  /** Returns all siblings ordered by dot, and the context to pass to a `put` that should replace them. */
   get: { args: { key: string; consistency?: Level }; result: { values: KeyValueDatum[]; context: CausalContext } };
-  /** Replaces what the context includes, and nothing else. Null deletes. The answer's context includes what was written. */
+  /**
+   * Replaces exactly the versions in the context. A null value deletes the key. The returned context includes the new
+   * version.
+   */
   put: {
     args: { key: string; value: KeyValueDatum; context?: CausalContext | null; consistency?: Level };
     result: { context: CausalContext };
   };
-  /** The administrator's: who asks twice, or for what is so already, changes nothing. */
+  /** Administrative requests that change the ring. Both are idempotent. */
   join: { args: { node: string }; result: null };
   leave: { args: { node: string }; result: null };
 }
@@ -180,19 +202,19 @@ export interface Quorum {
   durable: QuorumDurable;
   volatile: QuorumVolatile;
   messages: {
-    /** Keep this; `hintFor`: until that node can. */
+    /** Asks the receiver to store a version, as a hint if `hintFor` is set. */
     Replicate: { ref: string; key: string; version: Version; hintFor: NodeId | null };
     Replicated: { ref: string };
     Fetch: { ref: string; key: string };
     Fetched: { ref: string; key: string; versions: Versions };
-    /** Read repair: what a read has found, for a replica that had not got it. */
+    /** Read repair: the result of a read, sent to a stale replica. */
     Repair: { key: string; versions: Versions };
-    /** What belongs to the receiver in this ring. */
+    /** Hinted versions that belong to the receiver in this ring. */
     Handoff: { ring: string; entries: Entry[] };
     HandedOff: { ring: string; entries: { key: string; dots: Dot[] }[] };
-    /** To itself: the disk has copies of what belongs to others since the ring has changed. */
+    /** A node's message to itself, delivered once the copies made for a ring change are on disk. */
     Copied: { copied: Copied[] };
-    /** Hashes of some nodes of one level of the tree over the keys that both keep. */
+    /** The hashes of some nodes on one level of the Merkle tree over the keys that both sides replicate. */
     Compare: { ring: string; level: number; nodes: NodeHash[] };
     /** All versions of the keys in these leaves. */
     Exchange: { ring: string; leaves: number[]; entries: Entry[]; reply: boolean };

@@ -13,21 +13,21 @@ import type { QuorumOptions, Version, Versions } from './shape.js';
 
 export type Ordering = QuorumOptions['versions'];
 
-/** Does `newer` take the place of `older`? Neither way round: they are siblings, or the same. */
+/** True if `newer` replaces `older`. If neither replaces the other, they are siblings or the same version. */
 export function replaces(ordering: Ordering, newer: Version, older: Version): boolean {
   if (sameDot(newer.dot, older.dot)) return false;
   switch (ordering) {
     case 'timestamps':
       return compareStamps(newer, older) > 0;
     case 'vectors':
-      // Dynamo, 4.4: if the counters of the first clock are less than or equal to those of the second, the first can be forgotten.
+      // Dynamo, 4.4: a version can be discarded if all its counters are less than or equal to those of another version.
       return descends(clockOf(newer), clockOf(older));
     case 'dotted':
       return includes(newer.context ?? NOTHING_SEEN, older.dot);
   }
 }
 
-/** By the coordinators' clocks; of two of the same microsecond any order will do, if only it is the same everywhere. */
+/** Compares by coordinator timestamp. Ties are broken by dot, so that every replica picks the same winner. */
 function compareStamps(a: Version, b: Version): number {
   return a.timestamp - b.timestamp || compareDots(a, b);
 }
@@ -37,20 +37,20 @@ function compareDots({ dot: a }: Version, { dot: b }: Version): number {
   return a.counter - b.counter;
 }
 
-/** What its writer had seen, and the version itself: its vector clock. */
+/** Returns a version's vector clock, which is its context plus its own dot. */
 export function clockOf({ context, dot }: Version): CausalContext {
   return withDot(context ?? NOTHING_SEEN, dot);
 }
 
-/** What who has seen all of these has seen. */
+/** Returns the context of a client that has read all of these versions. */
 export function contextOf(versions: Versions): CausalContext {
   return versions.reduce((seen, version) => union(seen, clockOf(version)), NOTHING_SEEN);
 }
 
 /**
- * Both sets without what a member of either replaces, rising by dots: the same whichever comes first, and however often.
+ * Returns the union of both sets without replaced versions, ordered by dot. Merging is commutative and idempotent.
  *
- * @returns `held` itself when nothing is new; `others` itself where nothing else is left.
+ * @returns `held` itself if nothing is new, and may return `others` itself if it replaces everything in `held`.
  */
 export function merge(ordering: Ordering, held: Versions, others: Versions): Versions {
   if (others.length === 0) return held;
@@ -63,7 +63,7 @@ export function merge(ordering: Ordering, held: Versions, others: Versions): Ver
   return all.filter((one) => !all.some((other) => replaces(ordering, other, one))).sort(compareDots);
 }
 
-/** The usual case, without siblings: `merge` says the same. */
+/** A fast path of `merge` for the common case without siblings. */
 function mergeTwo(ordering: Ordering, held: Versions, others: Versions): Versions {
   const one = held[0];
   const other = others[0]!;
@@ -85,7 +85,7 @@ export function isTombstone({ value }: Version): boolean {
   return value === null;
 }
 
-/** A copy that shares nothing with the original: what comes in a message belongs to nobody. */
+/** Returns a deep copy, so that a node's state never shares an object with a message. */
 export function copyVersion({ value, dot, context, timestamp }: Version): Version {
   return {
     value: copyValue(value),

@@ -1,6 +1,6 @@
 import type { DeepReadonly, NodeView, World } from '../../engine/index.js';
 import { apply, NO_SALES } from './event-log.js';
-import type { EventLog, Letter, Posted, Purchase, Sagas, Sales } from './shape.js';
+import type { EventLog, SagaMessage, OutboxEntry, Purchase, Sagas, Sales } from './shape.js';
 
 /*
  * Comparisons of the event log with the view and with the accounts, for the invariants.
@@ -8,31 +8,34 @@ import type { EventLog, Letter, Posted, Purchase, Sagas, Sales } from './shape.j
 
 type Service = NodeView<Sagas>;
 
-/** The letters in one service's outbox that another service has not taken yet. */
-export function lettersInFlight(sender: Service, receiver: Service): DeepReadonly<Letter>[] {
+/** Returns the messages in one service's outbox that the receiver has not processed yet. */
+export function messagesInFlight(sender: Service, receiver: Service): DeepReadonly<SagaMessage>[] {
   const taken = receiver.durable.database.taken.get(sender.id) ?? 0;
   return outboxOf(sender).flatMap(({ to, letter }) => (to === receiver.id && letter.number > taken ? [letter] : []));
 }
 
-function outboxOf({ options, durable, volatile, up }: Service): readonly DeepReadonly<Posted>[] {
+function outboxOf({ options, durable, volatile, up }: Service): readonly DeepReadonly<OutboxEntry>[] {
   if (options.publishing === 'outbox') return durable.database.outbox;
   return up ? volatile.outbox : [];
 }
 
 /**
- * The confirmed orders that payment or stock has yet to settle. The orders service usually confirms, closes and forgets an order in one
- * step, so most of them exist only as a `Close` letter.
+ * Returns the confirmed orders that payment or stock has yet to settle. The orders service usually confirms, closes and
+ * forgets an order in one step, so most of them exist only as a `Close` message.
  */
 export function confirmedAndUnsettled(orders: Service, participant: Service): (Purchase & { readonly saga: number })[] {
   const confirmed: (Purchase & { readonly saga: number })[] = [];
   for (const [saga, { outcome, item, amount }] of orders.durable.database.orders)
     if (outcome === 'confirmed') confirmed.push({ saga, item, amount });
-  for (const letter of lettersInFlight(orders, participant))
+  for (const letter of messagesInFlight(orders, participant))
     if (letter.type === 'Close' && letter.confirmed) confirmed.push(letter);
   return confirmed;
 }
 
-/** The sales after the first `position` events; null if the log has already folded later events into its snapshot. */
+/**
+ * Returns the sales after the first `position` events, or null if later events have already been folded into the
+ * snapshot.
+ */
 export function replayed(
   { folded, sales, events }: DeepReadonly<EventLog>,
   position: number,
@@ -51,12 +54,15 @@ export function differentSales(
     const { waiting, sold } = expected.get(item) ?? NO_SALES;
     const shown = view.sales.get(item);
     if (shown?.waiting !== waiting || shown.sold !== sold)
-      return `after event ${view.position}, ${sold} of ${item} are sold and ${waiting} wait, and ${id} shows ${shown?.sold} and ${shown?.waiting}`;
+      return `after event ${view.position}, ${item} should have ${sold} sold and ${waiting} pending, but ${id} shows ${shown?.sold} sold and ${shown?.waiting} pending`;
   }
   return null;
 }
 
-/** Compares the event log with the open orders, the goods and the money. The books agree at any moment, also while sagas are open. */
+/**
+ * Reconciles the event log with the open orders, the stock and the payments. The totals must agree at all times, even
+ * while sagas are open.
+ */
 export function differentBooks(nodes: World<Sagas>['nodes']): string | null {
   const [orders, payment, stock] = nodes as [Service, Service, Service];
   const { log, orders: open } = orders.durable.database;
@@ -67,15 +73,16 @@ export function differentBooks(nodes: World<Sagas>['nodes']): string | null {
   for (const item of new Set([...sales.keys(), ...stock.durable.database.accounts.keys()])) {
     const { waiting, sold } = sales.get(item) ?? NO_SALES;
     const ordered = total(undecided.filter((order) => order.item === item));
-    if (ordered !== waiting) return `${ordered} of ${item} are ordered and undecided, and the log counts ${waiting}`;
+    if (ordered !== waiting)
+      return `open orders have ${ordered} of ${item} pending, but the event log counts ${waiting}`;
     const gone = settled(stock, item) + total(leaving.filter((order) => order.item === item));
-    if (gone !== sold) return `${sold} of ${item} are sold, and ${gone} have left the stock`;
+    if (gone !== sold) return `the event log counts ${sold} of ${item} as sold, but ${gone} have left the stock`;
     soldInAll += sold;
   }
   const { price } = payment.options;
   const revenue = soldInAll * price;
   const paid = settled(payment, 'money') + total(confirmedAndUnsettled(orders, payment)) * price;
-  return paid === revenue ? null : `the orders that were confirmed cost ${revenue}, and ${paid} were paid`;
+  return paid === revenue ? null : `the confirmed orders cost ${revenue} in total, but customers paid ${paid}`;
 }
 
 function settled({ durable }: Service, account: string): number {

@@ -1,9 +1,10 @@
 import { type MessageOfType, ms, type NodeId, type Request } from '../../engine/index.js';
-import type { Site } from './letters.js';
+import type { Site } from './outbox.js';
 import type { SaleEvent, Sagas, Sales } from './shape.js';
 
 /*
- * The orders service writes down what happens, event by event. The view is what comes of these events, and can be made again from them.
+ * Event sourcing. The orders service appends every change to an event log. The view is derived from that log and can be
+ * rebuilt by replaying it.
  */
 
 export const NO_SALES: Sales = { waiting: 0, sold: 0 };
@@ -14,7 +15,7 @@ export function apply(sales: Map<string, Sales>, { kind, item, amount }: SaleEve
   else sales.set(item, { waiting: waiting - amount, sold: kind === 'confirmed' ? sold + amount : sold });
 }
 
-/** When the log is full, its older half becomes a snapshot. */
+/** Appends an event. When the log is full, its older half is folded into a snapshot. */
 export function record(node: Site, event: SaleEvent): void {
   const { log } = node.durable.database;
   log.events.push(event);
@@ -37,8 +38,9 @@ export function onPoll(node: Site): void {
 }
 
 /**
- * An answer that is late has events that the view knows already from a later question. Or the view asked before it crashed, while the
- * orders service was held up: what came before these events is missing now, and they are of no use.
+ * Applies new events to the view. A late response may contain events that the view already has, which are skipped. A
+ * response to a poll from before a crash may start beyond the view's position, and is ignored unless it includes a
+ * snapshot.
  */
 export function onFeed(node: Site, { after, sales, events }: MessageOfType<Sagas, 'Feed'>): void {
   const { view } = node.volatile;

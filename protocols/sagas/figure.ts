@@ -3,8 +3,8 @@ import type { FigureCell, FigureOf } from '../parts/figure.js';
 import type { Account, Order, Sagas } from './shape.js';
 
 /**
- * Of the orders service its open sagas, a row each: the steps as far as they have come, and what makes up for them. Of payment and stock what
- * they have done for these sagas, of the view what it shows.
+ * Shows one row per open saga at the orders service, with the progress of its steps and compensations. Payment and
+ * stock show their parts of these sagas, and the view shows its totals.
  */
 export const sagasFigure: FigureOf<Sagas> = ({ durable: { database }, volatile }) => {
   const { orders, parts, accounts, outbox } = database;
@@ -14,7 +14,7 @@ export const sagasFigure: FigureOf<Sagas> = ({ durable: { database }, volatile }
     group: state,
   }));
   const shown = [...(volatile?.view.sales ?? [])].map(([item, { waiting, sold }]) => ({
-    text: `${item}: ${sold} sold${waiting === 0 ? '' : `, ${waiting} wait`}`,
+    text: `${item}: ${sold} sold${waiting === 0 ? '' : `, ${waiting} pending`}`,
     isFinal: true,
   }));
   return {
@@ -36,7 +36,7 @@ export const sagasFigure: FigureOf<Sagas> = ({ durable: { database }, volatile }
   };
 };
 
-/** A step of a saga, as far as its orders service has heard of it, and the step that makes up for it. */
+/** Returns the cells for one saga step and its compensation, as known to the orders service. */
 function stepsOf(step: string, undo: string, report: Order['payment'], { outcome }: DeepReadonly<Order>): FigureCell[] {
   const { answer, undone } = report;
   const asked = { text: step, group: answer ?? 'no answer', isFinal: answer !== null };
@@ -52,7 +52,7 @@ function waitsOf(orders: ReadonlyMap<number, DeepReadonly<Order>>): string[] {
   const reasons: readonly [(order: DeepReadonly<Order>) => boolean, string][] = [
     [({ outcome, payment }) => outcome === null && payment.answer === null, 'not decided: no answer from payment yet'],
     [({ outcome, payment }) => outcome === null && payment.answer !== null, 'not decided: no answer from stock yet'],
-    [({ outcome }) => outcome === 'refused', 'refused, and not over before all is undone that was done for it'],
+    [({ outcome }) => outcome === 'refused', 'refused, and waiting for its completed steps to be compensated'],
   ];
   return reasons.flatMap(([applies, reason]) => {
     const waiting = [...orders].filter(([, order]) => applies(order)).map(([saga]) => saga);

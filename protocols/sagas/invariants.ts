@@ -1,11 +1,11 @@
 import { invariant, type Invariant, type NodeView, type World } from '../../engine/index.js';
-import { confirmedAndUnsettled, differentBooks, differentSales, lettersInFlight, replayed } from './audit.js';
+import { confirmedAndUnsettled, differentBooks, differentSales, messagesInFlight, replayed } from './audit.js';
 import type { Sagas } from './shape.js';
 
 const conserved: Invariant<Sagas> = invariant({
   name: 'Nothing Is Made Or Lost',
-  says: 'What was taken from customers and shelves, less what was given back, is sold or belongs to an open saga.',
-  source: 'Garcia-Molina and Salem 1987: a compensation undoes what its step has done',
+  says: 'All money and stock that was taken and not returned is either settled or held by an open saga.',
+  source: 'Garcia-Molina and Salem 1987: a compensation undoes the effect of its step',
   memory: () => null,
   vacuous: (_, { nodes }) =>
     nodes.some(({ durable }) => durable.database.accounts.size > 0) ? null : 'no order reached payment or stock',
@@ -15,7 +15,7 @@ const conserved: Invariant<Sagas> = invariant({
       let open = 0;
       for (const { account, amount, state } of parts.values()) if (account === name && state === 'done') open += amount;
       if (taken !== settled + open)
-        return `${id} has taken ${taken} of ${name}, of which ${settled} are sold and ${open} belong to open sagas`;
+        return `${id} has taken ${taken} of ${name}, but ${settled} are settled and ${open} are held by open sagas`;
     }
     return null;
   },
@@ -24,7 +24,7 @@ const conserved: Invariant<Sagas> = invariant({
 const allOrNothing: Invariant<Sagas> = invariant({
   name: 'All Or Nothing',
   says: 'No part of a confirmed order is refused or undone, and payment and stock settle exactly the confirmed orders.',
-  source: 'Garcia-Molina and Salem 1987: all transactions of a saga, or compensations for those that were done',
+  source: 'Garcia-Molina and Salem 1987: either all steps of a saga run, or the completed steps are compensated',
   memory: () => ({ sawConfirmed: false }),
   vacuous: ({ sawConfirmed }) => (sawConfirmed ? null : 'no order was confirmed'),
   afterStep(memory, node, { nodes }) {
@@ -34,7 +34,7 @@ const allOrNothing: Invariant<Sagas> = invariant({
         memory.sawConfirmed = true;
         const state = participant.durable.database.parts.get(saga)?.state;
         if (state === 'refused' || state === 'undone')
-          return `order ${saga} is confirmed, and ${state} at ${participant.id}`;
+          return `order ${saga} is confirmed, but its step at ${participant.id} was ${state}`;
       }
     }
     return null;
@@ -44,18 +44,18 @@ const allOrNothing: Invariant<Sagas> = invariant({
 
 const noOrderTwice: Invariant<Sagas> = invariant({
   name: 'No Order Twice',
-  says: 'An order that its customer repeats is one saga.',
-  source: 'Helland 2012: requests are repeated, and must be idempotent',
+  says: 'A retried order starts only one saga.',
+  source: 'Helland 2012: requests are retried and must be idempotent',
   memory: () => new Map<string, { readonly sequence: number; readonly saga: number }>(),
   vacuous: (last) => (last.size > 0 ? null : 'no customer with `retry` placed an order'),
-  // An order that a crash took before it was synced has never been: its number goes to another one.
+  // Use the synced state: if a crash loses an unsynced order, its number is reused for another order.
   afterStep(last, { synced: { database } }) {
     for (const [saga, { session }] of database.orders) {
       if (session === null) continue;
       const { client, sequence } = session;
       const known = last.get(client);
       if (known?.sequence === sequence && known.saga < saga)
-        return `order ${saga} of ${client} is order ${known.saga} again`;
+        return `order ${saga} from ${client} is a duplicate of order ${known.saga}`;
       if (known === undefined || known.sequence < sequence) last.set(client, { sequence, saga });
     }
     return null;
@@ -64,8 +64,8 @@ const noOrderTwice: Invariant<Sagas> = invariant({
 
 const isReplay: Invariant<Sagas> = invariant({
   name: 'The View Is A Replay',
-  says: 'The view shows what comes of the events up to its position, each counted once and in order.',
-  source: 'Kleppmann 2017, chapter 11: state is what comes of the events',
+  says: 'The view equals the result of applying each event up to its position exactly once and in order.',
+  source: 'Kleppmann 2017, chapter 11: state is derived from the event log',
   memory: () => ({ position: 0, wasCompared: false }),
   vacuous: ({ wasCompared }) => (wasCompared ? null : 'the view applied no event that the log still had'),
   afterStep(memory, node, { nodes }) {
@@ -85,22 +85,22 @@ function withoutOrders(_: unknown, { nodes }: World<Sagas>): string | null {
 
 const noneIsHalfDone: Invariant<Sagas> = invariant({
   name: 'No Saga Is Half Done',
-  says: 'Where there is time, every saga ends, and the view shows all events.',
-  source: 'Garcia-Molina and Salem 1987: a saga is completed, or what it did is compensated for',
+  says: 'Given enough time, every saga finishes and the view reflects all events.',
+  source: 'Garcia-Molina and Salem 1987: a saga either completes or is compensated',
   memory: () => null,
   disabled: ({ settles }) => (settles ? null : 'options.settles is false'),
   vacuous: withoutOrders,
   afterStep: () => null,
   atEnd(_, { nodes }) {
     const [open] = openSagas(nodes);
-    if (open !== undefined) return `order ${open.saga} is not over at ${open.at}`;
+    if (open !== undefined) return `order ${open.saga} is still open at ${open.at} at the end of the run`;
     const [orders, , , view] = nodes;
     if (view === undefined) return null;
     const { log } = orders!.durable.database;
     const length = log.folded + log.events.length;
-    if (!view.up) return length === 0 ? null : `${view.id} is down, and shows none of the ${length} events`;
+    if (!view.up) return length === 0 ? null : `${view.id} is down, so it shows none of the ${length} events`;
     const { position } = view.volatile.view;
-    if (position !== length) return `${view.id} is at event ${position} of ${length}`;
+    if (position !== length) return `${view.id} has applied only ${position} of ${length} events`;
     return differentSales(view, replayed(log, length)!);
   },
 });
@@ -112,24 +112,26 @@ function openSagas(nodes: World<Sagas>['nodes']): { readonly saga: number; reado
 }
 
 /**
- * Termination as a safety property, which needs no quiet period. Only a letter moves a saga forward, and a letter stays in its outbox until
- * it has taken effect. An open saga without a letter therefore stays open for ever, unless it is waiting for goods that another saga holds.
- * As that state is permanent, one check at the end finds it.
+ * Termination as a safety property, which needs no recovery period. Only a message moves a saga forward, and a message
+ * stays in its outbox until it has taken effect. An open saga without a pending message therefore stays open forever,
+ * unless it is waiting for stock that another saga holds. That state is permanent, so one check at the end finds it.
  */
 const noneIsStuck: Invariant<Sagas> = invariant({
   name: 'No Saga Is Stuck',
-  says: 'Every open saga has a letter in an outbox, or waits for goods that another saga has reserved.',
-  source: 'Garcia-Molina and Salem 1987: a saga is completed, or what it did is compensated for',
+  says: 'Every open saga has a message in an outbox, or is waiting for stock that another saga has reserved.',
+  source: 'Garcia-Molina and Salem 1987: a saga either completes or is compensated',
   memory: () => null,
   vacuous: withoutOrders,
   afterStep: () => null,
   atEnd(_, { nodes }) {
     // No Saga Is Half Done then reports every open saga, stuck or not.
     if (nodes.every(({ options }) => options.settles)) return null;
-    const letters = nodes.flatMap((sender) => nodes.flatMap((receiver) => lettersInFlight(sender, receiver)));
-    const moving = new Set(letters.map(({ saga }) => saga));
+    const messages = nodes.flatMap((sender) => nodes.flatMap((receiver) => messagesInFlight(sender, receiver)));
+    const moving = new Set(messages.map(({ saga }) => saga));
     const stuck = openSagas(nodes).find(({ saga }) => !moving.has(saga) && !waitsForGoods(nodes[2]!, saga));
-    return stuck && `order ${stuck.saga} is open at ${stuck.at}, and no service has a letter to send about it`;
+    return (
+      stuck && `order ${stuck.saga} is stuck: it is open at ${stuck.at}, but no service has a pending message for it`
+    );
   },
 });
 
@@ -141,9 +143,9 @@ function waitsForGoods({ durable: { database } }: NodeView<Sagas>, saga: number)
 
 const noDirtyRead: Invariant<Sagas> = invariant({
   name: 'No Dirty Read',
-  says: 'No order is refused for want of goods that another one had reserved and gave back.',
-  source: 'Berenson et al. 1995, A1: a transaction reads what another one has written, and that one aborts',
-  // `blamed`: by the order that had the goods, one that was refused for it.
+  says: 'No order is refused because of stock that another order reserved and later released.',
+  source: 'Berenson et al. 1995, A1: a transaction reads a write of another transaction that later aborts',
+  // `blamed` maps an order that held stock to an order that was refused because of it.
   memory: () => ({ refused: new Set<number>(), blamed: new Map<number, number>(), sawUndo: false }),
   disabled: ({ isolated }) => (isolated ? null : 'options.isolated is false'),
   vacuous: ({ refused, sawUndo }) => (refused.size > 0 || sawUndo ? null : 'stock neither refused nor undid an order'),
@@ -153,7 +155,7 @@ const noDirtyRead: Invariant<Sagas> = invariant({
     for (const [saga, part] of node.durable.database.parts) {
       memory.sawUndo ||= part.state === 'undone';
       if (part.state === 'undone' && blamed.has(saga))
-        return `order ${blamed.get(saga)} was refused, as order ${saga} had the goods, which it gave back`;
+        return `dirty read: order ${blamed.get(saga)} was refused because order ${saga} had reserved the stock, but that reservation was later released`;
       if (part.state !== 'refused' || refused.has(saga)) continue;
       refused.add(saga);
       for (const holder of holdersOf(node, part)) blamed.set(holder, saga);
@@ -162,7 +164,7 @@ const noDirtyRead: Invariant<Sagas> = invariant({
   },
 });
 
-/** Which open orders hold goods without which there would have been enough for this part? */
+/** Returns the open orders without whose reservation there would have been enough stock for this request. */
 function holdersOf(
   { durable: { database } }: NodeView<Sagas>,
   { account, amount }: { readonly account: string; readonly amount: number },

@@ -16,15 +16,15 @@
   code: after < folded
   becomes: after <= folded
   why: The feed carries a snapshot that the view does not need.
-- file: letters.ts
+- file: outbox.ts
   code: receiver !== undefined && to !== receiver
   becomes: "false"
   why: Letters to other services are sent again too, and each is still taken once.
-- file: letters.ts
+- file: outbox.ts
   code: receiver !== undefined
   becomes: receiver === undefined
   why: Nothing is sent at the start, and all letters are sent whenever a connection opens.
-- file: letters.ts
+- file: outbox.ts
   code: left.length < outbox.length
   becomes: left.length <= outbox.length
   why: The outbox is replaced by an equal one.

@@ -1,13 +1,13 @@
 import type { MessageOfType, NodeId, Request } from '../../engine/index.js';
 import { rememberResult, sessionState } from '../parts/sessions.js';
 import { record } from './event-log.js';
-import { publish, type Site } from './letters.js';
+import { publish, type Site } from './outbox.js';
 import type { Order, Outcome, Sagas } from './shape.js';
 
-/** So many customers may repeat their last order. */
+/** The number of customers whose last order is remembered for deduplication. */
 const CUSTOMERS_MAX = 10_000;
 
-/** A customer that repeats an order, as no answer came, has ordered once. */
+/** Starts a saga for an order, unless the request is a retry. */
 export function onOrder(node: Site, { ref, args, session }: Request<Sagas, 'order'>): void {
   const { database } = node.durable;
   const { item, amount = 1 } = args;
@@ -34,13 +34,13 @@ export function onOrder(node: Site, { ref, args, session }: Request<Sagas, 'orde
   if (node.options.style === 'choreographed') publish(node, atStock, { type: 'Do', saga, item, amount });
 }
 
-/** A service has done its part, or refuses to. */
+/** Handles a participant's report that its step succeeded or was refused. */
 export function onAnswer(node: Site, { type, saga }: MessageOfType<Sagas, 'Done' | 'Refused'>, from: NodeId): void {
   const order = node.durable.database.orders.get(saga);
   if (order === undefined) return;
   const { payment, stock } = order;
   (from === node.members[1] ? payment : stock).answer = type === 'Done' ? 'done' : 'refused';
-  if (node.options.style === 'orchestrated') lead(node, saga, order);
+  if (node.options.style === 'orchestrated') orchestrate(node, saga, order);
   const isReserved = stock.answer === 'done' || node.bug('confirms-early');
   if (payment.answer === 'refused' || stock.answer === 'refused') conclude(node, saga, order, 'refused');
   else if (payment.answer === 'done' && isReserved) conclude(node, saga, order, 'confirmed');
@@ -54,14 +54,14 @@ export function onUndone(node: Site, { saga }: MessageOfType<Sagas, 'Undone'>, f
   closeIfOver(node, saga, order);
 }
 
-/** The orchestrator says what comes next: the goods after the payment, and the money back where there are none. */
-function lead(node: Site, saga: number, { item, amount, payment, stock }: Order): void {
+/** The orchestrator's next step: reserve stock after the payment, or refund the payment if there is no stock. */
+function orchestrate(node: Site, saga: number, { item, amount, payment, stock }: Order): void {
   if (stock.answer === 'refused') publish(node, node.members[1]!, { type: 'Undo', saga });
   else if (stock.answer === null && payment.answer === 'done')
     publish(node, node.members[2]!, { type: 'Do', saga, item, amount });
 }
 
-/** The customer hears of a refusal before everything is undone. */
+/** Records the outcome and replies to the customer. A refusal is reported before the compensations have finished. */
 function conclude(node: Site, saga: number, order: Order, outcome: Outcome): void {
   if (order.outcome !== null) return;
   const { item, amount, session } = order;
@@ -73,25 +73,25 @@ function conclude(node: Site, saga: number, order: Order, outcome: Outcome): voi
   if (ref !== undefined) node.reply(ref, outcome);
   node.volatile.waiting.delete(saga);
   const refusing = order.payment.answer === 'refused' ? 'payment' : 'stock';
-  node.mark(outcome, { saga }, outcome === 'refused' ? `${refusing} refuses it` : undefined);
+  node.mark(outcome, { saga }, outcome === 'refused' ? `the ${refusing} service refused the order` : undefined);
 }
 
 function closeIfOver(node: Site, saga: number, order: Order): void {
-  const isLed = node.options.style === 'orchestrated';
-  if (!(isLed ? isLedToItsEnd(order) : isDancedToItsEnd(order))) return;
+  const isOrchestrated = node.options.style === 'orchestrated';
+  if (!(isOrchestrated ? isOrchestrationOver(order) : isChoreographyOver(order))) return;
   const { item, amount, payment, outcome } = order;
   const [, atPayment, atStock] = node.members as [NodeId, NodeId, NodeId];
-  const asked = isLed && payment.answer === 'refused' ? [atPayment] : [atPayment, atStock];
+  const asked = isOrchestrated && payment.answer === 'refused' ? [atPayment] : [atPayment, atStock];
   for (const to of asked) publish(node, to, { type: 'Close', saga, item, amount, confirmed: outcome === 'confirmed' });
   node.durable.database.orders.delete(saga);
 }
 
-function isLedToItsEnd({ payment, stock }: Order): boolean {
+function isOrchestrationOver({ payment, stock }: Order): boolean {
   return payment.answer === 'refused' || stock.answer === 'done' || payment.undone;
 }
 
-/** Both have answered, and each has undone its part where the other one refused. */
-function isDancedToItsEnd({ payment, stock }: Order): boolean {
+/** True if both participants have replied, and each has compensated its step if the other refused. */
+function isChoreographyOver({ payment, stock }: Order): boolean {
   if (payment.answer === null || stock.answer === null) return false;
   return (payment.answer === 'done' || stock.undone) && (stock.answer === 'done' || payment.undone);
 }

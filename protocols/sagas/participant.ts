@@ -1,10 +1,8 @@
 import { type MessageOfType, ms } from '../../engine/index.js';
-import { publish, type Site } from './letters.js';
+import { publish, type Site } from './outbox.js';
 import type { Account, Part, Purchase, Sagas } from './shape.js';
 
-/*
- * Payment and stock. Both take something, money or goods, and give it back if the saga fails.
- */
+/* The payment and stock services. Each takes a resource (money or goods) and returns it if the saga fails. */
 
 const MONEY = 'money';
 
@@ -22,19 +20,19 @@ function accountOf(node: Site, name: string): Account {
   return accounts.get(name)!;
 }
 
-export function onDo(node: Site, letter: MessageOfType<Sagas, 'Do'>): void {
-  const { saga } = letter;
+export function onDo(node: Site, message: MessageOfType<Sagas, 'Do'>): void {
+  const { saga } = message;
   const { parts } = node.durable.database;
   if (parts.has(saga)) {
-    // It was called off before it came.
+    // The compensation arrived before this step.
     answer(node, saga, 'Refused');
     return;
   }
-  parts.set(saga, { ...partOf(node, letter), state: 'waits' });
+  parts.set(saga, { ...partOf(node, message), state: 'waits' });
   decide(node, saga);
 }
 
-/** Takes what the saga needs, refuses it, or lets it wait for what others have reserved. */
+/** Reserves the resource, refuses the step, or leaves it waiting for stock that other sagas have reserved. */
 function decide(node: Site, saga: number): void {
   const part = node.durable.database.parts.get(saga)!;
   const account = accountOf(node, part.account);
@@ -61,12 +59,12 @@ function answer(node: Site, saga: number, type: 'Done' | 'Refused'): void {
     publish(node, isStock(node) ? payment! : stock!, { type, saga });
 }
 
-/** The saga has failed elsewhere: what this service took for it goes back. */
+/** Compensates this service's step after the saga has failed elsewhere. */
 export function onUndo(node: Site, { saga }: MessageOfType<Sagas, 'Undo' | 'Refused'>): void {
   const { parts } = node.durable.database;
   const part = parts.get(saga);
   if (part === undefined) {
-    // What is to be undone has not come yet. A tombstone sees to it that it will not be done.
+    // The step has not arrived yet. A tombstone prevents it from running later.
     if (!node.bug('forgets-early-undo')) parts.set(saga, { account: '', amount: 0, state: 'undone' });
     node.mark('undone-early', { saga });
   } else {
@@ -83,20 +81,20 @@ function giveBack(node: Site, saga: number, { account, amount }: Part): void {
   node.mark(isStock(node) ? 'released' : 'refunded', { saga });
 }
 
-/** With the bug, a compensation that is repeated, as its acknowledgement was lost, takes effect again. */
+/** With the planted bug, a compensation that is retried after a lost acknowledgement takes effect again. */
 export function undoAgain(node: Site, { saga }: MessageOfType<Sagas, 'Undo' | 'Refused'>): void {
   const part = node.durable.database.parts.get(saga);
   if (part !== undefined && node.bug('compensates-again')) giveBack(node, saga, part);
 }
 
-export function onClose(node: Site, letter: MessageOfType<Sagas, 'Close'>): void {
-  const { account, amount } = partOf(node, letter);
-  if (letter.confirmed) accountOf(node, account).settled += amount;
-  node.durable.database.parts.delete(letter.saga);
+export function onClose(node: Site, message: MessageOfType<Sagas, 'Close'>): void {
+  const { account, amount } = partOf(node, message);
+  if (message.confirmed) accountOf(node, account).settled += amount;
+  node.durable.database.parts.delete(message.saga);
   decideOthers(node);
 }
 
-/** Something was given back, sold or delivered: those who wait for it may have it now, or never. */
+/** Reconsiders waiting orders after stock was released, sold or delivered. */
 function decideOthers(node: Site): void {
   for (const [saga, { state }] of [...node.durable.database.parts]) if (state === 'waits') decide(node, saga);
 }

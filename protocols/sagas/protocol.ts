@@ -2,7 +2,7 @@ import { defineProtocol } from '../../engine/index.js';
 import { bugs } from './bugs.js';
 import { onFeed, onFollow, onPoll, onRead } from './event-log.js';
 import { invariants } from './invariants.js';
-import { once, onTaken, sendAgain } from './letters.js';
+import { once, onTaken, resendOutbox } from './outbox.js';
 import { onAnswer, onOrder, onUndone } from './orders.js';
 import { awaitDelivery, onClose, onDelivery, onDo, onUndo, undoAgain } from './participant.js';
 import type { Sagas } from './shape.js';
@@ -14,7 +14,7 @@ const ROLES = ['orders', 'payment', 'stock', 'view'] as const;
 export const sagas = defineProtocol<Sagas>({
   name: 'sagas',
   source: 'Garcia-Molina and Salem, Sagas, SIGMOD 1987; Helland 2012',
-  summary: 'Orders that take money and goods in two services: what fails halfway is undone, and no event is lost.',
+  summary: 'Orders run as sagas across a payment and a stock service, with compensations and a transactional outbox.',
   transport: 'connection',
   options: {
     style: 'orchestrated',
@@ -32,7 +32,7 @@ export const sagas = defineProtocol<Sagas>({
   validOptions: {
     style: ['orchestrated', 'choreographed'],
     publishing: ['outbox', 'dual-write'],
-    // The books must add up exactly, which sums of fractions do not.
+    // The totals must match exactly, which floating-point fractions would prevent.
     price: { min: 0, integer: true },
     refusedPayments: { min: 0, max: 1 },
     stock: { min: 0, integer: true },
@@ -58,11 +58,11 @@ export const sagas = defineProtocol<Sagas>({
   volatile: () => ({ outbox: [], waiting: new Map(), view: { position: 0, sales: new Map() } }),
 
   onStart(node) {
-    sendAgain(node);
+    resendOutbox(node);
     awaitDelivery(node);
     if (node.id === node.members[3]) onPoll(node);
   },
-  onConnection: { open: sendAgain },
+  onConnection: { open: resendOutbox },
   requests: { order: { item: 'string', 'amount?': 'number' }, read: { item: 'string' } },
   onRequest: {
     order(node, request) {
@@ -80,7 +80,7 @@ export const sagas = defineProtocol<Sagas>({
     Do: once(onDo),
     Done: once(onAnswer),
     Refused: once<'Refused'>(
-      (node, letter, from) => (node.id === node.members[0] ? onAnswer(node, letter, from) : onUndo(node, letter)),
+      (node, message, from) => (node.id === node.members[0] ? onAnswer(node, message, from) : onUndo(node, message)),
       undoAgain,
     ),
     Undo: once(onUndo, undoAgain),

@@ -8,14 +8,14 @@ export interface Purchase {
   readonly amount: number;
 }
 
-/** What the orders service has heard from another service about a saga. */
+/** The orders service's record of one participant's replies for a saga. */
 export interface Report {
   answer: 'done' | 'refused' | null;
-  /** It has given back what it took, or never takes it. */
+  /** True once the participant has compensated its step, or has guaranteed never to run it. */
   undone: boolean;
 }
 
-/** A saga that is not over yet. */
+/** An open saga. */
 export interface Order extends Purchase {
   readonly session: Session | null;
   readonly payment: Report;
@@ -23,22 +23,24 @@ export interface Order extends Purchase {
   outcome: Outcome | null;
 }
 
-/** The part of a saga that payment or stock has: a charge, or goods that are reserved. */
+/** A participant's step in a saga: a charge or a stock reservation. */
 export interface Part {
   readonly account: string;
   readonly amount: number;
   state: 'waits' | 'done' | 'refused' | 'undone';
 }
 
-/** Money, or the goods of one kind. What is taken belongs to sagas that are open, or is settled for good. */
+/**
+ * The balance of money or of one item. Everything in `taken` is either held by an open saga or permanently `settled`.
+ */
 export interface Account {
-  /** Of goods: how many have ever been delivered. */
+  /** For an item, the total quantity delivered so far. */
   supply: number;
   taken: number;
   settled: number;
 }
 
-/** How much of an item is ordered and not decided yet, and how much is sold. */
+/** The pending and sold quantities of an item. */
 export interface Sales {
   readonly waiting: number;
   readonly sold: number;
@@ -48,7 +50,7 @@ export interface SaleEvent extends Purchase {
   readonly kind: 'ordered' | Outcome;
 }
 
-/** What has happened, event by event. The oldest events are gone, and `sales` is what came of them. */
+/** The event log. The oldest `folded` events have been replaced by the snapshot `sales`. */
 export interface EventLog {
   folded: number;
   readonly sales: Map<string, Sales>;
@@ -56,102 +58,117 @@ export interface EventLog {
 }
 
 interface Contents {
-  /** Do your part: charge the customer, or reserve the goods. */
+  /** Asks a participant to run its step: charge the customer, or reserve the stock. */
   Do: Purchase;
   Done: object;
   Refused: object;
-  /** Give back what you took. */
+  /** Asks a participant to compensate its step. */
   Undo: object;
   Undone: object;
-  /** The saga is over, and nothing about it comes any more. */
+  /** The last message of a saga. */
   Close: Purchase & { readonly confirmed: boolean };
 }
 
 interface Numbered {
   readonly saga: number;
-  /** Rises by one from letter to letter between two services. */
+  /** The sequence number of the message between one sender and one receiver. */
   readonly number: number;
 }
 
-/** What a service has to say to another one about a saga. */
-export type News = { [K in keyof Contents]: { readonly type: K; readonly saga: number } & Contents[K] }[keyof Contents];
-/** The same as it is sent, again and again until it is acknowledged. */
-export type Letter = { [K in keyof Contents]: { readonly type: K } & Contents[K] & Numbered }[keyof Contents];
+/** The content of a message about a saga. */
+export type SagaPayload = {
+  [K in keyof Contents]: { readonly type: K; readonly saga: number } & Contents[K];
+}[keyof Contents];
+/** A message with its sequence number. It is resent until it is acknowledged. */
+export type SagaMessage = { [K in keyof Contents]: { readonly type: K } & Contents[K] & Numbered }[keyof Contents];
 
-export interface Posted {
+export interface OutboxEntry {
   readonly to: NodeId;
-  readonly letter: Letter;
+  readonly letter: SagaMessage;
 }
 
-/** The nodes are the orders service, payment, stock, and a view of the orders, in this order. */
+/**
+ * The shape of the sagas protocol. The nodes are, in order, the orders service, payment, stock, and a read-only view of
+ * the orders.
+ */
 export interface Sagas {
   options: {
     /**
-     * `orchestrated`: the orders service tells the others what to do, one after the other. `choreographed`: payment and stock act at the same
-     * time, and hear from each other what was refused.
+     * How a saga is coordinated.
+     * - `orchestrated`: the orders service runs the steps one after the other.
+     * - `choreographed`: payment and stock run concurrently, and each notifies the other when it refuses.
      */
     style: 'orchestrated' | 'choreographed';
     /**
-     * `outbox`: what is to be published is on disk, in one write with the change that it tells of. `dual-write`: the change is saved, and
-     * then it is published from memory.
+     * How messages are published.
+     * - `outbox`: a message is stored atomically with the change that it announces.
+     * - `dual-write`: the change is stored first, and the message is then sent from memory.
      */
     publishing: 'outbox' | 'dual-write';
     price: number;
     /** Probability that a payment is refused. */
     refusedPayments: number;
-    /** How many of each item there are at first, and again after each delivery. */
+    /** The quantity of each item in stock initially and after each delivery. */
     stock: number;
-    /** How often goods are delivered; 0: never. */
+    /** The interval between deliveries in milliseconds, or 0 for no deliveries. */
     deliveryMs: number;
-    /** What happens to an order for goods that are reserved, but not sold yet. */
+    /** Whether an order for stock that is reserved but not yet sold is refused or waits. */
     reserved: 'refuse' | 'wait';
-    /** How often the view asks for news. */
+    /** The view's polling interval, in milliseconds. */
     pollMs: number;
-    /** How many events the log keeps. */
+    /** The maximum number of events in the log. */
     logLength: number;
-    /** For `No Saga Is Half Done` alone: is there time, at the end of this scenario, for all sagas and for the view? */
+    /**
+     * Whether the scenario leaves enough time for all sagas to finish and the view to catch up. If false, `No Saga Is
+     * Half Done` is not checked.
+     */
     settles: boolean;
-    /** For `No Dirty Read` alone: is this scenario judged by it? */
+    /** Whether `No Dirty Read` is checked. It does not affect behaviour. */
     isolated: boolean;
   };
   durable: {
-    /** One write of the disk each time, so that its parts always fit. */
+    /** A service's database. It is a single field so that it is written atomically. */
     database: {
-      /** By service: the number of the last letter to it, and of the last one that was taken from it. */
+      /**
+       * The number of the last message sent to each service. `taken` has the last message processed from each service.
+       */
       posted: Map<NodeId, number>;
       taken: Map<NodeId, number>;
-      outbox: Posted[];
-      /** Of the orders service. */
+      outbox: OutboxEntry[];
+      /** The state of the orders service. */
       lastSaga: number;
       orders: Map<number, Order>;
       customers: SessionTable<Outcome | null>;
       log: EventLog;
-      /** Of payment and stock. */
+      /** The state of the payment and stock services. */
       parts: Map<number, Part>;
       accounts: Map<string, Account>;
     };
   };
   volatile: {
-    /** With `publishing: dual-write`. */
-    outbox: Posted[];
-    /** Of the orders service: who waits for the outcome. */
+    /** The in-memory outbox used by `publishing: dual-write`. */
+    outbox: OutboxEntry[];
+    /** On the orders service, the client request that is waiting for each saga's outcome. */
     waiting: Map<number, RequestRef<Sagas, 'order'>>;
-    /** Of the view: what came of the first events, up to this one. */
+    /** On the view, the totals after the first `position` events. */
     view: { position: number; sales: Map<string, Sales> };
   };
-  /** `after`: the letter before it that is still on its way; 0 if there is none. */
+  /** `after` is the number of the previous unacknowledged message, or 0 if there is none. */
   messages: { [K in keyof Contents]: Contents[K] & Numbered & { readonly after: number } } & {
-    /** All letters up to this number have been taken. */
+    /** Acknowledges all messages up to this number. */
     Taken: { number: number };
     /** The view asks for the events after this one. */
     Follow: { after: number };
-    /** `sales`: what came of the first `after` events, where the view does not have them and the log no longer has them. */
+    /**
+     * `sales` is a snapshot of the first `after` events. It is sent only if the view needs events that the log no
+     * longer has.
+     */
     Feed: { after: number; sales: ReadonlyMap<string, Sales> | null; events: readonly SaleEvent[] };
   };
   timers: { delivery: void; poll: void };
   requests: {
     order: { args: { item: string; amount?: number }; result: Outcome };
-    /** Asks the view. */
+    /** Reads an item's totals from the view. */
     read: { args: { item: string }; result: Sales };
   };
   bugs: 'compensates-again' | 'forgets-early-undo' | 'confirms-early' | 'orders-again' | 'counts-again';

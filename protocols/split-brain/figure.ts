@@ -1,7 +1,7 @@
 import type { FigureOf } from '../parts/figure.js';
 import type { SplitBrain } from './shape.js';
 
-/** Whom a node votes for and follows; of the storage, its value and the highest epoch that it has seen. */
+/** Shows each node's vote and leader, and the storage's value and highest epoch. */
 export const splitBrainFigure: FigureOf<SplitBrain> = ({ durable: { vote, storage }, volatile }) => ({
   facts: {
     voted: vote === null ? null : `${vote.node} in epoch ${vote.epoch}`,

@@ -11,8 +11,8 @@ function withoutQuorum({ quorum }: View['options']): string | null {
 
 const oneLeaderAnEpoch: Invariant<SplitBrain> = invariant({
   name: 'one leader an epoch',
-  says: 'With a quorum, no two nodes ever lead in one epoch.',
-  source: 'any two majorities have a member in common, and it votes once',
+  says: 'With a quorum, each epoch has at most one leader.',
+  source: 'any two majorities share a member, which votes only once per epoch',
   memory: () => new Map<number, NodeId>(),
   disabled: withoutQuorum,
   vacuous: (leaders) => (leaders.size > 0 ? null : 'no leader was elected'),
@@ -22,18 +22,18 @@ const oneLeaderAnEpoch: Invariant<SplitBrain> = invariant({
     if (known === undefined) leaders.set(durable.epoch, id);
     return known === undefined || known === id
       ? null
-      : `${id} leads in epoch ${durable.epoch}, and ${known} has led in it`;
+      : `${known} and ${id} both became leader in epoch ${durable.epoch}`;
   },
 });
 
 const aMajorityElects: Invariant<SplitBrain> = invariant({
   name: 'a majority elects',
-  says: 'With a quorum, a node that leads has had the votes of more than half of the cluster.',
+  says: 'With a quorum, every leader has received votes from more than half of the cluster.',
   source: 'the definition of a quorum',
   memory: () => ({
     hasLed: false,
     votes: new Map<string, Set<NodeId>>(),
-    /** By node: what was looked at last. */
+    /** The state of each node when it was last checked. */
     seen: new Map<
       NodeId,
       { readonly epoch: number; readonly vote: View['durable']['vote']; readonly leads: boolean }
@@ -58,12 +58,12 @@ const aMajorityElects: Invariant<SplitBrain> = invariant({
     const voters = [...(votes.get(`${durable.epoch} ${id}`) ?? [])];
     const { length } = cluster(node);
     if (2 * voters.length > length) return null;
-    return `${id} leads in epoch ${durable.epoch} by the votes of ${voters.join(', ')}, of ${length} nodes`;
+    return `${id} became leader in epoch ${durable.epoch} with votes from only ${voters.join(', ')}, which is not a majority of ${length} nodes`;
   },
 });
 
 export const invariants: readonly Invariant<SplitBrain>[] = [
-  noWriteIsLost<SplitBrain>('what a shared storage is to its users'),
+  noWriteIsLost<SplitBrain>('the basic requirement for shared storage'),
   oneLeaderAnEpoch,
   aMajorityElects,
 ];

@@ -3,7 +3,10 @@ import type { SplitBrain } from './shape.js';
 
 type Site = Node<SplitBrain>;
 
-/** Nobody is heard. Without a quorum that is reason enough to lead; with one, more than half must agree. */
+/**
+ * Handles an election timeout. Without a quorum the node becomes leader immediately; with a quorum it needs a majority
+ * of votes.
+ */
 export function standForElection(node: Site): void {
   const { durable, volatile } = node;
   durable.epoch++;
@@ -16,7 +19,7 @@ export function standForElection(node: Site): void {
   awaitLeader(node);
 }
 
-/** One vote an epoch, and it is on disk before it is given. */
+/** Grants at most one vote per epoch. The vote is synced to disk before it is sent. */
 export function onRequestVote(node: Site, { epoch }: MessageOfType<SplitBrain, 'RequestVote'>, from: NodeId): void {
   if (epoch > node.durable.epoch) enterEpoch(node, epoch);
   const { durable } = node;
@@ -54,7 +57,7 @@ function mount(node: Site): void {
   node.send(storageOf(node), { type: 'Mount', epoch: node.durable.epoch });
 }
 
-/** Of the writes that were on their way, the last ones may be gone: a leader no longer knows what the storage holds. */
+/** A broken connection may lose the last writes in flight, so the leader no longer knows the stored value. */
 export function onStorageReset(node: Site, peer: NodeId): void {
   if (peer === storageOf(node)) node.volatile.image = null;
 }
@@ -69,7 +72,11 @@ export function beat(node: Site): void {
   const since = node.monotonic() - ms(options.stepDownMs);
   const answering = [...volatile.answered].filter(([id, at]) => id === node.id || at >= since).length;
   if (options.quorum && !isMajority(node, answering)) {
-    node.mark('lost-quorum', { epoch: node.durable.epoch }, `${answering} nodes, itself included, are no majority`);
+    node.mark(
+      'lost-quorum',
+      { epoch: node.durable.epoch },
+      `the leader can reach only ${answering} nodes including itself, which is not a majority`,
+    );
     return follow(node, null);
   }
   toOthers(node, { type: 'Heartbeat', epoch: node.durable.epoch, sentAt: node.monotonic() });
@@ -80,21 +87,26 @@ export function onHeartbeat(node: Site, message: MessageOfType<SplitBrain, 'Hear
   const { epoch, sentAt } = message;
   const { durable, volatile } = node;
   if (epoch < durable.epoch) return;
-  // Two leaders of one epoch, which only a quorum prevents: the one with the lower name stays.
+  // Without a quorum, one epoch can have two leaders. The one with the lower name wins.
   if (epoch === durable.epoch && volatile.role === 'leader' && node.id < from) return;
   if (epoch > durable.epoch) enterEpoch(node, epoch);
   follow(node, from);
   node.send(from, { type: 'HeartbeatOk', epoch, sentAt });
 }
 
-/** An answer that was long on its way says that this node was followed when it asked, and not that it is now. */
+/**
+ * Records the time at which the heartbeat was sent. A delayed reply shows that the peer followed this leader then, not
+ * that it still does.
+ */
 export function onHeartbeatOk(node: Site, message: MessageOfType<SplitBrain, 'HeartbeatOk'>, from: NodeId): void {
   const { epoch, sentAt } = message;
   const { answered } = node.volatile;
   if (epoch === node.durable.epoch) answered.set(from, Math.max(sentAt, answered.get(from) ?? 0));
 }
 
-/** What a new leader makes of the storage: from here on it writes what it has in memory, as whoever mounts a disk does. */
+/**
+ * Caches the stored value. From now on the leader writes from its in-memory copy, like a host that has mounted a disk.
+ */
 export function onMounted(node: Site, { epoch, value }: MessageOfType<SplitBrain, 'Mounted'>): void {
   const { volatile, durable } = node;
   if (volatile.role === 'leader' && epoch === durable.epoch) volatile.image ??= value;
@@ -112,7 +124,7 @@ export function onAdd(node: Site, { ref }: Request<SplitBrain, 'add'>): void {
   }
 }
 
-/** Somebody has a later epoch. What the storage refuses has surely had no effect. */
+/** Handles a fenced request. A later epoch exists, and the request had no effect. */
 export function onFenced(node: Site, { epoch, ref }: MessageOfType<SplitBrain, 'Fenced'>): void {
   if (ref !== null) node.fail(ref, 'fenced: there is a leader of a later epoch');
   if (epoch > node.durable.epoch) enterEpoch(node, epoch);
@@ -150,7 +162,7 @@ function toOthers(
   for (const id of cluster(node)) if (id !== node.id) node.send(id, message);
 }
 
-/** All nodes but the storage. */
+/** Returns all nodes except the storage. */
 export function cluster({ members }: { readonly members: readonly NodeId[] }): readonly NodeId[] {
   return members.slice(0, -1);
 }

@@ -25,10 +25,9 @@ export type { SplitBrain } from './shape.js';
 
 export const splitBrain = defineProtocol<SplitBrain>({
   name: 'split-brain',
-  source: 'clusters with a shared disk; Kleppmann 2016',
-  summary:
-    'A cluster with one leader and a shared storage, cut in two: with and without a quorum, with and without fencing.',
-  // A leader writes without waiting for the last write, so the storage must get its writes in order.
+  source: 'shared-disk clusters; Kleppmann 2016',
+  summary: 'A single-leader cluster with shared storage under a partition, with or without a quorum and fencing.',
+  // A leader pipelines its writes, so the storage must receive them in order.
   transport: 'connection',
   options: { quorum: true, fencing: true, heartbeatMs: 50, electionMs: 150, stepDownMs: 900 },
   validOptions: {

@@ -3,56 +3,56 @@ import type { FencedStorage } from '../parts/fenced-storage.js';
 
 type Adding = RequestRef<SplitBrain, 'add'>;
 
-/** The last node is the shared storage, all others are the cluster. */
+/** The shape of the split-brain protocol. The last node is the shared storage, and all other nodes form the cluster. */
 export interface SplitBrain {
   options: {
-    /** Does only he lead for whom more than half have voted, and only as long as more than half answer him? */
+    /** Whether a leader needs votes from a majority, and steps down when it can no longer reach a majority. */
     quorum: boolean;
-    /** Does the storage refuse whoever comes with an epoch lower than one that it has seen? */
+    /** Whether the storage rejects requests from epochs lower than the highest it has seen. */
     fencing: boolean;
     heartbeatMs: number;
-    /** Who hears no leader for this long, up to twice as long, wants to lead himself. */
+    /** The minimum election timeout in milliseconds. Each timeout is drawn between this value and twice this value. */
     electionMs: number;
-    /** With a quorum: a leader whom less than a majority has answered for this long leads no longer. */
+    /** With a quorum, a leader steps down after this many milliseconds without replies from a majority. */
     stepDownMs: number;
   };
   durable: {
     epoch: number;
     /**
-     * The last vote, and its epoch: one field of the disk. A write that a crash tears may keep the old `epoch` beside the new vote,
-     * and the node must not vote in the old epoch again.
+     * The last vote and its epoch, stored in a single field. A torn write may persist the new vote with the old
+     * `epoch`, and the node must not vote in the old epoch again.
      */
     vote: { readonly epoch: number; readonly node: NodeId } | null;
-    /** Of the storage. */
+    /** The state of the storage node. */
     storage: FencedStorage<number>;
   };
   volatile: {
     role: 'follower' | 'candidate' | 'leader';
-    /** Whom this node takes for the leader. */
+    /** The node that this node considers the leader. */
     leader: NodeId | null;
     votes: NodeId[];
-    /** When the last heartbeat was sent that each node has answered, on this leader's clock. */
+    /** The send time of the last heartbeat that each node has acknowledged, on the leader's clock. */
     answered: Map<NodeId, Micros>;
-    /** What this leader has read from the storage, and every write since: all writes are made from this. */
+    /** The leader's in-memory copy of the stored counter, from which all its writes are computed. */
     image: number | null;
   };
   messages: {
-    /** `sentAt` is the leader's own clock, and comes back. */
+    /** The reply echoes `sentAt`, which is the leader's clock reading. */
     Heartbeat: { epoch: number; sentAt: Micros };
     HeartbeatOk: { epoch: number; sentAt: Micros };
     RequestVote: { epoch: number };
     Vote: { epoch: number; granted: boolean };
-    /** A new leader reads what there is. */
+    /** A new leader's request to read the stored value. */
     Mount: { epoch: number };
     Mounted: { epoch: number; value: number };
     Write: { epoch: number; value: number; ref: Adding };
     Written: { value: number; ref: Adding };
-    /** Refused: `epoch` is the highest that the storage has seen. */
+    /** Rejects a request. `epoch` is the highest epoch that the storage has seen. */
     Fenced: { epoch: number; ref: Adding | null };
   };
   timers: { heartbeat: void; election: void };
   requests: {
-    /** Adds one to the count in the storage; answers with the count. */
+    /** Increments the counter in the storage and returns the new count. */
     add: { args: object; result: number };
   };
   bugs: 'half-is-enough' | 'votes-twice' | 'mounts-without-fencing';

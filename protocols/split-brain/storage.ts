@@ -4,7 +4,10 @@ import type { SplitBrain } from './shape.js';
 
 type Site = Node<SplitBrain>;
 
-/** From the moment that a leader has read, no write of an earlier one may change what it has read. */
+/**
+ * A read also checks and records the epoch, so that earlier leaders cannot change the value after a new leader has read
+ * it.
+ */
 export function onMount(node: Site, { epoch }: MessageOfType<SplitBrain, 'Mount'>, from: NodeId): void {
   const { storage } = node.durable;
   if (!node.bug('mounts-without-fencing') && !isAdmitted(node, epoch)) return fence(node, from, null);
@@ -22,6 +25,6 @@ function isAdmitted(node: Site, epoch: number): boolean {
 }
 
 function fence(node: Site, from: NodeId, ref: MessageOfType<SplitBrain, 'Fenced'>['ref']): void {
-  node.mark('fenced', { from }, `it has seen epoch ${node.durable.storage.highest!}`);
+  node.mark('fenced', { from }, `the storage has already seen epoch ${node.durable.storage.highest!}`);
   node.send(from, { type: 'Fenced', epoch: node.durable.storage.highest!, ref });
 }

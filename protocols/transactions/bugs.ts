@@ -1,7 +1,7 @@
 import type { PlantedBug } from '../../engine/index.js';
 import type { Transactions } from './shape.js';
 
-/** Each changes one line of the protocol. */
+/** Each planted bug changes one line of the protocol. */
 export const bugs: { readonly [K in Transactions['bugs']]: PlantedBug } = {
   'releases-read-locks-early': {
     summary: 'SERIALIZABLE releases each read lock right after its read, as READ COMMITTED does.',
@@ -10,66 +10,67 @@ export const bugs: { readonly [K in Transactions['bugs']]: PlantedBug } = {
     scenario: 'transactions/two-phase-locking',
   },
   'releases-write-locks-early': {
-    summary: 'Write locks are released right after the write: another transaction writes on top of uncommitted data.',
+    summary: 'Write locks are released right after the write, so another transaction can overwrite uncommitted data.',
     property: 'read-uncommitted',
-    source: 'Berenson et al. 1995: P0, dirty write; write locks are long at every level',
+    source: 'Berenson et al. 1995: P0, dirty write; write locks are long-duration at every level',
     scenario: 'transactions/read-uncommitted',
   },
   'upgrades-beside-readers': {
-    summary: 'A reader that wants to write gets the exclusive lock while others still read.',
+    summary: 'A shared lock is upgraded to an exclusive lock while other transactions still hold shared locks.',
     property: 'no conflicting locks',
-    source: 'Gray and Reuter 1993: conversion of locks',
+    source: 'Gray and Reuter 1993: lock conversion',
     scenario: 'transactions/two-phase-locking',
   },
   'keeps-writes-of-victims': {
-    summary: 'The victim of a deadlock loses its locks, but its writes stay.',
+    summary: 'A deadlock victim releases its locks, but its writes are not rolled back.',
     property: 'undo is complete',
     source: 'Gray and Reuter 1993: an aborted transaction leaves no trace',
     scenario: 'transactions/deadlocks',
   },
   'sees-direct-deadlocks-only': {
-    summary: 'Only two that wait for each other are noticed; of three in a circle, all wait for ever.',
+    summary: 'Deadlock detection finds only cycles of two transactions, so a cycle of three waits forever.',
     property: 'no deadlock lasts',
-    source: 'Gray and Reuter 1993: circles of the waits-for graph may be of any length',
+    source: 'Gray and Reuter 1993: cycles in the waits-for graph may be of any length',
     scenario: 'transactions/deadlocks',
   },
   'snapshot-per-statement': {
-    summary: 'Each step takes a snapshot of its own, which is too late for all but the first.',
+    summary: 'Each statement takes a new snapshot instead of using the snapshot from the start of the transaction.',
     property: 'strong-snapshot-isolation',
-    source: 'Berenson et al. 1995, section 4.2: the snapshot is of the time at which the transaction began',
+    source: 'Berenson et al. 1995, section 4.2: the snapshot is taken when the transaction begins',
     scenario: 'transactions/snapshot',
   },
   'forgets-first-committer': {
     summary:
-      'A commit does not check whether another transaction has written the same item since the snapshot: updates are ' +
-      'lost.',
+      'A commit does not check whether another transaction has written the same item since the snapshot, so updates ' +
+      'are lost.',
     property: 'strong-snapshot-isolation',
     source: 'Berenson et al. 1995, section 4.2: first-committer-wins prevents lost updates',
     scenario: 'transactions/snapshot',
   },
   'vacuums-too-early': {
-    summary: 'Old versions are thrown away at each commit, also those that a running transaction may still read.',
+    summary: 'Each commit discards old versions, including those that a running transaction may still read.',
     property: 'snapshots stay',
     source: 'Reed 1978: a version is kept for as long as a transaction may ask for it',
     scenario: 'transactions/snapshot',
   },
   'validates-without-read-set': {
-    summary: 'Validation checks the writes of a transaction, but not its reads.',
+    summary: 'Validation checks a transaction’s write set instead of its read set.',
     property: 'strict-serializable',
-    source: 'Kung and Robinson 1981: the read set against write sets',
+    source: 'Kung and Robinson 1981: the read set is validated against other transactions’ write sets',
     scenario: 'transactions/optimistic',
   },
   'starts-at-last-read': {
     summary:
-      'Validation looks back to the last step only: items that were overwritten since an earlier read go unnoticed.',
+      'Validation considers only commits since the last statement, so it misses items overwritten after an earlier ' +
+      'read.',
     property: 'strict-serializable',
-    source: 'Kung and Robinson 1981: the start is taken at the beginning of the read phase',
+    source: 'Kung and Robinson 1981: the start number is taken at the beginning of the read phase',
     scenario: 'transactions/optimistic',
   },
   'replies-before-logging': {
-    summary: 'Clients hear of a commit a while before it is on its way to the disk: a crash in between undoes it.',
+    summary: 'A commit is acknowledged before it is written to the log, so a crash in between loses it.',
     property: 'strict-serializable',
-    source: 'Gray and Reuter 1993: the log is forced before a commit is told',
+    source: 'Gray and Reuter 1993: the log is forced before a commit is acknowledged',
     scenario: 'transactions/crash',
   },
 };

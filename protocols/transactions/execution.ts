@@ -8,12 +8,12 @@ export function begin(node: Store, { ref, args }: Request<Transactions, 'txn'>):
   const { volatile, options } = node;
   if (volatile.running.size >= options.runningMax) return node.fail(ref, 'too many transactions are running');
   const id = ++volatile.lastId;
-  // A transaction sees, or is validated against, what had committed when it began.
+  // A transaction reads from, or is validated against, the state that was committed when it began.
   volatile.running.set(id, { id, ref, steps: [...args], done: [], start: volatile.commits, waitsFor: null });
   think(node, id);
 }
 
-/** Between two steps its client thinks, and other transactions get in between. */
+/** Simulates the client's think time between two steps, during which other transactions can run. */
 function think(node: Store, id: number): void {
   node.setTimer('step', node.random.integer('think', 0, ms(node.options.thinkMs)), { id }, `${id}`);
 }
@@ -33,8 +33,9 @@ export function onStep(node: Store, { id }: { readonly id: number }): void {
 }
 
 /**
- * An account is changed as its client would: by a write of what he has read and the amount. Where that is out of date by now, what
- * others did in between is overwritten, unless something keeps them apart. @returns null where an account would be overdrawn.
+ * Turns an `add` into a write of the last value read plus the amount, as a client would. If that value is stale, the
+ * write loses concurrent updates unless the isolation level prevents it. Returns null if the account would be
+ * overdrawn.
  */
 function computed({ done }: Running, [f, key, value]: Asked): Step | null {
   if (f !== 'add') return [f, key, value];

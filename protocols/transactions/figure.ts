@@ -2,7 +2,7 @@ import type { FigureOf } from '../parts/figure.js';
 import { showValue } from '../parts/values.js';
 import type { Transactions } from './shape.js';
 
-/** The versions of each key, the locks on it, and the transactions that run. */
+/** Shows the versions and locks of each key, and the running transactions. */
 export const transactionsFigure: FigureOf<Transactions> = ({ volatile }) => {
   if (volatile === null) return { facts: {} };
   const { versions, locks, running, commits } = volatile;

@@ -13,7 +13,7 @@ function onlyWith(needed: Concurrency): (options: { readonly concurrency: Concur
 
 const noConflictingLocks: Invariant<Transactions> = invariant({
   name: 'no conflicting locks',
-  says: 'While a transaction holds a key exclusively, no other holds it at all.',
+  says: 'While a transaction holds an exclusive lock on a key, no other transaction holds any lock on it.',
   source: 'Gray et al. 1976',
   memory: noInput,
   disabled: unlessLocking,
@@ -24,7 +24,8 @@ const noConflictingLocks: Invariant<Transactions> = invariant({
       if (exclusive === undefined) continue;
       memory.hasInput = true;
       const other = holders.find(({ id }) => id !== exclusive.id);
-      if (other !== undefined) return `T${exclusive.id} holds ${key} exclusively, and T${other.id} holds it too`;
+      if (other !== undefined)
+        return `T${exclusive.id} holds an exclusive lock on ${key}, but T${other.id} also holds a lock on it`;
     }
     return null;
   },
@@ -32,7 +33,7 @@ const noConflictingLocks: Invariant<Transactions> = invariant({
 
 const noDeadlockLasts: Invariant<Transactions> = invariant({
   name: 'no deadlock lasts',
-  says: 'After each step no transactions wait for each other in a circle.',
+  says: 'The waits-for graph has no cycle at the end of any step.',
   source: 'Gray and Reuter 1993',
   memory: noInput,
   disabled: unlessLocking,
@@ -42,8 +43,9 @@ const noDeadlockLasts: Invariant<Transactions> = invariant({
     for (const [id, { waitsFor }] of running) {
       if (waitsFor === null) continue;
       memory.hasInput = true;
-      const circle = deadlockThrough(locks, running, id);
-      if (circle !== null) return `${circle.map((one) => `T${one}`).join(', ')} wait for each other`;
+      const cycle = deadlockThrough(locks, running, id);
+      if (cycle !== null)
+        return `unresolved deadlock: ${cycle.map((one) => `T${one}`).join(', ')} are waiting for each other`;
     }
     return null;
   },
@@ -51,7 +53,7 @@ const noDeadlockLasts: Invariant<Transactions> = invariant({
 
 const undoIsComplete: Invariant<Transactions> = invariant({
   name: 'undo is complete',
-  says: 'Uncommitted data belongs to a transaction that is running.',
+  says: 'All uncommitted data belongs to a running transaction.',
   source: 'Gray and Reuter 1993: atomicity',
   memory: noInput,
   disabled: unlessLocking,
@@ -60,7 +62,7 @@ const undoIsComplete: Invariant<Transactions> = invariant({
     for (const [key, versions] of node.volatile.versions) {
       memory.hasInput ||= versions.some(({ at }) => at === null);
       const left = versions.find(({ at, by }) => at === null && !node.volatile.running.has(by));
-      if (left !== undefined) return `${key} holds what T${left.by} wrote, which has ended and has not committed`;
+      if (left !== undefined) return `${key} still holds a write from T${left.by}, which ended without committing`;
     }
     return null;
   },
@@ -68,7 +70,7 @@ const undoIsComplete: Invariant<Transactions> = invariant({
 
 const snapshotsStay: Invariant<Transactions> = invariant({
   name: 'snapshots stay',
-  says: 'For every running transaction, each key has the version that its snapshot shows.',
+  says: 'Every version in a running transaction’s snapshot is still available.',
   source: 'Berenson et al. 1995, section 4.2',
   memory: noInput,
   disabled: onlyWith('snapshot'),
@@ -79,7 +81,7 @@ const snapshotsStay: Invariant<Transactions> = invariant({
         memory.hasInput = true;
         const oldest = versions[0]!.at!;
         if (oldest > start)
-          return `T${id} sees the state after commit ${start}, and ${key} begins with that of ${oldest}`;
+          return `T${id} reads the snapshot at commit ${start}, but the oldest remaining version of ${key} is from commit ${oldest}`;
       }
     }
     return null;

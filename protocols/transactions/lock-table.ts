@@ -1,6 +1,9 @@
 import type { Claim, Lock, Mode } from './shape.js';
 
-/** Locks by key. Who must wait waits in the order of coming; an upgrade goes first, as nobody can pass its holder anyway. */
+/**
+ * The locks, by key. Waiters queue in arrival order. An upgrade goes to the front, because no waiter can get past its
+ * current lock anyway.
+ */
 export type LockTable = Map<string, Lock>;
 type ReadonlyLocks = ReadonlyMap<string, { readonly holders: readonly Claim[]; readonly queue: readonly Claim[] }>;
 
@@ -11,7 +14,7 @@ export function holds(locks: ReadonlyLocks, key: string, id: number, mode: Mode)
   return own !== undefined && (own.mode === 'X' || mode === 'S');
 }
 
-/** @returns whether the lock was granted; else the transaction is in the queue now. */
+/** Requests a lock. Returns true if it was granted, or false if the transaction is now queued. */
 export function claim(locks: LockTable, key: string, id: number, mode: Mode, besideReaders: boolean): boolean {
   if (holds(locks, key, id, mode)) return true;
   let lock = locks.get(key);
@@ -27,7 +30,7 @@ export function claim(locks: LockTable, key: string, id: number, mode: Mode, bes
   return false;
 }
 
-/** @returns those that have waited for this lock and now have it. */
+/** Releases a lock and returns the waiting transactions that acquire it as a result. */
 export function release(locks: LockTable, key: string, id: number): number[] {
   const lock = locks.get(key);
   if (lock === undefined) return [];
@@ -43,20 +46,20 @@ export function release(locks: LockTable, key: string, id: number): number[] {
   return granted;
 }
 
-/** The waits-for graph: whom a transaction in the queue of this key waits for. */
+/** Returns the transactions that a queued transaction is waiting for, which are its edges in the waits-for graph. */
 export function blockersOf(locks: ReadonlyLocks, key: string, id: number): number[] {
   const lock = locks.get(key);
-  const place = lock?.queue.findIndex((waiting) => waiting.id === id) ?? -1;
-  if (lock === undefined || place < 0) return [];
-  const { mode } = lock.queue[place]!;
+  const index = lock?.queue.findIndex((waiting) => waiting.id === id) ?? -1;
+  if (lock === undefined || index < 0) return [];
+  const { mode } = lock.queue[index]!;
   const holders = lock.holders.filter((holder) => holder.id !== id && conflict(holder.mode, mode));
-  return [...holders, ...lock.queue.slice(0, place)].map((blocker) => blocker.id);
+  return [...holders, ...lock.queue.slice(0, index)].map((blocker) => blocker.id);
 }
 
-/** Who waits, and for which key. */
+/** The key that each transaction is waiting for. */
 type Waiting = ReadonlyMap<number, { readonly waitsFor: string | null }>;
 
-/** A circle of transactions that wait for each other, through this one; null where there is none. */
+/** Returns a cycle in the waits-for graph through this transaction, or null if there is none. */
 export function deadlockThrough(locks: ReadonlyLocks, waiting: Waiting, id: number): number[] | null {
   if (!waitsForWaiting(locks, waiting, id)) return null;
   const cameFrom = new Map<number, number>();
@@ -66,9 +69,9 @@ export function deadlockThrough(locks: ReadonlyLocks, waiting: Waiting, id: numb
     if (key === null) continue;
     for (const blocker of blockersOf(locks, key, at)) {
       if (blocker === id) {
-        const circle = [at];
-        while (circle.at(-1) !== id) circle.push(cameFrom.get(circle.at(-1)!)!);
-        return circle.reverse();
+        const cycle = [at];
+        while (cycle.at(-1) !== id) cycle.push(cameFrom.get(cycle.at(-1)!)!);
+        return cycle.reverse();
       }
       if (cameFrom.has(blocker)) continue;
       cameFrom.set(blocker, at);
@@ -78,7 +81,7 @@ export function deadlockThrough(locks: ReadonlyLocks, waiting: Waiting, id: numb
   return null;
 }
 
-/** Only who waits for somebody that waits can be in a circle. */
+/** A quick pre-check: a transaction can be in a cycle only if it waits for a transaction that is also waiting. */
 function waitsForWaiting(locks: ReadonlyLocks, waiting: Waiting, id: number): boolean {
   const key = waiting.get(id)?.waitsFor ?? null;
   const lock = key === null ? undefined : locks.get(key);

@@ -3,9 +3,9 @@ import { blockersOf, claim, deadlockThrough, release } from './lock-table.js';
 import { newest, undo, writeInPlace, type Store } from './versions.js';
 
 /**
- * How long a lock is held (Berenson et al. 1995, Table 2): not at all, for the one action (short), or to the end (long).
- * Write locks are long at every level. What is no item yet cannot be locked as one: a read that finds nothing has asked
- * a predicate ("is there such an item?"), and predicate locks are short at REPEATABLE READ.
+ * Returns the duration of a read lock (Berenson et al. 1995, Table 2): none, for one action (short), or until the end
+ * (long). Write locks are long at every level. An item that does not exist cannot be locked, so a read that finds
+ * nothing counts as a predicate read. Predicate locks are short at REPEATABLE READ.
  */
 function readLock(node: Store, key: string): 'none' | 'short' | 'long' {
   switch (node.options.level) {
@@ -20,7 +20,7 @@ function readLock(node: Store, key: string): 'none' | 'short' | 'long' {
   }
 }
 
-/** Does one step under its lock. @returns the step done, or null where it has to wait, or was the victim of a deadlock. */
+/** Executes one step under its lock. Returns the completed step, or null if it must wait for the lock. */
 export function stepLocked(node: Store, running: Running, step: Step): Step | null {
   const [f, key] = step;
   const { locks } = node.volatile;
@@ -30,7 +30,7 @@ export function stepLocked(node: Store, running: Running, step: Step): Step | nu
     if (!granted) {
       running.waitsFor = key;
       const others = blockersOf(locks, key, running.id).map((id) => `T${id}`);
-      node.mark('waits', { id: running.id, key }, `${others.join(', ')} must end first`);
+      node.mark('waits', { id: running.id, key }, `waiting for ${others.join(', ')} to finish`);
       return null;
     }
   }
@@ -39,38 +39,41 @@ export function stepLocked(node: Store, running: Running, step: Step): Step | nu
   else writeInPlace(node, running, step);
   const shared = locks.get(key)?.holders.some(({ id, mode }) => id === running.id && mode === 'S') ?? false;
   const early = f !== 'r' && node.bug('releases-write-locks-early');
-  if (early || (shared && f === 'r' && isShort(node, running, key, duration))) letGo(node, running, key);
+  if (early || (shared && f === 'r' && isShort(node, running, key, duration))) releaseAndResume(node, running, key);
   return done;
 }
 
-/** A lock that an earlier read holds to the end stays, however short this one is. */
+/** True if the lock can be released after this read. A long lock taken by an earlier read must be kept. */
 function isShort(node: Store, running: Running, key: string, duration: 'none' | 'short' | 'long'): boolean {
   if (duration !== 'short') return false;
   if (node.options.level !== 'repeatable-read') return true;
   return !running.done.some(([f, at, value]) => f === 'r' && at === key && value !== null);
 }
 
-/** Victims of deadlocks, until nobody waits for itself: the youngest of each circle, which has the least to lose. */
+/**
+ * Returns the victim of a deadlock through this transaction, or null. The victim is the youngest in the cycle, which
+ * has the least work to lose.
+ */
 export function deadlockVictim(node: Store, running: Running): number | null {
   const { locks, running: all } = node.volatile;
-  const circle = deadlockThrough(locks, all, running.id);
-  if (circle === null || (circle.length > 2 && node.bug('sees-direct-deadlocks-only'))) return null;
-  node.mark('deadlock', { circle });
-  return circle.reduce((youngest, id) => Math.max(youngest, id));
+  const cycle = deadlockThrough(locks, all, running.id);
+  if (cycle === null || (cycle.length > 2 && node.bug('sees-direct-deadlocks-only'))) return null;
+  node.mark('deadlock', { circle: cycle });
+  return cycle.reduce((youngest, id) => Math.max(youngest, id));
 }
 
 export function undoLocked(node: Store, running: Running, isVictim: boolean): void {
   if (!isVictim || !node.bug('keeps-writes-of-victims')) undo(node, running);
 }
 
-/** Strict two-phase locking: all that is still held is released at the end, at once. */
+/** Strict two-phase locking: all remaining locks are released together when the transaction ends. */
 export function releaseAll(node: Store, running: Running): void {
   const waiting = running.waitsFor === null ? [] : [running.waitsFor];
-  for (const key of new Set([...keysOf(running.done), ...waiting])) letGo(node, running, key);
+  for (const key of new Set([...keysOf(running.done), ...waiting])) releaseAndResume(node, running, key);
 }
 
-/** Those whose turn it is go on at once. */
-function letGo(node: Store, { id }: Running, key: string): void {
+/** Releases one lock and immediately resumes the transactions that acquire it. */
+function releaseAndResume(node: Store, { id }: Running, key: string): void {
   for (const next of release(node.volatile.locks, key, id)) {
     const woken = node.volatile.running.get(next);
     if (woken === undefined) continue;

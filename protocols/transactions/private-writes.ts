@@ -2,29 +2,31 @@ import { keysOf, writesOf, type Running, type Step } from './shape.js';
 import { asOf, newest, withOwnWrites, type Store } from './versions.js';
 
 /*
- * Snapshot isolation and optimistic concurrency control: a transaction keeps its writes to itself, and is refused at its end
- * where it cannot have run beside others.
+ * Snapshot isolation and optimistic concurrency control. A transaction buffers its writes, and aborts at commit time if
+ * it conflicts with another transaction.
  */
 
-/** For the planted bugs: what was meant to be fixed at the start moves on. */
+/** With the planted bugs, the transaction's start point advances at each statement instead of staying fixed. */
 export function startOfStatement(node: Store, running: Running): void {
   const moves = node.bug('snapshot-per-statement') || node.bug('starts-at-last-read');
   if (moves) running.start = node.volatile.commits;
 }
 
-/** Berenson et al. 1995, section 4.2: reads never wait, and see what had committed when the transaction began. */
+/**
+ * Berenson et al. 1995, section 4.2: reads never wait, and see the state that was committed when the transaction began.
+ */
 export function stepSnapshot(node: Store, running: Running, step: Step): Step {
   const [f, key] = step;
   return f === 'r' ? [f, key, withOwnWrites(running, key, asOf(node, key, running.start).value)] : step;
 }
 
-/** Kung and Robinson 1981, read phase: of the store as it is, and what that is worth is found out at the end. */
+/** The read phase of Kung and Robinson 1981: reads see the latest committed state and are validated at commit time. */
 export function stepOptimistic(node: Store, running: Running, step: Step): Step {
   const [f, key] = step;
   return f === 'r' ? [f, key, withOwnWrites(running, key, newest(node, key).value)] : step;
 }
 
-/** @returns why a transaction must not commit, or null. */
+/** Returns the reason why a transaction must abort, or null if it may commit. */
 export function whyNotCommit(node: Store, running: Running): string | null {
   switch (node.options.concurrency) {
     case 'locking':
@@ -36,7 +38,10 @@ export function whyNotCommit(node: Store, running: Running): string | null {
   }
 }
 
-/** First-committer-wins: another one that wrote the same has committed after this one's snapshot. */
+/**
+ * First-committer-wins: abort if another transaction has committed a write to the same key since this transaction's
+ * snapshot.
+ */
 function refusedByFirstCommitter(node: Store, running: Running): string | null {
   if (node.bug('forgets-first-committer')) return null;
   const lost = keysOf(writesOf(running)).find((key) => newest(node, key).at! > running.start);
@@ -44,8 +49,9 @@ function refusedByFirstCommitter(node: Store, running: Running): string | null {
 }
 
 /**
- * Kung and Robinson 1981, serial (backward) validation: none of those that committed since this one began wrote what it has
- * read. Validation and write phase are one step here, so that no two overlap.
+ * Serial (backward) validation from Kung and Robinson 1981: no transaction that committed since this one began may have
+ * written a key in its read set. The validation and write phases run in one step, so they never overlap between
+ * transactions.
  */
 function refusedByValidation(node: Store, running: Running): string | null {
   const steps = node.bug('validates-without-read-set') ? writesOf(running) : running.done.filter(([f]) => f === 'r');

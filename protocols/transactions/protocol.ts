@@ -11,7 +11,9 @@ export type { Asked, Step, Transactions } from './shape.js';
 export const transactions = defineProtocol<Transactions>({
   name: 'transactions',
   source: 'Berenson et al. 1995; Gray et al. 1976; Kung and Robinson 1981',
-  summary: 'A transactional store on one node: locks at four levels of isolation, snapshots, or validation at the end.',
+  summary:
+    'A single-node transactional store with locking at four isolation levels, snapshot isolation, or optimistic ' +
+    'validation.',
   options: {
     concurrency: 'locking',
     level: 'serializable',

@@ -1,22 +1,22 @@
 import type { RequestRef } from '../../engine/index.js';
 
-/** What is appended, and what a key holds: a list of these, or one alone. */
+/** A scalar value. A key holds either one atom or a list of atoms. */
 export type Atom = number | string;
 export type Value = null | Atom | readonly Atom[];
 
-/** One step of a transaction: read a key, append to the list that it holds, or write it. A read brings back its value. */
+/** One step of a transaction: read a key, append to its list, or write it. A completed read contains the value read. */
 export type Step = readonly [f: 'r' | 'append' | 'w', key: string, value: Value];
 
-/** What may be asked for: a step, or the write of what the transaction last saw of a key and this much more. */
+/** A requested step. `add` writes the value that the transaction last saw for the key plus an amount. */
 export type Asked = Step | readonly [f: 'add', key: string, value: number];
 
-/** How transactions are kept apart. */
+/** The concurrency control method. */
 export type Concurrency = 'locking' | 'snapshot' | 'optimistic';
 
-/** For locking: which read locks there are, and how long they are held (Berenson et al. 1995, Table 2). */
+/** The isolation level for locking, which determines the duration of read locks (Berenson et al. 1995, Table 2). */
 export type Level = 'read-uncommitted' | 'read-committed' | 'repeatable-read' | 'serializable';
 
-/** A value that a key has, or had. `at` is the number of the commit that made it; null until its writer has committed. */
+/** A version of a key. `at` is the number of the commit that created it, or null while it is uncommitted. */
 export interface Version {
   at: number | null;
   readonly by: number;
@@ -27,15 +27,18 @@ export interface Running {
   readonly id: number;
   readonly ref: RequestRef<Transactions, 'txn'>;
   readonly steps: readonly Asked[];
-  /** The steps that were done, reads with what they found. */
+  /** The completed steps, including the values read. */
   done: Step[];
-  /** How many transactions had committed when this one began: its snapshot, or the start of what it is validated against. */
+  /**
+   * The number of commits when this transaction began, which identifies its snapshot or the start of its validation
+   * window.
+   */
   start: number;
-  /** The key in whose queue it waits. */
+  /** The key whose lock this transaction is waiting for. */
   waitsFor: string | null;
 }
 
-/** S: shared, to read. X: exclusive, to write. */
+/** A lock mode: shared (S) for reads or exclusive (X) for writes. */
 export type Mode = 'S' | 'X';
 
 export interface Claim {
@@ -48,29 +51,32 @@ export interface Lock {
   queue: Claim[];
 }
 
-/** What a commit leaves on the disk: its number, and what it wrote. */
+/** A log record with a commit's number and writes. */
 export interface Commit {
   readonly number: number;
   readonly writes: readonly Step[];
 }
 
-/** One node that has the data; clients send whole transactions, which the store steps through with time between the steps. */
+/**
+ * The shape of the transactions protocol. One node stores all data. Clients send whole transactions, which the node
+ * executes step by step with a delay between steps.
+ */
 export interface Transactions {
   options: {
     concurrency: Concurrency;
-    /** Of `locking` alone. */
+    /** The isolation level. Applies only to `locking`. */
     level: Level;
-    /** At most this long between two steps of a transaction, as its client would think. */
+    /** The maximum think time between two steps of a transaction, in milliseconds. */
     thinkMs: number;
-    /** How many transactions are rolled back at their end, as by a user who thinks better of it. */
+    /** The probability, from 0 to 1, that a transaction rolls back voluntarily instead of committing. */
     rollbackChance: number;
-    /** How many commits the log holds at most before the state is written whole. */
+    /** The number of log records that triggers a checkpoint. */
     checkpointEvery: number;
-    /** Keys that hold something from the start: an empty list. What is no item yet cannot be locked as one. */
+    /** Keys that start with an empty list. This matters for locking, because only existing items get item locks. */
     filled: readonly string[];
-    /** What accounts hold at the start: numbers that `add` adds to. */
+    /** The initial account balances, for use with `add`. */
     balances: Readonly<Record<string, number>>;
-    /** How many run at once; others are sent away. */
+    /** The maximum number of concurrent transactions. Further transactions are rejected. */
     runningMax: number;
   };
   durable: {
@@ -78,16 +84,21 @@ export interface Transactions {
     log: Commit[];
   };
   volatile: {
-    /** Number of the last commit. */
+    /** The number of the last commit. */
     commits: number;
     lastId: number;
     running: Map<number, Running>;
-    /** By key, oldest first. All but `snapshot` keep only the last committed one, below those that are not committed. */
+    /**
+     * The versions of each key, oldest first. Except with `snapshot`, only the last committed version and any
+     * uncommitted versions are kept.
+     */
     versions: Map<string, Version[]>;
     locks: Map<string, Lock>;
-    /** Of `optimistic`: what those wrote that committed since the oldest running transaction began. */
+    /**
+     * With `optimistic`, the write sets of the transactions that committed since the oldest running transaction began.
+     */
     validated: { readonly commit: number; readonly keys: readonly string[] }[];
-    /** With the bug `replies-before-logging`: committed, and not on its way to the disk. */
+    /** With the planted bug `replies-before-logging`, the commits that have not been written to the log yet. */
     unlogged: Commit[];
   };
   timers: { step: { id: number }; log: void };
@@ -112,12 +123,12 @@ export function writesOf({ done }: Running): Step[] {
   return done.filter(([f]) => f !== 'r');
 }
 
-/** The keys among these steps, each once. */
+/** Returns the distinct keys of these steps. */
 export function keysOf(steps: readonly Step[]): string[] {
   return [...new Set(steps.map(([, key]) => key))];
 }
 
-/** What a key holds after a write, or an append to what it held. */
+/** Returns a key's value after a write or an append. */
 export function applied(before: Value, [f, , value]: Step): Value {
   if (f === 'w') return value;
   return [...(isList(before) ? before : []), value as Atom];

@@ -14,14 +14,17 @@ import {
 export type Store = Node<Transactions>;
 
 const nothingYet = (): Version => ({ at: 0, by: 0, value: null });
-/** With `replies-before-logging`. */
+/** The delay used by the planted bug `replies-before-logging`. */
 const LOG_DELAY_MS = 100;
 
-/** After a start: the checkpoint, and what the log has since (redo; nothing uncommitted is ever on the disk). */
+/**
+ * Rebuilds the state from the checkpoint and the log. Recovery is redo-only, because uncommitted data never reaches the
+ * disk.
+ */
 export function recover(node: Store, { damage }: Start): void {
   const { durable, volatile, options } = node;
   for (const { field, index, kind } of damage) {
-    // A record that was being written at the crash: nobody was told of it.
+    // This record was being written during the crash, so its commit was never acknowledged.
     if (field === 'log' && kind === 'torn' && index !== undefined) durable.log.splice(index);
     else return node.halt(`${field} is ${kind}`);
   }
@@ -46,25 +49,25 @@ export function versionsOf(node: Store, key: string): Version[] {
   return found;
 }
 
-/** What is there now, committed or not. */
+/** Returns the latest version of a key, whether or not it is committed. */
 export function newest(node: Store, key: string): Version {
   return node.volatile.versions.get(key)?.at(-1) ?? nothingYet();
 }
 
-/** What was there after this many commits. */
+/** Returns the version of a key as of the given commit. */
 export function asOf(node: Store, key: string, commit: number): Version {
   const found = node.volatile.versions.get(key)?.findLast(({ at }) => at !== null && at <= commit);
   return found ?? nothingYet();
 }
 
-/** A transaction sees what it wrote itself on top of what it finds. */
+/** Applies a transaction's own buffered writes to a value that it has read. */
 export function withOwnWrites(running: Running, key: string, found: Value): Value {
   return writesOf(running)
     .filter((step) => step[1] === key)
     .reduce(applied, found);
 }
 
-/** Writes in place: others can see it as soon as locks let them. */
+/** Writes in place. Other transactions can see the write as soon as their locks allow it. */
 export function writeInPlace(node: Store, { id }: Running, step: Step): void {
   const versions = versionsOf(node, step[1]);
   const value = applied(versions.at(-1)!.value, step);
@@ -72,7 +75,7 @@ export function writeInPlace(node: Store, { id }: Running, step: Step): void {
   versions.push({ at: null, by: id, value });
 }
 
-/** Undo: what was written in place gives way to what was there before. */
+/** Rolls back a transaction's in-place writes. */
 export function undo(node: Store, running: Running): void {
   for (const key of keysOf(writesOf(running))) {
     const kept = versionsOf(node, key).filter(({ at, by }) => at !== null || by !== running.id);
@@ -80,7 +83,7 @@ export function undo(node: Store, running: Running): void {
   }
 }
 
-/** What was written in place stays, and the value before it is needed no more. */
+/** Commits a transaction's in-place writes and discards the previous versions. */
 export function commitInPlace(node: Store, running: Running): void {
   if (writesOf(running).length === 0) return;
   const number = ++node.volatile.commits;
@@ -93,7 +96,7 @@ export function commitInPlace(node: Store, running: Running): void {
   log(node, number, running);
 }
 
-/** What a transaction has kept to itself becomes the newest version of each key that it wrote. */
+/** Commits a transaction's buffered writes as the newest versions of their keys. */
 export function install(node: Store, running: Running): void {
   if (writesOf(running).length === 0) return;
   const number = ++node.volatile.commits;
@@ -104,12 +107,17 @@ export function install(node: Store, running: Running): void {
   log(node, number, running);
 }
 
-/** A snapshot's writes follow from its snapshot, as it would be for an update that was computed from what was read. */
+/**
+ * Returns the value that a write applies to. Under snapshot isolation it is the snapshot value, as if the client had
+ * computed the update from a read.
+ */
 function baseOf(node: Store, running: Running, key: string): Value {
   return node.options.concurrency === 'snapshot' ? asOf(node, key, running.start).value : newest(node, key).value;
 }
 
-/** Of the versions before a commit only the last is needed, by whoever sees the state after that commit. */
+/**
+ * Discards versions that no transaction can read. Of the versions committed up to `horizon`, only the last is needed.
+ */
 export function vacuum(node: Store, horizon: number): void {
   const { versions } = node.volatile;
   for (const [key, all] of versions) {
@@ -118,7 +126,7 @@ export function vacuum(node: Store, horizon: number): void {
   }
 }
 
-/** The commit is on its way to the disk. The engine holds the answer back until it is there. */
+/** Appends a commit to the log. The engine holds the reply until the record is synced. */
 function log(node: Store, number: number, running: Running): void {
   const record = { number, writes: writesOf(running).map(([f, key, value]): Step => [f, key, copyValue(value)]) };
   if (node.bug('replies-before-logging')) {
@@ -131,8 +139,8 @@ function log(node: Store, number: number, running: Running): void {
 }
 
 /**
- * The committed state as a whole. What the log holds of the checkpoint before is dropped, and no more: should this write be
- * torn, the old checkpoint and the shorter log, or the new one and the longer log, still make the same state.
+ * Writes the whole committed state. Only log records covered by the previous checkpoint are dropped. If this write is
+ * torn, the old checkpoint with the shorter log, or the new checkpoint with the longer log, still gives the same state.
  */
 function checkpoint(node: Store): void {
   const { durable, volatile } = node;

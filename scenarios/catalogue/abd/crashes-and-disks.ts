@@ -7,10 +7,10 @@ import { evenNetwork, readersAndWriters } from './workload.js';
 export const happyPath: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/happy-path',
-  summary: 'Nothing goes wrong: clients read and write through any node, and there is no leader.',
+  summary: 'Clients read and write through any node, with no leader and no faults.',
   teaches:
-    'Each operation asks a majority twice: for the highest tag, and to hold it. Any two majorities share a node, and that is all ' +
-    'that is needed.',
+    'Each operation contacts a majority twice: first to find the highest tag, then to store the value. Any two ' +
+    'majorities intersect, which is enough to make the register atomic.',
   nodes: 3,
   until: '4s',
   network: dataCentre,
@@ -23,10 +23,10 @@ export const minorityCrash: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/minority-crash',
   summary:
-    'Two nodes of five crash at once and come back, then two others are cut off. There is no leader to wait for.',
+    'Two of five nodes crash together and restart, and later two others are partitioned away. No failover is needed.',
   teaches:
-    'Without a leader there is no failover: an operation needs any three of five. Only requests to the crashed nodes ' +
-    'themselves stay without an answer.',
+    'Without a leader there is no failover delay: an operation needs any three of the five nodes. Only requests sent ' +
+    'to the crashed nodes go unanswered.',
   nodes: 5,
   until: '6s',
   network: dataCentre,
@@ -43,10 +43,12 @@ export const minorityCrash: ScenarioDefinition = {
 export const singleWriter: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/single-writer',
-  summary: 'As first published: only n1 writes, in one round trip; all nodes read, in two. n1 crashes and comes back.',
+  summary:
+    'The original single-writer algorithm: n1 writes in one round trip and any node reads in two. n1 crashes and ' +
+    'restarts.',
   teaches:
-    'A single writer knows the highest tag, because it is its own. That saves a round trip, but makes the store ' +
-    'depend on one node: without n1 writes fail, while reads go on.',
+    'A single writer already knows the highest tag, because it issued that tag. This saves a round trip but creates ' +
+    'a single point of failure: while n1 is down, writes fail and reads continue.',
   nodes: 3,
   options: { writer: 'n1' },
   until: '5s',
@@ -61,10 +63,10 @@ export const singleWriter: ScenarioDefinition = {
 export const majorityLost: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/majority-lost',
-  summary: 'Three nodes of five crash and do not come back: the two that are left can neither read nor write.',
+  summary: 'Three of five nodes crash permanently, so the remaining two can neither read nor write.',
   teaches:
-    'Two halves that cannot hear each other look the same as one half that has crashed. So with half of the nodes ' +
-    'gone, the others may not answer, not even a read. The paper proves that no algorithm does better.',
+    'A node cannot distinguish a partition from a crash. Once half of the nodes are unreachable, the rest must not ' +
+    'answer any request, not even a read. The paper proves that no algorithm can do better.',
   nodes: 5,
   options: { giveUpMs: 500 },
   until: '4s',
@@ -79,11 +81,10 @@ export const majorityLost: ScenarioDefinition = {
 export const repeatedWrite: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/repeated-write',
-  summary:
-    'A client gets no answer to its write and repeats it through the same node, after others have written: it is back.',
+  summary: 'A client retries an unanswered write after another client has overwritten it, and the old value reappears.',
   teaches:
-    'A repeated write is a second write. A log can tell the two apart, as every replica executes them in one order; registers ' +
-    'cannot, so a client that is not answered must not ask again.',
+    'In ABD, a retried write is a new write. A replicated log can deduplicate retries because all replicas execute ' +
+    'them in the same order. Registers cannot, so clients must not retry writes.',
   nodes: 3,
   until: '1s',
   network: evenNetwork,
@@ -103,10 +104,11 @@ export const repeatedWrite: ScenarioDefinition = {
 export const wipedDisk: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/wiped-disk',
-  summary: 'n1 and n2 hold a write; n2 comes back with an empty disk and makes a majority with n3: the write is gone.',
+  summary:
+    'n1 and n2 store a write. n2 restarts with an empty disk and forms a majority with n3, so the write is lost.',
   teaches:
-    'A majority must consist of nodes that remember. A node that has lost its disk must not answer as if it had never ' +
-    'stored anything; here it does, and a read misses an acknowledged write.',
+    'Quorums work only if their members keep their state. A node that has lost its disk must not reply as if it had ' +
+    'never stored anything. Here it does, and a read misses an acknowledged write.',
   nodes: 3,
   network: oneCourse.network,
   until: '1s',
@@ -123,11 +125,10 @@ export const wipedDisk: ScenarioDefinition = {
 export const unsyncedDisk: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/unsynced-disk',
-  summary:
-    'The power fails for all nodes three times, and disks lose or tear unsynced writes; answers wait for the sync.',
+  summary: 'All nodes lose power three times, and unsynced writes are lost or torn. Replies wait for the disk sync.',
   teaches:
-    'In the paper a crashed process never comes back. Here it does, and must still have all that it has acknowledged. So an ' +
-    'acknowledgement leaves only after the disk has synced.',
+    'The paper assumes that a crashed process never returns. Here nodes restart, and must still have everything that ' +
+    'they acknowledged. An acknowledgement is therefore sent only after the disk has synced.',
   nodes: 3,
   until: '5s',
   network: dataCentre,
@@ -142,10 +143,10 @@ export const unsyncedDisk: ScenarioDefinition = {
 export const bugForgottenRegister: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/bug-forgotten-register',
-  summary: 'n1 and n2 hold a write; n2 restarts, n1 is cut off, and n3 is asked.',
+  summary: 'n1 and n2 store a write. Then n2 restarts, n1 is isolated, and a client reads through n3.',
   teaches:
-    'A replica must still have what it has acknowledged. With --bug forgets-registers n2 comes back empty: it and n3 ' +
-    'are a majority, and neither knows of the write.',
+    'A replica must keep every write that it has acknowledged. With --bug forgets-registers, n2 restarts empty and ' +
+    'forms a majority with n3 in which neither node has the write.',
   nodes: 3,
   network: oneCourse.network,
   check: oneCourse.check,

@@ -5,7 +5,7 @@ import { linearizableStore, mostlyQuick } from '../key-value-workload.js';
 import { succeedAfterFaults } from '../liveness-properties.js';
 import { readersAndWriters } from './workload.js';
 
-const weather = {
+const storm = {
   nodes: 5,
   until: '9s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
@@ -23,24 +23,25 @@ const weather = {
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioDefinition = {
-  ...weather,
+  ...storm,
   protocol: abd,
   name: 'abd/stormy',
   summary:
-    'Nodes restart all the time, minorities are cut off, messages are late, doubled or lost: every register stays atomic.',
+    'Registers stay atomic despite frequent restarts, minority partitions, and delayed, duplicated or lost messages.',
   teaches:
-    'Nothing here depends on time. Whatever is late, doubled or lost, two majorities share a node, and tags say what is newer. Fuzz it ' +
-    'with --bug.',
+    'Safety does not depend on timing: any two majorities intersect, and tags identify the newer value. Fuzz this ' +
+    'scenario with --bug to see the planted bugs fail.',
 };
 
 export const stormySingleWriter: ScenarioDefinition = {
-  ...weather,
+  ...storm,
   protocol: abd,
   name: 'abd/stormy-single-writer',
   summary:
-    'The same weather for the registers of one writer, which asks no other node before it writes, and restarts like all others.',
+    'The storm of abd/stormy with a single writer, which skips the query phase and restarts like any other node.',
   teaches:
-    'A writer that does not ask must find its own highest tag on its disk after every crash: it holds a value before any other node does.',
+    'A writer that skips the query must recover its highest tag from disk after a crash. It therefore stores each ' +
+    'value locally before sending it to other nodes.',
   options: { writer: 'n1' },
 };
 
@@ -48,9 +49,10 @@ export const stormySmall: ScenarioDefinition = {
   ...stormy,
   nodes: 4,
   name: 'abd/stormy-small',
-  summary: 'The storm of abd/stormy with three or four nodes, as each seed has it.',
+  summary: 'The storm of abd/stormy with three or four nodes, depending on the seed.',
   teaches:
-    'Of three nodes any two share only one, so that each forgotten write or doubled answer counts. Fuzz it: without a swarm it is abd/stormy.',
+    'With three nodes, two majorities may share only one node, so a single forgotten write or duplicated reply ' +
+    'matters. This scenario is meant for fuzzing; without a swarm it behaves like abd/stormy.',
   options: {},
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };

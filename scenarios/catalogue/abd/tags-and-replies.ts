@@ -4,15 +4,15 @@ import { linearizableStore } from '../key-value-workload.js';
 import { oneCourse, read, write } from '../store-course.js';
 import { evenNetwork } from './workload.js';
 
-/** The write of 2 gets no further than n1 that holds it. n2 reads it from there; later n3 asks n2, and not n1. */
+/** The write of 2 reaches only n1. A read through n2 finds it there. A later read through n3 contacts n2 but not n1. */
 export const bugNewOldInversion: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/bug-new-old-inversion',
   summary:
-    'A write is under way and only one node holds it. One client reads the new value, and after it another one reads.',
+    'A write in progress has reached only one node. One client reads the new value, and then another client reads.',
   teaches:
-    'Readers must write: a majority must hold a value before a read returns it. With --bug reads-without-write-back ' +
-    'the second read gets the old value after the first got the new one.',
+    'A read must write its value back to a majority before returning it. With --bug reads-without-write-back, the ' +
+    'second read returns the old value after the first returned the new one (a new/old inversion).',
   nodes: 3,
   network: oneCourse.network,
   check: oneCourse.check,
@@ -30,14 +30,14 @@ export const bugNewOldInversion: ScenarioDefinition = {
   ],
 };
 
-/** n3 hears of neither of n1's writes, and numbers its own from what it has itself. */
+/** n3 misses both of n1's writes, so a tag based on its local replica is too low. */
 export const bugForgottenQuery: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/bug-forgotten-query',
-  summary: 'One node has written twice; then another writes, which has heard of neither.',
+  summary: 'One node writes twice. Then a node that missed both writes performs a third write.',
   teaches:
-    'Only a single writer knows the highest tag without asking. With --bug writes-without-query the second writer’s ' +
-    'tag is too low: its write is acknowledged, and never seen.',
+    'Only a single writer can know the highest tag without a query. With --bug writes-without-query, the second ' +
+    'writer picks a tag that is too low, so its write is acknowledged but never read.',
   nodes: 3,
   network: oneCourse.network,
   check: oneCourse.check,
@@ -51,14 +51,15 @@ export const bugForgottenQuery: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'n3' }, at: '50ms', for: '300ms' }],
 };
 
-/** Both queries find nothing, so both writes have number 1; each reaches its own node first. */
+/** Both queries find no value, so both writes get sequence number 1. Each write reaches its own node first. */
 export const bugTiedTags: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/bug-tied-tags',
-  summary: 'Two nodes write at the same moment and find the same highest tag; then clients read, here and there.',
+  summary: 'Two nodes write at the same time and find the same highest tag. Clients then read through each of them.',
   teaches:
-    'Two writes may well have the same number, so the writer’s name decides, and all replicas decide alike. With ' +
-    '--bug compares-numbers-only each keeps the write that came first, and acknowledges the other without storing it.',
+    'Concurrent writes can get the same sequence number, so every replica breaks the tie by writer name. With ' +
+    '--bug compares-numbers-only, each replica keeps the write that arrived first and acknowledges the other without ' +
+    'storing it.',
   nodes: 3,
   network: evenNetwork,
   check: linearizableStore,
@@ -75,10 +76,10 @@ export const bugTiedTags: ScenarioDefinition = {
 export const bugDuplicatedReply: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/bug-duplicated-reply',
-  summary: 'A writer reaches one node of four others, and every reply of that one arrives twice.',
+  summary: 'A writer can reach only one of the four other nodes, and every reply is duplicated.',
   teaches:
-    'A majority is made of nodes and not of messages. With --bug counts-replies-not-repliers two nodes pass for three, and the write ' +
-    'is acknowledged though most do not hold it.',
+    'A majority counts nodes, not messages. With --bug counts-replies-not-repliers, two nodes count as three, and ' +
+    'the write is acknowledged although only a minority has stored it.',
   nodes: 5,
   network: oneCourse.network,
   check: oneCourse.check,
@@ -90,14 +91,14 @@ export const bugDuplicatedReply: ScenarioDefinition = {
   ],
 };
 
-/** n2's answer to n1's first question waits on the link; n1 restarts, and asks again after 2 was written. */
+/** n2's reply to n1's first query is held in the network. n1 restarts and queries again after 2 has been written. */
 export const bugLateReply: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/bug-late-reply',
-  summary: 'A node asks, crashes and comes back. A reply to its earlier question arrives when it asks something new.',
+  summary: 'A node sends a query, crashes and restarts. The reply to the old query arrives during a new query.',
   teaches:
-    'A majority’s answers count if they were given after the question. With --bug counts-replies-of-earlier-lives an old answer passes ' +
-    'for a new one, and a read misses a write that was completed before it began.',
+    'A reply counts only if it was sent after the query. With --bug counts-replies-of-earlier-lives, an old reply is ' +
+    'accepted for the new query, and a read misses a write that completed before the read began.',
   nodes: 3,
   network: oneCourse.network,
   check: oneCourse.check,
@@ -109,23 +110,23 @@ export const bugLateReply: ScenarioDefinition = {
     read('360ms', 'c3', 'n1'),
   ],
   faults: [
-    // n1 hears nobody while it asks for the first time, and what n2 has answered comes later.
+    // n1 gets no replies to its first query. The reply from n2 arrives later.
     { do: 'link', from: 'n3', to: 'n1', rule: { loss: 1 }, at: '100ms' },
     { do: 'link', from: 'n2', to: 'n1', rule: { hold: true }, at: '100ms', for: '267ms' },
     { do: 'crash', whom: 'n1', at: '150ms', for: '190ms' },
-    // The new question takes long.
+    // Delay the new query.
     { do: 'link', from: 'n1', to: 'n2', types: ['Query'], rule: { hold: true }, at: '300ms', for: '100ms' },
   ],
 };
 
-/** Both updates leave n1 10 ms after their requests came; the first one's to n3 is lost. */
+/** Both updates leave n1 10 ms after their requests arrive. The first update to n3 is lost. */
 export const bugReusedTag: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/bug-reused-tag',
-  summary: 'Two clients write the same key through the same node at once, and one update gets lost on its way to n3.',
+  summary: 'Two clients write the same key through the same node concurrently, and one update to n3 is lost.',
   teaches:
-    'In the paper a process has one operation at a time. A server has many: with --bug reuses-tags both writes get one tag, and ' +
-    'replicas that hold different values take each other for equal.',
+    'The paper assumes one operation per process at a time, but a server runs many. With --bug reuses-tags, both ' +
+    'writes get the same tag, so replicas with different values appear to agree.',
   nodes: 3,
   network: evenNetwork,
   check: { ...linearizableStore, requireInput: false },

@@ -1,8 +1,6 @@
 import type { ScenarioInput } from '../../schema/schema.js';
 
-/**
- * Clients that ask any node, and never the same thing twice: to repeat a write through another node is a second write.
- */
+/** Clients that contact random nodes and never retry, because a retried write would be a second write. */
 export const readersAndWriters = {
   count: 4,
   keys: 2,
@@ -11,9 +9,9 @@ export const readersAndWriters = {
     { request: 'write', weight: 2 },
   ],
   target: 'random',
-  // Not answered: asks something else.
+  // After a timeout, the client moves on to a new request.
   timeout: '500ms',
 } as const satisfies ScenarioInput['clients'];
 
-/** Every message takes as long: so that a course can be counted out. */
+/** A constant latency, so that the timing of a scripted scenario can be calculated exactly. */
 export const evenNetwork = { latency: '5ms' } as const satisfies ScenarioInput['network'];

@@ -1,14 +1,12 @@
 import { caching } from '../../../protocols/caching/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
-import { clients, CLUSTER, course, noTimeout, read, write } from './workload.js';
+import { clients, CLUSTER, baseScenario, noTimeout, read, write } from './workload.js';
 
-/*
- * Entries expire, are refreshed and are evicted.
- */
+/* Scenarios for expiry, refresh and eviction. */
 
 export const expiry: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/expiry',
   summary: 'With write-around, the time to live bounds how stale a read can be.',
@@ -19,12 +17,13 @@ export const expiry: ScenarioDefinition = {
 };
 
 export const refreshAhead: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/refresh-ahead',
   summary: 'A popular entry is fetched again before it expires, so that only its first readers wait for the store.',
   teaches:
-    'Clients give up after 80 ms, and the store takes 100 ms. With --set options.refreshAhead=0, reads time out whenever the entry expires.',
+    'Clients give up after 80 ms, and the store takes 100 ms. With --set options.refreshAhead=0, reads time out ' +
+    'whenever the entry expires.',
   until: '2s',
   options: { reads: 'through', ttlMs: 500, refreshAhead: 0.5, storeMs: 100, storeTimes: 'constant' },
   clients: { ...clients, count: 3, operations: [{ request: 'read' }], keys: 1, timeout: '80ms' },
@@ -47,7 +46,7 @@ export const refreshUnflushed: ScenarioDefinition = {
   until: '1s',
   options: { reads: 'through', writes: 'back', ttlMs: 200, refreshAhead: 0.5, flushMs: 500 },
   script: [write(100, 'c1', 'a', 1), ...readsOf(250, 'xx')],
-  check: course.check,
+  check: baseScenario.check,
 };
 
 /** One client reads these keys in turn, one every 100 ms. */
@@ -78,7 +77,8 @@ export const leastOftenUsed: ScenarioDefinition = {
   name: 'caching/least-often-used',
   summary: 'A cache with room for two keys keeps the one that was read most often, and always admits a new one.',
   teaches:
-    'p and q were popular, but have expired and are evicted first. Then z replaces y, which was read more recently than x but less often.',
+    'p and q were popular, but they have expired and are evicted first. Then z replaces y, which was read more ' +
+    'recently than x but less often.',
   options: { capacity: 2, eviction: 'lfu', ttlMs: 1_000 },
   script: [...readsOf(100, 'ppppqqqq'), ...readsOf(2_000, 'xxxyyz'), ...readsOf(2_700, 'xz')],
 };
@@ -88,7 +88,8 @@ export const filledWithoutLeases: ScenarioDefinition = {
   name: 'caching/filled-without-leases',
   summary: 'Without leases, a miss still fills the cache: the key is served when the store is down.',
   teaches:
-    'Leases only decide which fetched values the cache refuses. caching/without-leases shows why it should refuse some.',
+    'Leases only decide which fetched values the cache refuses. caching/without-leases shows why it should refuse ' +
+    'some.',
   options: { leases: false },
   script: [...readsOf(100, 'x'), ...readsOf(2_700, 'x')],
 };
@@ -98,7 +99,8 @@ export const jitter: ScenarioDefinition = {
   name: 'caching/jitter',
   summary: 'Eight keys are cached and read again within their time to live. With jitter, some of them have expired.',
   teaches:
-    'Jitter spreads out the expiry of entries that were cached together. The store is down, so a read of an expired entry times out. With --set options.ttlJitter=0, none does.',
+    'Jitter spreads out the expiry of entries that were cached together. The store is down, so a read of an expired ' +
+    'entry times out. With --set options.ttlJitter=0, none does.',
   options: { ttlMs: 1_000, ttlJitter: 1 },
   script: [1_900, 2_800].flatMap((atMs) => [...'abcdefgh'].map((key, i) => read(atMs, `c${i + 1}`, 'a', key))),
   until: '5s',

@@ -1,16 +1,15 @@
 import { caching } from '../../../protocols/caching/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
-import { bothAreServed, clients, CLUSTER, course, noTimeout, read, write } from './workload.js';
+import { bothAreServed, clients, CLUSTER, baseScenario, noTimeout, read, write } from './workload.js';
 
 export const cacheRestart: ScenarioDefinition = {
   protocol: caching,
   name: 'caching/cache-restart',
-  summary:
-    'The cache restarts while a reader fetches a key for it, and another one changes the key: the old value is refused.',
+  summary: 'The cache restarts during a fetch, and another client changes the key. The cache rejects the stale value.',
   teaches:
-    'A lease is known by its number. With --bug leases-begin-anew the restarted cache gives out the same number again, and takes the old ' +
-    'value for the answer to a new question.',
+    'A lease is identified by its number. With --bug leases-begin-anew, the restarted cache issues the same number ' +
+    'again and accepts the stale value under the new lease.',
   nodes: CLUSTER,
   until: '1s',
   options: { storeMs: 100, storeTimes: 'constant' },
@@ -26,16 +25,18 @@ export const cacheRestart: ScenarioDefinition = {
 };
 
 export const cacheUnreachable: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/cache-unreachable',
-  summary: 'The cache is cut off for 300 ms. When it is back, the open reads fail and the open writes are completed.',
+  summary:
+    'The cache is partitioned away for 300 ms. When it reconnects, pending reads fail and pending writes complete.',
   teaches:
-    'A write that has reached the store is not answered until its delete has reached the cache, so the server sends the delete again.',
+    'A write that has reached the store is not acknowledged until its delete has reached the cache, so the server ' +
+    'resends the delete.',
   until: '2s',
   // Some clients ask the cache or the store first, and are redirected.
   clients: {
-    ...course.clients,
+    ...baseScenario.clients,
     count: 10,
     operations: [{ request: 'read' }, { request: 'write' }],
     target: { nodes: CLUSTER },
@@ -45,15 +46,17 @@ export const cacheUnreachable: ScenarioDefinition = {
 };
 
 export const storeUnreachable: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/store-unreachable',
-  summary: 'A read-through cache loses its connection to the store during a fetch, and fetches again when it is back.',
+  summary:
+    'A read-through cache loses its connection to the store during a fetch, and fetches again after reconnecting.',
   teaches:
-    'The store also answers the first call, on the new connection. The cache ignores that reply, which holds none of its connections.',
+    'The store also answers the first call, on the new connection. The cache ignores that reply, because the call no ' +
+    'longer holds a slot in the connection pool.',
   until: '1s',
   options: { reads: 'through', storeMs: 200, storeTimes: 'constant' },
-  clients: { ...course.clients, operations: [{ request: 'read' }], think: '50ms' },
+  clients: { ...baseScenario.clients, operations: [{ request: 'read' }], think: '50ms' },
   faults: [{ do: 'partition', shape: { isolate: 'store' }, at: '150ms', for: '5ms' }],
   properties: [
     ...noTimeout,
@@ -65,10 +68,11 @@ export const leaseTimeout: ScenarioDefinition = {
   protocol: caching,
   name: 'caching/lease-timeout',
   summary:
-    'Leases time out because the store is slow or their holder has crashed: no reader waits for more than two of them.',
+    'Leases time out because the store is slow or their holder has crashed. No reader waits for more than two ' +
+    'timeouts.',
   teaches:
-    'A late value is still cached if its key has not changed (x). When a holder crashes, the lease goes to a later reader (y), or to a waiting ' +
-    'reader on a server that is alive (z, w).',
+    'A late value is still cached if its key has not changed (x). When a holder crashes, the lease goes to a later ' +
+    'reader (y), or to a waiting reader on a server that is alive (z, w).',
   nodes: CLUSTER,
   until: '4s',
   options: { storeMs: 600, storeTimes: 'constant', threads: 20 },
@@ -85,7 +89,7 @@ export const leaseTimeout: ScenarioDefinition = {
     { do: 'crash', whom: 'a', at: '200ms' },
     { do: 'crash', whom: 'b', at: '200ms', for: '50ms' },
   ],
-  check: course.check,
+  check: baseScenario.check,
   // The requests of the other clients are lost with the servers that crash.
   properties: ['c1', 'c3', 'c8', 'c13'].map((node) => ({
     property: 'eventually',
@@ -95,9 +99,9 @@ export const leaseTimeout: ScenarioDefinition = {
   })),
 };
 
-/** Nodes crash, freeze and are cut off, and the disk of the store loses what was not synced. */
+/** Nodes crash, pause and are partitioned, and the store's disk loses unsynced writes. */
 const storm = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   until: '10s',
   disk: { syncLatency: { uniform: ['100us', '4ms'] }, loseUnsynced: true, torn: 0.3 },
@@ -116,17 +120,20 @@ const storm = {
 export const stormy: ScenarioDefinition = {
   ...storm,
   name: 'caching/stormy',
-  summary: 'A cache aside of its store in a storm: no client sees an older value than it could have seen before.',
+  summary: 'Cache-aside stays linearizable in a storm of crashes, pauses and partitions.',
   teaches:
-    'While the cache cannot be reached, a write is not answered, as readers of the cache would still see the old value.',
+    'A write is not acknowledged while the cache is unreachable, because other readers could still get the old value ' +
+    'from the cache.',
   options: { ttlMs: 300, capacity: 3 },
 };
 
 export const stormyThrough: ScenarioDefinition = {
   ...storm,
   name: 'caching/stormy-through',
-  summary: 'Reads and writes go through the cache, in the same storm.',
-  teaches: 'After a broken connection the cache does not know what the store has done: it forgets what it waited for.',
+  summary: 'Read-through and write-through in the storm of caching/stormy.',
+  teaches:
+    'After a broken connection, the cache cannot know which calls the store executed, so it abandons all pending ' +
+    'calls.',
   options: { reads: 'through', writes: 'through', ttlMs: 300, capacity: 3, refreshAhead: 0.2 },
 };
 
@@ -145,10 +152,12 @@ const tightOptions = {
 export const stormyMixed: ScenarioDefinition = {
   ...storm,
   name: 'caching/stormy-mixed',
-  summary: 'The same storm with a slow store. Each seed combines its own read path, write path, leases and queues.',
+  summary:
+    'The storm of caching/stormy with a slow store. Each seed picks its own read path, write path, leases and queue ' +
+    'sizes.',
   teaches:
-    'Cache-aside reads and write-through writes reach the cache on different connections, so the cache cannot order them. It drops the entry ' +
-    'when the two overlap.',
+    'Cache-aside reads and write-through writes reach the cache on different connections, so the cache cannot order ' +
+    'them. It drops the entry when the two overlap.',
   options: { writes: 'through', ttlMs: 300, capacity: 3, storeMs: 30, refreshAhead: 0.2 },
   clients: sparseClients,
   swarm: { ...storm.swarm, options: { ...tightOptions, writes: ['aside', 'through'] } },
@@ -159,10 +168,11 @@ const KEYS = ['x', 'y', 'z'];
 export const stormyWriteBack: ScenarioDefinition = {
   ...storm,
   name: 'caching/stormy-write-back',
-  summary: 'Write-back in a storm that spares the cache until all is flushed: no acknowledged write is lost.',
+  summary:
+    'Write-back loses no acknowledged write in a storm, as long as the cache does not crash before it has flushed.',
   teaches:
-    'A flush from a broken connection may still be running in the store, and must not overwrite a newer one. At the end the cache crashes, ' +
-    'and the last reads show what has reached the store.',
+    'A flush from a broken connection may still be running in the store, and must not overwrite a newer one. At the ' +
+    'end the cache crashes, and the last reads show what has reached the store.',
   // The faults of a swarm end by 24 s, which leaves 4 s for the last flush.
   until: '30s',
   options: { reads: 'through', writes: 'back', ttlMs: 100, capacity: 2, flushMs: 10, storeMs: 100 },

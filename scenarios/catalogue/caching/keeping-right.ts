@@ -1,29 +1,30 @@
 import { caching } from '../../../protocols/caching/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { clients, CLUSTER, course, noTimeout, oneKey, slowFills } from './workload.js';
+import { clients, CLUSTER, baseScenario, noTimeout, oneKey, slowFills } from './workload.js';
 
 /*
- * Readers fetch what the cache has not, writers change the store: what the cache holds must never be older than what a client has seen.
+ * Readers fill the cache on a miss while writers change the store. The cache must never serve a value older than one
+ * that a client has seen.
  */
 
 export const happyPath: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/happy-path',
-  summary: 'A cache aside of its store: reads fill it, and each write deletes the entry that it has made old.',
+  summary: 'Cache-aside with no faults: reads fill the cache, and each write invalidates its key.',
   teaches:
-    'The application server writes to the store first and deletes the entry then. The next reader fetches the new value, and the cache lets ' +
-    'only one at a time do so.',
+    'The application server writes to the store first and then deletes the cache entry. The next reader fetches the ' +
+    'new value, and a lease lets only one reader do so at a time.',
 };
 
 export const staleFill: ScenarioDefinition = {
   ...oneKey,
   protocol: caching,
   name: 'caching/stale-fill',
-  summary: 'Readers fetch a key while others change it: what was read before the change does not get into the cache.',
+  summary: 'Readers fetch a key while other clients write it. Values read before a write are kept out of the cache.',
   teaches:
-    'A reader gets a lease with its miss, and the change of the key ends that lease. With --bug fills-without-lease the cache takes the old ' +
-    'value, and keeps it until the next write or until it expires.',
+    'A miss gives the reader a lease, and a write to the key invalidates that lease. With --bug fills-without-lease, ' +
+    'the cache accepts the stale value and serves it until the next write or until it expires.',
   network: slowFills,
 };
 
@@ -31,10 +32,10 @@ export const withoutLeases: ScenarioDefinition = {
   ...oneKey,
   protocol: caching,
   name: 'caching/without-leases',
-  summary: 'A cache that takes every value that it is given: one was read before the last write, and stays for good.',
+  summary: 'Without leases, the cache accepts a value that was read before the last write and keeps serving it.',
   teaches:
-    'A reader misses and reads 1 from the store. A writer changes it to 2 and deletes the entry, which is not there. Then the reader puts 1 ' +
-    'into the cache. caching/stale-fill has the cure.',
+    'A reader misses and reads 1 from the store. A writer changes the value to 2 and deletes the cache entry, which ' +
+    'does not exist yet. Then the reader puts 1 into the cache. caching/stale-fill shows the fix.',
   options: { leases: false, ttlMs: 0 },
   network: slowFills,
   expects: { violation: 'linearizable' },
@@ -45,12 +46,12 @@ export const twoWriters: ScenarioDefinition = {
   name: 'caching/two-writers',
   summary: 'Two application servers change the same key at the same time, and both delete the entry.',
   teaches:
-    'It does not matter which of two deletes comes last. With --bug updates-instead-of-deleting each puts its own value into the cache, and ' +
-    'the older one comes last.',
+    'The order of two deletes does not matter. With --bug updates-instead-of-deleting, each server puts its own ' +
+    'value into the cache, and the older value arrives last.',
   nodes: CLUSTER,
   until: '1200ms',
   options: { ttlMs: 300 },
-  // The server that writes first is the last one to tell the cache.
+  // The server that writes first reaches the cache last.
   network: { links: [{ from: 'a', to: 'cache', types: ['Delete'], latency: '200ms' }] },
   script: [
     { at: '100ms', client: 'c1', request: 'write', args: { key: 'x', value: 1 }, target: 'a' },
@@ -62,51 +63,57 @@ export const twoWriters: ScenarioDefinition = {
 };
 
 export const writeThrough: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/write-through',
-  summary: 'Reads and writes go through the cache, which answers a write when the store has it.',
+  summary: 'Reads and writes go through the cache, which acknowledges a write after the store has applied it.',
   teaches:
-    'The cache hears of changes in the order in which the store makes them, so that it needs no leases. Each write waits for the store.',
+    'The cache sees changes in the order in which the store applies them, so it needs no leases. The cost is that ' +
+    'every write waits for the store.',
   options: { reads: 'through', writes: 'through' },
 };
 
 export const writeBack: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/write-back',
-  summary: 'The cache answers writes at once and tells the store later; it is small, and other keys take the room.',
+  summary:
+    'A small write-back cache acknowledges writes immediately and flushes them later, while other keys compete for ' +
+    'space.',
   teaches:
-    'An entry that the store does not have yet must stay. With --bug evicts-what-is-unsaved it is forgotten, and the old value comes back.',
+    'A dirty entry must not be evicted. With --bug evicts-what-is-unsaved, the write is dropped and the old value ' +
+    'reappears.',
   options: { reads: 'through', writes: 'back', capacity: 2 },
   clients: { ...clients, keys: 8 },
 };
 
 export const writeBackCrash: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/write-back-crash',
-  summary: 'The same, and the cache crashes: answered writes are gone, as the store had not heard of them.',
+  summary: 'A write-back cache crashes and loses the acknowledged writes that it has not flushed yet.',
   teaches:
-    'Write-back is fast because it answers before anything is safe. What it loses is at most what came since the last flush.',
+    'Write-back is fast because it acknowledges a write before the write is durable. A crash loses at most the ' +
+    'writes since the last flush.',
   options: { reads: 'through', writes: 'back' },
   faults: [{ do: 'crash', whom: 'cache', at: '1s', for: '50ms', times: 4, every: '900ms' }],
   expects: { violation: 'linearizable' },
 };
 
 export const writeAround: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/write-around',
-  summary: 'Writes go to the store alone, and the cache answers with the old value until its entry expires.',
+  summary: 'Writes bypass the cache, which keeps serving the old value until its entry expires.',
   teaches:
-    'Only the time to live bounds how old an answer is: half a second here. A shorter one asks the store more often.',
+    'Only the time to live, half a second here, bounds how stale a read can be. A shorter time to live puts more ' +
+    'load on the store.',
   options: { writes: 'around', ttlMs: 500 },
   expects: { violation: 'linearizable' },
 };
 
 export const uncached: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/uncached',
   summary: 'With reads: uncached, reads and writes go straight to the store, and work while the cache is down.',
@@ -114,7 +121,7 @@ export const uncached: ScenarioDefinition = {
     'This is the baseline for the other designs: the history is linearizable, and every request loads the store.',
   until: '2s',
   options: { reads: 'uncached' },
-  clients: { ...course.clients, count: 2, stop: '500ms' },
+  clients: { ...baseScenario.clients, count: 2, stop: '500ms' },
   faults: [{ do: 'crash', whom: 'cache', at: '1ms' }],
   properties: noTimeout,
 };

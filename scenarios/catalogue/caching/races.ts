@@ -1,6 +1,6 @@
 import { caching } from '../../../protocols/caching/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { CLUSTER, course, noTimeout, read, write } from './workload.js';
+import { CLUSTER, baseScenario, noTimeout, read, write } from './workload.js';
 
 /*
  * A message or a call is slow, and a later one overtakes it.
@@ -10,7 +10,7 @@ const scripted = {
   protocol: caching,
   nodes: CLUSTER,
   until: '2s',
-  check: course.check,
+  check: baseScenario.check,
   properties: noTimeout,
 } as const;
 
@@ -19,8 +19,8 @@ export const overtakenLease: ScenarioDefinition = {
   name: 'caching/overtaken-lease',
   summary: 'A slow reader fetches a newer value than the cache holds, and must not return it yet.',
   teaches:
-    'The write of 1 has reached the store, but its delete has not reached the cache. If the slow reader returned 1, the next reader would go ' +
-    'back to the old value.',
+    'The write of 1 has reached the store, but its delete has not reached the cache. If the slow reader returned 1, ' +
+    'the next reader would go back to the old value.',
   options: { leaseMs: 50 },
   network: {
     links: [
@@ -35,7 +35,7 @@ export const overtakenWrite: ScenarioDefinition = {
   ...scripted,
   name: 'caching/overtaken-write',
   summary:
-    'With write-through and cache-aside reads, a reader sees the second write before the cache hears of the first.',
+    'With write-through and cache-aside reads, a reader sees the second write before the cache learns of the first.',
   teaches:
     'If the cache stored the late reply to the first write, clients would read 2, 1, 2. It drops the entry instead.',
   options: { writes: 'through', storeMs: 1, storeTimes: 'constant' },
@@ -49,7 +49,8 @@ export const overtakenFetch: ScenarioDefinition = {
   summary:
     'With read-through and cache-aside writes, a delete reaches the cache before the old value that it is fetching.',
   teaches:
-    'The first reader overlaps the write and gets the old value. The second one arrives after the write and waits for a new fetch.',
+    'The first reader overlaps the write and gets the old value. The second one arrives after the write and waits ' +
+    'for a new fetch.',
   options: { reads: 'through', storeMs: 1, storeTimes: 'constant' },
   network: { latency: '1ms', links: [{ from: 'store', to: 'cache', latency: '200ms' }] },
   script: [read(100, 'c1', 'a'), write(150, 'c2', 'b', 1), read(200, 'c3', 'c')],
@@ -71,8 +72,8 @@ export const overtakenFlush: ScenarioDefinition = {
   summary:
     'With write-back, the connection to the store keeps breaking: a flush from an old connection may finish last.',
   teaches:
-    'The store skips a flush that is older than one it has applied, and the cache ignores replies to calls that it has abandoned. At the end ' +
-    'the cache crashes, and the last reads show what has reached the store.',
+    'The store skips a flush that is older than one it has applied, and the cache ignores replies to calls that it ' +
+    'has abandoned. At the end the cache crashes, and the last reads show what has reached the store.',
   until: '8s',
   options: { reads: 'through', writes: 'back', ttlMs: 1, flushMs: 10, storeMs: 100, threads: 5, waitingMax: 0 },
   network: { latency: '1ms' },
@@ -82,7 +83,8 @@ export const overtakenFlush: ScenarioDefinition = {
       write(100 + 150 * i, 'c1', 'a', 1, key),
       write(115 + 150 * i, 'c1', 'a', 2, key),
     ]),
-    // These are written at once, some of them twice. The store refuses some flushes, and the cache repeats them.
+    // These keys are written in a burst, some of them twice. The store refuses some flushes, and the cache retries
+    // them.
     ...[...'mnopqrstmnop'].map((key, i) => write(2_500 + 4 * i, `c${2 + (i % 8)}`, 'a', i, key)),
     ...[...'abcdefghijklmnopqrst'].map((key, i) => read(5_100 + 120 * i, 'c1', 'a', key)),
   ],

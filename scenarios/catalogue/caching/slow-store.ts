@@ -1,15 +1,18 @@
 import { caching } from '../../../protocols/caching/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
-import { clients, course, noTimeout, read, write } from './workload.js';
+import { clients, baseScenario, noTimeout, read, write } from './workload.js';
 
 /*
  * The store is slow or overloaded, and every request must still get an answer.
  */
 
-/** The store takes longer than a lease, and both keys are written every 100 ms for 4 s. Many clients read x, and one reads y. */
+/**
+ * The store takes longer than a lease, and both keys are written every 100 ms for 4 s. Many clients read x, and one
+ * reads y.
+ */
 const contended = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   until: '7s',
   clients: { ...clients, count: 20, operations: [{ request: 'read' }], keys: 1, think: '200ms', timeout: '2500ms' },
@@ -26,25 +29,28 @@ export const slowStore: ScenarioDefinition = {
   name: 'caching/slow-store',
   summary: 'The store is slower than a lease, and the key changes during every fetch: all reads are still answered.',
   teaches:
-    'The cache refuses every value. After five fetches, or five writes, it lets the readers have a value without caching it.',
+    'The cache rejects every fetched value. After five fetches or five writes, it gives the readers a value without ' +
+    'caching it.',
 };
 
 export const slowStoreThrough: ScenarioDefinition = {
   ...contended,
   name: 'caching/slow-store-through',
   summary:
-    'The same load with read-through: a fetch that a write has overtaken still serves the readers that came first.',
+    'The load of caching/slow-store with read-through. A fetch that a write has overtaken still serves the earlier ' +
+    'readers.',
   teaches:
-    'A read that overlaps a write may return the old value. Readers that arrive after the write wait for the next fetch.',
+    'A read that overlaps a write may return the old value. Readers that arrive after the write wait for the next ' +
+    'fetch.',
   options: { ...contended.options, reads: 'through' },
   network: { links: [{ from: 'store', to: 'cache', latency: '150ms' }] },
 };
 
 export const overloadedStore: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: caching,
   name: 'caching/overloaded-store',
-  summary: 'The store has one thread and no queue: it refuses calls, and clients learn of that at once.',
+  summary: 'The store has one thread and no queue, so it rejects excess calls and clients fail fast.',
   teaches:
     'A refused request has no effect and fails quickly. A long queue would turn the same overload into timeouts.',
   until: '2s',

@@ -2,7 +2,7 @@ import type { ScenarioInput } from '../../schema/schema.js';
 
 export const CLUSTER = ['lock', 'storage', 'a', 'b'];
 
-/** Clients that add all the time, through whoever wants the lock. */
+/** Clients that continuously send increments to the lock contenders. */
 export const adding = {
   count: 5,
   operations: [{ request: 'add', args: {} }],
@@ -10,7 +10,7 @@ export const adding = {
   timeout: '3s',
 } as const satisfies ScenarioInput['clients'];
 
-/** `a` is asked to add one, and so is `b`, so much later. */
+/** Sends one increment to `a`, and one to `b` at time `later`. */
 export function aThenB(later: string): NonNullable<ScenarioInput['script']> {
   return [
     { at: '10ms', client: 'c1', request: 'add', args: {}, target: 'a' },
@@ -18,7 +18,10 @@ export function aThenB(later: string): NonNullable<ScenarioInput['script']> {
   ];
 }
 
-/** So many adds through one node, one every 25 ms, by clients of its own: more than it gets done, so that it always has work. */
+/**
+ * Sends `count` increments to one node, one every 25 ms, from dedicated clients. The load is high enough to keep the
+ * node busy.
+ */
 export function busy(target: 'a' | 'b', fromMs: number, count: number): NonNullable<ScenarioInput['script']> {
   const first = target === 'a' ? 1 : 11;
   return Array.from({ length: count }, (_, i) => ({
@@ -30,5 +33,5 @@ export function busy(target: 'a' | 'b', fromMs: number, count: number): NonNulla
   }));
 }
 
-/** The moment after a holder has looked at its lease, and before its write. */
+/** The moment between a holder's lease check and its write. */
 export const whenChecked = { mark: 'checked-lease' } as const;

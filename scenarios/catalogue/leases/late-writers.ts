@@ -5,11 +5,11 @@ import { adding, aThenB, CLUSTER, whenChecked } from './course.js';
 export const happyPath: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/happy-path',
-  summary: 'Three nodes take turns at a lock, and add to a count in a storage. Nothing fails.',
+  summary: 'Three nodes take turns holding a lock and incrementing a shared counter, with no faults.',
   teaches:
-    'A lease is a lock that ends by itself. Its holder reads, works, writes, extends the lease while there is work, ' +
-    'and gives it back. Each new holder has a higher token. With --bug refuses-equal-token a holder can use its own ' +
-    'only once.',
+    'A lease is a lock that expires. The holder reads, works and writes, extends the lease while it has work, and ' +
+    'then releases it. Each new holder gets a higher fencing token. With --bug refuses-equal-token, a holder can use ' +
+    'its token only once.',
   nodes: ['lock', 'storage', 'a', 'b', 'c'],
   until: '6s',
   clients: { ...adding, target: { nodes: ['a', 'b', 'c'] }, stop: '5s' },
@@ -20,11 +20,11 @@ export const happyPath: ScenarioDefinition = {
 export const pausedHolder: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/paused-holder',
-  summary: 'A holder checks its lease, is frozen for three seconds, and then writes: the token gives it away.',
+  summary: 'A holder checks its lease, pauses for three seconds, and then writes. The storage rejects its stale token.',
   teaches:
-    'Between the check of the lease and the write a node may stop for any time: a garbage collection, a virtual ' +
-    'machine that is moved. No clock helps. The storage refuses tokens lower than the highest that it has seen. With ' +
-    '--bug checks-no-token the write gets through, and what others wrote meanwhile is lost.',
+    'A node can pause for any length of time between its lease check and its write, for example during garbage ' +
+    'collection or a VM migration. No clock can prevent this, so the storage rejects tokens lower than the highest ' +
+    'it has seen. With --bug checks-no-token, the late write is accepted and overwrites newer writes.',
   nodes: CLUSTER,
   until: '8s',
   clients: { ...adding, timeout: '1s', stop: '7s' },
@@ -35,10 +35,10 @@ export const pausedHolder: ScenarioDefinition = {
 export const delayedWrite: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/delayed-write',
-  summary: 'A write is two seconds on its way, and arrives when its lease is long over.',
+  summary: 'A write is delayed for two seconds and arrives long after its lease has expired.',
   teaches:
-    'No node is frozen and every clock is right, but an asynchronous network promises no time of arrival. The storage ' +
-    'checks the token when the write arrives, so the delay does not matter. Compare --bug checks-no-token.',
+    'No node pauses and every clock is correct, but an asynchronous network can delay a message indefinitely. The ' +
+    'storage checks the token on arrival, so the delay is harmless. Compare --bug checks-no-token.',
   nodes: CLUSTER,
   until: '8s',
   clients: { ...adding, timeout: '1s', stop: '7s' },
@@ -59,11 +59,11 @@ export const withoutFencing: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/without-fencing',
   summary:
-    'The storage checks no tokens, but clocks and messages keep to their bounds, and no node is frozen. Nodes may ' +
-    'crash.',
+    'The storage checks no tokens. Nodes may crash, but they never pause, and clocks and delays stay within their ' +
+    'bounds.',
   teaches:
-    'The lease alone is enough where every assumption holds: no clock drifts by more than the allowance, and a write arrives ' +
-    'within the margin. Each of leases/paused-holder, delayed-write and clock-jump breaks one of them.',
+    'A lease alone is safe if all its assumptions hold: clock drift stays within the bound, and every write arrives ' +
+    'within the margin. leases/paused-holder, delayed-write and clock-jump each break one of these assumptions.',
   nodes: ['lock', 'storage', 'a', 'b', 'c'],
   options: { fencing: false },
   network: { latency: { uniform: ['1ms', '40ms'] } },
@@ -81,10 +81,10 @@ export const withoutFencing: ScenarioDefinition = {
 export const lateWriterMeetsReader: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/late-writer-meets-reader',
-  summary: 'A holder that was frozen wakes when its successor has read, and has not written yet.',
+  summary: 'A paused holder resumes between its successor’s read and write.',
   teaches:
-    'The storage must learn of the new token before the new holder relies on its read. So reads carry the token too. ' +
-    'With --bug reads-without-token the late write is taken, and the successor overwrites it without having seen it.',
+    'The storage must see the new token before the new holder relies on its read, so reads carry the token too. With ' +
+    '--bug reads-without-token, the late write is accepted, and the successor overwrites it without having seen it.',
   nodes: CLUSTER,
   options: { workMs: 400 },
   until: '4s',
@@ -95,13 +95,13 @@ export const lateWriterMeetsReader: ScenarioDefinition = {
 export const storageRestart: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/storage-restart',
-  summary: 'The storage restarts just before a write arrives that it should refuse.',
+  summary: 'The storage restarts just before the arrival of a write that it must reject.',
   teaches:
-    'The storage must keep the highest token as safely as its data. With --bug storage-forgets-token it begins anew, ' +
-    'and takes the write of a holder that was frozen for three seconds.',
+    'The highest token must be as durable as the data. With --bug storage-forgets-token, the storage loses it on ' +
+    'restart and accepts a write from a holder that was paused for three seconds.',
   nodes: CLUSTER,
   until: '5s',
-  // Over a connection the holder would first hear that the storage it knew is gone.
+  // With connections, the holder would notice the restart before its write was delivered.
   network: { transport: 'datagram' },
   script: aThenB('1500ms'),
   faults: [

@@ -8,12 +8,14 @@ const holders = ['a', 'b', 'c'];
 export const stormy: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/stormy',
-  summary: 'Holders are frozen, crash and are cut off, service and storage restart, clocks run wild: no write is lost.',
+  summary:
+    'No write is lost although holders pause, crash and are partitioned, both servers restart, and clocks drift.',
   teaches:
-    'With tokens checked where it matters, safety does not depend on time. And as clocks here stay within the (generous) ' +
-    'allowance, no two nodes have the lease at once either.',
+    'With fencing tokens checked at the storage, safety does not depend on timing. Clocks here also stay within the ' +
+    'generous drift bound, so two nodes never hold the lease at the same time.',
   nodes: ['lock', 'storage', ...holders],
-  // A swarm’s clocks are up to a fifth fast or slow; what is lost is sent again after 200 ms, which is worth waiting for.
+  // A swarm's clocks drift by up to 20%. Lost packets are retransmitted after 200 ms, so the timeout is longer than
+  // that.
   options: { driftPpmMax: 210_000, termMs: 1500, patienceMs: 500 },
   disk: { syncLatency: { uniform: ['100us', '3ms'] }, loseUnsynced: true, torn: 0.2 },
   until: '27s',
@@ -33,9 +35,10 @@ export const stormyClocks: ScenarioDefinition = {
   ...stormy,
   name: 'leases/stormy-clocks',
   summary:
-    'The same storm, and each clock runs up to a fifth fast or slow all the time, which is just what leases allow for.',
+    'The storm of leases/stormy with every clock permanently up to 20% fast or slow, which is the limit that the ' +
+    'leases allow.',
   teaches:
-    'A lease that allows for less than clocks can do is wrong only once in a while: when the clock of the service is fast, that of a holder ' +
-    'slow, and the holder is cut off. Storms for leases therefore need clocks at the limit.',
+    'A drift bound that is too small rarely causes a failure: the service’s clock must be fast, the holder’s clock ' +
+    'must be slow, and the holder must be partitioned. Lease tests therefore need clocks at the limit.',
   clocks: { driftPpmMax: 200_000 },
 };

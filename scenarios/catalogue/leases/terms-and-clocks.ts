@@ -6,10 +6,13 @@ import { aThenB, busy, CLUSTER, whenChecked } from './course.js';
 export const clockJump: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/clock-jump',
-  summary: 'The lock service measures leases by its wall clock, which jumps ahead: two nodes have the lock at once.',
+  summary:
+    'The lock service measures leases with its wall clock, which jumps forward, so two nodes hold the lock at the ' +
+    'same time.',
   teaches:
-    'Wall clocks are set by administrators and by NTP. One jump, and a lease that was just granted is over for the service, and not ' +
-    'for its holder. Both work, both write; the token lets only the later one through. Compare --bug checks-no-token.',
+    'Administrators and NTP can step a wall clock. After a jump, a new lease has expired for the service but not for ' +
+    'its holder. Two nodes then work and write, and the fencing token lets only the later one succeed. Compare ' +
+    '--bug checks-no-token.',
   nodes: CLUSTER,
   options: { clock: 'wall', workMs: 300, clocksKept: false },
   until: '3s',
@@ -21,14 +24,15 @@ export const serviceRestart: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/service-restart',
   summary:
-    'The lock service restarts while a lease is out. It remembers no lease, and waits for as long as one may last.',
+    'The lock service restarts while a lease is held. It has forgotten the lease, so it waits for the maximum term.',
   teaches:
-    'On its disk are two numbers: the longest term that it ever granted, and how many lives it has had. The first tells it how ' +
-    'long to wait (--bug forgets-leases), the second makes all its new tokens higher than the old ones (--bug reuses-tokens).',
+    'The service stores two numbers on disk. The longest term ever granted determines how long it waits (see ' +
+    '--bug forgets-leases). Its incarnation number makes new tokens higher than all old ones (see ' +
+    '--bug reuses-tokens).',
   nodes: CLUSTER,
   options: { fencing: false },
   until: '6s',
-  // The holder has work all the time, and cannot extend its lease while the service does not know it.
+  // The holder is always busy, and cannot extend a lease that the service has forgotten.
   script: [...busy('a', 10, 120), ...busy('b', 550, 20)],
   faults: [{ do: 'crash', whom: 'lock', at: '600ms', for: '50ms' }],
 };
@@ -36,11 +40,11 @@ export const serviceRestart: ScenarioDefinition = {
 export const delayedReply: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/delayed-reply',
-  summary: 'A granted lease is most of its term on its way to the holder.',
+  summary: 'A grant is delayed for most of the lease term.',
   teaches:
-    'The service counts the term from when it grants the lease, and its answer may take any time. So a holder counts ' +
-    'from when it asked, which is earlier. With --bug counts-from-reply it trusts a lease that another node has got ' +
-    'meanwhile.',
+    'The service starts the term when it grants the lease, and the grant can be delayed for any time. The holder ' +
+    'therefore measures the term from when it sent its request. With --bug counts-from-reply, it relies on a lease ' +
+    'that has already passed to another node.',
   nodes: CLUSTER,
   options: { patienceMs: 900, fencing: false },
   until: '4s',
@@ -48,7 +52,10 @@ export const delayedReply: ScenarioDefinition = {
   script: [...busy('a', 10, 70), ...busy('b', 1000, 10)],
 };
 
-/** `a` cannot extend its lease, and goes on for as long as its clock lets it; `b` waits for its turn. */
+/**
+ * Holder `a` cannot extend its lease and keeps working until its clock says that the lease has expired. Meanwhile `b`
+ * waits for the lock.
+ */
 const cutOffHolder = {
   nodes: CLUSTER,
   until: '6s',
@@ -67,11 +74,11 @@ export const driftingClocks: ScenarioDefinition = {
   ...cutOffHolder,
   protocol: leases,
   name: 'leases/drifting-clocks',
-  summary: 'The service’s clock is a tenth fast, the holder’s a tenth slow, and both allow for it.',
+  summary: 'The service’s clock runs 10% fast and the holder’s runs 10% slow, and both allow for that drift.',
   teaches:
-    'One second is 0.91 s for the one and 1.11 s for the other. So the service waits a tenth longer, and the holder ' +
-    'stops a tenth earlier; then one lease is over before the next begins. With --bug ignores-drift both trust their ' +
-    'clocks.',
+    'One second lasts 0.91 s on the service and 1.11 s on the holder. The service waits 10% longer and the holder ' +
+    'stops 10% earlier, so each lease ends before the next begins. With --bug ignores-drift, both trust their clocks ' +
+    'and the leases overlap.',
   options: { driftPpmMax: 100_000, fencing: false },
   clocks: slowHolder(100_000),
 };
@@ -80,10 +87,10 @@ export const driftBeyondBounds: ScenarioDefinition = {
   ...cutOffHolder,
   protocol: leases,
   name: 'leases/drift-beyond-bounds',
-  summary: 'Clocks run a quarter fast and slow, where a tenth was allowed for: two nodes have the lock at once.',
+  summary: 'Clocks drift by 25% when the assumed bound is 10%, so two nodes hold the lock at the same time.',
   teaches:
-    'A lease is as good as the assumption on clocks, and no node can notice that it is broken. Only the token still ' +
-    'protects the storage: see leases/stormy, where clocks jump and drift as they like.',
+    'A lease is only as safe as its clock assumption, and no node can detect that the assumption is broken. Only ' +
+    'fencing tokens still protect the storage; see leases/clock-jump.',
   options: { driftPpmMax: 100_000, fencing: false },
   clocks: slowHolder(250_000),
   expects: { violation: 'one valid lease' },

@@ -1,15 +1,15 @@
 import { messageQueue } from '../../../protocols/message-queue/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { course, crashesAfterEffect, crashesAtWork, producers } from './workload.js';
+import { baseScenario, crashesAfterEffect, crashesAtWork, producers } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: messageQueue,
   name: 'message-queue/happy-path',
-  summary: 'Three producers, a queue, two consumers. Nothing fails, and each message takes effect once.',
+  summary: 'Three producers, a queue and two consumers, with no faults. Each message takes effect exactly once.',
   teaches:
-    'A message is invisible while a consumer works on it, and leaves the queue when that consumer acknowledges it. ' +
-    'The rest of the protocol is for consumers that do not.',
+    'A message is invisible while a consumer processes it, and is deleted when the consumer acknowledges it. The ' +
+    'rest of the protocol handles missing acknowledgements.',
   properties: [
     {
       property: 'exactly once',
@@ -22,61 +22,60 @@ export const happyPath: ScenarioDefinition = {
 };
 
 export const consumerCrash: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: messageQueue,
   name: 'message-queue/consumer-crash',
   summary:
-    'Consumers crash in the middle of their work; their messages become visible again after a while, and are done ' +
-    'then.',
+    'Consumers crash while processing. Their messages are redelivered after the visibility timeout and processed then.',
   teaches:
-    'The queue is not told that a consumer is gone; it waits for the acknowledgement until a time-out. With --bug ' +
-    'acknowledges-before-processing the acknowledgement comes for work that was never done; with --bug ' +
-    'redelivers-to-nobody the queue waits for ever.',
+    'The queue is not notified of a crash; it only notices that an acknowledgement has timed out. With ' +
+    '--bug acknowledges-before-processing, work that was never done is acknowledged. With ' +
+    '--bug redelivers-to-nobody, the queue waits forever.',
   faults: crashesAtWork,
 };
 
 export const atMostOnce: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: messageQueue,
   name: 'message-queue/at-most-once',
-  summary: 'The queue forgets each message when it delivers it. Consumers crash, and nothing is done twice.',
-  teaches: 'At most once is easy: never repeat anything. message-queue/at-most-once-loses shows the price.',
+  summary: 'The queue deletes each message on delivery. Consumers crash, and no message is processed twice.',
+  teaches: 'At-most-once delivery is easy: never retry. message-queue/at-most-once-loses shows the cost.',
   options: { delivery: 'at-most-once', consumer: 'careless', promise: 'at-most-once' },
   faults: [...crashesAtWork, ...crashesAfterEffect],
 };
 
 export const atMostOnceLoses: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: messageQueue,
   name: 'message-queue/at-most-once-loses',
-  summary:
-    'The same queue, which forgets each message when it delivers it, judged by whether messages get lost: they do.',
-  teaches: 'If a message leaves the queue before its effect, a crash of the consumer decides whether it ever has one.',
+  summary: 'The queue deletes each message on delivery, so messages are lost when a consumer crashes.',
+  teaches: 'If a message is deleted before it takes effect, a consumer crash in between loses it.',
   options: { delivery: 'at-most-once', consumer: 'careless', promise: 'at-least-once' },
   faults: crashesAtWork,
   expects: { violation: 'no message is lost' },
 };
 
-const lost = { ...course, protocol: messageQueue, faults: crashesAfterEffect } as const;
+const lost = { ...baseScenario, protocol: messageQueue, faults: crashesAfterEffect } as const;
 
 export const lostAcknowledgement: ScenarioDefinition = {
   ...lost,
   name: 'message-queue/lost-acknowledgement',
   summary:
-    'A consumer has done its work and crashes, its acknowledgement is lost: the message comes again, and is known.',
+    'A consumer crashes after processing a message, and its acknowledgement is lost. It recognises the redelivery as ' +
+    'a duplicate.',
   teaches:
-    'The queue cannot tell lost work from a lost acknowledgement, and so it repeats the message. The consumer can, if ' +
-    'it noted the message in the same write as the effect. With --bug remembers-in-memory or remembers-later it does ' +
-    'the work again.',
+    'The queue cannot distinguish lost work from a lost acknowledgement, so it redelivers the message. The consumer ' +
+    'can, if it recorded the message ID in the same write as the effect. With --bug remembers-in-memory or ' +
+    '--bug remembers-later, it processes the message again.',
 };
 
 export const carelessConsumer: ScenarioDefinition = {
   ...lost,
   name: 'message-queue/careless-consumer',
-  summary: 'The same, with a consumer that remembers nothing: the message takes effect twice.',
+  summary: 'An acknowledgement is lost and the consumer does not deduplicate, so the message takes effect twice.',
   teaches:
-    'Exactly-once delivery does not exist. What exists is delivery at least once to a consumer that remembers what it ' +
-    'has done.',
+    'Exactly-once delivery is impossible. Exactly-once processing needs at-least-once delivery to an idempotent ' +
+    'consumer.',
   options: { consumer: 'careless' },
   expects: { violation: 'at most once' },
 };
@@ -84,44 +83,49 @@ export const carelessConsumer: ScenarioDefinition = {
 export const atLeastOnce: ScenarioDefinition = {
   ...lost,
   name: 'message-queue/at-least-once',
-  summary: 'The careless consumer again, judged by its own promise: that no message is lost.',
-  teaches: 'If doing the work twice does no harm, no memory is needed.',
+  summary: 'A consumer that does not deduplicate still provides at-least-once processing: no message is lost.',
+  teaches: 'If processing a message twice is harmless, the consumer needs no deduplication state.',
   options: { consumer: 'careless', promise: 'at-least-once' },
 };
 
 export const slowConsumer: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: messageQueue,
   name: 'message-queue/slow-consumer',
   summary:
-    'Consumers are frozen for longer than a message is invisible: it comes again while the first delivery still waits.',
+    'Consumers pause for longer than the visibility timeout, so a message is redelivered before its first delivery ' +
+    'is processed.',
   teaches:
-    'A time-out is a guess. It may be wrong, and then two deliveries of one message are out at once, at the same consumer here.',
+    'A timeout is only a guess that a consumer has failed. When the guess is wrong, two deliveries of one message ' +
+    'are outstanding at the same time. Here both go to the same consumer.',
   faults: [{ do: 'pause', whom: { random: 1, of: ['a', 'b'] }, at: '500ms', for: '700ms', times: 4, every: '900ms' }],
 };
 
 export const slowWork: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: messageQueue,
   name: 'message-queue/slow-work',
   summary:
-    'Work takes 400 ms, and a message is invisible for 300: each acknowledgement comes when the other consumer has the message.',
+    'Processing takes 400 ms but the visibility timeout is 300 ms, so every acknowledgement arrives after a ' +
+    'redelivery.',
   teaches:
-    'Only the latest receipt deletes a message, as in Amazon SQS. So the time-out must be longer than the work: otherwise messages are ' +
-    'done again and again, and none ever leaves the queue.',
+    'As in Amazon SQS, only the latest receipt can delete a message. The visibility timeout must therefore exceed ' +
+    'the processing time. Otherwise messages are processed repeatedly and never leave the queue.',
   options: { consumer: 'careless', sticky: false, promise: 'at-least-once', visibilityMs: 300, workMs: 400 },
   clients: { ...producers, count: 1, operationsMax: 1 },
   expects: { violation: 'delivered in the end' },
 };
 
 export const twoMemories: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: messageQueue,
   name: 'message-queue/two-memories',
-  summary: 'Any consumer may get any message, and each remembers only its own work: two consumers do the same work.',
+  summary:
+    'Any consumer may get any message, but each deduplicates only its own work, so two consumers process the same ' +
+    'message.',
   teaches:
-    'The memory must be where the effect is, and all consumers that may get the message must share it: one database, ' +
-    'or always the same consumer for the same message, as in all other scenarios here.',
+    'Deduplication state must be stored with the effect and shared by every consumer that may get the message. Use ' +
+    'one database, or always route a message to the same consumer, as the other scenarios do.',
   options: { sticky: false },
   faults: [
     { do: 'pause', whom: 'subject', when: { mark: 'received', nth: 5 }, for: '700ms', times: 3, every: '900ms' },
@@ -130,24 +134,26 @@ export const twoMemories: ScenarioDefinition = {
 };
 
 export const queueCrash: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: messageQueue,
   name: 'message-queue/queue-crash',
-  summary: 'The queue itself crashes again and again, and forgets which consumer has which message.',
+  summary: 'The queue crashes repeatedly and forgets which messages are being processed.',
   teaches:
-    'Messages that were invisible are visible again, so that many come twice. Messages and the last number are on ' +
-    'disk: with --bug reuses-numbers a new message gets the number of an old one, and its consumer takes it for done.',
+    'Invisible messages become visible after a restart, so many are delivered twice. The messages and the last ID ' +
+    'are stored on disk. With --bug reuses-numbers, a new message gets an old ID, and its consumer discards it as a ' +
+    'duplicate.',
   disk: { syncLatency: { uniform: ['500us', '3ms'] }, loseUnsynced: true, torn: 0.3 },
   faults: [{ do: 'crash', whom: 'queue', at: '500ms', for: '60ms', times: 12, every: '290ms' }],
 };
 
 export const lostReplies: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: messageQueue,
   name: 'message-queue/lost-replies',
-  summary: 'Answers to producers get lost, so that they send the same again: the queue takes it once.',
+  summary: 'Replies to producers are lost, so producers retry. The queue stores each message only once.',
   teaches:
-    'A producer that gets no answer does not know whether the queue has its message. So it numbers its messages, and ' +
-    'the queue remembers the last number of each producer. With --bug forgets-producers one message is taken twice.',
+    'A producer that gets no reply cannot know whether its message was stored. It therefore numbers its messages, ' +
+    'and the queue remembers each producer’s last number. With --bug forgets-producers, a retried message is ' +
+    'enqueued twice.',
   faults: [{ do: 'link', from: 'queue', to: 'clients', rule: { loss: 0.3 }, at: '500ms', for: '3s' }],
 };

@@ -3,11 +3,17 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { CLUSTER, producers } from './workload.js';
 
-/** Sent when all faults are over, those of a swarm too. Without it, a queue that loses every message would pass as "at most once". */
+/**
+ * A message sent after all faults, including a swarm's, have ended. Without it, a queue that loses every message would
+ * pass as "at most once".
+ */
 const probe = { at: '22s', client: 'c4', request: 'send', args: { value: 'probe' }, target: 'queue' } as const;
 const afterProbe = { property: 'leadsTo', when: { event: 'invoke', node: 'c4' }, within: '2900ms' } as const;
 
-/** Everybody crashes, freezes and is cut off; disks lose what was not synced. Then there is peace, and time for the rest. */
+/**
+ * All nodes crash, pause and are partitioned, and disks lose unsynced writes. A recovery period then lets the queue
+ * drain.
+ */
 const storm = {
   protocol: messageQueue,
   nodes: CLUSTER,
@@ -35,17 +41,18 @@ const storm = {
 export const stormy: ScenarioDefinition = {
   ...storm,
   name: 'message-queue/stormy',
-  summary: 'Producers, queue and consumers in a storm: each message that was taken has its effect once.',
+  summary:
+    'Every accepted message takes effect exactly once in a storm of crashes, pauses, partitions and packet loss.',
   teaches:
-    'Every message is repeated until it is known to be done, and a memory keeps it from being done twice, whenever ' +
-    'nodes crash.',
+    'Each message is redelivered until it is acknowledged, and consumers deduplicate it. This works regardless of ' +
+    'when nodes crash.',
 };
 
 export const stormyAtMostOnce: ScenarioDefinition = {
   ...storm,
   name: 'message-queue/stormy-at-most-once',
   summary:
-    'The queue forgets each message when it delivers it, in the same storm: much is lost, and nothing is done twice.',
-  teaches: 'The promise holds without any memory at the consumers, as nothing is ever repeated to them.',
+    'At-most-once delivery in the storm of message-queue/stormy: many messages are lost, but none is processed twice.',
+  teaches: 'The guarantee holds without deduplication, because no message is ever redelivered.',
   options: { delivery: 'at-most-once', consumer: 'careless', promise: 'at-most-once' },
 };

@@ -5,10 +5,10 @@ import { acknowledges, afterSend, CLUSTER, consumes, oneCourse, producers, send 
 export const happyPath: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'partitioned-log/happy-path',
-  summary: 'Producers append records to three partitions. Each broker leads one of them and follows in the others.',
+  summary: 'Producers append records to three partitions. Each broker leads one partition and follows the other two.',
   teaches:
-    'Followers fetch records from the leader, and their next question tells it what they have. A record is committed, and its producer ' +
-    'answered, when all replicas in sync have it.',
+    'Followers fetch records from the leader, and each fetch acknowledges the records before it. A record is ' +
+    'committed, and acknowledged to its producer, when all in-sync replicas have it.',
   nodes: CLUSTER,
   until: '3s',
   clients: producers,
@@ -19,10 +19,10 @@ export const lostAnswers: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'partitioned-log/lost-answers',
   summary:
-    'Answers to producers get lost and leaders change, so that producers send records again: each is in the log once.',
+    'Producers retry because replies are lost and leaders change. Each record still appears in the log only once.',
   teaches:
-    'Producers number their records, and the log holds these numbers. So the next leader knows them, too. With --bug forgets-producers ' +
-    'a record that is sent again is in the log twice.',
+    'Producers attach sequence numbers to their records. The numbers are stored in the log, so a new leader can ' +
+    'deduplicate too. With --bug forgets-producers, a retried record is appended twice.',
   nodes: CLUSTER,
   until: '4s',
   clients: { ...producers, stop: '3500ms' },
@@ -36,9 +36,10 @@ export const leaderCrash: ScenarioDefinition = {
   ...oneCourse,
   protocol: partitionedLog,
   name: 'partitioned-log/leader-crash',
-  summary: 'The leader crashes. The controller notices after a while, and another replica in sync leads.',
+  summary: 'The leader crashes. When its session times out, the controller elects another in-sync replica.',
   teaches:
-    'The next leader has every committed record. Producers with acks=all were answered for no others, so they miss nothing.',
+    'The new leader has every committed record. With acks=all only committed records are acknowledged, so no ' +
+    'acknowledged record is lost.',
   until: '4s',
   clients: { ...producers, stop: '3500ms' },
   faults: [{ do: 'crash', whom: 'leader', at: '1s', for: '1s' }],
@@ -49,9 +50,10 @@ export const leaderAcknowledges: ScenarioDefinition = {
   ...leaderCrash,
   name: 'partitioned-log/acks-leader',
   summary:
-    'The same with acks=1: the leader answers when it has written a record itself, and crashes. Records are lost.',
+    'With acks=1, the leader acknowledges records before replicating them and then crashes, so records are lost.',
   teaches:
-    'A record that only the leader has is lost with it, although its producer was told that all is well. Kafka calls this acks=1.',
+    'A record that only the leader has is lost when the leader fails, even though it was acknowledged to its ' +
+    'producer. Kafka calls this setting acks=1.',
   options: { ...oneCourse.options, acks: 'leader' },
   clients: { ...producers, count: 8, think: { exponential: { mean: '4ms' } }, stop: '3500ms' },
   expects: { violation: 'Acknowledged Records Survive' },
@@ -61,10 +63,10 @@ export const noAcknowledgement: ScenarioDefinition = {
   ...oneCourse,
   protocol: partitionedLog,
   name: 'partitioned-log/acks-none',
-  summary:
-    'With acks=0 the producer is answered before the record is on any disk. The leader crashes, and the record is lost.',
+  summary: 'With acks=0, a record is acknowledged before it is on any disk. The leader crashes and the record is lost.',
   teaches:
-    'With acks=1 the answer would have waited for the disk, and the producer would know that the outcome is open.',
+    'With acks=1, the reply would have waited for the disk, and the producer would have known that the outcome was ' +
+    'uncertain.',
   options: { ...oneCourse.options, acks: 'none', keepsAcknowledged: false },
   disk: { syncLatency: '20ms' },
   until: '1600ms',
@@ -73,7 +75,7 @@ export const noAcknowledgement: ScenarioDefinition = {
   properties: [acknowledges('c1')],
 };
 
-/** n2 and n3 miss a record, and n1, which alone has it, does not come back. */
+/** n2 and n3 miss a record. n1, which has the only copy, then crashes permanently. */
 const lastInSync: Omit<ScenarioDefinition, 'name' | 'summary' | 'teaches'> = {
   ...oneCourse,
   protocol: partitionedLog,
@@ -93,10 +95,10 @@ const lastInSync: Omit<ScenarioDefinition, 'name' | 'summary' | 'teaches'> = {
 export const uncleanElection: ScenarioDefinition = {
   ...lastInSync,
   name: 'partitioned-log/unclean-election',
-  summary: 'The only replica in sync is gone. Another one is elected all the same, and a committed record is lost.',
+  summary: 'The only in-sync replica fails. An out-of-sync replica is elected, and a committed record is lost.',
   teaches:
-    'With unclean.leader.election.enable a partition goes on with what is left of it. The alternative is ' +
-    'partitioned-log/clean-election.',
+    'With unclean.leader.election.enable, a partition stays available with whatever data is left. ' +
+    'partitioned-log/clean-election shows the alternative.',
   options: { ...lastInSync.options, uncleanElection: true },
   expects: { violation: 'Acknowledged Records Survive' },
 };
@@ -104,19 +106,20 @@ export const uncleanElection: ScenarioDefinition = {
 export const cleanElection: ScenarioDefinition = {
   ...lastInSync,
   name: 'partitioned-log/clean-election',
-  summary: 'The only replica in sync is gone, and no other one may lead: the partition waits for it.',
+  summary: 'The only in-sync replica fails. No other replica may be elected, so the partition is unavailable.',
   teaches:
-    'Nothing is lost, and nothing is written either until that replica is back. A higher min.insync.replicas prevents that a single ' +
-    'replica has committed records: see partitioned-log/too-few-in-sync.',
+    'No record is lost, but none can be written until that replica returns. A higher min.insync.replicas ensures ' +
+    'that committed records are never on just one replica; see partitioned-log/too-few-in-sync.',
 };
 
 export const tooFewInSync: ScenarioDefinition = {
   ...lastInSync,
   name: 'partitioned-log/too-few-in-sync',
   summary:
-    'Two of three replicas must be in sync. While one is left, producers are refused, and its crash loses nothing.',
+    'Two of three replicas must be in sync. When only one is left, it rejects producers, so its crash loses nothing.',
   teaches:
-    'With min.insync.replicas=2 every committed record has two copies. The price is that one copy takes no records.',
+    'With min.insync.replicas=2, every committed record has at least two copies. The cost is that a lone replica ' +
+    'cannot accept records.',
   options: { ...lastInSync.options, minInSync: 2 },
   properties: [afterSend('c2', 'the record for a single replica is refused', { event: 'fail', node: 'c2' })],
 };
@@ -126,10 +129,12 @@ export const oneCopy: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'partitioned-log/one-copy',
   summary:
-    'The leader accepts a record just after both followers have crashed. It commits the record only when one of them is back.',
+    'The leader accepts a record just after both followers have crashed. It commits the record only when one of them ' +
+    'is back.',
   teaches:
-    'The controller removes both followers from the replicas in sync, so all that are left have the record. The high watermark still does ' +
-    'not advance below min.insync.replicas (KIP-966), and the consumer does not get a record that has only one copy.',
+    'The controller removes both followers from the in-sync replicas, so every remaining member has the record. ' +
+    'However, the high watermark does not advance with fewer than min.insync.replicas members (KIP-966), so the ' +
+    'consumer never sees a record that has only one copy.',
   nodes: [...CLUSTER, 'a'],
   until: '3500ms',
   script: [send('550ms', 'c1', 'n1', 'only n1')],
@@ -144,9 +149,10 @@ export const oneCopyAcksLeader: ScenarioDefinition = {
   ...oneCopy,
   name: 'partitioned-log/one-copy-acks-leader',
   summary:
-    'With acks=1 the only replica in sync acknowledges a record at once. The consumer gets it when a follower is back.',
+    'With acks=1, the only in-sync replica acknowledges a record immediately. The consumer gets it once a follower ' +
+    'is back.',
   teaches:
-    'min.insync.replicas refuses only producers with acks=all, but it holds back the high watermark for all producers.',
+    'min.insync.replicas rejects only producers with acks=all, but it holds back the high watermark for all producers.',
   options: { ...oneCourse.options, acks: 'leader' },
   until: '4s',
   script: [send('1s', 'c1', 'n1', 'only n1')],
@@ -154,7 +160,7 @@ export const oneCopyAcksLeader: ScenarioDefinition = {
   faults: [
     { do: 'crash', whom: 'n2', at: '400ms', for: '2100ms' },
     { do: 'crash', whom: 'n3', at: '400ms' },
-    // The only replica in sync is elected again when it restarts.
+    // The only in-sync replica is elected again when it restarts.
     { do: 'crash', whom: 'n1', at: '850ms', for: '10ms' },
   ],
   properties: [acknowledges('c1'), consumes('c1', 'only n1')],
@@ -164,8 +170,10 @@ export const oneCopyAcksNone: ScenarioDefinition = {
   ...oneCopyAcksLeader,
   name: 'partitioned-log/one-copy-acks-none',
   summary:
-    'With acks=0 a record is acknowledged before any replica has written it. The consumer gets it when two replicas have it.',
-  teaches: 'The setting acks decides when the producer is answered. It does not change when a record is committed.',
+    'With acks=0 a record is acknowledged before any replica has written it. The consumer gets it when two replicas ' +
+    'have it.',
+  teaches:
+    'The acks setting determines when a record is acknowledged. It does not change when the record is committed.',
   options: { ...oneCourse.options, acks: 'none' },
 };
 
@@ -173,7 +181,8 @@ export const lateRetries: ScenarioDefinition = {
   ...lostAnswers,
   name: 'partitioned-log/late-retries',
   summary:
-    'Answers get lost, and the log has already deleted a record when its producer sends it again. It is not appended twice.',
+    'Replies are lost, and a producer retries a record that retention has already deleted. The record is not ' +
+    'appended again.',
   teaches: 'A log keeps the last sequence number of each producer when it deletes that producer’s records.',
   nodes: [...CLUSTER, 'a'],
   // A log this short can delete records before the consumer has polled them.

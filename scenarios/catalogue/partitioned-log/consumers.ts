@@ -3,7 +3,7 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { CLUSTER, never, oneCourse, producers } from './workload.js';
 
-/** Four seconds of records, and time to consume the rest. */
+/** Four seconds of traffic, followed by enough time to consume the backlog. */
 const course = {
   protocol: partitionedLog,
   nodes: [...CLUSTER, 'a', 'b'],
@@ -14,7 +14,7 @@ const course = {
 /** The faults of these scenarios end at least this long before the run does. */
 const STALL = { stallMsMax: 1_400 };
 
-// -- Who consumes what --
+// -- Partition assignment --
 
 export const takesOver: ScenarioDefinition = {
   ...course,
@@ -22,8 +22,8 @@ export const takesOver: ScenarioDefinition = {
   name: 'partitioned-log/next-consumer',
   summary: 'A consumer dies after offset 3, and another one resumes at 4.',
   teaches:
-    'The coordinator keeps how far each partition was consumed. It notices after a session that a consumer is silent, and gives its ' +
-    'partitions to others, which go on at these offsets.',
+    'The coordinator stores the committed offset of each partition. When a consumer’s session times out, its ' +
+    'partitions are reassigned, and the new owners resume from those offsets.',
   nodes: [...CLUSTER, 'a', 'b'],
   options: { ...oneCourse.options, workMs: 40 },
   until: '3s',
@@ -34,10 +34,10 @@ export const takesOver: ScenarioDefinition = {
 export const idleConsumer: ScenarioDefinition = {
   ...course,
   name: 'partitioned-log/idle-consumer',
-  summary: 'Two partitions and three consumers: the third one has nothing to do, until another one crashes.',
+  summary: 'With two partitions and three consumers, the third consumer is idle until another one crashes.',
   teaches:
-    'A partition has one consumer of a group at a time, so more consumers than partitions bring no speed. They only stand by. More ' +
-    'partitions are the way to more speed.',
+    'Within a group, a partition has only one consumer at a time, so extra consumers are just standbys. Higher ' +
+    'throughput requires more partitions.',
   nodes: [...CLUSTER, 'a', 'b', 'c'],
   options: { ...STALL, partitions: 2 },
   faults: [{ do: 'crash', whom: 'a', at: '2s' }],
@@ -59,7 +59,7 @@ export const rebalanceTimeout: ScenarioDefinition = {
   ...idleConsumer,
   name: 'partitioned-log/rebalance-timeout',
   summary: 'A consumer crashes, and a second one crashes just before the rebalance. The third one gets all partitions.',
-  teaches: 'A rebalance waits for every member that the coordinator takes for alive, but only for rebalanceMs.',
+  teaches: 'A rebalance waits for every member that the coordinator considers alive, but only for rebalanceMs.',
   until: '3s',
   clients: { ...producers, count: 2, stop: '1500ms' },
   faults: [
@@ -80,8 +80,9 @@ const fifo = {
 export const orderOfAKey: ScenarioDefinition = {
   ...course,
   name: 'partitioned-log/order-of-a-key',
-  summary: 'A producer sends records of one key, and a consumer gets them in the order in which they were sent.',
-  teaches: 'Records of a key are in one partition, and a partition has an order.',
+  summary:
+    'A producer sends records with a single key, and a consumer receives them in the order in which they were sent.',
+  teaches: 'All records with the same key go to the same partition, and each partition is totally ordered.',
   nodes: [...CLUSTER, 'a'],
   options: { ...STALL, delivery: 'at-least-once', workMs: 60 },
   clients: { ...course.clients, count: 1, keys: 1, think: { exponential: { mean: '5ms' } } },
@@ -91,15 +92,15 @@ export const orderOfAKey: ScenarioDefinition = {
 export const orderAcrossKeys: ScenarioDefinition = {
   ...orderOfAKey,
   name: 'partitioned-log/order-across-keys',
-  summary: 'The same with records of several keys: the consumer gets some of them before earlier ones.',
-  teaches: 'Between partitions there is no order. What must stay in order needs the same key.',
+  summary: 'A producer sends records with several keys, and the consumer receives some of them out of order.',
+  teaches: 'There is no ordering across partitions. Records that must stay in order need the same key.',
   clients: { ...orderOfAKey.clients!, keys: 6 },
   expects: { violation: 'uniform FIFO order' },
 };
 
 // -- Delivery --
 
-/** Consumers crash now and then, and come back within their session. */
+/** Consumers crash periodically and restart before their session times out. */
 const crashes = [
   { do: 'crash', whom: { random: 1, of: ['a', 'b'] }, at: '500ms', for: '50ms', times: 20, every: '170ms' },
 ] as const satisfies ScenarioInput['faults'];
@@ -107,10 +108,10 @@ const crashes = [
 export const consumerCrash: ScenarioDefinition = {
   ...course,
   name: 'partitioned-log/consumer-crash',
-  summary: 'Consumers crash again and again. Each record has its effect once.',
+  summary: 'Consumers crash repeatedly, and each record still takes effect exactly once.',
   teaches:
-    'The effect of a record and the offset behind it are written in one step, as in a transaction of Kafka. With --bug ' +
-    'commits-polled-records offsets run ahead of the work, and a crash skips records.',
+    'A record’s effect and its offset are written atomically, as in a Kafka transaction. With ' +
+    '--bug commits-polled-records, offsets run ahead of processing, and a crash skips records.',
   options: STALL,
   faults: crashes,
 };
@@ -118,9 +119,10 @@ export const consumerCrash: ScenarioDefinition = {
 export const doubled: ScenarioDefinition = {
   ...consumerCrash,
   name: 'partitioned-log/at-least-once-doubles',
-  summary: 'Consumers commit the offset after the effect, and crash between the two: the effect comes twice.',
+  summary: 'Consumers commit the offset after the effect. A crash between the two makes the record take effect twice.',
   teaches:
-    'This is at least once: nothing is lost, and some of it is done again. It is enough where doing it again does no harm.',
+    'This is at-least-once delivery: no record is lost, but some are processed again. It is sufficient if processing ' +
+    'is idempotent.',
   options: { delivery: 'at-least-once' },
   faults: [{ do: 'crash', whom: 'subject', when: { mark: 'effect', nth: 5 }, for: '50ms', times: 5 }],
   expects: { violation: 'No Effect Twice' },
@@ -129,8 +131,8 @@ export const doubled: ScenarioDefinition = {
 export const skipped: ScenarioDefinition = {
   ...consumerCrash,
   name: 'partitioned-log/at-most-once-skips',
-  summary: 'Consumers commit the offset before they work on a record, and crash at work: the record has no effect.',
-  teaches: 'This is at most once: nothing is done twice, and some of it never.',
+  summary: 'Consumers commit the offset before processing a record. A crash during processing skips the record.',
+  teaches: 'This is at-most-once delivery: no record is processed twice, but some are never processed.',
   options: { delivery: 'at-most-once', promise: 'at-least-once' },
   expects: { violation: 'No Record Skipped' },
 };
@@ -138,20 +140,18 @@ export const skipped: ScenarioDefinition = {
 export const atMostOnce: ScenarioDefinition = {
   ...consumerCrash,
   name: 'partitioned-log/at-most-once',
-  summary:
-    'Consumers commit the offset before they work on a record, and crash again and again: no record has its effect twice.',
-  teaches:
-    'This scenario checks at-most-once delivery by its own promise. partitioned-log/at-most-once-skips shows the price.',
+  summary: 'Consumers commit the offset before processing a record and crash repeatedly. No record takes effect twice.',
+  teaches: 'This scenario checks only the at-most-once guarantee. partitioned-log/at-most-once-skips shows the cost.',
   options: { ...STALL, delivery: 'at-most-once', promise: 'at-most-once' },
 };
 
 export const workedTwice: ScenarioDefinition = {
   ...consumerCrash,
   name: 'partitioned-log/effectively-once-works-twice',
-  summary: 'Consumers crash when they have processed a record, before they commit: another one processes it again.',
+  summary: 'Consumers crash after processing a record but before committing it, so the record is processed again.',
   teaches:
-    'Effectively once speaks of the effect, which is written with the offset. The work itself is repeated, with all that it does outside, ' +
-    'such as a letter that is posted.',
+    'Effectively-once delivery covers only the effect that is written with the offset. The processing itself is ' +
+    'repeated, including any external side effects such as sending an email.',
   faults: [{ do: 'crash', whom: 'subject', when: { mark: 'processed', nth: 5 }, for: '50ms', times: 5 }],
   properties: [
     {
@@ -165,10 +165,10 @@ export const workedTwice: ScenarioDefinition = {
 export const pausedConsumer: ScenarioDefinition = {
   ...course,
   name: 'partitioned-log/paused-consumer',
-  summary: 'A consumer is frozen for longer than its session, and goes on as if its partitions were still its own.',
+  summary: 'A consumer pauses for longer than its session, and then continues as if it still owned its partitions.',
   teaches:
-    'Its offsets are from an earlier generation, and the coordinator refuses them. With --bug ignores-generations it takes them, and ' +
-    'records have their effect a second time.',
+    'The consumer’s commits belong to an earlier generation, so the coordinator rejects them. With ' +
+    '--bug ignores-generations, it accepts them and records take effect twice.',
   options: { ...STALL, workMs: 20 },
   until: '9s',
   clients: { ...course.clients, stop: '7s' },
@@ -178,10 +178,10 @@ export const pausedConsumer: ScenarioDefinition = {
 export const poison: ScenarioDefinition = {
   ...course,
   name: 'partitioned-log/poison',
-  summary: 'No consumer can process some of the records. Each of them is tried three times, and then set aside.',
+  summary: 'Some records cannot be processed. Each is attempted three times and then moved to the dead-letter queue.',
   teaches:
-    'A partition is consumed in order, so a record that always fails would hold up all behind it. It goes to the dead-letter queue, ' +
-    'where a person can look at it later.',
+    'A partition is consumed in order, so a record that always fails would block all later records. Moving it to a ' +
+    'dead-letter queue lets consumption continue and lets an operator inspect it later.',
   options: STALL,
   clients: {
     ...course.clients,
@@ -192,15 +192,17 @@ export const poison: ScenarioDefinition = {
   },
 };
 
-// -- Speed --
+// -- Slow consumers --
 
 export const slowConsumer: ScenarioDefinition = {
   ...course,
   name: 'partitioned-log/slow-consumer',
   summary:
-    'Records come faster than consumers work. The backlog grows in the log, and is consumed when producers pause.',
+    'Records arrive faster than consumers process them. The backlog grows in the log and drains when the producers ' +
+    'stop.',
   teaches:
-    'A consumer asks for records when it has few left. So it is never flooded, and producers do not notice how far behind it is.',
+    'A consumer polls only when its buffer is low. It is therefore never overloaded, and its lag does not affect ' +
+    'producers.',
   options: { ...STALL, workMs: 50 },
   until: '12s',
   clients: { ...course.clients, stop: '3s' },
@@ -209,9 +211,9 @@ export const slowConsumer: ScenarioDefinition = {
 export const tooSlowConsumer: ScenarioDefinition = {
   ...slowConsumer,
   name: 'partitioned-log/too-slow-consumer',
-  summary: 'The same with logs that keep 10 records: old ones are deleted before the consumers get to them.',
-  teaches:
-    'The log is the only buffer, and it is finite. How long it keeps records is how far a consumer may lag behind.',
+  summary:
+    'Slow consumers read from logs that retain only 10 records, so records are deleted before they are consumed.',
+  teaches: 'The log is the only buffer, and it is finite. The retention limit determines how far a consumer may lag.',
   options: { workMs: 50, retainedMax: 10 },
   expects: { violation: 'No Record Skipped' },
 };

@@ -7,10 +7,11 @@ export const laggingFollower: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'partitioned-log/lagging-follower',
   summary:
-    'A follower is cut off from its leader and leaves the replicas in sync. It catches up, and takes over when the leader crashes.',
+    'A follower is partitioned from its leader and falls out of sync. It catches up, and takes over when the leader ' +
+    'crashes.',
   teaches:
-    'The controller still hears n2, so the leader must notice the lag. Meanwhile it deletes records that n2 lacks, and n2 restarts its log ' +
-    'where the leader’s log starts.',
+    'The controller still gets heartbeats from n2, so only the leader can detect the lag. Meanwhile retention ' +
+    'deletes records that n2 is missing, and n2 restarts its log at the leader’s first offset.',
   options: { ...oneCourse.options, retainedMax: 10 },
   until: '3500ms',
   clients: { ...producers, think: { exponential: { mean: '5ms' } }, stop: '3400ms' },
@@ -66,9 +67,11 @@ export const deposedLeader: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'partitioned-log/deposed-leader',
   summary:
-    'A producer waits at a leader that is deposed and elected again. Another record has taken its offset, and it gets no answer.',
+    'A producer waits at a leader that is deposed and re-elected. Another record takes its offset, and it gets no ' +
+    'reply.',
   teaches:
-    'A leader forgets its waiting producers with its epoch. Otherwise it would acknowledge a record that it has truncated.',
+    'A leader drops its pending produce requests when its epoch ends. Otherwise it would acknowledge a record that ' +
+    'it has truncated.',
   until: '2200ms',
   script: [
     send('250ms', 'c1', 'n1', 'only n1'),
@@ -87,10 +90,11 @@ export const controllerOutage: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'partitioned-log/controller-outage',
   summary:
-    'The controller is cut off from all brokers. Later it is down when the leader crashes. Both times a leader is elected afterwards.',
+    'The controller is partitioned from all brokers, and is later down when the leader crashes. Each time, a leader ' +
+    'is elected.',
   teaches:
-    'A controller that hears no broker keeps the last replica in sync, and elects it when it is heard again. After a restart it gives every ' +
-    'broker a whole session to report.',
+    'A controller that loses contact with every broker keeps the last in-sync replica, and elects it when its ' +
+    'heartbeats resume. After a restart, the controller gives every broker a full session to report.',
   until: '3300ms',
   script: [send('1300ms', 'c1', 'n3', 'after the partition'), send('2200ms', 'c2', 'n1', 'after the crash')],
   faults: [
@@ -107,7 +111,8 @@ export const damagedDisk: ScenarioDefinition = {
   name: 'partitioned-log/damaged-disk',
   summary: 'A follower finds its disk damaged when it restarts, and halts. The other two replicas continue.',
   teaches:
-    'The leader has counted on the records that this replica had synced. If it continued without them, it could be elected and lose them.',
+    'The leader relies on the records that this replica had synced. If the replica continued without them, it could ' +
+    'be elected and lose them.',
   until: '2500ms',
   script: [send('100ms', 'c1', 'n1', 'everywhere'), send('1200ms', 'c2', 'n1', 'without n2')],
   faults: [
@@ -121,10 +126,12 @@ export const highWatermark: ScenarioDefinition = {
   ...oneCourse,
   protocol: partitionedLog,
   name: 'partitioned-log/bug-high-watermark',
-  summary: 'A follower restarts while it has a committed record above its own high watermark, and is elected at once.',
+  summary:
+    'A follower restarts while it has a committed record above its own high watermark, and is then elected leader.',
   teaches:
-    'A follower learns the high watermark one question late. With --bug truncates-to-high-watermark it cuts off a record that is ' +
-    'committed, finds its leader dead, and leads without it. This is why Kafka has leader epochs (KIP-101).',
+    'A follower learns the high watermark one fetch late. With --bug truncates-to-high-watermark, it truncates a ' +
+    'committed record, finds that its leader has died, and becomes leader without that record. Kafka introduced ' +
+    'leader epochs to fix this (KIP-101).',
   options: { ...oneCourse.options, brokers: 2 },
   nodes: ['ctrl', 'n1', 'n2'],
   until: '1500ms',
@@ -139,10 +146,12 @@ export const fastLeaderChanges: ScenarioDefinition = {
   ...oneCourse,
   protocol: partitionedLog,
   name: 'partitioned-log/bug-fast-leader-changes',
-  summary: 'The leader changes twice, so fast that the first one leads again before it has heard of the second.',
+  summary:
+    'Leadership changes twice so quickly that the first leader is re-elected before it has fetched from the second.',
   teaches:
-    'n1 has records of epochs 1 1 3, n2 of 1 2. Asked where epoch 2 ends, n1 can only say where epoch 1 does. With --bug ' +
-    'trusts-first-epoch-end n2 cuts nothing, keeps its record of epoch 2, and both logs differ for good (KIP-279).',
+    'n1 has records from epochs 1 1 3, and n2 from epochs 1 2. Asked where epoch 2 ends, n1 can only report where ' +
+    'epoch 1 ends. With --bug trusts-first-epoch-end, n2 truncates nothing and keeps its epoch 2 record, so the logs ' +
+    'diverge permanently (KIP-279).',
   until: '1s',
   script: [
     send('100ms', 'c1', 'n1', 'everywhere'),
@@ -151,7 +160,7 @@ export const fastLeaderChanges: ScenarioDefinition = {
     send('490ms', 'c4', 'n1', 'next'),
   ],
   faults: [
-    // All reach the controller, which is in no group.
+    // The controller is in no group, so every broker can still reach it.
     { do: 'partition', shape: { groups: [['n1'], ['n2'], ['n3']] }, at: '200ms', for: '330ms' },
     { do: 'crash', whom: 'n1', at: '230ms', for: '5ms' },
     { do: 'crash', whom: 'n2', at: '370ms', for: '5ms' },
@@ -164,10 +173,11 @@ export const earlyJoin: ScenarioDefinition = {
   ...alone,
   name: 'partitioned-log/bug-early-join',
   summary:
-    'A new leader does not know yet that its last record is committed. A replica without that record comes back.',
+    'A new leader does not know yet that its last record is committed, and a replica without that record reconnects.',
   teaches:
-    'The replica has all up to the high watermark that the new leader knows, which lags behind. With --bug joins-before-epoch-start it ' +
-    'counts as in sync, leads when the leader crashes, and a committed record is gone.',
+    'The replica has every record up to the new leader’s high watermark, but that high watermark is stale. With ' +
+    '--bug joins-before-epoch-start, the replica counts as in sync and is elected when the leader crashes, so a ' +
+    'committed record is lost.',
   nodes: ['ctrl', 'n1', 'n2', 'n3', 'n4'],
   options: { ...alone.options, brokers: 4 },
   until: '2500ms',
@@ -175,7 +185,8 @@ export const earlyJoin: ScenarioDefinition = {
   faults: [
     { do: 'partition', shape: { groups: [['n1', 'n2', 'n4'], ['n3']] }, at: '200ms', for: '620ms' },
     { do: 'crash', whom: 'n1', at: '830ms' },
-    // n2 leads from about 1150 ms on. It hears n4 late, and so its high watermark stays behind; n3 gets no records from it.
+    // n2 leads from about 1150 ms. Fetches from n4 are delayed, which holds back its high watermark, and its records do
+    // not reach n3.
     { do: 'link', from: 'n4', to: 'n2', rule: { latency: '200ms' }, at: '1s', for: '300ms' },
     { do: 'link', from: 'n2', to: 'n3', types: ['Records'], rule: { latency: '200ms' }, at: '1s', for: '300ms' },
     { do: 'crash', whom: 'n2', at: '1240ms' },
@@ -185,10 +196,11 @@ export const earlyJoin: ScenarioDefinition = {
 export const earlyDrop: ScenarioDefinition = {
   ...alone,
   name: 'partitioned-log/bug-early-drop',
-  summary: 'A leader is cut off from all other nodes, and a producer that still reaches it sends a record.',
+  summary: 'A leader is partitioned from all other nodes, but a producer can still reach it and sends a record.',
   teaches:
-    'The leader asks the controller to leave out its silent followers, and commits nothing until that is recorded. With --bug ' +
-    'drops-before-recorded it goes on alone, while the controller elects one of these followers (KIP-497).',
+    'The leader asks the controller to remove its unresponsive followers, and commits nothing until the change is ' +
+    'recorded. With --bug drops-before-recorded, it commits alone while the controller elects one of those followers ' +
+    '(KIP-497).',
   until: '2s',
   script: [
     send('100ms', 'c1', 'n1', 'everywhere'),

@@ -22,7 +22,8 @@ export const staleRecords: ScenarioDefinition = {
   name: 'partitioned-log/stale-records',
   summary: 'A record from the old leader reaches a follower that already follows the new one.',
   teaches:
-    'Both leaders have a record at offset 0. If the follower took the old one, the new leader would count it as a copy of its own record.',
+    'Both leaders have a record at offset 0. If the follower took the old one, the new leader would count it as a ' +
+    'copy of its own record.',
   script: [send('100ms', 'c1', 'n1', 'old'), send('600ms', 'c2', 'n2', 'new')],
   faults: [
     { do: 'link', from: 'n1', to: ['ctrl', 'n2', 'n3'], rule: { hold: true }, at: '90ms', for: '610ms' },
@@ -38,7 +39,8 @@ export const staleFetch: ScenarioDefinition = {
   name: 'partitioned-log/stale-fetch',
   summary: 'A broker leads again in epoch 3, and a follower that has missed both elections still fetches in epoch 1.',
   teaches:
-    'The follower reports one record, but the leader has since replaced that record. If the leader counted the request, it would commit a record that the follower lacks.',
+    'The follower reports one record, but the leader has since replaced that record. If the leader counted the ' +
+    'request, it would commit a record that the follower lacks.',
   script: [send('100ms', 'c1', 'n1', 'old'), send('600ms', 'c2', 'n1', 'new')],
   faults: [
     { do: 'link', from: 'n1', to: 'n2', rule: { hold: true }, at: '90ms', for: '210ms' },
@@ -53,9 +55,10 @@ export const staleFetch: ScenarioDefinition = {
 export const staleCommitted: ScenarioDefinition = {
   ...scripted,
   name: 'partitioned-log/stale-committed',
-  summary: 'With at-most-once delivery, the answer to a repeated commit arrives while the next commit is held up.',
+  summary: 'With at-most-once delivery, the reply to a retried commit arrives while the next commit is delayed.',
   teaches:
-    'The consumer waits for the answer that names its current offset. If it started work on the earlier answer, its successor would repeat the effect.',
+    'The consumer waits for the reply that names its current offset. If it started processing after the earlier ' +
+    'reply, its successor would repeat the effect.',
   nodes: [...CLUSTER, 'a', 'b'],
   options: { ...scripted.options, delivery: 'at-most-once', promise: 'at-most-once', workMs: 30 },
   network: { ...scripted.network, links: [{ from: 'ctrl', to: 'a', latency: '100ms' }] },

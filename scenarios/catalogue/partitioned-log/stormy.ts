@@ -4,7 +4,7 @@ import type { ScenarioInput } from '../../schema/schema.js';
 import { mostlyQuick } from '../key-value-workload.js';
 import { CLUSTER, producers } from './workload.js';
 
-export const weather = {
+export const storm = {
   nodes: CLUSTER,
   until: '12s',
   network: { latency: mostlyQuick, loss: 0.05, retransmit: '20ms' },
@@ -24,52 +24,56 @@ export const weather = {
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioDefinition = {
-  ...weather,
+  ...storm,
   protocol: partitionedLog,
   name: 'partitioned-log/stormy',
-  summary:
-    'Brokers and the controller restart all the time, leaders crash or are cut off, messages are late: no committed record is lost.',
+  summary: 'No committed record is lost despite frequent restarts, leader crashes, partitions and delayed messages.',
   teaches:
-    'Only a replica in sync may lead, and a leader counts a replica as in sync only after the controller has recorded it. Fuzz it with --bug.',
+    'Only an in-sync replica may be elected, and changes to the in-sync replicas take effect only after the ' +
+    'controller has recorded them. Fuzz this scenario with --bug to see the planted bugs fail.',
 };
 
 export const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'partitioned-log/stormy-small',
   summary:
-    'The storm of partitioned-log/stormy with options of its own for each seed, such as logs that keep one record.',
+    'The storm of partitioned-log/stormy with different options for each seed, such as logs that retain only one ' +
+    'record.',
   teaches:
-    'Where followers get one record at a time, and old ones are deleted at once, each fault meets a replica that lags. Fuzz it: without ' +
-    'a swarm it is partitioned-log/stormy.',
-  swarm: { ...weather.swarm, options: true },
+    'With one record per fetch and minimal retention, almost every fault hits a lagging replica. This scenario is ' +
+    'meant for fuzzing; without a swarm it behaves like partitioned-log/stormy.',
+  swarm: { ...storm.swarm, options: true },
 };
 
 export const stormyConsumers: ScenarioDefinition = {
-  ...weather,
+  ...storm,
   protocol: partitionedLog,
   name: 'partitioned-log/stormy-consumers',
   summary:
-    'The same storm, and consumers that crash, freeze and are cut off: each committed record has its effect once, in order.',
+    'The storm of partitioned-log/stormy plus consumers that crash and pause. Each committed record takes effect ' +
+    'once, in order.',
   teaches:
-    'The next consumer of a partition goes on at the committed offset, and offsets from earlier generations are refused.',
+    'A partition’s next consumer resumes from the committed offset, and commits from earlier generations are rejected.',
   nodes: [...CLUSTER, 'a', 'b', 'c'],
-  // Records must be there until they are consumed. The faults of a swarm end at least 2.4 s before the run does.
+  // Records must be retained until they are consumed. The faults of a swarm end at least 2.4 s before the run does.
   options: { retainedMax: 1_000, stallMsMax: 4_000 },
   faults: [
-    ...weather.faults,
+    ...storm.faults,
     // The last pause ends early enough for `progress` to be checked before the producers stop.
     { do: 'pause', whom: { random: 1, of: 'consumer' }, at: '1s', for: '600ms', times: 5, every: '1600ms' },
   ],
-  swarm: { ...weather.swarm, options: true, powerCutsAfter: ['effect', 'rebalanced', 'became-leader'] },
+  swarm: { ...storm.swarm, options: true, powerCutsAfter: ['effect', 'rebalanced', 'became-leader'] },
 };
 
 export const stormyUnclean: ScenarioDefinition = {
   ...stormyConsumers,
   name: 'partitioned-log/stormy-unclean',
   summary:
-    'The storm with consumers and unclean elections: committed records are lost, and those that remain have their effect once.',
+    'A storm with consumers and unclean elections: committed records are lost, and the remaining ones take effect ' +
+    'once.',
   teaches:
-    'Replicas converge on the log of the new leader, and consumers go back to the offset at which it diverges from what they read.',
+    'Replicas converge on the log of the new leader, and consumers go back to the offset at which it diverges from ' +
+    'what they read.',
   nodes: ['ctrl', 'n1', 'n2', 'a', 'b'],
   options: { ...stormyConsumers.options, brokers: 2, minInSync: 1, uncleanElection: true, keepsAcknowledged: false },
 };

@@ -14,10 +14,12 @@ export const consumerAfterTruncation: ScenarioDefinition = {
   ...unclean,
   name: 'partitioned-log/consumer-after-truncation',
   summary:
-    'After an unclean election, new records take offsets that a consumer has already passed. It goes back for them.',
+    'After an unclean election, new records reuse offsets that a consumer has already passed. The consumer rewinds ' +
+    'to read them.',
   teaches:
-    'The consumer is at offset 2, and the new log ends at 3, so the offset alone looks valid. The consumer also sends the leader epochs of ' +
-    'the records that it has read, and the leader finds the offset at which the logs diverge (KIP-320).',
+    'The consumer is at offset 2, and the new log ends at 3, so the offset alone looks valid. The consumer also ' +
+    'sends the leader epochs of the records that it has read, and the leader finds the offset at which the logs ' +
+    'diverge (KIP-320).',
   nodes: ['ctrl', 'n1', 'n2', 'a'],
   until: '4s',
   script: [
@@ -46,10 +48,12 @@ export const discardedLog: ScenarioDefinition = {
   ...unclean,
   name: 'partitioned-log/discarded-log',
   summary:
-    'After an unclean election a follower discards its whole log. As the next leader it waits for its follower as usual.',
+    'After an unclean election a follower discards its whole log. As the next leader it waits for its follower as ' +
+    'usual.',
   teaches:
-    'n2 had committed five records, and its new leader has none of them. n2 resets its high watermark with its log. With the old high ' +
-    'watermark it would acknowledge the next record alone, and the clean election after its crash would lose that record.',
+    'n2 had committed five records, and its new leader has none of them. n2 resets its high watermark with its log. ' +
+    'With the old high watermark it would acknowledge the next record alone, and the clean election after its crash ' +
+    'would lose that record.',
   nodes: ['ctrl', 'n1', 'n2'],
   options: { ...unclean.options, retainedMax: 2 },
   until: '6s',

@@ -14,7 +14,10 @@ export const producers = {
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 
-/** For scenarios of one partition that follow one course, whatever the seed. Each record has a producer of its own, which sends it once. */
+/**
+ * Settings for single-partition scenarios that follow the same script for every seed. Each record has its own producer,
+ * which does not retry.
+ */
 export const oneCourse = {
   nodes: CLUSTER,
   network: { latency: { uniform: ['1ms', '3ms'] } },
@@ -28,7 +31,10 @@ export function send(at: string, client: string, target: string, value: string):
 type Property = NonNullable<ScenarioInput['properties']>[number];
 type Condition = Extract<Property, { readonly property: 'always' }>['holds'];
 
-/** A step of a scripted course: `then` follows this producer's request, at the latest one second after that request and the last fault. */
+/**
+ * Requires `then` to follow this producer's request, within one second of that request or of the last fault, whichever
+ * is later.
+ */
 export function afterSend(client: string, name: string, then: Condition): Property {
   return { name, property: 'leadsTo', when: { event: 'invoke', node: client }, then, within: '1s' };
 }

@@ -1,21 +1,21 @@
 import type { PrimaryBackupOptions } from '../../../protocols/primary-backup/protocol.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 
-/** Three nodes with data, two that only vote: any two may fail, and writes go on with one copy if they must. */
+/** Three data nodes and two witnesses. Any two nodes may fail, and writes continue with a single copy if necessary. */
 export const threeAndTwoWitnesses = {
   nodes: ['n1', 'n2', 'n3', 'w1', 'w2'],
   options: { witnesses: ['w1', 'w2'] },
 } as const satisfies Partial<ScenarioInput>;
 
-/** Two nodes with data, and one that only votes. */
+/** Two data nodes and one witness. */
 export const twoAndAWitness = {
   nodes: ['n1', 'n2', 'w1'],
   options: { witnesses: ['w1'] },
 } as const satisfies Partial<ScenarioInput>;
 
 /**
- * Two nodes and nobody else: a heartbeat every 50 ms, and messages that are taken to arrive within 30 ms (here it is 10). Silence
- * for 80 ms is taken for a crash.
+ * Two nodes without a witness. Heartbeats are sent every 50 ms and are assumed to arrive within 30 ms (the actual limit
+ * is 10 ms), so 80 ms of silence is treated as a crash.
  */
 export const pair = {
   nodes: ['n1', 'n2'],
@@ -24,7 +24,7 @@ export const pair = {
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 
-/** A write through n2 and, after it, a read through n1: whoever believes both answers sees the two halves of a split. */
+/** A write through n2 followed by a read through n1, which exposes a split brain if both succeed. */
 export function throughBoth(writeAt: string, readAt: string): Scripted[] {
   return [
     { at: writeAt, client: 'c9', request: 'write', args: { key: 'both', value: '$unique' }, target: 'n2' },
@@ -34,7 +34,10 @@ export function throughBoth(writeAt: string, readAt: string): Scripted[] {
 
 type TimeOuts = Partial<Pick<PrimaryBackupOptions, 'electionTimeoutMsMin' | 'electionTimeoutMsMax' | 'failover'>>;
 
-/** Settles who takes over: these nodes after exactly so many milliseconds of silence, no other node by itself. */
+/**
+ * Controls which node takes over. The nodes in `timeoutsMs` get exactly those election timeouts, and no other node
+ * fails over automatically.
+ */
 export function takingOverAfter(
   nodes: readonly string[],
   timeoutsMs: Readonly<Record<string, number>>,

@@ -7,10 +7,13 @@ import { takingOverAfter, threeAndTwoWitnesses, twoAndAWitness } from './configu
 export const semiSynchronous: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/semi-synchronous',
-  summary: 'Three nodes, one backup must have a write; primaries crash, and messages are late, doubled or lost.',
+  summary:
+    'Three nodes, where one backup must acknowledge each write. Primaries crash, and messages are delayed, ' +
+    'duplicated or lost.',
   teaches:
-    'Two of three have each acknowledged write, and two of three must vote, each only for a node that has at least ' +
-    'what it has itself. With these numbers semi-synchronous copies lose nothing; Raft and its kin do the same.',
+    'Every acknowledged write is on two of the three nodes. A new primary needs two votes, and nodes vote only for ' +
+    'candidates that are at least as up to date. With these numbers, semi-synchronous replication loses nothing; ' +
+    'Raft uses the same argument.',
   nodes: 3,
   options: { mode: 'semi-synchronous', acknowledgements: 1 },
   until: '6s',
@@ -29,12 +32,10 @@ export const lostAcknowledgedWrites: ScenarioDefinition = {
   ...threeAndTwoWitnesses,
   protocol: primaryBackup,
   name: 'primary-backup/lost-acknowledged-writes',
-  summary:
-    'Copies are asynchronous, a tenth of a second behind. The primary crashes, and its last acknowledged writes are ' +
-    'gone.',
+  summary: 'Asynchronous replication lags by 100 ms. The primary crashes, and its last acknowledged writes are lost.',
   teaches:
-    'Witnesses, epochs, and a single primary at any time do not bring back writes that were answered before they were ' +
-    'copied. This is how Redis with Sentinel loses writes. primary-backup/lost-writes counts them.',
+    'Witnesses and epochs ensure a single primary, but cannot recover writes that were acknowledged before they were ' +
+    'replicated. Redis with Sentinel loses writes in this way. primary-backup/lost-writes measures how many.',
   options: { ...threeAndTwoWitnesses.options, mode: 'asynchronous', copyDelayMs: 100 },
   until: '4s',
   network: dataCentre,
@@ -47,10 +48,10 @@ export const lostAcknowledgedWrites: ScenarioDefinition = {
 export const staleReplicas: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/stale-replicas',
-  summary: 'Every replica answers reads from its own copy, 20 ms behind the primary. Nothing fails.',
+  summary: 'Every replica serves reads from its own copy, which lags 20 ms behind the primary. There are no faults.',
   teaches:
-    'Read replicas take load from the primary, and answer with old values. A client that has just written may not ' +
-    'find its write. primary-backup/staleness measures how old answers are.',
+    'Read replicas take load off the primary but return stale values, so a client may not see its own write. ' +
+    'primary-backup/staleness measures how stale the reads are.',
   nodes: 3,
   options: { mode: 'asynchronous', copyDelayMs: 20, readMode: 'replica' },
   until: '3s',
@@ -64,10 +65,10 @@ export const bugEarlyAnswer: ScenarioDefinition = {
   ...twoAndAWitness,
   protocol: primaryBackup,
   name: 'primary-backup/bug-early-answer',
-  summary: 'The primary is cut off, and a client writes through it just then.',
+  summary: 'A client writes to the primary just after it is partitioned from the other nodes.',
   teaches:
-    'The answer must come after the copy. With --bug acknowledges-before-copies the client is told that all is well, and the backup, which ' +
-    'takes over, has never heard of it.',
+    'A write must be replicated before it is acknowledged. With --bug acknowledges-before-copies, the client gets an ' +
+    'acknowledgement, and the backup then takes over without the write.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
   network: oneCourse.network,
   check: oneCourse.check,
@@ -76,14 +77,14 @@ export const bugEarlyAnswer: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '200ms', for: '800ms' }],
 };
 
-/** The ninth update is that of y; it takes 30 ms to n2, and the tenth overtakes it. */
+/** The ninth update writes y. It takes 30 ms to reach n2, and the tenth update overtakes it. */
 export const bugOvertakenCopy: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/bug-overtaken-copy',
-  summary: 'One copy takes long on its way to a backup, and the next one overtakes it.',
+  summary: 'One update is delayed on its way to a backup, and the next update overtakes it.',
   teaches:
-    'Updates have numbers so that backups apply them in the order of the primary. With --bug applies-out-of-order n2 ' +
-    'skips one, and its state differs from then on.',
+    'Sequence numbers let backups apply updates in the primary’s order. With --bug applies-out-of-order, n2 skips an ' +
+    'update and diverges from the primary.',
   nodes: 3,
   network: oneCourse.network,
   check: oneCourse.check,
@@ -100,10 +101,10 @@ export const bugStaleRead: ScenarioDefinition = {
   ...twoAndAWitness,
   protocol: primaryBackup,
   name: 'primary-backup/bug-stale-read',
-  summary: 'A primary that was cut off, and does not know that there is a new one, is asked for a value.',
+  summary: 'A client reads from a partitioned primary that does not know that it has been replaced.',
   teaches:
-    'All nodes that must hold writes must confirm reads, because a node that has taken over is among them. With --bug ' +
-    'reads-local n1 answers with a value that was overwritten before the question was asked.',
+    'A read must be confirmed by all nodes that a write would need, because any new primary is among them. With ' +
+    '--bug reads-local, n1 returns a value that was overwritten before the read began.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
   network: oneCourse.network,
   check: oneCourse.check,
@@ -116,10 +117,12 @@ export const bugLateConfirmation: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/bug-late-confirmation',
   summary:
-    'The backup confirms a read, and its answer takes a second. Meanwhile the primary crashes, is replaced, and comes back.',
+    'The backup’s confirmation of a read is delayed for a second. Meanwhile the primary crashes, is replaced, and ' +
+    'restarts.',
   teaches:
-    'An answer must say which question it answers, and of which life of the one that asked. With --bug counts-rounds-of-earlier-lives ' +
-    'n1 takes the old answer for that to a new read, and does not learn in time that n2 has been primary since.',
+    'A reply must identify both its request and the requester’s incarnation. With ' +
+    '--bug counts-rounds-of-earlier-lives, n1 accepts the old confirmation for a new read, and serves it before ' +
+    'learning that n2 is now the primary.',
   nodes: 2,
   options: { failover: 'manual', fencing: 'epochs' },
   network: oneCourse.network,

@@ -7,10 +7,10 @@ export const wipedDisk: ScenarioDefinition = {
   ...twoAndAWitness,
   protocol: primaryBackup,
   name: 'primary-backup/wiped-disk',
-  summary: 'A backup that is recorded as in sync comes back with an empty disk, and is asked to take over.',
+  summary: 'A backup that is recorded as in sync restarts with an empty disk, and then the primary crashes.',
   teaches:
-    'The record names the nodes that had the writes, and trusts that they still have them. A node that has lost its ' +
-    'disk must come back as a new node; here it does not, and takes over with nothing.',
+    'The in-sync set lists the nodes that had all writes, and assumes that they still do. A node that has lost its ' +
+    'disk must rejoin as a new node. Here it keeps its identity and becomes primary with no data.',
   until: '3s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '2500ms' },
@@ -25,10 +25,10 @@ export const wipedDisk: ScenarioDefinition = {
 export const unsyncedDisk: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/unsynced-disk',
-  summary:
-    'The power fails for all nodes three times, and disks lose or tear unsynced writes; answers wait for the sync.',
+  summary: 'All nodes lose power three times, and unsynced writes are lost or torn. Replies wait for the disk sync.',
   teaches:
-    'A copy counts when it is on the disk, the primary’s own too. Then nothing is lost even if all copies lose their power at once.',
+    'A copy counts only once it is on disk, and that includes the primary’s own copy. No write is lost even if all ' +
+    'replicas lose power at the same time.',
   nodes: 3,
   until: '6s',
   network: dataCentre,

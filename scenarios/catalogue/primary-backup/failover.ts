@@ -8,10 +8,10 @@ import { takingOverAfter, threeAndTwoWitnesses, throughBoth, twoAndAWitness } fr
 export const happyPath: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/happy-path',
-  summary: 'Nothing goes wrong: the primary executes requests, copies the changes to both backups, and answers.',
+  summary: 'With no faults, the primary executes each request, replicates it to both backups, and replies.',
   teaches:
-    'One round trip to all backups for a write. It is the slowest of them that clients wait for; a log with a majority waits for the ' +
-    'quicker half.',
+    'A write takes one round trip to all backups, so clients wait for the slowest backup. A majority-based log waits ' +
+    'only for the faster half.',
   nodes: 3,
   until: '4s',
   network: dataCentre,
@@ -24,10 +24,11 @@ export const primaryCrash: ScenarioDefinition = {
   ...threeAndTwoWitnesses,
   protocol: primaryBackup,
   name: 'primary-backup/primary-crash',
-  summary: 'The primary crashes and comes back as a backup; then the next primary is cut off with one witness.',
+  summary:
+    'The primary crashes and rejoins as a backup. Later the new primary is partitioned away together with one witness.',
   teaches:
-    'A backup in sync takes over with its own state, and all others copy this state before they count as in sync ' +
-    'again. Clients notice a pause of a time-out and two round trips.',
+    'An in-sync backup takes over with its own state, and the other nodes must copy that state before they are in ' +
+    'sync again. Clients see an outage of one timeout plus two round trips.',
   until: '7s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '6500ms' },
@@ -43,11 +44,10 @@ export const primaryCrash: ScenarioDefinition = {
 export const manualFailover: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/manual-failover',
-  summary:
-    'The primary crashes. An operator makes sure that it is off, and makes the backup primary a second and a half later.',
+  summary: 'The primary crashes. An operator confirms that it is down, and promotes the backup 1.5 seconds later.',
   teaches:
-    'There is no failure detector and no witness: a person decides. That is safe if the primary is off, and if the ' +
-    'backup was in sync when it failed, as here. Clients wait until the operator acts.',
+    'There is no failure detector or witness; an operator decides. This is safe if the primary is really down and ' +
+    'the backup was in sync at the time, as it is here. Clients wait until the operator acts.',
   nodes: 2,
   options: { failover: 'manual', fencing: 'epochs' },
   until: '5s',
@@ -61,7 +61,10 @@ export const manualFailover: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-/** The link is cut, the primary leaves the backup out and goes on alone, and fails when the link is mended. */
+/**
+ * The backup is partitioned, so the primary drops it and continues alone. The primary crashes just before the partition
+ * heals.
+ */
 const droppedBackup = {
   script: [write('1500ms', 'c1', 'n1', 1), read('3s', 'c2', 'n2')],
   faults: [
@@ -79,10 +82,12 @@ export const manualFailoverOutOfSync: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/manual-failover-out-of-sync',
   summary:
-    'The backup was cut off, and the primary went on without it. Then the primary is off indeed, and the operator promotes the backup.',
+    'The primary continues without a partitioned backup and then crashes. The operator promotes the out-of-date ' +
+    'backup.',
   teaches:
-    'That the old primary is off is not enough: the backup must have been in sync when it failed, and without a witness no node that is ' +
-    'left knows. The operator forces the failover, and the write that only n1 has is lost.',
+    'Confirming that the old primary is down is not enough: the backup must also have been in sync. Without a ' +
+    'witness, no surviving node knows whether it was. The operator forces the failover, and the write that only n1 ' +
+    'has is lost.',
   nodes: 2,
   options: { failover: 'manual', fencing: 'epochs' },
   expects: { violation: 'linearizable' },
@@ -92,9 +97,11 @@ export const manualFailoverWitness: ScenarioDefinition = {
   ...droppedBackup,
   protocol: primaryBackup,
   name: 'primary-backup/manual-failover-witness',
-  summary: 'The same course with a witness: the backup is told to take over, learns that it was left out, and refuses.',
+  summary:
+    'The operator promotes an out-of-date backup, but it learns from a witness that it is not in sync and refuses.',
   teaches:
-    'The witness has recorded which nodes are in sync. So the failover that would lose a write does not happen, and clients wait until n1 is back.',
+    'The witness has recorded which nodes are in sync. The failover that would lose a write is refused, and clients ' +
+    'wait until n1 is back.',
   ...twoAndAWitness,
   options: { ...twoAndAWitness.options, failover: 'manual' },
   script: [...droppedBackup.script, read('4200ms', 'c3', 'n1')],
@@ -104,11 +111,10 @@ export const manualFailoverWitness: ScenarioDefinition = {
 export const wrongOperator: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/wrong-operator',
-  summary:
-    'The same pair. The link is cut, and the operator, cut off from the primary as well, makes the backup primary.',
+  summary: 'The primary is partitioned from both its backup and the operator, who then promotes the backup.',
   teaches:
-    'A person may take a cut for a crash as well. Switch the old primary off first (or let a witness decide): ' +
-    'otherwise both go on, each with its own writes.',
+    'An operator can also mistake a partition for a crash. Power off the old primary first, or let a witness decide. ' +
+    'Otherwise both nodes act as primary and accept different writes.',
   nodes: 2,
   options: { failover: 'manual', fencing: 'epochs' },
   until: '4s',
@@ -128,10 +134,11 @@ export const twoSites: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/two-sites',
   summary:
-    'One site works, the other, 40 ms away, stands by; a witness at a third place. The working site fails for three seconds.',
+    'An active site, a standby site 40 ms away, and a witness at a third site. The active site fails for three ' +
+    'seconds.',
   teaches:
-    'Every write pays for the way to the other site, 80 ms; in return the switch loses nothing. How long it takes: a time-out and two ' +
-    'round trips, see primary-backup/switch-over-gap.',
+    'Every write pays an 80 ms round trip to the standby site, and in return failover loses no data. Failover takes ' +
+    'one timeout plus two round trips; see primary-backup/switch-over-gap.',
   zones: { active: ['n1'], passive: ['n2'], elsewhere: ['w1'] },
   options: { ...twoAndAWitness.options, heartbeatMs: 100, electionTimeoutMsMin: 300, electionTimeoutMsMax: 450 },
   until: '8s',
@@ -156,10 +163,10 @@ export const lastCopy: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/last-copy',
   summary:
-    'The backup is cut off, the primary goes on alone, and crashes for good: the backup is back, and may not take over.',
+    'The primary continues without its partitioned backup and then crashes permanently. The backup must not take over.',
   teaches:
-    'Two copies can go on with the last one, where a majority would have stopped. The price comes with the next ' +
-    'crash: the store waits for that one disk, because taking over without it would lose writes.',
+    'Primary-backup can continue with a single copy, when a majority protocol would have stopped. The cost comes ' +
+    'with the next crash: the store must wait for that one disk, because failing over without it would lose writes.',
   until: '5s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '4900ms' },
@@ -176,10 +183,10 @@ export const bugLaggingBackup: ScenarioDefinition = {
   ...twoAndAWitness,
   protocol: primaryBackup,
   name: 'primary-backup/bug-lagging-backup',
-  summary: 'A backup is cut off, the primary goes on without it, and crashes when the backup is back.',
+  summary: 'The primary continues without a partitioned backup, and crashes just as the backup reconnects.',
   teaches:
-    'The witness votes for the backup, and tells it that it is not in sync: so it must not take over. With --bug ' +
-    'promotes-out-of-sync it does, and the writes that it lacks are gone.',
+    'The witness votes for the backup but reports that it is not in sync, so the backup must not take over. With ' +
+    '--bug promotes-out-of-sync it does, and the writes that it missed are lost.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
   network: oneCourse.network,
   check: oneCourse.check,
@@ -191,14 +198,18 @@ export const bugLaggingBackup: ScenarioDefinition = {
   ],
 };
 
-/** n2 has its votes for epoch 2 and asks for the record, which takes long. n3, which cannot hear n2, asks for votes for epoch 2 as well. */
+/**
+ * n2 wins the vote for epoch 2, but its `Record` messages are delayed. n3 cannot reach n2, and also requests votes for
+ * epoch 2.
+ */
 export const bugForgottenVote: ScenarioDefinition = {
   ...threeAndTwoWitnesses,
   protocol: primaryBackup,
   name: 'primary-backup/bug-forgotten-vote',
-  summary: 'Both witnesses grant an epoch, restart, and are asked for the same epoch by another backup.',
+  summary: 'Both witnesses grant an epoch and restart. Another backup then requests the same epoch.',
   teaches:
-    'A witness holds no data, but its vote is data. With --bug forgets-vote it grants epoch 2 twice, and two nodes are primary in it.',
+    'A witness stores no data, but its vote must be durable. With --bug forgets-vote, it grants epoch 2 twice, and ' +
+    'that epoch has two primaries.',
   nodeOptions: takingOverAfter(threeAndTwoWitnesses.nodes, { n2: 250, n3: 400 }),
   network: oneCourse.network,
   check: oneCourse.check,
@@ -216,10 +227,10 @@ export const bugEarlyJoin: ScenarioDefinition = {
   ...twoAndAWitness,
   protocol: primaryBackup,
   name: 'primary-backup/bug-early-join',
-  summary: 'A node comes back as a backup, the state that it must copy is late, and the primary crashes.',
+  summary: 'A node rejoins as a backup, its state transfer is lost, and the primary crashes.',
   teaches:
-    'A node that is being sent the state does not have it yet. With --bug joins-before-caught-up the node is recorded ' +
-    'as in sync at once, takes over with what it had before, and an acknowledged write is gone.',
+    'A backup is not in sync until its state transfer has completed. With --bug joins-before-caught-up, it is ' +
+    'recorded as in sync immediately and takes over with its old state, so an acknowledged write is lost.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n1: 400, n2: 200 }),
   network: oneCourse.network,
   check: oneCourse.check,

@@ -4,15 +4,17 @@ import { dataCentre } from '../key-value-workload.js';
 
 const MINUTE_MS = 60_000;
 
-/** Small as it stands; `import` gives it the nodes, the time and the failures of a record. */
+/**
+ * This scenario is small by default. `import` replaces its nodes, duration and faults with those from a failure log.
+ */
 export const fleet: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/fleet',
   summary:
-    'A store in shards of three nodes, for runs of months: heartbeats every ten minutes, and a request now and then.',
+    'A store with three-node shards, tuned for runs that last months: heartbeats every ten minutes, and few requests.',
   teaches:
-    'A failure detector that is slow costs little and serves badly: after a crash, a shard waits for up to forty minutes until a ' +
-    'backup takes over, or until the primary goes on without one.',
+    'A slow failure detector is cheap but hurts availability. After a crash, a shard waits up to forty minutes for a ' +
+    'backup to take over, or for the primary to continue without the failed backup.',
   nodes: 12,
   groupSize: 3,
   until: '1d',

@@ -8,10 +8,13 @@ export const pairFailStop: ScenarioDefinition = {
   ...pair,
   protocol: primaryBackup,
   name: 'primary-backup/pair-fail-stop',
-  summary: 'Two nodes, no epochs, no witness. The primary crashes for good; the backup notices, and goes on.',
+  summary:
+    'Two nodes without epochs or a witness. The primary crashes permanently, and the backup detects this and takes ' +
+    'over.',
   teaches:
-    'As long as silence means a crash, and crashed nodes stay away, two nodes are enough; a log with a majority needs ' +
-    'more. The next scenarios break just this assumption.',
+    'If silence always means a crash and crashed nodes never return (fail-stop), two nodes are enough, whereas a ' +
+    'majority-based log needs more. primary-backup/false-suspicion and primary-backup/split-brain break this ' +
+    'assumption.',
   until: '4s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '3500ms' },
@@ -24,10 +27,10 @@ export const falseSuspicion: ScenarioDefinition = {
   ...pair,
   protocol: primaryBackup,
   name: 'primary-backup/false-suspicion',
-  summary: 'The same two nodes; the primary only freezes for a while, is taken for dead, and wakes up as a primary.',
+  summary: 'In a two-node cluster, the primary pauses, is presumed dead, and resumes while still acting as primary.',
   teaches:
-    'A failure detector that goes by time cannot tell slow from dead. Each of the two takes the other one for crashed, does without ' +
-    'it, and answers clients: there are two stores now.',
+    'A timeout-based failure detector cannot distinguish a slow node from a dead one. Each node presumes that the ' +
+    'other has crashed and serves clients alone, so there are now two independent stores.',
   until: '4s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '3500ms' },
@@ -41,10 +44,10 @@ export const splitBrain: ScenarioDefinition = {
   ...pair,
   protocol: primaryBackup,
   name: 'primary-backup/split-brain',
-  summary: 'Two nodes with automatic failover, and the link between them is cut: both are primary.',
+  summary: 'Two nodes with automatic failover are partitioned from each other, and both act as primary.',
   teaches:
-    'That copies are synchronous does not help: the primary takes the silent backup for crashed, and does without it, just as the ' +
-    'backup takes over. Two nodes alone cannot tell a cut from a crash.',
+    'Synchronous replication does not help: the primary presumes that the backup has crashed and continues alone, ' +
+    'while the backup takes over. Two nodes cannot distinguish a partition from a crash.',
   until: '4s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '3500ms' },
@@ -59,10 +62,10 @@ export const splitBrainEpochs: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/split-brain-epochs',
   summary:
-    'The same cut, with epochs: when it heals the old primary gives way, and all that it has acknowledged is gone.',
+    'A split brain with epochs: when the partition heals, the old primary steps down and its recent writes are lost.',
   teaches:
-    'An epoch that the new primary gives itself ends the split when the cut heals, and does not prevent it: the old ' +
-    'primary needs no other node to go on, so no node tells it of the new epoch.',
+    'A self-assigned epoch ends a split brain when the partition heals, but does not prevent it. The old primary can ' +
+    'continue without contacting any other node, so it never learns of the new epoch.',
   options: { ...pair.options, fencing: 'epochs' },
   until: '4s',
   network: dataCentre,
@@ -78,11 +81,11 @@ export const splitBrainWitness: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/split-brain-witness',
   summary:
-    'The primary is cut off from its backup and from a witness that holds no data: it can neither drop the one nor go on.',
+    'The primary is partitioned from its backup and a witness, so it can neither drop the backup nor accept writes.',
   teaches:
-    'A third vote decides. The backup takes over, as two of three grant it an epoch. The old primary may go on ' +
-    'without the backup only if two of three record that, which they refuse. So it answers no client, and steps down ' +
-    'when it learns of the new epoch.',
+    'A third vote breaks the tie. The backup takes over because two of three nodes grant it a new epoch. The old ' +
+    'primary could continue alone only if two of three nodes recorded that change, which they will not. It therefore ' +
+    'answers no clients, and steps down when it learns of the new epoch.',
   until: '5s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '4500ms' },
@@ -93,15 +96,16 @@ export const splitBrainWitness: ScenarioDefinition = {
   swarm: {},
 };
 
-/** For a while nobody hears n1, and n2 takes over; of what n2 and n3 say, n1 hears only how they answer it. */
+/** Messages from n1 are lost for a while, and n2 takes over. n1 receives only direct replies from n2 and n3. */
 export const bugStalePrimary: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/bug-stale-primary',
   summary:
-    'The primary is not heard for a while, and another one takes over; then a client writes through the old one.',
+    'The primary’s messages are lost for a while and another node takes over. A client then writes to the old primary.',
   teaches:
-    'A node that has seen a higher epoch refuses the lower one, and says so. With --bug ignores-epochs the backups ' +
-    'tell the old primary that they have its update: they mean another one with the same number.',
+    'A node that has seen a higher epoch rejects messages from lower epochs and notifies the sender. With ' +
+    '--bug ignores-epochs, the backups acknowledge the old primary’s update, although they hold a different update ' +
+    'with the same sequence number.',
   nodes: 3,
   nodeOptions: takingOverAfter(['n1', 'n2', 'n3'], { n2: 200 }),
   network: oneCourse.network,
@@ -125,11 +129,10 @@ export const bugEarlyDrop: ScenarioDefinition = {
   ...twoAndAWitness,
   protocol: primaryBackup,
   name: 'primary-backup/bug-early-drop',
-  summary:
-    'The primary is cut off from all nodes, and wants to go on without its backup, which has taken over meanwhile.',
+  summary: 'An isolated primary tries to continue without its backup, which has taken over in the meantime.',
   teaches:
-    'To do without a backup is to take from it the right to take over: that needs a majority. With --bug drops-before-recorded the primary ' +
-    'acknowledges a write as soon as it has asked.',
+    'Dropping a backup revokes its right to take over, so a majority must record the change. With ' +
+    '--bug drops-before-recorded, the primary acknowledges a write as soon as it has proposed the change.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
   network: oneCourse.network,
   check: oneCourse.check,

@@ -10,7 +10,7 @@ import { threeAndTwoWitnesses } from './configurations.js';
 const backupsCatchUp = marksOnce('a backup catches up', 'installed-state', '3s');
 const served = [...succeedAfterFaults('3s', 'read', 'write'), backupsCatchUp];
 
-const weather = {
+const storm = {
   ...threeAndTwoWitnesses,
   until: '12s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
@@ -26,14 +26,16 @@ const weather = {
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioDefinition = {
-  ...weather,
+  ...storm,
   protocol: primaryBackup,
   name: 'primary-backup/stormy',
   summary:
-    'Nodes restart all the time, primaries crash or are cut off, messages are late, doubled or lost: no write is lost.',
+    'No write is lost despite frequent restarts, primary crashes, partitions, and delayed, duplicated or lost ' +
+    'messages.',
   teaches:
-    'All backups in sync have a write before it is answered, a majority says which ones are in sync, and only one of those may take ' +
-    'over. This configuration promises a linearizable store; fuzz it with --bug.',
+    'A write is acknowledged only when all in-sync backups have it, a majority records which backups are in sync, ' +
+    'and only those may take over. This configuration guarantees linearizability. Fuzz it with --bug to see the ' +
+    'planted bugs fail.',
   clients: { ...mixedWorkload, stop: '11500ms' },
   check: linearizableStore,
 };
@@ -42,23 +44,25 @@ export const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'primary-backup/stormy-small',
   summary:
-    'The storm of primary-backup/stormy with options of its own for each seed, such as one write under way at a time.',
+    'The storm of primary-backup/stormy with different options for each seed, such as only one write in flight at a ' +
+    'time.',
   teaches:
-    'Where backups get one update after the other, each fault meets one that is half copied. Fuzz it: without a swarm it is primary-backup/stormy.',
+    'When backups receive one update at a time, almost every fault hits a partly replicated write. This scenario is ' +
+    'meant for fuzzing; without a swarm it behaves like primary-backup/stormy.',
   options: threeAndTwoWitnesses.options,
   properties: [...shortElections('primary-backup', 'long'), ...served],
-  swarm: { ...weather.swarm, options: true },
+  swarm: { ...storm.swarm, options: true },
 };
 
 const dataNodes = ['n1', 'n2', 'n3'];
 const keys = ['x', 'y', 'z'];
 
 /**
- * Clients go on long after the scenario's own faults, so that progress is judged after those of a swarm, too. The last writes of each
- * key come when all are over. Then each node with data is asked for each key.
+ * Clients continue long after the scenario's own faults, so that progress is also checked after a swarm's faults. Each
+ * key gets its final writes after all faults have ended, and is then read from every data node.
  */
 const readers = {
-  ...weather,
+  ...storm,
   until: '24s',
   properties: [...shortElections('primary-backup', 'usual'), ...succeedAtAll('3s', 'read', 'write'), backupsCatchUp],
   clients: {
@@ -91,10 +95,11 @@ export const stormyLocal: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/stormy-local',
   summary:
-    'The storm of primary-backup/stormy where primaries answer reads by themselves: they may be old, and no node ever goes back in time.',
+    'The storm of primary-backup/stormy with local reads at the primary. Reads may be stale, but no node goes back ' +
+    'in time.',
   teaches:
-    'A primary that was deposed and does not know it answers with old values, but only with those that every later ' +
-    'primary has, too. So the answers of one node never go back in time (strong eventual consistency).',
+    'A deposed primary that does not know it returns stale values, but only values that every later primary also ' +
+    'has. The reads from any one node therefore never go back in time (strong eventual consistency).',
   options: { ...threeAndTwoWitnesses.options, readMode: 'local' },
   check: { consistency: 'strong-eventual', model: 'kv', settle: '2500ms' },
 };
@@ -104,10 +109,10 @@ export const stormyReplica: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/stormy-replica',
   summary:
-    'The storm of primary-backup/stormy where every replica answers reads from its own copy. When all is over, all have the same.',
+    'The storm of primary-backup/stormy with reads from any replica. All replicas converge after the faults end.',
   teaches:
-    'A replica answers from the copies that it has received, old or not yet safe, so the reads of one client may come ' +
-    'in any order. Once writing has stopped, every replica ends up with one value of each key.',
+    'A replica serves whatever updates it has received, which may be stale or not yet safe, so one client’s reads ' +
+    'can appear in any order. Once writes stop, all replicas converge on one value per key.',
   options: { ...threeAndTwoWitnesses.options, readMode: 'replica' },
   clients: { ...readers.clients, target: 'random' },
   check: { consistency: 'eventual', model: 'kv', settle: '2500ms' },

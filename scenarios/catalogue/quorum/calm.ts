@@ -2,16 +2,17 @@ import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre } from '../key-value-workload.js';
 import { follows, happens, never, servedWithin } from '../liveness-properties.js';
-import { nothingBehind, oneCourse, read, registerWorkload, regularStore, write } from './workload.js';
+import { noBackgroundRepair, oneCourse, read, registerWorkload, regularStore, write } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/happy-path',
-  summary: 'Five nodes, three of which keep each key: any node takes a request, two answers of three are enough.',
+  summary:
+    'Five nodes with three replicas per key. Any node coordinates a request, and two of three replies form a quorum.',
   teaches:
-    'There is no leader. The node that a client asks sends a write to the three nodes that the ring names, and ' +
-    'answers when two have it. A read asks the same three, takes the latest of two answers, and repairs a replica ' +
-    'that is behind.',
+    'There is no leader. The coordinator sends a write to the key’s three replicas on the ring, and replies when two ' +
+    'have stored it. A read queries the same replicas, returns the newer of the first two replies, and repairs any ' +
+    'stale replica.',
   nodes: 5,
   options: { settledAfterMs: 4_000 },
   until: '5s',
@@ -27,11 +28,11 @@ export const levels: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/levels',
   summary:
-    'One of three replicas is down. Requests that want ONE or a QUORUM of answers are served, those that want ALL are not.',
+    'One of three replicas is down. Requests at consistency level ONE or QUORUM succeed, and requests at ALL do not.',
   teaches:
-    'Each request says how many replicas it waits for. With few it may get an old value, with many it may get no ' +
-    'answer.',
-  options: nothingBehind,
+    'Each request chooses how many replicas to wait for. A low level risks a stale value, and a high level risks ' +
+    'getting no reply.',
+  options: noBackgroundRepair,
   until: '2500ms',
   script: [
     write('100ms', 'c1', 'n1', 1, 'ALL'),
@@ -49,11 +50,12 @@ export const minority: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/minority',
   summary:
-    'One replica of three crashes, and another halts because its disk is damaged. Only requests that want ONE answer are served.',
+    'One of three replicas crashes, and another halts with a damaged disk. Only requests at consistency level ONE ' +
+    'succeed.',
   teaches:
-    'A node with a damaged disk may have lost versions that it acknowledged, so it must not count in a quorum. A read without its ' +
-    'quorum fails. A write gets no answer, because it may have had an effect.',
-  options: nothingBehind,
+    'A node with a damaged disk may have lost versions that it acknowledged, so it must not count towards a quorum. ' +
+    'A read without a quorum fails. A write gets no reply, because it may have taken effect.',
+  options: noBackgroundRepair,
   disk: { syncLatency: '1ms' },
   until: '2s',
   script: [
@@ -90,10 +92,12 @@ export const refusals: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/refusals',
   summary:
-    'A store with siblings refuses blind reads and writes, compare-and-set, append, an unknown node, and a ring smaller than N.',
+    'A store with siblings rejects blind reads and writes, compare-and-set, append, an unknown node, and a ring ' +
+    'smaller than N.',
   teaches:
-    'Requests that need one order of all updates, or that would lose siblings or replicas, fail at once and have no effect.',
-  options: { ...nothingBehind, versions: 'dotted' },
+    'Requests that need a total order of updates, or that would lose siblings or replicas, fail immediately and have ' +
+    'no effect.',
+  options: { ...noBackgroundRepair, versions: 'dotted' },
   until: '500ms',
   script: REFUSED.map((operation) => ({ ...operation, at: '50ms', client: 'c1', target: 'n1' })),
   properties: REFUSED.map(({ request: name }) => happens(`${name} is refused`, { event: 'fail', name }, '200ms')),

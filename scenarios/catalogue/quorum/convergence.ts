@@ -2,15 +2,15 @@ import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre } from '../key-value-workload.js';
 import { ceases, happens, never, servedWithin } from '../liveness-properties.js';
-import { blindWorkload, contextualWorkload, nothingBehind, oneCourse, read, write } from './workload.js';
+import { blindWorkload, contextualWorkload, noBackgroundRepair, oneCourse, read, write } from './workload.js';
 
 export const hintedHandoff: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/hinted-handoff',
-  summary: 'A node is down for a while. Others stand in for it, and hand over the writes when it is back.',
+  summary: 'While a node is down, fallback nodes accept its writes. They hand the writes off when it restarts.',
   teaches:
-    'A hint is a write with the name of the node that it is for. Replicas are not compared here: hints alone bring ' +
-    'the node up to date, as long as the nodes that keep them do not get lost.',
+    'A hint is a write labelled with its intended recipient. Anti-entropy and read repair are off here, so hints ' +
+    'alone bring the node up to date. This works as long as the nodes that hold the hints survive.',
   nodes: 5,
   options: { sloppy: true, r: 1, antiEntropyMs: 0, readRepair: false, settledAfterMs: 6_000 },
   until: '7s',
@@ -28,10 +28,10 @@ export const antiEntropy: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/anti-entropy',
   summary:
-    'A node is cut off while others write, and no node keeps hints: comparing hash trees finds the missing writes.',
+    'A partitioned node misses writes, and hinted handoff is off. Comparing Merkle trees finds the missing writes.',
   teaches:
-    'Two replicas compare roots, then only the branches that differ, and exchange a few leaves. With --bug hashes-keys-only all ' +
-    'trees look the same, and the replicas stay different for ever.',
+    'Two replicas compare their roots, descend only into branches that differ, and exchange a few leaves. With ' +
+    '--bug hashes-keys-only, all trees look the same and the replicas never converge.',
   nodes: 5,
   options: { hintedHandoff: false, readRepair: false, antiEntropyMs: 300, settledAfterMs: 6_000 },
   until: '9s',
@@ -46,11 +46,11 @@ export const readRepair: ScenarioDefinition = {
   ...oneCourse,
   protocol: quorum,
   name: 'quorum/read-repair',
-  summary: 'n3 misses writes of x and y, and only reads can repair it. The answer of n2 to the read of y is lost.',
+  summary: 'n3 misses writes to x and y, and only read repair can fix it. The reply from n2 to the read of y is lost.',
   teaches:
-    'A coordinator answers after R replies, and keeps listening. When all owners have replied, or the request times out, it sends ' +
-    'the newest versions to the replicas that lack them.',
-  options: { ...nothingBehind, readRepair: true, hintedHandoff: false, settledAfterMs: 700 },
+    'A coordinator responds after R replies, but keeps listening. When all replicas have replied or the request ' +
+    'times out, it sends the newest versions to the replicas that lack them.',
+  options: { ...noBackgroundRepair, readRepair: true, hintedHandoff: false, settledAfterMs: 700 },
   until: '2s',
   script: [
     write('100ms', 'c1', 'n1', 1, 'ALL'),
@@ -74,10 +74,10 @@ export const wipedDisk: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/wiped-disk',
   summary:
-    'A node loses its disk. It comes back with nothing, under a new name for its versions, and gets all from the others.',
+    'A node loses its disk. It restarts empty under a new actor name and recovers its data from the other replicas.',
   teaches:
-    'Hash trees are there for permanent failures. The node may not count on from 1 under its old name, because ' +
-    'existing versions have those numbers.',
+    'Merkle trees repair permanent data loss. The node must not restart its counters at 1 under its old name, ' +
+    'because existing versions already use those numbers.',
   nodes: 5,
   options: { versions: 'dotted', antiEntropyMs: 300, settledAfterMs: 7_000 },
   until: '9s',
@@ -90,9 +90,10 @@ export const twoWipedDisks: ScenarioDefinition = {
   ...oneCourse,
   protocol: quorum,
   name: 'quorum/two-wiped-disks',
-  summary: 'Two of three replicas have a write, and both lose their disks before the third has it.',
-  teaches: 'W says how many disks must fail to lose an acknowledged write. More than that no protocol can mend.',
-  options: { ...nothingBehind, hintedHandoff: false },
+  summary: 'Two of three replicas store a write, and both lose their disks before the third receives it.',
+  teaches:
+    'An acknowledged write can be lost if W disks fail. No protocol can recover a write once all its copies are gone.',
+  options: { ...noBackgroundRepair, hintedHandoff: false },
   until: '1s',
   script: [write('100ms', 'c1', 'n1', 1), write('300ms', 'c1', 'n1', 2)],
   faults: [
@@ -106,10 +107,11 @@ export const bugLostHint: ScenarioDefinition = {
   ...oneCourse,
   protocol: quorum,
   name: 'quorum/bug-lost-hint',
-  summary: 'All owners of a key are cut off. Two other nodes stand in, and try at once to hand over the write.',
+  summary:
+    'All replicas of a key are partitioned away. Fallback nodes accept a write and immediately try to hand it off.',
   teaches:
-    'Until an owner has said that it has it, the hint is the only copy. With --bug forgets-hint-at-once an acknowledged write is ' +
-    'gone with the first message that gets lost.',
+    'Until a replica acknowledges the handoff, the hint is the only copy. With --bug forgets-hint-at-once, a single ' +
+    'lost message loses an acknowledged write.',
   nodes: 5,
   options: { sloppy: true, r: 1, w: 1, antiEntropyMs: 0, settledAfterMs: 3_000 },
   until: '4s',
@@ -133,11 +135,10 @@ export const bugLateRepair: ScenarioDefinition = {
   ...oneCourse,
   protocol: quorum,
   name: 'quorum/bug-late-repair',
-  summary:
-    'A read finds a replica behind and sends it the newer version. Before that arrives, the replica has a still newer ' +
-    'one.',
+  summary: 'Read repair sends a version to a stale replica, but the replica receives an even newer version first.',
   teaches:
-    'Repair is a merge like any other. With --bug repairs-blindly it puts the replica back to where the read was.',
+    'Read repair must merge like any other write. With --bug repairs-blindly, it rolls the replica back to the ' +
+    'version that the read saw.',
   options: { antiEntropyMs: 0, handoffMs: 0, hintedHandoff: false },
   until: '1500ms',
   script: [
@@ -155,10 +156,12 @@ export const bugLateRepair: ScenarioDefinition = {
 export const joinAndLeave: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/join-and-leave',
-  summary: 'A fifth node joins the ring, and later another one leaves it: the keys that change hands are handed over.',
+  summary:
+    'A fifth node joins the ring and another node later leaves. The affected keys are handed off to their new ' +
+    'replicas.',
   teaches:
-    'On a ring, a node that joins takes over about 1/(n + 1) of the keys, a little from every other node, and the ' +
-    'rest stays where it is. See quorum/ring for the figures.',
+    'With consistent hashing, a joining node takes over about 1/(n + 1) of the keys, a few from every other node, ' +
+    'and the remaining keys do not move. See quorum/ring for measurements.',
   nodes: 5,
   options: {
     ...{ versions: 'dotted', ring: ['n1', 'n2', 'n3', 'n4'], antiEntropyMs: 300, handoffMs: 200 },
@@ -173,7 +176,7 @@ export const joinAndLeave: ScenarioDefinition = {
   ],
 };
 
-/** Every 300 ms n6 joins the ring or leaves it, and the power fails everywhere when the others have just heard of it. */
+/** n6 joins or leaves the ring every 300 ms, and all nodes lose power just after they learn of each change. */
 const CHANGES = Array.from({ length: 28 }, (_, i) => ({
   at: `${1000 + 300 * i}ms`,
   client: `c${i + 1}`,
@@ -186,10 +189,11 @@ export const bugTornGiveAway: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/bug-torn-give-away',
   summary:
-    'A node joins the ring and leaves it, again and again, and each time the power fails while keys change hands; disks tear writes.',
+    'A node repeatedly joins and leaves the ring. All nodes lose power during each key transfer, and disks tear ' +
+    'writes.',
   teaches:
-    'A node that gives a key away first keeps it as a hint, and deletes the key when the disk has that hint. With ' +
-    '--bug deletes-before-copy-is-synced both are one write, and a crash that tears it may keep the deletion alone.',
+    'A node transfers a key by first storing it as a hint, and deletes the key only when the hint is on disk. With ' +
+    '--bug deletes-before-copy-is-synced, both happen in one write, and a torn write may persist only the deletion.',
   nodes: 6,
   until: '12s',
   options: {
@@ -211,10 +215,11 @@ export const bugTornGiveAway: ScenarioDefinition = {
 export const bugCrossedHandovers: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/bug-crossed-handovers',
-  summary: 'n2 joins the ring and does not know it yet. n1 hands over a key of n2, which n2 takes for a key of n1.',
+  summary:
+    'n2 has been added to the ring but does not know it yet. n1 hands it a key that n2 still believes belongs to n1.',
   teaches:
-    'A handover counts only where both know the same ring. With --bug ignores-ring-of-handoff each node keeps the key for the other ' +
-    'one, hears that the other one has it, and deletes it.',
+    'A handoff is valid only if both nodes have the same ring. With --bug ignores-ring-of-handoff, each node hands ' +
+    'the key to the other, gets an acknowledgement, and deletes its own copy.',
   nodes: 2,
   until: '3s',
   options: {
@@ -238,7 +243,7 @@ export const bugCrossedHandovers: ScenarioDefinition = {
   faults: [
     { do: 'link', from: 'n1', to: 'n2', types: ['Members'], rule: { hold: true }, at: '400ms', for: '1s' },
     { do: 'link', from: 'n2', to: 'n1', types: ['HandedOff'], rule: { hold: true }, at: '400ms', for: '1s' },
-    // One handover is enough: the next one would bring back what n2 has deleted.
+    // Allow only one handoff, because a second one would restore what n2 has deleted.
     {
       ...{ do: 'link', from: 'n1', to: 'n2', types: ['Handoff'], rule: { loss: 1 }, for: '1s' },
       when: { delivered: 'Handoff', node: 'n2' },

@@ -4,7 +4,7 @@ import type { ScenarioInput } from '../../schema/schema.js';
 import { ceases, happens } from '../liveness-properties.js';
 import { oneCourse, read, write } from './workload.js';
 
-/** A value is written everywhere, and deleted while one replica is cut off for two seconds. */
+/** A value is written to all replicas, and deleted while one replica is partitioned away for two seconds. */
 const deletedMeanwhile = {
   ...oneCourse,
   until: '5s',
@@ -30,10 +30,10 @@ export const deleted: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/deleted',
   summary:
-    'A value is deleted while one replica is cut off: it still has the value when it comes back, and learns of the delete.',
+    'A value is deleted while one replica is partitioned away. The replica learns of the delete when it reconnects.',
   teaches:
-    'A delete is a write: it leaves a tombstone, which replaces the value wherever the two meet. With --bug values-beat-tombstones ' +
-    'the value wins, and is back.',
+    'A delete is a write that stores a tombstone, which replaces the value in any merge. With ' +
+    '--bug values-beat-tombstones, the value wins and reappears.',
   options: { ...comparing, graceMs: 60_000 },
 };
 
@@ -42,10 +42,11 @@ export const shortGrace: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/short-grace',
   summary:
-    'The same delete, but tombstones are forgotten after half a second, and the replica is away for two: the value is back.',
+    'A replica is away for two seconds, but tombstones are collected after half a second, so a deleted value ' +
+    'reappears.',
   teaches:
-    'A replica that still has the value does not learn of the delete once the tombstone is gone. The grace must be ' +
-    'longer than any replica may be away, or the replica must not come back with its disk.',
+    'Once the tombstone is gone, a replica that still has the value can never learn of the delete. The grace period ' +
+    'must be longer than any outage, or the replica must rejoin with an empty disk.',
   options: { ...comparing, graceMs: 500 },
   expects: { violation: 'No Resurrection' },
 };
@@ -55,8 +56,9 @@ export const longGrace: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/long-grace',
   summary:
-    'The same again, with a grace that is longer than the replica is away: the tombstones are forgotten, and nothing is left.',
-  teaches: 'Once all replicas know of the delete, the tombstone is not needed any more.',
+    'The grace period is longer than the replica’s outage, so tombstones are collected safely and the value stays ' +
+    'deleted.',
+  teaches: 'A tombstone is no longer needed once every replica has seen the delete.',
   options: { ...comparing, graceMs: 3_200 },
   properties: [
     happens('tombstones are collected', { mark: 'collected-tombstone' }, '2s'),

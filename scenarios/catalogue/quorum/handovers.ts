@@ -12,7 +12,7 @@ function change(at: string, client: string, request: 'join' | 'leave', node: str
   return { at, client, request, args: { node }, target: 'n1' };
 }
 
-/** Each key has one replica, at first on n1. */
+/** Each key has a single replica, initially on n1. */
 function singleCopies(...changes: Scripted[]) {
   return {
     ...oneCourse,
@@ -35,7 +35,7 @@ export const replacedNode: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/replaced-node',
   summary: 'n2 joins and n1, which holds the only copy of each key, leaves. Hinted handoff is off.',
-  teaches: 'Keys move to their new owners when the ring changes, also without hinted handoff and without anti-entropy.',
+  teaches: 'Keys move to their new replicas when the ring changes, even without hinted handoff or anti-entropy.',
   options: { ...replaced.options, hintedHandoff: false, batchMax: 1 },
   properties: [
     happens('n2 learns of the new ring', { mark: 'ring-changed', node: 'n2', detail: { members: 2 } }, '320ms'),
@@ -49,7 +49,7 @@ export const replacedNode: ScenarioDefinition = {
 
 export const rejoiningNode: ScenarioDefinition = {
   ...singleCopies(
-    // n2 leaves again before the disk of n1 has the copies for it.
+    // n2 leaves again before n1 has synced the copies for it.
     change('200ms', 'c2', 'join', 'n2'),
     change('205ms', 'c3', 'leave', 'n2'),
     change('400ms', 'c2', 'join', 'n2'),
@@ -59,10 +59,11 @@ export const rejoiningNode: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/rejoining-node',
   summary:
-    'n2 joins three times and leaves twice. Its answer to a handover arrives only after it has left and joined again.',
+    'n2 joins three times and leaves twice. Its acknowledgement of a handoff arrives only after it has left and ' +
+    'rejoined.',
   teaches:
-    'A node deletes a key only if the current ring still assigns it elsewhere, and a hint only for an answer about the current ring. ' +
-    'The late answer says that n2 has keys which it has given back since.',
+    'A node deletes a key only if the current ring still assigns it elsewhere, and deletes a hint only for an ' +
+    'acknowledgement from the current ring. The late acknowledgement refers to keys that n2 has since handed back.',
   disk: { syncLatency: '20ms' },
   faults: [
     { do: 'link', from: 'n2', to: 'n1', types: ['HandedOff'], rule: { hold: true }, at: 0, for: '1600ms' },
@@ -75,10 +76,10 @@ export const standIns: ScenarioDefinition = {
   ...oneCourse,
   protocol: quorum,
   name: 'quorum/stand-ins',
-  summary: 'Two of the three owners of a key are down, and writes need three acknowledgements in a sloppy quorum.',
+  summary: 'Two of a key’s three replicas are down, and writes need three acknowledgements from a sloppy quorum.',
   teaches:
-    'Each unreachable owner gets a stand-in of its own. The first write waits for replicaTimeoutMs; the second asks the stand-ins ' +
-    'at once, because the coordinator now suspects both owners.',
+    'Each unreachable replica gets its own fallback node. The first write waits for replicaTimeoutMs. The second ' +
+    'goes to the fallback nodes immediately, because the coordinator now suspects both replicas.',
   nodes: 5,
   options: { sloppy: true, w: 3, antiEntropyMs: 0 },
   until: '1s',

@@ -2,18 +2,20 @@ import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore } from '../key-value-workload.js';
-import { nothingBehind, oneCourse, read, write } from './workload.js';
+import { noBackgroundRepair, oneCourse, read, write } from './workload.js';
 
 export const notLinearizable: ScenarioDefinition = {
   ...oneCourse,
   protocol: quorum,
   name: 'quorum/not-linearizable',
   summary:
-    'A write is slow to reach two of three replicas: one client reads the new value, and after that another one the old.',
+    'A write is slow to reach two of three replicas. One client reads the new value, and then another reads the old ' +
+    'value.',
   teaches:
-    'R + W > N is not linearizability. While a write is on its way, a read finds it or not, depending on the replicas ' +
-    'that it asks, and the first read to find it does not wait until later ones can. ABD does: its reads write back.',
-  options: { ...nothingBehind, readRepair: true },
+    'R + W > N does not imply linearizability. A read may or may not see a write in progress, depending on which ' +
+    'replicas reply. The first read that sees it does not wait until later reads will see it too. ABD fixes this by ' +
+    'making reads write back.',
+  options: { ...noBackgroundRepair, readRepair: true },
   until: '1500ms',
   script: [
     write('100ms', 'c1', 'n1', 1),
@@ -21,7 +23,7 @@ export const notLinearizable: ScenarioDefinition = {
     read('350ms', 'c2', 'n1'),
     read('400ms', 'c3', 'n2'),
   ],
-  // The read repair that the first reader sets off comes no faster than the write.
+  // The read repair triggered by the first read is delayed as much as the write.
   faults: [
     {
       ...{ do: 'link', from: 'n1', to: ['n2', 'n3'], types: ['Replicate', 'Repair'], rule: { hold: true } },
@@ -33,8 +35,10 @@ export const notLinearizable: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-/** The key's owners are n2, n3 and n5. One of them is on the side of the writer, two are on the side of the reader. */
-const parted = {
+/**
+ * The key's replicas are n2, n3 and n5. One is on the writer's side of the partition, and two are on the reader's side.
+ */
+const partitioned = {
   ...oneCourse,
   nodes: 5,
   until: '2500ms',
@@ -55,37 +59,40 @@ const parted = {
 } satisfies Partial<ScenarioInput>;
 
 export const sloppyQuorum: ScenarioDefinition = {
-  ...parted,
+  ...partitioned,
   protocol: quorum,
   name: 'quorum/sloppy-quorum',
   summary:
-    'The network parts. Two nodes stand in for the two owners on the other side, where a read quorum misses the ' +
-    'write.',
+    'During a partition, fallback nodes accept a write for two unreachable replicas. A read from those replicas ' +
+    'misses it.',
   teaches:
-    'A sloppy quorum counts all healthy nodes. So a write succeeds on either side of a partition, and R + W > N ' +
-    'promises nothing any longer, because the quorums need not meet.',
+    'A sloppy quorum counts any healthy node, so a write can succeed on either side of a partition. R + W > N then ' +
+    'guarantees nothing, because the quorums need not intersect.',
   options: { sloppy: true },
   expects: { violation: 'Fresh Reads' },
 };
 
 export const strictQuorum: ScenarioDefinition = {
-  ...parted,
+  ...partitioned,
   protocol: quorum,
   name: 'quorum/strict-quorum',
-  summary: 'The same partition, but only owners count: the write is not acknowledged, and no read is stale.',
-  teaches: 'Where only owners count, any two quorums meet in one of them; and one side of a partition has to wait.',
+  summary:
+    'The partition of quorum/sloppy-quorum with a strict quorum: the write is not acknowledged, and no read is stale.',
+  teaches:
+    'If only a key’s own replicas count, read and write quorums always intersect. The cost is that one side of a ' +
+    'partition is unavailable.',
 };
 
 export const bugDoubledAcknowledgement: ScenarioDefinition = {
   ...oneCourse,
   protocol: quorum,
   name: 'quorum/bug-doubled-acknowledgement',
-  summary: 'A write reaches one replica of three, whose acknowledgement arrives twice.',
+  summary: 'A write reaches only one of three replicas, and that replica’s acknowledgement is duplicated.',
   teaches:
-    'W counts replicas, and not acknowledgements. With --bug counts-acknowledgements-not-replicas the write counts as done, and ' +
-    'two other replicas answer the next read.',
+    'W counts replicas, not acknowledgements. With --bug counts-acknowledgements-not-replicas, the write is reported ' +
+    'as successful, and the next read is answered by the two replicas that lack it.',
   nodes: 4,
-  options: { ...nothingBehind, ring: ['n1', 'n2', 'n3'], hintedHandoff: false },
+  options: { ...noBackgroundRepair, ring: ['n1', 'n2', 'n3'], hintedHandoff: false },
   until: '1s',
   network: {
     ...oneCourse.network,
@@ -104,11 +111,11 @@ export const bugFirstReply: ScenarioDefinition = {
   ...oneCourse,
   protocol: quorum,
   name: 'quorum/bug-first-reply',
-  summary: 'A node that has missed a write coordinates the next read: it is the first to answer itself.',
+  summary: 'A node that has missed a write coordinates the next read, and its own replica replies first.',
   teaches:
-    'One answer is not R answers. With --bug answers-with-first-reply the read ends before a replica with the newer ' +
-    'value has answered.',
-  options: { ...nothingBehind, hintedHandoff: false },
+    'A read must wait for R replies. With --bug answers-with-first-reply, it returns before any replica with the ' +
+    'newer value has replied.',
+  options: { ...noBackgroundRepair, hintedHandoff: false },
   until: '1s',
   script: [write('100ms', 'c1', 'n1', 1), write('300ms', 'c1', 'n1', 2), read('600ms', 'c2', 'n3')],
   faults: [{ do: 'partition', shape: { isolate: 'n3' }, at: '200ms', for: '300ms' }],

@@ -6,8 +6,8 @@ import { succeedAtAll } from '../liveness-properties.js';
 import { contextualWorkload, registerWorkload, regularStore } from './workload.js';
 
 /**
- * Faults for twelve seconds (those of a swarm end before the twenty-fourth), and then time to converge: with one message in
- * five lost, as some swarms have it, comparing replicas has to be tried again and again.
+ * Twelve seconds of faults (a swarm's faults end by 24 s), followed by time to converge. Some swarms lose one message
+ * in five, so anti-entropy may need many attempts.
  */
 const storm = {
   nodes: 5,
@@ -18,7 +18,7 @@ const storm = {
     { do: 'crash', whom: { random: 2 }, at: '700ms', for: '300ms', times: 8, every: '1300ms' },
     { do: 'partition', shape: { halves: true }, at: '1200ms', for: '600ms', times: 8, every: '1400ms' },
   ],
-  // Of 10,000 seeds one, with a fifth of all messages lost, had no success for 2.6 s.
+  // One of 10,000 seeds, with 20% message loss, went 2.6 s without a successful request.
   progress: '4s',
   properties: succeedAtAll('4s', 'get', 'put'),
 } satisfies Partial<ScenarioInput>;
@@ -30,11 +30,12 @@ export const stormy: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/stormy',
   summary:
-    'Nodes restart all the time, messages are late, doubled or lost, clients write and delete at once: nothing is lost.',
+    'No write is lost despite frequent restarts, concurrent writes and deletes, and delayed, duplicated or lost ' +
+    'messages.',
   teaches:
-    'The promises of an eventually consistent store: quorums that meet show acknowledged writes, siblings are ' +
-    'concurrent, no acknowledged write is lost, and when faults are over all replicas become the same. Fuzz it with ' +
-    '--bug.',
+    'This scenario checks the guarantees of an eventually consistent store: intersecting quorums see acknowledged ' +
+    'writes, siblings are concurrent, no acknowledged write is lost, and replicas converge after the faults end. ' +
+    'Fuzz it with --bug to see the planted bugs fail.',
   options: { ...inStorm, versions: 'dotted' },
   clients: { ...contextualWorkload, stop: '22s' },
   swarm: { late: true },
@@ -44,10 +45,11 @@ export const alwaysWriteable: ScenarioDefinition = {
   ...storm,
   protocol: quorum,
   name: 'quorum/always-writeable',
-  summary: 'The same storm with R = W = 1 and a sloppy quorum: every node takes writes, and none is lost.',
+  summary:
+    'The storm of quorum/stormy with R = W = 1 and a sloppy quorum. Every node accepts writes, and no write is lost.',
   teaches:
-    'Dynamo’s way: never refuse a write. One acknowledged copy, perhaps a hint, is enough for it to arrive everywhere ' +
-    'in the end. Until then, readers may see old values.',
+    'Dynamo never rejects a write. One acknowledged copy, even a hint, is enough for the write to reach every ' +
+    'replica eventually. Until then, reads may be stale.',
   options: { ...inStorm, versions: 'dotted', sloppy: true, r: 1, w: 1 },
   clients: { ...contextualWorkload, stop: '22s' },
   swarm: { late: true },
@@ -58,10 +60,10 @@ export const stormyMembers: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/stormy-members',
   summary:
-    'The storm of quorum/stormy, while nodes join the ring and leave it, and the power fails while keys change hands.',
+    'The storm of quorum/stormy, with nodes joining and leaving the ring and power failures during key transfers.',
   teaches:
-    'Keys move from node to node, whichever of the two crashes, and whichever ring each of them knows: no acknowledged write is lost, ' +
-    'and in the end all know one ring.',
+    'Keys move safely even if the sender or receiver crashes, or if they disagree about the ring. No acknowledged ' +
+    'write is lost, and all nodes eventually agree on the ring.',
   options: { ...inStorm, versions: 'dotted', ring: ['n1', 'n2', 'n3', 'n4'] },
   clients: { ...contextualWorkload, stop: '22s' },
   swarm: {
@@ -74,7 +76,7 @@ export const stormyMembers: ScenarioDefinition = {
   },
 };
 
-/** A register for each key: no siblings, as timestamps tell which write is the later one. */
+/** Each key acts as a register. There are no siblings, because timestamps order the writes. */
 const registers = {
   ...storm,
   protocol: quorum,
@@ -89,20 +91,22 @@ export const lastWriterWins: ScenarioDefinition = {
   ...registers,
   name: 'quorum/last-writer-wins',
   summary:
-    'The same storm with timestamps and perfect clocks: of two writes, one after the other, the later one stays.',
+    'The storm of quorum/stormy with timestamps and perfect clocks. Of two sequential writes, the later one always ' +
+    'wins.',
   teaches:
-    'With clocks that are right, the last writer wins indeed, and a strict quorum is regular: a read finds the last write before it, ' +
-    'or one at the same time. Of writes at the same time one stays; clients that write blindly asked for no more.',
+    'With perfect clocks the last writer really does win, and a strict quorum behaves as a regular register: a read ' +
+    'returns the last completed write or a concurrent one. Only one of several concurrent writes survives, which is ' +
+    'acceptable for blind writes.',
   options: inStorm,
 };
 
 export const stormyReadOne: ScenarioDefinition = {
   ...registers,
   name: 'quorum/stormy-read-one',
-  summary: 'The storm of quorum/last-writer-wins with R = 1 and W = 3: any one replica answers a read.',
+  summary: 'The storm of quorum/last-writer-wins with R = 1 and W = 3: any single replica can serve a read.',
   teaches:
-    'One replica is enough for a read if every write waits for all of them: the store is as regular as with R = W = 2. Writes pay for ' +
-    'it, as each node that is down stops them.',
+    'One replica is enough for a read if every write waits for all replicas, and the store stays regular, as with R ' +
+    '= W = 2. The cost falls on writes, which block whenever a replica is down.',
   options: { ...inStorm, r: 1, w: 3 },
 };
 
@@ -110,14 +114,14 @@ export const stormyReadAll: ScenarioDefinition = {
   ...registers,
   name: 'quorum/stormy-read-all',
   summary:
-    'The storm of quorum/last-writer-wins with R = 3 and W = 1: a read asks all replicas, a write waits for one.',
+    'The storm of quorum/last-writer-wins with R = 3 and W = 1: a read waits for all replicas, and a write for one.',
   teaches:
-    'A write that one replica has is found by a read that asks all of them. Here reads pay: each node that is down ' +
-    'stops them.',
+    'A read that waits for all replicas finds a write that only one of them has. The cost falls on reads, which fail ' +
+    'whenever a replica is down.',
   options: { ...inStorm, r: 3, w: 1 },
 };
 
-/** Everybody loses power again and again, in the middle of what the disks were about to write. */
+/** All nodes repeatedly lose power while they have unsynced writes. */
 const powerFailures = {
   nodes: 5,
   until: '14s',
@@ -131,11 +135,10 @@ export const unsyncedDisk: ScenarioDefinition = {
   ...powerFailures,
   protocol: quorum,
   name: 'quorum/unsynced-disk',
-  summary:
-    'Power fails everywhere, again and again, and disks lose or tear unsynced writes: no acknowledged write is lost.',
+  summary: 'All nodes lose power repeatedly, and unsynced writes are lost or torn. No acknowledged write is lost.',
   teaches:
-    'A replica acknowledges when its disk has the version, and a coordinator stores its counter before a version ' +
-    'leaves. So a crash loses nothing that another node knows of, and no number is used twice.',
+    'A replica syncs a version before acknowledging it, and a coordinator syncs its counter before sending a ' +
+    'version. A crash therefore loses nothing that another node has seen, and no counter value is used twice.',
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
   swarm: {},
 };
@@ -144,10 +147,11 @@ export const unsyncedDiskCareless: ScenarioDefinition = {
   ...powerFailures,
   protocol: quorum,
   name: 'quorum/unsynced-disk-careless',
-  summary: 'The same disks and power failures, but nodes answer without waiting for the sync: numbers are used twice.',
+  summary:
+    'The power failures of quorum/unsynced-disk, but nodes send messages before syncing, so counter values are reused.',
   teaches:
-    'A node that counts only in memory starts from an old number after a crash, and gives a new version the number of ' +
-    'an old one.',
+    'A node whose counter was not synced restarts with an old value, and gives a new version the same number as an ' +
+    'existing one.',
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5, syncBeforeSend: false },
   expects: { violation: 'One Version Per Dot' },
 };
@@ -157,9 +161,10 @@ export const stormySmall: ScenarioDefinition = {
   nodes: 4,
   name: 'quorum/stormy-small',
   summary:
-    'The storm of quorum/stormy with three or four nodes and options of its own for each seed: quorums, repairs, places on the ring.',
+    'The storm of quorum/stormy with three or four nodes, and different quorum, repair and ring options for each seed.',
   teaches:
-    'Repairs on reading and hints only save time: comparing replicas is enough for all to become the same. Fuzz it: without a swarm it is quorum/stormy.',
+    'Read repair and hints only speed up convergence; anti-entropy alone is sufficient. This scenario is meant for ' +
+    'fuzzing; without a swarm it behaves like quorum/stormy.',
   options: { ...inStorm, versions: 'dotted' },
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };

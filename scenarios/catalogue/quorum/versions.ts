@@ -4,7 +4,10 @@ import type { ScenarioInput } from '../../schema/schema.js';
 import { never } from '../liveness-properties.js';
 import { get, oneCourse, put, read, write } from './workload.js';
 
-/** Two clients have read the same, and write at the same time at different nodes; a third one reconciles. */
+/**
+ * Two clients read the same version and write concurrently through different nodes. A third client reconciles the
+ * siblings.
+ */
 const concurrentPuts = {
   ...oneCourse,
   until: '1500ms',
@@ -27,8 +30,8 @@ export const siblings: ScenarioDefinition = {
   summary:
     'Two clients add to one shopping cart at the same time. Both carts are kept, until a third client merges them.',
   teaches:
-    'Each version names the versions that its writer had seen. Of these two neither had seen the other, so both stay, ' +
-    'as siblings; a write with the context of both replaces both.',
+    'Each version records the versions that its writer had seen. Neither of these two writers saw the other’s ' +
+    'version, so both are kept as siblings. A write whose context includes both replaces both.',
   options: { versions: 'dotted', settledAfterMs: 1_000 },
   properties: [never('the merged cart replaces both', { mark: 'siblings', detail: { count: 3 } })],
 };
@@ -37,9 +40,11 @@ export const siblingsVectors: ScenarioDefinition = {
   ...siblings,
   name: 'quorum/siblings-vectors',
   summary:
-    'The carts of quorum/siblings with the version vectors of Dynamo: both are kept, because two nodes coordinate the writes.',
+    'The carts of quorum/siblings with Dynamo’s version vectors. Both are kept, because different nodes coordinate ' +
+    'the writes.',
   teaches:
-    'Version vectors detect concurrent writes through different nodes. For writes through one node, see quorum/same-coordinator.',
+    'Version vectors detect concurrent writes through different nodes. For writes through one node, see ' +
+    'quorum/same-coordinator.',
   options: { ...siblings.options, versions: 'vectors' },
 };
 
@@ -48,17 +53,17 @@ export const lostUpdate: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/lost-update',
   summary:
-    'The same two clients, but the last writer wins: one of the two carts is gone, although it was acknowledged.',
+    'Two clients add to one shopping cart concurrently under last-writer-wins, and one acknowledged update is lost.',
   teaches:
-    'Timestamps put all writes into one order, and keep the last. Both clients are told that all is well, and the ' +
-    'bread (or the eggs) never arrive.',
+    'Timestamps force all writes into one order and keep only the last. Both writes are acknowledged, but the bread ' +
+    '(or the eggs) is never delivered.',
   options: { versions: 'timestamps' },
-  // Without the client that merges what is no longer there.
+  // End the run before the third client's merge.
   until: '450ms',
   expects: { violation: 'No Lost Write' },
 };
 
-/** Two clients have read the same, and write one after the other through one node. */
+/** Two clients read the same version, and then write one after the other through the same node. */
 const sameCoordinator = {
   ...oneCourse,
   until: '1s',
@@ -76,12 +81,11 @@ export const sameCoordinatorVectors: ScenarioDefinition = {
   ...sameCoordinator,
   protocol: quorum,
   name: 'quorum/same-coordinator',
-  summary:
-    'Two clients write at the same time through one node, with version vectors as Dynamo has them: one write is lost.',
+  summary: 'Two clients write concurrently through the same node. With Dynamo’s version vectors, one write is lost.',
   teaches:
-    'One counter for each node gives the order of that node’s writes, and not which versions a writer had seen: the ' +
-    'second version seems to come after the first, and replaces it. So published, and repaired by dotted version ' +
-    'vectors.',
+    'A per-node counter records the order of that node’s writes, not what each writer had seen. The second version ' +
+    'appears to descend from the first and replaces it. This flaw is in the published design, and dotted version ' +
+    'vectors fix it.',
   options: { versions: 'vectors' },
   expects: { violation: 'No Lost Write' },
 };
@@ -90,9 +94,9 @@ export const sameCoordinatorDotted: ScenarioDefinition = {
   ...sameCoordinator,
   protocol: quorum,
   name: 'quorum/same-coordinator-dotted',
-  summary: 'The same two clients and the same node, with dotted version vectors: both writes are kept.',
+  summary: 'Two clients write concurrently through the same node. With dotted version vectors, both writes are kept.',
   teaches:
-    'A version has an identity of its own, apart from the versions that its writer had seen. So one node can write ' +
+    'A version’s identity (its dot) is separate from the versions that its writer had seen, so one node can create ' +
     'siblings.',
   options: { versions: 'dotted', settledAfterMs: 800 },
 };
@@ -109,11 +113,10 @@ export const skewedClocks: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/skewed-clocks',
   summary:
-    'The clock of one node is half a second ahead: a later write through another node is acknowledged, and loses.',
+    'One node’s clock is half a second ahead, so a later write through another node is acknowledged but discarded.',
   teaches:
-    'The last writer wins by the clocks, and not by the order of events. The later write never becomes visible, and ' +
-    'its client is not told. Better clocks make it rarer; only versions that say what they replace make it ' +
-    'impossible.',
+    'Last-writer-wins follows the clocks, not the real order of events. The later write never becomes visible, and ' +
+    'its client gets no error. Better clocks make this rarer, but only causal versioning prevents it.',
   script: [write('100ms', 'c1', 'n1', 1), write('300ms', 'c2', 'n2', 2), read('500ms', 'c2', 'n2')],
   expects: { violation: 'No Lost Write' },
 };
@@ -122,8 +125,10 @@ export const skewedClocksDotted: ScenarioDefinition = {
   ...skewed,
   protocol: quorum,
   name: 'quorum/skewed-clocks-dotted',
-  summary: 'The same clocks, but versions say what they replace: the later write wins, even if its clock is behind.',
-  teaches: 'Where causality decides, clocks do not matter.',
+  summary:
+    'The clock skew of quorum/skewed-clocks with dotted version vectors: the later write wins despite its lower ' +
+    'timestamp.',
+  teaches: 'When versions are ordered by causality, clock skew does not matter.',
   options: { versions: 'dotted', settledAfterMs: 800 },
   script: [
     put('100ms', 'c1', 'n1', 1),
@@ -137,10 +142,11 @@ export const shoppingCart: ScenarioDefinition = {
   ...oneCourse,
   protocol: quorum,
   name: 'quorum/shopping-cart',
-  summary: 'The network parts, and a cart is filled on both sides. When it heals, both carts meet as siblings.',
+  summary:
+    'A cart is updated on both sides of a partition. When the partition heals, the two versions become siblings.',
   teaches:
-    'With R = W = 1 a store can always be written to. In return, clients may see different values: conflicts are ' +
-    'resolved later, by the clients that read them.',
+    'With R = W = 1, the store always accepts writes. In return, clients may see different values, and must resolve ' +
+    'conflicts later when they read.',
   options: { versions: 'dotted', r: 1, w: 1, settledAfterMs: 4_000 },
   until: '5s',
   script: [

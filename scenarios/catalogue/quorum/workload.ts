@@ -5,7 +5,7 @@ type Scripted = NonNullable<ScenarioInput['script']>[number];
 
 const CONTEXTUAL = { key: '$key', context: '$context' } as const;
 
-/** Clients that pass back what they were told with everything that they write or delete. */
+/** Clients that send the context from their last response with every write or delete. */
 export const contextualWorkload = {
   count: 4,
   keys: 3,
@@ -29,7 +29,7 @@ export const blindWorkload = {
   target: 'random',
 } as const satisfies Clients;
 
-/** Without deletes: every value is written once, so that a history says which write a read saw. */
+/** A workload without deletes. Every value is unique, so the history shows which write each read saw. */
 export const registerWorkload = {
   ...blindWorkload,
   operations: [
@@ -39,8 +39,8 @@ export const registerWorkload = {
 } as const satisfies Clients;
 
 /**
- * What a strict quorum promises where the latest timestamp is the latest write: a read finds the last write before it, or one at the
- * same time.
+ * The guarantee of a strict quorum with accurate timestamps: a read returns the last completed write or a concurrent
+ * one.
  */
 export const regularStore = { consistency: 'regular', model: 'kv' } as const satisfies ScenarioInput['check'];
 
@@ -59,17 +59,17 @@ export function get(at: string, client: string, target: string): Scripted {
   return { at, client, request: 'get', target, args: { key: 'x' } };
 }
 
-/** With the context of what this client has got last. */
+/** A put that uses the context from this client's last response. */
 export function put(at: string, client: string, target: string, value: Value): Scripted {
   return { at, client, request: 'put', target, args: { key: 'x', value, context: '$context' } };
 }
 
-/** Scripted courses: a quick network, true clocks, three nodes that all keep the key, and nothing in the background. */
+/** Settings for scripted scenarios: a fast network, perfect clocks, and three nodes that all replicate the key. */
 export const oneCourse = {
   nodes: 3,
   network: { latency: { uniform: ['1ms', '3ms'] } },
   clocks: 'true',
 } as const satisfies Partial<ScenarioInput>;
 
-/** Neither handoff, nor anti-entropy, nor read repair. */
-export const nothingBehind = { handoffMs: 0, antiEntropyMs: 0, readRepair: false } as const;
+/** Disables handoff, anti-entropy and read repair. */
+export const noBackgroundRepair = { handoffMs: 0, antiEntropyMs: 0, readRepair: false } as const;

@@ -1,19 +1,18 @@
 import { sagas } from '../../../protocols/sagas/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
-import { allAreAnswered, course, customers, shopIsOpen } from './workload.js';
+import { allAreAnswered, baseScenario, customers, shopIsOpen } from './workload.js';
 
-/*
- * An order takes money and goods from two services. When one of them refuses, what the other one did is undone.
- */
+/* An order takes money from one service and stock from another. If either refuses, the other's step is compensated. */
 
 export const happyPath: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/happy-path',
-  summary: 'The orders service asks payment, then stock, and confirms each order when both have done their part.',
+  summary: 'The orders service calls payment and then stock, and confirms each order when both steps have succeeded.',
   teaches:
-    'No lock is held between the steps: each service commits its own part at once. Where a payment is refused, there is nothing to undo yet.',
+    'No lock is held between the steps: each service commits its own step immediately. If the payment is refused, ' +
+    'there is nothing to compensate yet.',
   options: { stock: 1_000 },
   properties: [
     ...shopIsOpen('2s'),
@@ -23,34 +22,34 @@ export const happyPath: ScenarioDefinition = {
 };
 
 export const choreographed: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/choreographed',
-  summary:
-    'The same without a leader: payment and stock hear of an order at the same time, and of what the other refuses.',
+  summary: 'With no orchestrator, payment and stock receive each order concurrently and notify each other of refusals.',
   teaches:
-    'Orders are confirmed sooner, as nothing waits for its turn. In return, both services must know when to undo their part.',
+    'Orders are confirmed sooner, because the steps run in parallel. In return, both services must know when to ' +
+    'compensate.',
   options: { style: 'choreographed', stock: 1_000 },
 };
 
 export const soldOut: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/sold-out',
-  summary: 'The goods run out after the customers have paid: they get their money back.',
+  summary: 'The stock runs out after customers have paid, so they are refunded.',
   teaches:
-    'A saga does not roll back. It does something that makes up for what it did: a refund for a charge. With --bug confirms-early a customer is ' +
-    'told that all is well before the goods are reserved.',
+    'A saga does not roll back. It runs a compensating action, such as a refund for a charge. With ' +
+    '--bug confirms-early, an order is confirmed before its stock is reserved.',
 };
 
 export const repeatedRefund: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/repeated-refund',
-  summary: 'A refund is done, and its acknowledgement is lost: it is asked for again, and is not done twice.',
+  summary: 'The acknowledgement of a refund is lost, so the refund is requested again. It is paid only once.',
   teaches:
-    'Whoever gets no answer must ask again, so a compensation may come twice. Its note that it was done is in the same write as its effect. ' +
-    'With --bug compensates-again the customer is refunded twice.',
+    'A sender that gets no reply must retry, so a compensation may arrive twice. The receiver records it in the same ' +
+    'write as its effect. With --bug compensates-again, the customer is refunded twice.',
   options: { stock: 5 },
   faults: [1, 4, 8].map((nth) => ({
     ...{ do: 'partition', shape: { isolate: 'payment' }, when: { mark: 'refunded', nth }, for: '100ms' },
@@ -58,36 +57,37 @@ export const repeatedRefund: ScenarioDefinition = {
 };
 
 export const earlyCompensation: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/early-compensation',
-  summary: 'Payment hears that the goods are sold out before it hears of the order itself.',
+  summary: 'Payment learns that an order is out of stock before it receives the order itself.',
   teaches:
-    'Payment notes that the order is called off, and refuses it when it comes. With --bug forgets-early-undo there is nothing to undo yet, and ' +
-    'the customer pays for nothing afterwards.',
+    'Payment records that the order is cancelled, and refuses it when it arrives. With --bug forgets-early-undo, the ' +
+    'early cancellation is ignored, and the customer is charged for a failed order.',
   options: { style: 'choreographed', stock: 5 },
   network: { links: [{ from: 'orders', to: 'payment', latency: '60ms' }] },
 };
 
 export const repeatedOrder: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/repeated-order',
-  summary: 'Answers to customers get lost, and they order again: it is the same order.',
+  summary: 'Replies to customers are lost, so they retry their orders. Each retry is recognised as the same order.',
   teaches:
-    'The request has a number of its customer, and the orders service remembers the last one of each. With --bug orders-again the customer pays ' +
-    'twice.',
+    'Each request carries its customer’s sequence number, and the orders service remembers the last number per ' +
+    'customer. With --bug orders-again, the customer pays twice.',
   clients: { ...customers, stop: '3s', retry: true },
   faults: [{ do: 'link', from: 'orders', to: 'clients', rule: { loss: 0.3 }, at: '500ms', for: '2s' }],
 };
 
 export const lostAnswer: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/lost-answer',
-  summary: 'One customer repeats an order that is still open, and another one repeats an order whose answer was lost.',
+  summary: 'One customer retries an order that is still open, and another retries an order whose reply was lost.',
   teaches:
-    'The first repeat waits for the running saga. The second one gets the stored outcome. Each customer gets the last item, once.',
+    'The first retry waits for the running saga, and the second gets the stored outcome. Each customer gets the last ' +
+    'item exactly once.',
   options: { stock: 1, refusedPayments: 0 },
   clients: { count: 0, operations: [], retry: true, attemptTimeout: '200ms', target: { nodes: ['orders'] } },
   script: [
@@ -105,12 +105,13 @@ export const lostAnswer: ScenarioDefinition = {
 };
 
 export const reservedGoods: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/reserved-goods',
-  summary: 'The last item is reserved for an order whose payment is delayed. A second order is refused at once.',
+  summary: 'The last item is reserved for an order whose payment is delayed. A second order is refused immediately.',
   teaches:
-    'With reserved: refuse, no customer waits for the saga of another one. With --set options.reserved=wait, the second order waits for the payment too.',
+    'With reserved: refuse, no customer waits for another customer’s saga. With --set options.reserved=wait, the ' +
+    'second order waits for the payment too.',
   until: '2s',
   options: { style: 'choreographed', stock: 1, refusedPayments: 0 },
   clients: { count: 0, operations: [], timeout: '1s', target: { nodes: ['orders'] } },
@@ -131,9 +132,9 @@ export const reservedGoods: ScenarioDefinition = {
   ],
 };
 
-/** Few goods, and many payments that are refused after a while. */
+/** Stock is scarce, and many payments are refused after a delay. */
 const crowded = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   clients: { ...customers, count: 8, stop: '3s' },
   options: { style: 'choreographed', stock: 3, deliveryMs: 200, refusedPayments: 0.4, isolated: true },
@@ -144,17 +145,21 @@ export const noIsolation: ScenarioDefinition = {
   ...crowded,
   name: 'sagas/no-isolation',
   summary:
-    'An order is refused, as another one has reserved the last item; that one is not paid, and the item is left.',
+    'An order is refused because another order has reserved the last item. That order’s payment fails, and the item ' +
+    'goes unsold.',
   teaches:
-    'Between its steps, others see what a saga may take back. It is atomic in the end, and never isolated. sagas/semantic-lock has a cure.',
+    'Other sagas can see a step that may later be compensated. A saga is eventually atomic, but never isolated. ' +
+    'sagas/semantic-lock shows a countermeasure.',
   expects: { violation: 'No Dirty Read' },
 };
 
 export const semanticLock: ScenarioDefinition = {
   ...crowded,
   name: 'sagas/semantic-lock',
-  summary: 'The same, and an order for goods that are reserved waits until they are sold or given back.',
+  summary:
+    'An order for reserved stock waits until that stock is sold or released, which prevents the dirty read of ' +
+    'sagas/no-isolation.',
   teaches:
-    'The reservation works like a lock that the application knows of. Customers wait longer, and none is sent away without need.',
+    'The reservation acts as an application-level lock. Customers wait longer, but none is refused unnecessarily.',
   options: { ...crowded.options, reserved: 'wait' },
 };

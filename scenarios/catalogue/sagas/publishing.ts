@@ -1,14 +1,12 @@
 import { sagas } from '../../../protocols/sagas/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
-import { allAreAnswered, course, customers } from './workload.js';
+import { allAreAnswered, baseScenario, customers } from './workload.js';
 
-/*
- * A service changes its database and tells others of it. A crash may come in between.
- */
+/* A service updates its database and publishes a message about the change. It may crash between the two. */
 
 const crashes = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   faults: [
     { do: 'crash', whom: 'payment', when: { mark: 'charged', nth: 10 }, for: '100ms', times: 4, every: '400ms' },
@@ -18,9 +16,12 @@ const crashes = {
 export const dualWrite: ScenarioDefinition = {
   ...crashes,
   name: 'sagas/dual-write',
-  summary: 'Payment charges a customer and crashes before others hear of it: the order hangs, and the money is gone.',
+  summary:
+    'Payment charges a customer and crashes before publishing the charge. The order hangs, and the money is never ' +
+    'refunded.',
   teaches:
-    'A database and a message are two writes, and a crash may come between them. sagas/outbox makes one of them.',
+    'Updating a database and publishing a message are two separate writes, and a crash can happen between them. ' +
+    'sagas/outbox combines them into one.',
   options: { publishing: 'dual-write' },
   expects: { violation: 'No Saga Is Half Done' },
 };
@@ -29,20 +30,23 @@ export const outbox: ScenarioDefinition = {
   ...crashes,
   name: 'sagas/outbox',
   summary:
-    'The same crashes, and what is to be published is saved together with the charge: it is sent after the restart.',
+    'The crashes of sagas/dual-write with a transactional outbox: the message is stored with the charge and sent ' +
+    'after the restart.',
   teaches:
-    'The outbox is a part of the database, so that a change and its event are there together or not at all. Events may come twice, and their ' +
-    'receivers must know them.',
+    'The outbox is part of the database, so a change and its message are stored atomically. Messages may be ' +
+    'delivered twice, so receivers must deduplicate them.',
 };
 
 export const publishedTooEarly: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/published-too-early',
   summary:
-    'Services publish before their disks have the change: payment crashes, and knows nothing of charges for which goods were sent.',
+    'Services publish before syncing their disks. Payment crashes and forgets charges for orders that were already ' +
+    'confirmed.',
   teaches:
-    'The other way round is as bad: an event tells of a charge that never was. What is published must be committed before.',
+    'Publishing first is just as unsafe as saving first: a message may announce a charge that never became durable. ' +
+    'A change must be committed before it is published.',
   options: { stock: 1_000, settles: false },
   disk: { syncLatency: { uniform: ['80ms', '120ms'] }, loseUnsynced: true, syncBeforeSend: false },
   clients: { ...customers, stop: '3s', timeout: '150ms' },
@@ -53,13 +57,13 @@ export const publishedTooEarly: ScenarioDefinition = {
 };
 
 export const replay: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/replay',
-  summary: 'The view of all orders is kept in memory alone. It crashes, and is made again from the events.',
+  summary: 'The view of all orders is kept only in memory. After a crash it is rebuilt from the event log.',
   teaches:
-    'The events are the truth, and a view is what comes of them. The log keeps the last ones, and a snapshot of all that came before. With --bug ' +
-    'counts-again the view counts events twice that come twice.',
+    'The event log is the source of truth, and the view is derived from it. The log keeps recent events plus a ' +
+    'snapshot of older ones. With --bug counts-again, the view counts duplicated events twice.',
   options: { logLength: 20, stock: 1_000 },
   network: { links: [{ from: 'orders', to: 'view', latency: '30ms' }] },
   faults: [{ do: 'crash', whom: 'view', at: '1s', for: '100ms', times: 3, every: '600ms' }],
@@ -69,13 +73,15 @@ export const replay: ScenarioDefinition = {
 };
 
 export const viewBehind: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   protocol: sagas,
   name: 'sagas/view-behind',
   summary:
-    'The view is cut off while the log folds events that it has not seen. It catches up, and serves reads on its own.',
+    'The view is partitioned while the log compacts events that it has not seen. It catches up and serves reads on ' +
+    'its own.',
   teaches:
-    'The view replaces its state with the snapshot, and applies the events after it. It still answers when the orders service is down.',
+    'The view replaces its state with the snapshot, and applies the events after it. It still answers when the ' +
+    'orders service is down.',
   options: { logLength: 3, refusedPayments: 0 },
   network: { links: [{ from: 'payment', latency: '100ms' }] },
   clients: { count: 0, operations: [] },

@@ -3,7 +3,7 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { CLUSTER, customers, shopIsOpen } from './workload.js';
 
-/** All services crash, freeze and are cut off, and disks lose what was not synced. */
+/** All services crash, pause and are partitioned, and disks lose unsynced writes. */
 const storm = {
   protocol: sagas,
   nodes: CLUSTER,
@@ -25,29 +25,32 @@ const storm = {
   properties: shopIsOpen('2500ms'),
 } as const satisfies Partial<ScenarioInput> & { protocol: typeof sagas };
 
-/** Customers order until the run ends, so some sagas are always open. No Saga Is Stuck checks that each of them can still end. */
+/**
+ * Customers order until the run ends, so some sagas are always open. No Saga Is Stuck checks that each of them can
+ * still end.
+ */
 const options = { stock: 5, deliveryMs: 300, pollMs: 50, settles: false } as const;
 
 export const stormy: ScenarioDefinition = {
   ...storm,
   name: 'sagas/stormy',
-  summary: 'Orders in a storm, led by the orders service: no money and no goods are lost or taken twice.',
-  teaches: 'Each service needs only its own disk, and letters that are repeated until they are acknowledged.',
+  summary: 'Orchestrated sagas in a storm of crashes, pauses and partitions. No money or stock is lost or taken twice.',
+  teaches: 'Each service needs only its own disk, and messages that are retried until they are acknowledged.',
   options: { ...options, style: 'orchestrated' },
 };
 
 export const stormyChoreographed: ScenarioDefinition = {
   ...storm,
   name: 'sagas/stormy-choreographed',
-  summary: 'The same storm without a leader: payment and stock tell each other what is to be undone.',
-  teaches: 'A refusal may come before the order that it belongs to, or after the order was paid. Both end well.',
+  summary: 'The storm of sagas/stormy with choreography: payment and stock notify each other of refusals.',
+  teaches: 'A refusal may arrive before its order, or after the order has been paid. Both cases are handled correctly.',
   options: { ...options, style: 'choreographed' },
 };
 
 export const recovery: ScenarioDefinition = {
   protocol: sagas,
   name: 'sagas/recovery',
-  summary: 'The same storm, followed by a quiet period: every saga ends, and the view catches up.',
+  summary: 'The storm of sagas/stormy, followed by a recovery period: every saga finishes, and the view catches up.',
   teaches:
     'No timeout is needed. When a connection comes back, each service sends its outbox again, and the sagas continue.',
   nodes: CLUSTER,

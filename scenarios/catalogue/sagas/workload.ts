@@ -2,7 +2,7 @@ import type { ScenarioInput } from '../../schema/schema.js';
 
 export const CLUSTER = ['orders', 'payment', 'stock', 'view'];
 
-/** Customers that order one or two of an item, and look at the view now and then. */
+/** Customers that order one or two units of an item, and occasionally read the view. */
 export const customers = {
   count: 4,
   operations: [
@@ -15,8 +15,8 @@ export const customers = {
   target: { nodes: ['orders', 'view'] },
 } as const satisfies ScenarioInput['clients'];
 
-/** Three seconds of orders, and one in which the rest is done. */
-export const course = {
+/** Three seconds of orders, then one second for open sagas to finish. */
+export const baseScenario = {
   nodes: CLUSTER,
   until: '4s',
   clients: { ...customers, stop: '3s' },
@@ -24,7 +24,10 @@ export const course = {
 
 type Properties = NonNullable<ScenarioInput['properties']>;
 
-/** `progress` accepts any answer, such as a refusal or a read of the view, so it would hold for a shop that sells nothing. */
+/**
+ * `progress` accepts any answer, such as a refusal or a read of the view, so it would hold for a shop that sells
+ * nothing.
+ */
 export function shopIsOpen(within: string): Properties {
   return [
     { property: 'eventually', name: 'an order is confirmed', holds: { mark: 'confirmed' }, within },

@@ -4,7 +4,7 @@ import type { ScenarioInput } from '../../schema/schema.js';
 
 export const CLUSTER = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** Clients of either side: they ask any node, and if that does not lead, another one. */
+/** Clients on both sides of the partition. They contact any node, and try another if it is not the leader. */
 export const clients = {
   count: 10,
   operations: [{ request: 'add', args: {} }],
@@ -13,11 +13,14 @@ export const clients = {
   timeout: '500ms',
 } as const satisfies ScenarioInput['clients'];
 
-/** The leader and one more on one side, the other three on the other; everybody reaches the storage. */
+/**
+ * The partition separates the leader and one follower from the other three nodes. All nodes can still reach the
+ * storage.
+ */
 export const PARTITION_AT = 1_000_000;
 export const HEALED_AT = 3_000_000;
 
-/** The one partition that all three scenarios have. */
+/** Builds one of the three scenarios that share this partition. */
 export function partitioned(
   about: Pick<ScenarioInput, 'name' | 'summary' | 'teaches' | 'expects'>,
   options: { readonly quorum: boolean; readonly fencing: boolean },
@@ -26,7 +29,7 @@ export function partitioned(
     ...about,
     protocol: splitBrain,
     nodes: [...CLUSTER, 'storage'],
-    // Of the two sides, n1's is the smaller one: it is made the leader by being the first to lose patience.
+    // n1 is on the minority side. Its shorter election timeout makes it the first leader.
     nodeOptions: { n1: { electionMs: 60 } },
     options,
     until: '4s',

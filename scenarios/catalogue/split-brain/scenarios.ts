@@ -6,10 +6,10 @@ import { CLUSTER, clients, partitioned } from './course.js';
 export const noQuorum = partitioned(
   {
     name: 'split-brain/no-quorum',
-    summary: 'A cluster is cut in two, and either side has a leader. Both write to the shared storage.',
+    summary: 'A partition splits the cluster, and each side has a leader. Both leaders write to the shared storage.',
     teaches:
-      'A node cannot tell a cut network from dead neighbours. Each side goes on, and each overwrites writes that the ' +
-      'other one has acknowledged. This is split brain. Compare split-brain/quorum.',
+      'A node cannot distinguish a partition from crashed peers. Both sides continue, and each overwrites writes ' +
+      'that the other has acknowledged. This is split brain. Compare split-brain/quorum.',
     expects: { violation: 'no write is lost' },
   },
   { quorum: false, fencing: false },
@@ -18,10 +18,12 @@ export const noQuorum = partitioned(
 export const quorum = partitioned(
   {
     name: 'split-brain/quorum',
-    summary: 'The same cut, but only a majority may have a leader. The old leader notices late that it has none.',
+    summary:
+      'A partition splits the cluster, and a leader needs a majority. The old leader is slow to notice that it has ' +
+      'lost its majority.',
     teaches:
-      'Two majorities cannot be apart, so there is one leader in the end. But not at every moment: the majority elects its leader ' +
-      'before the old one has given up, and for that while two nodes write. Compare split-brain/quorum-and-fencing.',
+      'Only one side can have a majority, so eventually there is one leader. However, the majority elects its leader ' +
+      'before the old leader steps down, and during that window both write. Compare split-brain/quorum-and-fencing.',
     expects: { violation: 'no write is lost' },
   },
   { quorum: true, fencing: false },
@@ -30,10 +32,11 @@ export const quorum = partitioned(
 export const quorumAndFencing = partitioned(
   {
     name: 'split-brain/quorum-and-fencing',
-    summary: 'The same cut. A majority elects the leader, and the storage refuses older epochs.',
+    summary: 'A partition splits the cluster. A majority elects the leader, and the storage rejects older epochs.',
     teaches:
-      'A quorum decides which node leads, and fencing enforces it at the storage. The old leader may still think that ' +
-      'it leads, but its first write after the new one has read is refused, and so it learns of its successor.',
+      'A quorum decides which node leads, and fencing enforces that decision at the storage. The old leader may ' +
+      'still believe that it leads, but once the new leader has read, its next write is rejected and it learns of ' +
+      'the new epoch.',
   },
   { quorum: true, fencing: true },
 );
@@ -41,10 +44,12 @@ export const quorumAndFencing = partitioned(
 export const evenSplit: ScenarioDefinition = {
   protocol: splitBrain,
   name: 'split-brain/even-split',
-  summary: 'Four nodes are cut in two halves: neither is a majority, so there is no leader until the cut is healed.',
+  summary:
+    'Four nodes are partitioned into two halves. Neither is a majority, so there is no leader until the partition ' +
+    'heals.',
   teaches:
-    'An even number of nodes buys nothing: four tolerate one failure, as three do, and an even cut stops them all. With --bug ' +
-    'half-is-enough either half elects a leader.',
+    'A fourth node adds no fault tolerance: four nodes tolerate one failure, as three do, and an even split stops ' +
+    'both sides. With --bug half-is-enough, each half elects a leader.',
   nodes: ['n1', 'n2', 'n3', 'n4', 'storage'],
   until: '5s',
   clients: { ...clients, target: { nodes: ['n1', 'n2', 'n3', 'n4'] }, count: 4, stop: '4500ms' },
@@ -67,8 +72,10 @@ export const evenSplit: ScenarioDefinition = {
 export const rivalCandidates: ScenarioDefinition = {
   protocol: splitBrain,
   name: 'split-brain/rival-candidates',
-  summary: 'Leaders crash again and again, messages are slow, and several nodes stand for election at once.',
-  teaches: 'One vote an epoch, remembered on disk: of two candidates at most one wins. With --bug votes-twice both do.',
+  summary: 'Leaders crash repeatedly and messages are slow, so several candidates run in the same election.',
+  teaches:
+    'Each node votes once per epoch and stores that vote on disk, so at most one candidate wins. With ' +
+    '--bug votes-twice, two can win.',
   nodes: [...CLUSTER, 'storage'],
   network: { latency: { uniform: ['20ms', '60ms'] } },
   options: { electionMs: 200 },
@@ -81,10 +88,11 @@ export const rivalCandidates: ScenarioDefinition = {
 export const idleSuccessor: ScenarioDefinition = {
   protocol: splitBrain,
   name: 'split-brain/idle-successor',
-  summary: 'The majority’s new leader reads the storage, and has nothing to write for a while; the old leader has.',
+  summary: 'The new leader reads the storage and then stays idle for a while, while the old leader keeps writing.',
   teaches:
-    'The storage must know of the new leader before that leader relies on its read, not only when it writes. With ' +
-    '--bug mounts-without-fencing the old leader goes on, and the first write of the new one wipes its writes out.',
+    'The storage must learn the new epoch when the new leader reads, not only when it writes. With ' +
+    '--bug mounts-without-fencing, the old leader keeps writing, and the new leader’s first write overwrites those ' +
+    'updates.',
   nodes: [...CLUSTER, 'storage'],
   nodeOptions: { n1: { electionMs: 60 } },
   until: '3s',
@@ -113,10 +121,10 @@ export const idleSuccessor: ScenarioDefinition = {
 export const stormy: ScenarioDefinition = {
   protocol: splitBrain,
   name: 'split-brain/stormy',
-  summary: 'With a quorum and fencing: cuts of every shape, frozen leaders, crashes, wild clocks. No write is lost.',
-  teaches: 'Neither the quorum nor the fencing depends on time, so nothing that happens to clocks or messages matters.',
+  summary: 'With a quorum and fencing, no write is lost despite partitions, paused leaders, crashes and clock faults.',
+  teaches: 'Neither the quorum nor fencing depends on timing, so clock faults and message delays cannot break safety.',
   nodes: [...CLUSTER, 'storage'],
-  // What is lost is sent again after 200 ms, which is no reason to elect somebody else.
+  // Lost packets are retransmitted after 200 ms, which should not trigger an election.
   options: { heartbeatMs: 100, electionMs: 500, stepDownMs: 1500 },
   disk: { syncLatency: { uniform: ['100us', '3ms'] }, loseUnsynced: true, torn: 0.2 },
   until: '20s',
@@ -134,8 +142,9 @@ export const stormy: ScenarioDefinition = {
 export const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'split-brain/stormy-small',
-  summary: 'The same storm for four nodes, which a cut may divide into two halves: neither is a quorum.',
+  summary:
+    'The storm of split-brain/stormy with four nodes, which a partition can split into two halves without a quorum.',
   teaches:
-    'Three of four are a majority, and two are not. With an even number of nodes both sides of a cut may have to wait.',
+    'A majority of four nodes is three. With an even number of nodes, both sides of a partition may be unavailable.',
   nodes: ['n1', 'n2', 'n3', 'n4', 'storage'],
 };

@@ -19,7 +19,7 @@ function transfer(from: string, to: string): Asked[] {
 const audit = accounts.map((account): Asked => ['r', account, null]);
 const transfers = accounts.flatMap((from) => accounts.filter((to) => to !== from).map((to) => transfer(from, to)));
 
-/** Transfers between any two of four accounts that hold 40 together, and as many audits. */
+/** Transfers between four accounts that hold 40 in total. Half of all requests are audits that read every account. */
 const bankOf = (options: NonNullable<ScenarioInput['options']>) =>
   ({
     protocol: transactions,
@@ -42,20 +42,21 @@ const bankOf = (options: NonNullable<ScenarioInput['options']>) =>
 export const bank: ScenarioDefinition = {
   ...bankOf({ concurrency: 'snapshot' }),
   name: 'transactions/bank',
-  summary: 'Clients move money between accounts, and the sum of all accounts stays the same in every read.',
+  summary: 'Clients transfer money between accounts, and every audit sees the same total.',
   teaches:
-    'Conservation: a transfer reads two balances and writes two new ones. Snapshots keep the sum, and so do locks and validation ' +
-    '(--set options.concurrency=locking, or =optimistic). With --bug forgets-first-committer two transfers start from the same ' +
-    'balance, and money is made or lost for good; with --bug snapshot-per-statement it is only seen twice, on its way.',
+    'A transfer reads two balances and writes two new ones. Snapshot isolation preserves the total, and so do ' +
+    'locking and validation (--set options.concurrency=locking, or =optimistic). With --bug forgets-first-committer, ' +
+    'two transfers start from the same balance, and money is permanently created or lost. With ' +
+    '--bug snapshot-per-statement, an audit can count money twice while it is being transferred.',
   progress: '2s',
 };
 
 export const bankReadCommitted: ScenarioDefinition = {
   ...bankOf({ level: 'read-committed' }),
   name: 'transactions/bank-read-committed',
-  summary: 'The same bank under READ COMMITTED: a balance may have changed since it was read, and is overwritten.',
+  summary: 'The bank under READ COMMITTED: a transfer can overwrite a balance that changed after it was read.',
   teaches:
-    'Every read was of something committed, and the sum is wrong all the same: lost updates (P4), and audits that see half of a ' +
-    'transfer (A5A, read skew). Long read locks help: --set options.level=repeatable-read.',
+    'Every read returns committed data, but the total is still wrong because of lost updates (P4) and audits that ' +
+    'see half of a transfer (A5A, read skew). Long read locks prevent both: --set options.level=repeatable-read.',
   expects: { violation: 'conservation' },
 };

@@ -2,7 +2,7 @@ import { transactions } from '../../../protocols/transactions/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { append, clientsOf, mixed, phantoms, read, skewed, write } from './workload.js';
 
-/** Reads take no locks, and one transaction in five is rolled back in the end. */
+/** Reads take no locks, and one transaction in five rolls back. */
 const uncommitted = {
   nodes: 1,
   options: { level: 'read-uncommitted', rollbackChance: 0.2 },
@@ -14,10 +14,12 @@ export const readUncommitted: ScenarioDefinition = {
   ...uncommitted,
   protocol: transactions,
   name: 'transactions/read-uncommitted',
-  summary: 'Reads take no locks at all; writes hold theirs to the end. Writes of two transactions never mix.',
+  summary:
+    'Reads take no locks, and writes hold their locks until the end, so writes from different transactions never ' +
+    'interleave.',
   teaches:
-    'The weakest level still forbids dirty writes (P0). With --bug releases-write-locks-early two transactions write two lists in ' +
-    'opposite orders, which no undo could ever take apart.',
+    'Even the weakest level forbids dirty writes (P0). With --bug releases-write-locks-early, two transactions ' +
+    'append to two lists in opposite orders, which no rollback can untangle.',
   check: { isolation: 'read-uncommitted' },
 };
 
@@ -25,10 +27,12 @@ export const dirtyRead: ScenarioDefinition = {
   ...uncommitted,
   protocol: transactions,
   name: 'transactions/dirty-read',
-  summary: 'The same store, judged by the next stronger level: a transaction reads what is rolled back later.',
+  summary:
+    'READ UNCOMMITTED is checked against READ COMMITTED and fails: a transaction reads a write that is later rolled ' +
+    'back.',
   teaches:
-    'Dirty read (P1): the value that was read never existed for any other transaction. It takes read locks, however ' +
-    'short, to prevent it.',
+    'In a dirty read (P1), a transaction sees a value that is never committed. Preventing it requires read locks, ' +
+    'even if only short ones.',
   check: { isolation: 'read-committed' },
   expects: { violation: 'read-committed' },
 };
@@ -39,9 +43,8 @@ export const readCommitted: ScenarioDefinition = {
   ...committed,
   protocol: transactions,
   name: 'transactions/read-committed',
-  summary: 'A read takes a lock for as long as it reads: it waits for writers, and sees only committed data.',
-  teaches:
-    'Short read locks prevent dirty reads, and nothing else: see transactions/fuzzy-read and transactions/lost-update.',
+  summary: 'A read holds a lock only while it executes, so it waits for writers and sees only committed data.',
+  teaches: 'Short read locks prevent only dirty reads; see transactions/fuzzy-read and transactions/lost-update.',
   clients: clientsOf(mixed, { stop: '5s' }),
   check: { isolation: 'strong-read-committed' },
 };
@@ -51,7 +54,9 @@ export const fuzzyRead: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/fuzzy-read',
   summary: 'A transaction reads the same list twice, and another one appends to it in between.',
-  teaches: 'Non-repeatable or fuzzy read (P2): a read lock that is gone protects nothing. Long read locks do.',
+  teaches:
+    'This is a non-repeatable or fuzzy read (P2). A short read lock is released too early to prevent it, so long ' +
+    'read locks are needed.',
   clients: clientsOf([[read('x'), read('x')], [append('x')]], { stop: '5s' }),
   check: { isolation: 'repeatable-read' },
   expects: { violation: 'repeatable-read' },
@@ -61,10 +66,10 @@ export const lostUpdate: ScenarioDefinition = {
   ...committed,
   protocol: transactions,
   name: 'transactions/lost-update',
-  summary: 'Two transactions read the same value, and each writes a new one: the second does not know of the first.',
+  summary: 'Two transactions read the same value and each writes a new one, so the second overwrites the first.',
   teaches:
-    'Lost update (P4). READ COMMITTED allows it; snapshot isolation does not, as the first committer wins, ' +
-    'nor does SERIALIZABLE, where the two would wait for each other and one would be the victim.',
+    'This is a lost update (P4), which READ COMMITTED allows. Snapshot isolation prevents it with ' +
+    'first-committer-wins. At SERIALIZABLE, the two transactions would deadlock and one would abort.',
   clients: clientsOf([[read('x'), write('x')]], { stop: '5s' }),
   check: { isolation: 'snapshot-isolation' },
   expects: { violation: 'snapshot-isolation' },
@@ -73,10 +78,10 @@ export const lostUpdate: ScenarioDefinition = {
 export const repeatableRead: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/repeatable-read',
-  summary: 'Read locks on items are held to the end, and every item was there from the start.',
+  summary: 'Read locks on items are held until the end, and every item exists from the start.',
   teaches:
-    'As long as transactions read only existing items, locks on items are enough: no cycle of dependencies goes ' +
-    'through what was read. See transactions/phantom for the rest.',
+    'If transactions read only existing items, item locks are enough to prevent dependency cycles. ' +
+    'transactions/phantom shows what happens with items that do not exist yet.',
   nodes: 1,
   options: { level: 'repeatable-read', filled: ['x', 'y', 'z'] },
   until: '6s',
@@ -88,11 +93,12 @@ export const phantom: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/phantom',
   summary:
-    'Two transactions find that neither item exists, and each makes one of them: at REPEATABLE READ both commit.',
+    'Two transactions each see that two items are absent, and each creates one of them. At REPEATABLE READ both ' +
+    'commit.',
   teaches:
-    'Phantom (P3). An item that does not exist cannot be locked. Whether it exists is a predicate, and predicate ' +
-    'locks are held to the end at SERIALIZABLE only: with --set options.level=serializable one of the two is the ' +
-    'victim of a deadlock.',
+    'This is a phantom (P3). An item that does not exist cannot be locked. Testing for its existence is a predicate ' +
+    'read, and only SERIALIZABLE holds predicate locks until the end. With --set options.level=serializable, the two ' +
+    'transactions deadlock and one aborts.',
   nodes: 1,
   options: { level: 'repeatable-read', thinkMs: 100 },
   until: '1s',
@@ -108,12 +114,12 @@ export const snapshot: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/snapshot',
   summary:
-    'Each transaction reads the data that was committed when it began, and of two that write the same item the first ' +
+    'Each transaction reads a snapshot from its start. If two transactions write the same item, the first committer ' +
     'wins.',
   teaches:
-    'No transaction waits, and no update is lost. With --bug forgets-first-committer some are; with --bug ' +
-    'snapshot-per-statement one transaction sees two states; with --bug vacuums-too-early it asks for a version that ' +
-    'is gone.',
+    'No transaction waits, and no update is lost. With --bug forgets-first-committer, updates are lost. With ' +
+    '--bug snapshot-per-statement, a transaction sees two different states. With --bug vacuums-too-early, it needs a ' +
+    'version that has been discarded.',
   clients: clientsOf(mixed, { stop: '5s' }),
   check: { isolation: 'strong-snapshot-isolation' },
   progress: '2s',
@@ -123,10 +129,11 @@ export const writeSkew: ScenarioDefinition = {
   ...snapshots,
   protocol: transactions,
   name: 'transactions/write-skew',
-  summary: 'Two transactions read both lists, and each appends to another one: under snapshot isolation both commit.',
+  summary:
+    'Two transactions read both lists, and each appends to a different list. Under snapshot isolation both commit.',
   teaches:
-    'Write skew (A5B): the two write different items, so that neither is refused, and yet no order explains both. ' +
-    'Compare --set options.concurrency=optimistic, which checks what was read.',
+    'This is write skew (A5B). The transactions write different items, so neither aborts, but no serial order ' +
+    'explains the result. Compare --set options.concurrency=optimistic, which validates reads.',
   clients: clientsOf(skewed, { stop: '5s' }),
   check: { isolation: 'serializable' },
   expects: { violation: 'serializable' },

@@ -5,11 +5,13 @@ import { append, clientsOf, mixed, skewed } from './workload.js';
 export const twoPhaseLocking: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/two-phase-locking',
-  summary: 'Six clients, three lists, and every lock is held to the end: as if one transaction ran after the other.',
+  summary:
+    'Six clients work on three lists and hold every lock until the end, so the result is equivalent to a serial ' +
+    'execution.',
   teaches:
-    'Strict two-phase locking is serializable, also in real time. The price shows in the marks: transactions wait, ' +
-    'and some are victims of deadlocks. With --bug releases-read-locks-early an item is overwritten before its reader ' +
-    'has ended.',
+    'Strict two-phase locking is strictly serializable. The marks show the cost: transactions wait, and some abort ' +
+    'as deadlock victims. With --bug releases-read-locks-early, an item can be overwritten before its reader has ' +
+    'finished.',
   nodes: 1,
   until: '6s',
   clients: clientsOf(mixed, { stop: '5s' }),
@@ -20,11 +22,11 @@ export const twoPhaseLocking: ScenarioDefinition = {
 export const deadlocks: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/deadlocks',
-  summary: 'Three kinds of transactions take three locks in a circle: again and again all wait for each other.',
+  summary: 'Three kinds of transaction take three locks in a cyclic order, which causes frequent deadlocks.',
   teaches:
-    'When a transaction has to wait, the store looks for a cycle in the waits-for graph; the youngest transaction of ' +
-    'the cycle is undone and its client told. With --bug sees-direct-deadlocks-only three wait for ever; with --bug ' +
-    'keeps-writes-of-victims what was undone is still there.',
+    'When a transaction has to wait, the store looks for a cycle in the waits-for graph and aborts the youngest ' +
+    'transaction in it. With --bug sees-direct-deadlocks-only, a cycle of three waits forever. With ' +
+    '--bug keeps-writes-of-victims, the victim’s writes are not rolled back.',
   nodes: 1,
   until: '6s',
   clients: clientsOf(
@@ -42,11 +44,12 @@ export const deadlocks: ScenarioDefinition = {
 export const optimistic: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/optimistic',
-  summary: 'No transaction waits and none locks; at its end, each is checked against those that committed meanwhile.',
+  summary:
+    'Transactions take no locks and never wait. Each is validated against those that committed while it was running.',
   teaches:
-    'Backward validation: no item that a transaction has read may have been overwritten since its start. With much ' +
-    'contention, many are refused. With --bug validates-without-read-set write skew gets through, with --bug ' +
-    'starts-at-last-read an overwritten early read.',
+    'Backward validation requires that no item read by a transaction has been overwritten since it started. Under ' +
+    'high contention, many transactions abort. --bug validates-without-read-set allows write skew, and ' +
+    '--bug starts-at-last-read misses an overwritten earlier read.',
   nodes: 1,
   options: { concurrency: 'optimistic' },
   until: '6s',
@@ -58,11 +61,11 @@ export const optimistic: ScenarioDefinition = {
 export const crash: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/crash',
-  summary:
-    'The store crashes again and again in the middle of its work, and comes back with all committed transactions.',
+  summary: 'The store crashes repeatedly under load, and recovers all committed transactions each time.',
   teaches:
-    'A commit is on the disk before its client is told; a transaction that was running at the crash leaves no trace. ' +
-    'With --bug replies-before-logging clients are told too early, and later reads miss acknowledged writes.',
+    'A commit is synced to disk before it is acknowledged, and a transaction that was running during the crash ' +
+    'leaves no trace. With --bug replies-before-logging, commits are acknowledged too early, and later reads miss ' +
+    'acknowledged writes.',
   nodes: 1,
   options: { checkpointEvery: 20 },
   disk: { syncLatency: { uniform: ['1ms', '5ms'] }, loseUnsynced: true, torn: 0.3 },

@@ -4,7 +4,7 @@ import type { ScenarioInput } from '../../schema/schema.js';
 import { marksOnce } from '../liveness-properties.js';
 import { clientsOf, mixed, skewed } from './workload.js';
 
-/** Crashes, a disk that loses what was not synced, and a network that loses, cuts and delays what clients say and hear. */
+/** Crashes, a disk that loses unsynced writes, and a network that drops and delays client requests and replies. */
 const storm = {
   protocol: transactions,
   nodes: 1,
@@ -25,10 +25,10 @@ const storm = {
 export const stormy: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy',
-  summary: 'Two-phase locking in a storm: crashes, lost requests and answers, a store that is frozen.',
+  summary: 'Two-phase locking in a storm of crashes, pauses, and lost requests and replies.',
   teaches:
-    'Every transaction that a client was told of stays, in one order that keeps real time; one without an answer may ' +
-    'or may not have happened.',
+    'Every acknowledged transaction survives, in a serial order that respects real time. A transaction without a ' +
+    'reply may or may not have committed.',
   options: { checkpointEvery: 20, rollbackChance: 0.05 },
   check: { isolation: 'strict-serializable' },
 };
@@ -36,9 +36,10 @@ export const stormy: ScenarioDefinition = {
 export const stormySnapshot: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-snapshot',
-  summary: 'Snapshot isolation in the same storm.',
+  summary: 'Snapshot isolation in the storm of transactions/stormy.',
   teaches:
-    'A restarted store has one version of each key, and no snapshot from before its crash is asked for any more.',
+    'After a restart the store has only one version of each key. That is enough, because no transaction from before ' +
+    'the crash is still running.',
   options: { concurrency: 'snapshot', checkpointEvery: 20, rollbackChance: 0.05 },
   check: { isolation: 'strong-snapshot-isolation' },
 };
@@ -46,10 +47,10 @@ export const stormySnapshot: ScenarioDefinition = {
 export const stormyOptimistic: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-optimistic',
-  summary: 'Optimistic concurrency control in the same storm.',
+  summary: 'Optimistic concurrency control in the storm of transactions/stormy.',
   teaches:
-    'A crash removes the transactions that were to be validated, and also all transactions that they would have been ' +
-    'validated against.',
+    'A crash loses the write sets used for validation. That is safe, because it also aborts every transaction that ' +
+    'would have been validated against them.',
   options: { concurrency: 'optimistic', checkpointEvery: 20, rollbackChance: 0.05 },
   check: { isolation: 'strict-serializable' },
 };
@@ -57,9 +58,10 @@ export const stormyOptimistic: ScenarioDefinition = {
 export const stormyRepeatableRead: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-repeatable-read',
-  summary: 'Locks on items, held to the end, in the same storm; every item was there from the start.',
+  summary: 'REPEATABLE READ in the storm of transactions/stormy, with every item existing from the start.',
   teaches:
-    'A crash releases all locks, and with them goes everything that they protected: no circle of dependencies goes through a restart.',
+    'A crash releases all locks, but also aborts the transactions that held them, so no dependency cycle spans a ' +
+    'restart.',
   options: { level: 'repeatable-read', filled: ['x', 'y', 'z'], checkpointEvery: 20, rollbackChance: 0.05 },
   check: { isolation: 'strong-repeatable-read' },
 };
@@ -68,8 +70,10 @@ export const stormyReadCommitted: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-read-committed',
   summary:
-    'Read locks for the moment of the read, in the same storm: no read sees what a crash or a rollback takes back.',
-  teaches: 'A transaction that was running in a crash never was, for its readers too: they waited for its write locks.',
+    'READ COMMITTED in the storm of transactions/stormy: no read sees a write that a crash or a rollback undoes.',
+  teaches:
+    'A transaction that was running during a crash has no visible effect, because readers had to wait for its write ' +
+    'locks.',
   options: { level: 'read-committed', checkpointEvery: 20, rollbackChance: 0.2 },
   check: { isolation: 'strong-read-committed' },
 };
@@ -78,9 +82,11 @@ export const stormyReadUncommitted: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-read-uncommitted',
   summary:
-    'Reads without locks in the same storm: they may see writes that are taken back later, but writes never mix.',
+    'READ UNCOMMITTED in the storm of transactions/stormy: reads may see writes that are later undone, but writes ' +
+    'never interleave.',
   teaches:
-    'Whatever readers see, a restarted store has the writes of each committed transaction whole, in one order with all others.',
+    'Regardless of what readers saw, a restarted store has all writes of every committed transaction, in a ' +
+    'consistent order.',
   options: { level: 'read-uncommitted', checkpointEvery: 20, rollbackChance: 0.2 },
   check: { isolation: 'strong-read-uncommitted' },
 };

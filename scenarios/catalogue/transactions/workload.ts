@@ -7,7 +7,7 @@ export const read = (key: string): Step => ['r', key, null];
 export const append = (key: string): Step => ['append', key, '$unique'];
 export const write = (key: string): Step => ['w', key, '$unique'];
 
-/** Clients that ask for one of these transactions again and again, each as likely as the others. */
+/** Clients that repeatedly submit one of these transactions, chosen uniformly at random. */
 export function clientsOf(transactions: readonly (readonly Step[])[], more: Partial<Clients> = {}): Clients {
   return {
     count: 6,
@@ -18,7 +18,10 @@ export function clientsOf(transactions: readonly (readonly Step[])[], more: Part
   };
 }
 
-/** All kinds of meetings: reads between writes, writes in both orders, and on what was read, in circles of two and three. */
+/**
+ * A mix of conflicts: reads between writes, writes in opposite orders, read-modify-writes, and cycles of two and three
+ * transactions.
+ */
 export const mixed: readonly (readonly Step[])[] = [
   [read('x'), append('y'), read('z')],
   [read('y'), append('x')],
@@ -30,13 +33,13 @@ export const mixed: readonly (readonly Step[])[] = [
   [append('z'), read('x'), read('z')],
 ];
 
-/** One reads x and writes y, the other the reverse: each alone keeps what holds of both. */
+/** Both transactions read x and y and write only one of them, which produces write skew. */
 export const skewed: readonly (readonly Step[])[] = [
   [read('x'), read('y'), append('x')],
   [read('x'), read('y'), append('y')],
 ];
 
-/** Two clients at the same time, each time for two items that nobody has made yet. */
+/** Pairs of concurrent transactions, each pair using two items that do not exist yet. */
 export const phantoms: NonNullable<ScenarioInput['script']> = Array.from({ length: 10 }, (_, i) => {
   const [one, other] = [`a${i + 1}`, `b${i + 1}`];
   const at = `${10 + 60 * i}ms`;

@@ -1,29 +1,29 @@
 import type { MessageOfType, Node, NodeId } from '../../engine/index.js';
-import type { Letter, News, Posted, Sagas } from './shape.js';
+import type { SagaMessage, SagaPayload, OutboxEntry, Sagas } from './shape.js';
 
 /*
- * How services tell each other what has happened. A letter is in the outbox until it is acknowledged, and its receiver takes it once: its
- * effect, the note that it was taken, and the letters that follow from it are one write of the disk.
+ * Messaging between services, with a transactional outbox. A message stays in the outbox until it is acknowledged. The
+ * receiver processes it exactly once, by storing its effect, its number and any follow-up messages in one disk write.
  */
 
 export type Site = Node<Sagas>;
 
-function outboxOf({ options, durable, volatile }: Site): Posted[] {
+function outboxOf({ options, durable, volatile }: Site): OutboxEntry[] {
   return options.publishing === 'outbox' ? durable.database.outbox : volatile.outbox;
 }
 
-export function publish(node: Site, to: NodeId, news: News): void {
+export function publish(node: Site, to: NodeId, news: SagaPayload): void {
   const { posted } = node.durable.database;
   const outbox = outboxOf(node);
-  const letter: Letter = { ...news, number: (posted.get(to) ?? 0) + 1 };
+  const letter: SagaMessage = { ...news, number: (posted.get(to) ?? 0) + 1 };
   const before = outbox.findLast((one) => one.to === to);
   posted.set(to, letter.number);
   outbox.push({ to, letter });
   node.send(to, { ...letter, after: before?.letter.number ?? 0 });
 }
 
-/** What was on its way when a connection broke is lost. */
-export function sendAgain(node: Site, receiver?: NodeId): void {
+/** Resends the outbox, because messages in flight are lost when a connection breaks. */
+export function resendOutbox(node: Site, receiver?: NodeId): void {
   const last = new Map<NodeId, number>();
   for (const { to, letter } of outboxOf(node)) {
     if (receiver !== undefined && to !== receiver) continue;
@@ -38,18 +38,18 @@ export function onTaken(node: Site, { number }: MessageOfType<Sagas, 'Taken'>, f
   if (left.length < outbox.length) outbox.splice(0, outbox.length, ...left);
 }
 
-type Handler<K extends Letter['type']> = (node: Site, letter: MessageOfType<Sagas, K>, from: NodeId) => void;
+type Handler<K extends SagaMessage['type']> = (node: Site, letter: MessageOfType<Sagas, K>, from: NodeId) => void;
 
 /**
- * Takes each letter once, and in the order in which they were published.
+ * Wraps a handler so that it processes each message exactly once, in publication order.
  *
- * @param again for a planted bug: what a letter does that comes a second time
+ * @param again the handler for duplicates, used by a planted bug.
  */
-export function once<K extends Letter['type']>(take: Handler<K>, again?: Handler<K>): Handler<K> {
+export function once<K extends SagaMessage['type']>(take: Handler<K>, again?: Handler<K>): Handler<K> {
   return (node, letter, from) => {
     const { taken } = node.durable.database;
     const last = taken.get(from) ?? 0;
-    // The letter before was lost with a connection. Its sender will hear of that, and send both.
+    // The previous message was lost with a connection. The sender will resend both when it reconnects.
     if (letter.after > last) return;
     if (letter.number > last) {
       taken.set(from, letter.number);

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { added, count, marks, notChecked, small } from './reports.js';
+import { count, marks, notChecked } from './fields.js';
+import { added, small } from './reports.js';
 
 export const fuzzShape = z.object({
   scenario: z.string(),
@@ -53,7 +54,9 @@ export const fuzzShape = z.object({
       'If no run failed, the upper bound on the failure rate with 95% confidence. Null if there were fewer than 30 runs',
     ),
   checked: z
-    .array(z.object({ check: z.string(), runs: count.describe('The number of runs in which the check compared something') }))
+    .array(
+      z.object({ check: z.string(), runs: count.describe('The number of runs in which the check compared something') }),
+    )
     .readonly(),
   notChecked: notChecked.describe('Checks that were disabled, had no input or compared nothing in every run'),
   marks,
@@ -65,13 +68,14 @@ export const fuzzShape = z.object({
     .nullable(),
   faults: z.object({
     struck: z.record(z.string(), count).describe('The number of injected faults, by family'),
-    neverStruck: z.array(z.string()).readonly().describe('Scenario faults and fault families that were never injected, each with the reason'),
+    neverStruck: z
+      .array(z.string())
+      .readonly()
+      .describe('Scenario faults and fault families that were never injected, each with the reason'),
   }),
   seconds: z.number(),
   interrupted: z.boolean(),
-  campaign: z
-    .string()
-    .describe('The campaign file, for use with fuzz --resume and merge'),
+  campaign: z.string().describe('The campaign file, for use with fuzz --resume and merge'),
 });
 
 export const mergeShape = fuzzShape.omit({ campaign: true }).extend({

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count, micros } from './reports.js';
+import { count, micros } from './fields.js';
 
 /* The output of `cap --json`. As in reports.ts, fields may be added but are never removed. */
 
@@ -34,14 +34,22 @@ export const capRowShape = z.object({
       z.object({
         cut: z.string(),
         sides: z.string(),
-        all: z.array(available).readonly().describe('Availability over all nodes, within 1, 2 and 4 times the time bound'),
+        all: z
+          .array(available)
+          .readonly()
+          .describe('Availability over all nodes, within 1, 2 and 4 times the time bound'),
         bySide: z.array(available).readonly(),
-        byNode: z.array(available).readonly().describe('Availability of each node for the first seed, which is the run that sides describes'),
+        byNode: z
+          .array(available)
+          .readonly()
+          .describe('Availability of each node for the first seed, which is the run that sides describes'),
         verdict: z.enum(['refuted', 'not refuted', 'undecided']),
         operations: count,
         contended: count.describe('Operations sent during the partition for keys that the other side also wrote'),
         evidence: z.object({ seed: z.string(), text: z.string() }).nullable(),
-        converged: micros.nullable().describe('The time from healing until the nodes agreed; null if they still disagreed at the end'),
+        converged: micros
+          .nullable()
+          .describe('The time from healing until the nodes agreed; null if they still disagreed at the end'),
       }),
     )
     .readonly(),
@@ -54,6 +62,8 @@ export const capShape = z.object({
   rows: z.array(capRowShape).readonly(),
   boundUs: micros.describe('The time within which a request must be answered'),
   settlingUs: micros.describe('Requests sent within this time after the partition begins are not counted'),
-  control: z.boolean().describe('True if a violation was found in the control store. If false, the other rows are not meaningful'),
+  control: z
+    .boolean()
+    .describe('True if a violation was found in the control store. If false, the other rows are not meaningful'),
 });
 export type CapListing = z.infer<typeof capShape>;

@@ -1,9 +1,13 @@
 import { z } from 'zod';
-import { count, placedEvent } from './reports.js';
+import { count } from './fields.js';
+import { placedEvent } from './reports.js';
 
 const failingShare = z.object({ event: count, failed: count, runs: count });
 const chainLink = placedEvent.extend({
-  at: z.array(z.string()).readonly().describe('The nodes or clients at which the event happened; empty if it affects the whole system'),
+  at: z
+    .array(z.string())
+    .readonly()
+    .describe('The nodes or clients at which the event happened; empty if it affects the whole system'),
   message: z
     .object({ from: z.array(z.string()).readonly(), says: z.string(), isLost: z.boolean().optional() })
     .optional()

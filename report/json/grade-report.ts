@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Explanation } from '../../search/explain/explanation.js';
 import { explainShape } from './explain-report.js';
-import { count } from './reports.js';
+import { count } from './fields.js';
 
 const goal = z.object({
   goal: z.string(),
@@ -10,7 +10,9 @@ const goal = z.object({
   missed: count.describe('The number of seeds that failed'),
   seed: z.string().nullable().describe('The first seed that failed'),
   message: z.string().nullable().describe('The violation message for that seed'),
-  scenario: z.string().describe("A scenario file that combines the goal with the student's protocol, for use with run, open or fuzz"),
+  scenario: z
+    .string()
+    .describe("A scenario file that combines the goal with the student's protocol, for use with run, open or fuzz"),
 });
 
 export const gradeShape = z.object({

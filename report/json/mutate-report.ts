@@ -1,9 +1,6 @@
 import { z } from 'zod';
 import { KINDS, type Kind } from '../../search/mutate/mutant.js';
-
-/** The output of `mutate --json`. Scripts can rely on it: fields may be added but are never removed. */
-
-const count = z.int().min(0);
+import { count } from './fields.js';
 
 const mutant = z.object({
   file: z.string(),
@@ -25,6 +22,7 @@ const mutant = z.object({
   why: z.string().nullable().describe('The explanation in mutants.yaml'),
 });
 
+/** The output of `mutate --json`. Scripts can rely on it: fields may be added but are never removed. */
 export const mutateShape = z.object({
   targets: z.array(z.string()).readonly(),
   scenarios: z.array(z.string()).readonly(),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { count, digest, marks, micros, notChecked, verdict, violation } from './fields.js';
 import { publishedShape } from './published-report.js';
 
 /*
@@ -6,28 +7,8 @@ import { publishedShape } from './published-report.js';
  * contains them as JSON Schemas, and tests check that the schemas are up to date and that real output matches them.
  */
 
-export const micros = z.int().min(0).describe('Microseconds of virtual time');
-export const count = z.int().min(0);
-const verdict = z.enum(['ok', 'violation', 'undecided']);
-const digest = z
-  .string()
-  .regex(/^[0-9a-f]{16}$/)
-  .describe('A hash of everything that happened. Identical runs have identical digests');
-export const marks = z.record(z.string(), count).describe('How many times each mark was reached');
-
-const violation = z.object({
-  property: z.string().describe('The invariant or consistency level that was violated'),
-  message: z.string(),
-  time: micros.optional(),
-  node: z.string().optional(),
-  event: count.optional().describe('The trace event at which the violation was detected'),
-  evidence: z.unknown().optional(),
-});
-
-export const notChecked = z
-  .array(z.object({ check: z.string(), reason: z.string() }))
-  .readonly()
-  .describe('Checks that were disabled, had no input or compared nothing');
+export { checkShape, type CheckReport } from './check-report.js';
+export { listShape, type Listing } from './list-report.js';
 
 const served = count.describe('The ok operations, plus each compare-and-set that was correctly refused');
 
@@ -71,7 +52,10 @@ export const added = z
     options: z.record(z.string(), z.unknown()).optional().describe('Protocol options'),
     faults: times.optional().describe('The number of faults, by family'),
     lateMessages: z.literal(true).optional().describe('A few messages were heavily delayed during part of the run'),
-    network: z.looseObject({ loss: share, duplicate: share }).optional().describe('Network settings that apply until the end of the run'),
+    network: z
+      .looseObject({ loss: share, duplicate: share })
+      .optional()
+      .describe('Network settings that apply until the end of the run'),
     disk: z.looseObject({ syncLatency: z.unknown().optional(), torn: share }).optional(),
     requests: times.optional().describe('The number of administrative requests, by type'),
   })
@@ -158,7 +142,9 @@ export const runShape = z.object({
       parts: z
         .array(z.object({ what: z.string(), usual: z.number(), slowest: z.number() }))
         .readonly()
-        .describe('The mean time spent in each part, in microseconds, for all requests (usual) and for the slowest group'),
+        .describe(
+          'The mean time spent in each part, in microseconds, for all requests (usual) and for the slowest group',
+        ),
     })
     .nullable()
     .optional()
@@ -169,7 +155,9 @@ export const runShape = z.object({
     delivered: count,
     dropped: count,
     bytes: count,
-    notUnderstood: z.record(z.string(), count).describe('Messages dropped because the receiver has no handler for them, by type'),
+    notUnderstood: z
+      .record(z.string(), count)
+      .describe('Messages dropped because the receiver has no handler for them, by type'),
   }),
   syncs: count,
   faults: count.describe('The number of injected faults'),
@@ -268,7 +256,9 @@ export const replayShape = z.object({
   failure: z
     .enum(['there', 'another', 'gone'])
     .nullable()
-    .describe('For a repro: whether it fails in the same way (there), in a different way (another) or not at all (gone). Null for a trace or an undecided run'),
+    .describe(
+      'For a repro: whether it fails in the same way (there), in a different way (another) or not at all (gone). Null for a trace or an undecided run',
+    ),
   digest: z.string().nullable(),
   recorded: z.string().nullable().describe('The digest stored in the file'),
   run: z.union([runShape, strayShape]),
@@ -305,166 +295,6 @@ export const shrinkShape = z.object({
   property: z.string().nullable(),
 });
 
-const named = z.object({ name: z.string(), summary: z.string() });
-
-export const listShape = z.object({
-  scenarios: z
-    .array(
-      z.object({
-        name: z.string(),
-        protocol: z.string(),
-        summary: z.string(),
-        kind: z.enum(['scenario', 'experiment']),
-        expects: z.union([z.string(), z.object({ violation: z.string() })]),
-      }),
-    )
-    .readonly(),
-  protocols: z
-    .array(
-      z.object({
-        name: z.string(),
-        source: z.string(),
-        summary: z.string(),
-        options: z
-          .array(
-            z.object({
-              name: z.string(),
-              default: z.unknown(),
-              valid: z.string().describe('A description of the valid values'),
-            }),
-          )
-          .readonly(),
-        bugs: z
-          .array(
-            z.object({
-              name: z.string(),
-              property: z.string(),
-              source: z.string(),
-              summary: z.string(),
-              scenario: z.string().optional().describe('The scenario that demonstrates the bug'),
-              reproduce: z.string().optional().describe('The command that demonstrates the bug'),
-            }),
-          )
-          .readonly(),
-      }),
-    )
-    .readonly(),
-  models: z.array(named).readonly(),
-  consistency: z.array(named).readonly(),
-  formats: z.array(named).readonly(),
-});
-
-const keyVerdict = z.looseObject({ key: z.unknown().optional(), verdict, operations: count });
-
-const spent = z.object({ steps: count, memoryBytes: count });
-
-export const checkShape = z.object({
-  verdict,
-  model: z.string(),
-  consistency: z.string(),
-  operations: count,
-  violations: z
-    .array(keyVerdict)
-    .readonly()
-    .describe('The inconsistent keys, violated levels or transaction anomalies, with evidence'),
-  keys: z.array(keyVerdict).readonly(),
-  steps: count,
-  memoryBytes: count.describe('The peak memory use of the check, including its tables'),
-  certified: z
-    .boolean()
-    .optional()
-    .describe(
-      'With --certify: true if the independent checker confirmed the result. Undecided results and isolation violations cannot be certified',
-    ),
-  exhausted: z
-    .string()
-    .nullable()
-    .describe(
-      'For an undecided result: the budget that ran out, no-answers (nothing was compared) or initial-value (the initial value is unknown)',
-    ),
-  reason: z.string().optional().describe('A description of why the verdict is undecided'),
-  interrupted: z.boolean().optional().describe('True if Ctrl-C stopped the check, in which case the results are partial'),
-  certificate: z
-    .object({ order: z.array(count).readonly(), snapshots: z.array(count).readonly().optional() })
-    .optional()
-    .describe('For transactions: a commit order that proves the level, as invocation indices'),
-  assumed: z
-    .object({
-      says: z.array(z.string()).readonly(),
-      initial: z
-        .array(
-          z.object({
-            key: z.unknown().optional(),
-            name: z.unknown().optional(),
-            value: z.unknown(),
-            by: count,
-            text: z.string(),
-          }),
-        )
-        .readonly()
-        .optional()
-        .describe('The inferred initial value of each register and the operation that reveals it, unless --initial was given'),
-      nil: z.enum(['absent', 'unknown']).optional().describe('How null results were interpreted, if this affects the verdict'),
-    })
-    .optional()
-    .describe('Assumptions behind the verdict that the history does not state'),
-  takenForPairs: z
-    .boolean()
-    .optional()
-    .describe("True if values were interpreted as key-value pairs, as in Jepsen's independent tests, although --independent was not given"),
-  levels: z
-    .array(
-      z.looseObject({
-        level: z.string(),
-        verdict,
-        follows: z.string().optional().describe('The level whose result implies this one'),
-        unjudged: z.string().optional().describe('The reason why the level is undecided'),
-        longest: z
-          .object({ operations: count, of: count, waiting: z.array(count).readonly() })
-          .optional()
-          .describe('If undecided: the longest order found, and the next operation of each client'),
-        spent: spent.optional().describe('The resources spent on this level'),
-        evidence: z.unknown().optional(),
-      }),
-    )
-    .readonly()
-    .optional()
-    .describe('Results for each consistency or isolation level that was checked, other than plain linearizability. With --consistency all, every level is listed'),
-  strongest: z
-    .array(z.string())
-    .readonly()
-    .optional()
-    .describe('The levels that hold and are not implied by another level that holds'),
-  staleness: z
-    .object({ versions: count, us: count, staleReads: count, reads: count })
-    .nullable()
-    .optional()
-    .describe('A lower bound on how stale reads were'),
-  convergence: z
-    .object({ keysRead: count, keys: count, us: count })
-    .nullable()
-    .optional()
-    .describe('How long after the last write to a key a read still returned something other than the final value'),
-  isolation: z
-    .object({
-      graph: z
-        .object({ transactions: count, edges: count, complete: z.boolean() })
-        .describe('The size of the dependency graph; incomplete if the memory budget ran out'),
-      counts: z.record(z.string(), count),
-      phenomena: z.record(z.string(), count).describe('The number of occurrences of each SQL phenomenon, P0 to A5B'),
-      strongest: z.array(z.string()).readonly(),
-      not: z.array(z.string()).readonly(),
-      notAlso: z.array(z.string()).readonly(),
-      assumptions: z.array(z.string()).readonly(),
-    })
-    .optional()
-    .describe('For transactions: the count of each anomaly, the levels that may still hold, and the levels that are ruled out'),
-  workload: z
-    .object({ counts: z.record(z.string(), count), notes: z.array(z.string()).readonly(), open: z.string().nullable() })
-    .optional()
-    .describe('For a workload: the count of each anomaly, other observations, and the reason if the verdict is undecided'),
-});
-
 /** `drawing` is the evidence as shown in the terminal. It is omitted from the JSON output. */
 export type RunReport = z.infer<typeof runShape> & { readonly drawing: string | null };
 export type ExperimentRunReport = z.infer<typeof experimentShape>;
@@ -473,8 +303,6 @@ export type ReplayReport = Omit<z.infer<typeof replayShape>, 'run'> & { readonly
 export type VerifyReport = z.infer<typeof verifyReportShape>;
 export type SeedsReport = z.infer<typeof seedsShape>;
 export type ShrinkReport = z.infer<typeof shrinkShape>;
-export type Listing = z.infer<typeof listShape>;
-export type CheckReport = z.infer<typeof checkShape>;
 export type AddedReport = z.infer<typeof added>;
 export type StoryLine = z.infer<typeof storyLine>;
 export type Phase = z.infer<typeof phase>;

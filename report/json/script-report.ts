@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { notChecked } from './reports.js';
+import { notChecked } from './fields.js';
 
 const lines = z.array(z.string()).readonly();
 

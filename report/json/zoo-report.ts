@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count } from './reports.js';
+import { count } from './fields.js';
 
 /* The output of `zoo --json`. As in reports.ts, fields may be added but are never removed. */
 
@@ -7,7 +7,11 @@ export const zooRowShape = z.object({
   protocol: z.string(),
   bug: z.string().nullable().describe('Null for the protocol without planted bugs, which should never fail'),
   found: z.boolean().describe('True if any campaign found a failure in a storm'),
-  seedsMedian: count.nullable().describe('The median number of seeds up to the first failure; null if at least half of the campaigns found nothing'),
+  seedsMedian: count
+    .nullable()
+    .describe(
+      'The median number of seeds up to the first failure; null if at least half of the campaigns found nothing',
+    ),
   secondsMedian: z.number().min(0).nullable().describe('The median time that one thread took to run those seeds'),
   campaigns: z
     .array(
@@ -28,7 +32,9 @@ export const zooRowShape = z.object({
   property: z.string().nullable(),
   says: z.string().nullable().describe('The violation message from the minimized run'),
   sizeBefore: count.nullable().describe('The number of faults and operations before shrinking'),
-  sizeAfter: count.nullable().describe('The number of faults and operations after shrinking; null if the failure was not minimized'),
+  sizeAfter: count
+    .nullable()
+    .describe('The number of faults and operations after shrinking; null if the failure was not minimized'),
   withoutBug: z.boolean().describe('True if the minimized run also fails without the bug'),
 });
 export type ZooRow = z.infer<typeof zooRowShape>;

@@ -1,6 +1,7 @@
 import type { Fault, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
+import { edit } from '../shrink/edit.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 import { clocksInWords, diskInWords, faultInWords, networkInWords, operationInWords } from './plan-in-words.js';
 
@@ -23,8 +24,8 @@ export async function neededParts(repro: Repro, cause: string, host: ShrinkHost)
   const { faults = [], script = [] } = plan;
   const settings = settingsOf(plan);
   const candidates = [
-    ...faults.map((_, i) => ({ ...plan, faults: faults.toSpliced(i, 1) })),
-    ...script.map((_, i) => ({ ...plan, script: script.toSpliced(i, 1) })),
+    ...faults.map((_, i) => edit(plan, (draft) => draft.faults!.splice(i, 1))),
+    ...script.map((_, i) => edit(plan, (draft) => draft.script!.splice(i, 1))),
     ...settings.map(({ without }) => without),
   ].map((without) => ({ ...repro, plan: without }));
   const outcomes = candidates.length === 0 ? [] : await host.run(candidates);
@@ -42,11 +43,12 @@ export async function neededParts(repro: Repro, cause: string, host: ShrinkHost)
 
 function settingsOf(plan: RunPlan): { readonly says: string; readonly without: RunPlan }[] {
   const { clocks, network, disk } = plan;
-  const { network: _, ...quiet } = plan;
-  const { disk: __, ...sound } = plan;
   return [
     { says: clocksInWords(clocks), without: { ...plan, clocks: { offsetMax: 0, driftPpmMax: 0 } } },
-    { says: network === undefined ? '' : networkInWords(network), without: quiet },
-    { says: disk === undefined ? '' : diskInWords(disk), without: sound },
+    {
+      says: network === undefined ? '' : networkInWords(network),
+      without: edit(plan, (draft) => delete draft.network),
+    },
+    { says: disk === undefined ? '' : diskInWords(disk), without: edit(plan, (draft) => delete draft.disk) },
   ].filter(({ says }) => says !== '');
 }

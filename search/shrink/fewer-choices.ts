@@ -1,4 +1,5 @@
 import { withoutNeedless } from './ddmin.js';
+import { edit } from './edit.js';
 import { NAMED_MAX, namedChoices, type Search } from './search.js';
 import { dullBut, livelyChoices, type Candidate, type LivelyChoice, type TimedChoices } from './timed-choices.js';
 
@@ -58,7 +59,7 @@ export async function plainerChoices(search: Search): Promise<void> {
     const { overrides = {} } = best;
     const tries = left.flatMap((key, place) => plainerValues(overrides[key]).map((value) => ({ key, place, value })));
     const found = await search.take(
-      tries.map(({ key, value }) => ({ ...best, overrides: { ...overrides, [key]: value } })),
+      tries.map(({ key, value }) => edit(best, (draft) => (draft.overrides![key] = value))),
     );
     if (found < 0) return;
     left = left.slice(tries[found]!.place + 1);

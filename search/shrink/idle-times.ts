@@ -1,6 +1,7 @@
-import type { Fault, Micros, ScriptedOperation } from '../../engine/index.js';
+import type { Micros } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
+import { edit } from './edit.js';
 import type { Search } from './search.js';
 import type { TimedChoices, TimedStream } from './timed-choices.js';
 
@@ -57,17 +58,19 @@ export function idleTimes(plan: RunPlan): Cut[] {
   return cuts.filter(({ length }) => length > 0).sort((a, b) => b.length - a.length);
 }
 
+/** Returns the plan with the period `cut` removed. */
 export function planWithout(plan: RunPlan, cut: Cut): RunPlan {
-  const { script = [], faults = [] } = plan;
-  const operation = (one: ScriptedOperation): ScriptedOperation => ({ ...one, at: timeWithout(one.at, cut) });
-  const fault = (one: Fault): Fault => {
-    const { when, at = 0, for: lasts } = one;
-    if (when?.from !== undefined) return { ...one, when: { ...when, from: timeWithout(when.from, cut) } };
-    if (when !== undefined) return one;
-    const begin = timeWithout(at, cut);
-    return { ...one, at: begin, ...(lasts !== undefined && { for: timeWithout(at + lasts, cut) - begin }) };
-  };
-  return { ...plan, script: script.map(operation), faults: faults.map(fault), until: timeWithout(plan.until, cut) };
+  return edit(plan, (draft) => {
+    for (const operation of (draft.script ??= [])) operation.at = timeWithout(operation.at, cut);
+    for (const fault of (draft.faults ??= [])) {
+      const { when, at = 0 } = fault;
+      if (when?.from !== undefined) when.from = timeWithout(when.from, cut);
+      if (when !== undefined) continue;
+      fault.at = timeWithout(at, cut);
+      if (fault.for !== undefined) fault.for = timeWithout(at + fault.for, cut) - fault.at;
+    }
+    draft.until = timeWithout(plan.until, cut);
+  });
 }
 
 function choicesWithout(choices: TimedChoices, cut: Cut): TimedChoices {

@@ -1,5 +1,6 @@
 import type { Fault, LinkRule, Whom } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
+import { edit } from './edit.js';
 
 type LinkFault = Extract<Fault, { do: 'link' }>;
 
@@ -26,8 +27,7 @@ export function allTypes(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((fault, i) => {
     if (fault.do !== 'link' || fault.types === undefined) return [];
-    const { types: _, ...rest } = fault;
-    return [{ ...plan, faults: faults.with(i, rest) }];
+    return edit(plan, (draft) => delete (draft.faults![i] as { types?: unknown }).types);
   });
 }
 
@@ -39,7 +39,10 @@ export function asWeather(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((fault, i) => {
     if (fault.do !== 'link' || (fault.from ?? fault.to ?? fault.types ?? fault.rule.hold) !== undefined) return [];
-    return [{ ...plan, network: { ...plan.network, ...fault.rule }, faults: faults.toSpliced(i, 1) }];
+    return edit(plan, (draft) => {
+      Object.assign((draft.network ??= {}), fault.rule);
+      draft.faults!.splice(i, 1);
+    });
   });
 }
 

@@ -3,7 +3,7 @@ import { nodeNames } from '../../engine/nodes/node-names.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { Dice } from '../../scenarios/swarm/seeded-draws.js';
 import type { RunPlan } from '../../scenarios/index.js';
-import { happenings, withHappenings, type Happening } from './plan-entries.js';
+import { happenings, withHappenings, withOption, type Happening } from './plan-entries.js';
 import { idleTimes, planWithout } from './idle-times.js';
 import { fewerNodes, withNames } from './node-names.js';
 import type { WrittenOut } from './explicit-plan.js';
@@ -122,7 +122,7 @@ function uponEvent(plan: RunPlan, dice: Dice, { uponFirstEvents }: Leeway): RunP
 function smallerCount(plan: RunPlan, dice: Dice, { counts }: Leeway): RunPlan {
   const names = Object.keys(counts);
   if (names.length === 0) return plan;
-  return { ...plan, options: { ...plan.options, [dice.pick('option', names)]: dice.pick('count', [1, 1, 2]) } };
+  return withOption(plan, dice.pick('option', names), dice.pick('count', [1, 1, 2]));
 }
 
 function oneNodeFewer(plan: RunPlan, dice: Dice, { special }: Leeway): RunPlan {

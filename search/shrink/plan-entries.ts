@@ -1,6 +1,7 @@
 import type { Fault, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
+import { edit } from './edit.js';
 
 /** A fault or an operation. The size of a failure is its number of entries. */
 export type Happening = Fault | ScriptedOperation;
@@ -16,4 +17,9 @@ export function happeningsOf({ plan }: Pick<Repro, 'plan'>): number {
 /** Returns the plan with its faults and operations replaced by these entries. */
 export function withHappenings(plan: RunPlan, all: readonly Happening[]): RunPlan {
   return { ...plan, faults: all.filter((one) => 'do' in one), script: all.filter((one) => 'request' in one) };
+}
+
+/** Returns the plan with one protocol option set. */
+export function withOption(plan: RunPlan, name: string, value: number): RunPlan {
+  return edit(plan, (draft) => ((draft.options ??= {})[name] = value));
 }

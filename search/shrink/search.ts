@@ -1,5 +1,6 @@
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
+import { edit } from './edit.js';
 import { happeningsOf } from './plan-entries.js';
 import { NO_FAILURE } from './no-failure.js';
 import type { Outcome } from './outcome.js';
@@ -256,8 +257,11 @@ export class Search {
 
   /** Returns the best repro with this plan, and with all choices drawn from another seed. */
   withSeed(roll: number, plan: RunPlan): Repro {
-    const { others: _, overrides: __, ...rest } = this.withPlan(plan);
-    return { ...rest, seed: this.seedOf(roll) };
+    return edit(this.withPlan(plan), (draft) => {
+      draft.seed = this.seedOf(roll);
+      delete draft.others;
+      delete draft.overrides;
+    });
   }
 
   /** Returns the best repro with this plan. The plan replaces the swarm's additions, so those fields are dropped. */
@@ -301,7 +305,7 @@ export class Search {
    */
   private async passesWithoutFaults(candidate: Repro): Promise<boolean> {
     if ((candidate.plan!.faults ?? []).length === 0) return false;
-    const outcome = await this.workers.run({ ...candidate, plan: { ...candidate.plan!, faults: [] } });
+    const outcome = await this.workers.run(edit(candidate, (draft) => (draft.plan!.faults = [])));
     this.count(outcome);
     return outcome.cause !== this.found.outcome.cause;
   }
@@ -312,9 +316,10 @@ export class Search {
    * make progress.
    */
   private async needsItsBug(candidate: Repro): Promise<boolean> {
-    const { plan } = candidate;
-    const longer = plan && { plan: { ...plan, until: Math.max(plan.until, this.until) } };
-    const outcome = await this.workers.run(withoutBug({ ...candidate, ...longer }));
+    const longer = edit(candidate, ({ plan }) => {
+      if (plan !== undefined) plan.until = Math.max(plan.until, this.until);
+    });
+    const outcome = await this.workers.run(withoutBug(longer));
     this.count(outcome);
     return outcome.cause === null || (outcome.isMissing && !this.found.outcome.isMissing);
   }
@@ -343,6 +348,5 @@ function endOf({ plan }: Repro): number {
 }
 
 function withoutBug(repro: Repro): Repro {
-  const { bug: _, ...rest } = repro;
-  return rest;
+  return edit(repro, (draft) => delete draft.bug);
 }

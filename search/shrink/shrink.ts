@@ -2,8 +2,9 @@ import type { Fault, Micros } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
 import { withoutNeedless } from './ddmin.js';
+import { edit } from './edit.js';
 import { fewerChoices, plainerChoices } from './fewer-choices.js';
-import { happenings, happeningsOf, withHappenings, type Happening } from './plan-entries.js';
+import { happenings, happeningsOf, withHappenings, withOption, type Happening } from './plan-entries.js';
 import { BOLDLY, PLAINER, roundEnd, type Plainer } from './simplify-plan.js';
 import { idleInsteadOfBusy } from './idle-instead-of-busy.js';
 import { withoutIdleTimes } from './idle-times.js';
@@ -234,16 +235,17 @@ class Shrinker {
     const { search } = this;
     const { outcome } = search;
     const plan = { ...this.plan, until: this.found.plan.until };
-    const { faults = [] } = plan;
-    const ended = [100_000, 10_000, 1_000, 1].map((unit) => {
-      const end = Math.ceil(outcome.at / unit) * unit;
-      return faults.map((fault) => {
-        const { at = 0 } = fault;
-        return fault.for === undefined || at + fault.for <= end || at >= end ? fault : { ...fault, for: end - at };
-      });
-    });
-    const peaceful = outcome.isMissing ? [] : ended.map((faults) => ({ ...plan, faults }));
-    await search.takePlans([...peaceful, plan, ...roundEnd(this.plan)]);
+    const units = outcome.isMissing ? [] : [100_000, 10_000, 1_000, 1];
+    const ended = units.map((unit) =>
+      edit(plan, (draft) => {
+        const end = Math.ceil(outcome.at / unit) * unit;
+        for (const fault of (draft.faults ??= [])) {
+          const { at = 0 } = fault;
+          if (fault.for !== undefined && at < end) fault.for = Math.min(fault.for, end - at);
+        }
+      }),
+    );
+    await search.takePlans([...ended, plan, ...roundEnd(this.plan)]);
   }
 
   /** Repeats `change` while the repro keeps getting shorter. */
@@ -277,7 +279,7 @@ class Shrinker {
     for (const [name, value] of Object.entries(this.found.counts)) {
       const { plan } = this;
       const smaller = SMALL.filter((number) => number < value);
-      await search.takePlans(smaller.map((number) => ({ ...plan, options: { ...plan.options, [name]: number } })));
+      await search.takePlans(smaller.map((number) => withOption(plan, name, number)));
     }
     search.rolls = rolls;
   }

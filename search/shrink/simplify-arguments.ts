@@ -1,5 +1,6 @@
 import type { Plain, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
+import { edit } from './edit.js';
 
 /** One micro-operation of a transaction, in Jepsen's format: `["append", "x", 1]`. */
 type Step = readonly [f: string, key: string, value: Plain];
@@ -10,7 +11,7 @@ export function fewerSteps(plan: RunPlan): RunPlan[] {
   return script.flatMap((one, i) => {
     const { args } = one;
     if (!isTransaction(args) || args.length === 1) return [];
-    return args.map((_, step) => ({ ...plan, script: script.with(i, { ...one, args: args.toSpliced(step, 1) }) }));
+    return args.map((_, step) => edit(plan, (draft) => (draft.script![i]!.args as unknown[]).splice(step, 1)));
   });
 }
 
@@ -19,9 +20,12 @@ export function joinedTransactions(plan: RunPlan): RunPlan[] {
   const { script = [] } = plan;
   return script.flatMap((one, i) =>
     script.slice(i + 1).flatMap((other, k) => {
-      if (!isTransaction(one.args) || !isTransaction(other.args)) return [];
-      const both = { ...one, args: [...one.args, ...other.args] };
-      return [{ ...plan, script: script.with(i, both).toSpliced(i + 1 + k, 1) }];
+      const steps = other.args;
+      if (!isTransaction(one.args) || !isTransaction(steps)) return [];
+      return edit(plan, (draft) => {
+        (draft.script![i]!.args as unknown[]).push(...steps);
+        draft.script!.splice(i + 1 + k, 1);
+      });
     }),
   );
 }

@@ -1,6 +1,7 @@
-import type { Fault, LinkRule, Micros, ScriptedOperation } from '../../engine/index.js';
+import type { Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
+import { edit } from './edit.js';
 import { allTypes } from './merged-links.js';
 import { fewerNodes } from './node-names.js';
 import { fewerSteps, joinedTransactions, oneKey, plainKeys, smallValues } from './simplify-arguments.js';
@@ -78,10 +79,7 @@ function isEndedBy(fault: Fault, end: Fault): boolean {
  */
 function withoutSettings(plan: RunPlan): RunPlan[] {
   const fields = ['disk', 'network', 'clients', 'standby', 'zones'] as const;
-  return fields.flatMap((field) => {
-    const { [field]: dropped, ...rest } = plan;
-    return dropped === undefined ? [] : [rest as RunPlan];
-  });
+  return fields.filter((field) => plan[field] !== undefined).map((field) => edit(plan, (draft) => delete draft[field]));
 }
 
 function exactClocks(plan: RunPlan): RunPlan[] {
@@ -92,10 +90,11 @@ function exactClocks(plan: RunPlan): RunPlan[] {
 
 /** Returns plans with one network or disk setting removed. */
 function fewerSettings(plan: RunPlan): RunPlan[] {
-  return (['network', 'disk'] as const).flatMap((part) => {
-    const settings = Object.entries(plan[part] ?? {});
-    return settings.map((one) => ({ ...plan, [part]: Object.fromEntries(settings.filter((other) => other !== one)) }));
-  });
+  return (['network', 'disk'] as const).flatMap((part) =>
+    Object.keys(plan[part] ?? {}).map((name) =>
+      edit(plan, (draft) => delete (draft[part] as Record<string, unknown>)[name]),
+    ),
+  );
 }
 
 function fewerClients(plan: RunPlan): RunPlan[] {
@@ -107,11 +106,11 @@ function fewerClients(plan: RunPlan): RunPlan[] {
     (a, b) => Number(a.slice(1)) - Number(b.slice(1)),
   );
   if (names.every((name, i) => name === `c${i + 1}`) && names.length <= 1) return [];
-  const renamed = (nameOf: (name: string) => string): RunPlan => {
-    const count = new Set(names.map(nameOf)).size;
-    const clients = plan.clients && { clients: { ...plan.clients, count } };
-    return { ...plan, ...clients, script: script.map((one) => ({ ...one, client: nameOf(one.client) })) };
-  };
+  const renamed = (nameOf: (name: string) => string): RunPlan =>
+    edit(plan, (draft) => {
+      if (draft.clients !== undefined) draft.clients.count = new Set(names.map(nameOf)).size;
+      for (const operation of draft.script!) operation.client = nameOf(operation.client);
+    });
   const inOrder = (name: string): string => `c${names.indexOf(name) + 1}`;
   const merged = names.slice(1).map((gone, i) => renamed((name) => inOrder(name === gone ? names[i]! : name)));
   const isInOrder =
@@ -124,18 +123,17 @@ function asksOneNode(plan: RunPlan): RunPlan[] {
   const { script = [] } = plan;
   return script.flatMap((one, i) => {
     if (one.target === undefined || typeof one.target === 'string') return [];
-    return [...new Set(one.target)].map((target) => ({ ...plan, script: script.with(i, { ...one, target }) }));
+    return [...new Set(one.target)].map((target) => edit(plan, (draft) => (draft.script![i]!.target = target)));
   });
 }
 
 /** Returns plans in which a repeating event-triggered fault fires only once or twice. */
 function strikesOnce(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
-  return faults.flatMap((fault, i) => {
-    const { times = 1, ...once } = fault;
-    if (fault.when === undefined) return [];
-    const fewer = [...(times > 1 ? [once] : []), ...(times > 2 ? [{ ...once, times: 2 }] : [])];
-    return fewer.map((one) => ({ ...plan, faults: faults.with(i, one) }));
+  return faults.flatMap(({ when, times = 1 }, i) => {
+    if (when === undefined || times <= 1) return [];
+    const once = edit(plan, (draft) => delete draft.faults![i]!.times);
+    return times > 2 ? [once, edit(once, (draft) => (draft.faults![i]!.times = 2))] : [once];
   });
 }
 
@@ -190,35 +188,24 @@ function plainerTimes(us: Micros): Micros[] {
   return [...new Set(near)].filter((time) => digits(time) < digits(us));
 }
 
-function eachReplaced<T>(items: readonly T[], plainer: (item: T) => readonly T[]): T[][] {
-  return items.flatMap((item, i) => plainer(item).map((other) => items.with(i, other)));
-}
-
 function roundOperations(plan: RunPlan): RunPlan[] {
-  const near = (one: ScriptedOperation): ScriptedOperation[] => plainerTimes(one.at).map((at) => ({ ...one, at }));
-  return eachReplaced(plan.script ?? [], near).map((script) => ({ ...plan, script }));
+  return (plan.script ?? []).flatMap(({ at }, i) =>
+    plainerTimes(at).map((time) => edit(plan, (draft) => (draft.script![i]!.at = time))),
+  );
 }
 
 function roundFaults(plan: RunPlan): RunPlan[] {
-  const near = (fault: Fault): Fault[] => [
-    ...(fault.for === undefined
-      ? []
-      : [
-          ...plainerTimes(fault.for)
-            .filter((time) => time > 0)
-            .map((time) => ({ ...fault, for: time })),
-        ]),
-    ...plainerTimes(fault.at ?? 0).map((at) => ({ ...fault, at })),
-    ...plainerTimes(fault.after ?? 0).map((after) => ({ ...fault, after: after === 0 ? undefined : after }) as Fault),
-    ...(fault.do === 'link' ? plainerLatency(fault.rule).map((rule) => ({ ...fault, rule })) : []),
-  ];
-  return eachReplaced(plan.faults ?? [], near).map((faults) => ({ ...plan, faults }));
-}
-
-function plainerLatency(rule: LinkRule): LinkRule[] {
-  const { latency } = rule;
-  if (latency === undefined || !('constant' in latency)) return [];
-  return plainerTimes(latency.constant).map((constant) => ({ ...rule, latency: { constant } }));
+  return (plan.faults ?? []).flatMap((fault, i) => {
+    const set = (fields: object): RunPlan => edit(plan, (draft) => Object.assign(draft.faults![i]!, fields));
+    const rule = fault.do === 'link' ? fault.rule : {};
+    const latency = rule.latency !== undefined && 'constant' in rule.latency ? rule.latency.constant : 0;
+    return [
+      ...plainerTimes(fault.for ?? 0).flatMap((time) => (time > 0 ? set({ for: time }) : [])),
+      ...plainerTimes(fault.at ?? 0).map((at) => set({ at })),
+      ...plainerTimes(fault.after ?? 0).map((after) => set({ after: after === 0 ? undefined : after })),
+      ...plainerTimes(latency).map((constant) => set({ rule: { ...rule, latency: { constant } } })),
+    ];
+  });
 }
 
 export function roundEnd(plan: RunPlan): RunPlan[] {

@@ -1,0 +1,26 @@
+import { z } from 'zod';
+
+/* Fields that several reports share. */
+
+export const micros = z.int().min(0).describe('Microseconds of virtual time');
+export const count = z.int().min(0);
+export const verdict = z.enum(['ok', 'violation', 'undecided']);
+export const digest = z
+  .string()
+  .regex(/^[0-9a-f]{16}$/)
+  .describe('A hash of everything that happened. Identical runs have identical digests');
+export const marks = z.record(z.string(), count).describe('How many times each mark was reached');
+
+export const violation = z.object({
+  property: z.string().describe('The invariant or consistency level that was violated'),
+  message: z.string(),
+  time: micros.optional(),
+  node: z.string().optional(),
+  event: count.optional().describe('The trace event at which the violation was detected'),
+  evidence: z.unknown().optional(),
+});
+
+export const notChecked = z
+  .array(z.object({ check: z.string(), reason: z.string() }))
+  .readonly()
+  .describe('Checks that were disabled, had no input or compared nothing');

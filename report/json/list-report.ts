@@ -1,0 +1,53 @@
+import { z } from 'zod';
+
+const named = z.object({ name: z.string(), summary: z.string() });
+
+/** The output of `list --json`. */
+export const listShape = z.object({
+  scenarios: z
+    .array(
+      z.object({
+        name: z.string(),
+        protocol: z.string(),
+        summary: z.string(),
+        kind: z.enum(['scenario', 'experiment']),
+        expects: z.union([z.string(), z.object({ violation: z.string() })]),
+      }),
+    )
+    .readonly(),
+  protocols: z
+    .array(
+      z.object({
+        name: z.string(),
+        source: z.string(),
+        summary: z.string(),
+        options: z
+          .array(
+            z.object({
+              name: z.string(),
+              default: z.unknown(),
+              valid: z.string().describe('A description of the valid values'),
+            }),
+          )
+          .readonly(),
+        bugs: z
+          .array(
+            z.object({
+              name: z.string(),
+              property: z.string(),
+              source: z.string(),
+              summary: z.string(),
+              scenario: z.string().optional().describe('The scenario that demonstrates the bug'),
+              reproduce: z.string().optional().describe('The command that demonstrates the bug'),
+            }),
+          )
+          .readonly(),
+      }),
+    )
+    .readonly(),
+  models: z.array(named).readonly(),
+  consistency: z.array(named).readonly(),
+  formats: z.array(named).readonly(),
+});
+
+export type Listing = z.infer<typeof listShape>;

@@ -21,9 +21,9 @@ const network = { latency: { uniform: ['1ms', '10ms'] } } as const;
 export const election: Exercise = {
   name: 'election',
   title: 'Elect a leader',
-  task: `Implement leader election for a cluster of four or five nodes. When the leader crashes, another node must take over,
-as long as a majority of the nodes is up. The network may drop or duplicate messages, or deliver them several elections
-late. Your protocol must have two properties:
+  task: `Implement leader election for a cluster of four or five nodes. When the leader crashes, another node must
+take over, as long as a majority of the nodes is up. The network may drop or duplicate messages, or deliver them several
+elections late. Your protocol must have two properties:
 
 - **Safety:** there is never more than one leader in a *term* (a numbered election round).
 - **Liveness:** three seconds after the last fault, exactly one node is leader, and it remains the leader.
@@ -36,7 +36,7 @@ Write the handlers. A node must call \`node.mark('became-leader', { term })\` wh
 - \`node.setTimer('heartbeat', ms(50))\` starts or resets a one-shot timer. \`node.cancelTimer('heartbeat')\` cancels it.
 - State is updated in place, as in \`node.durable.term += 1\`.
 
-Hints: when should a node become a candidate? How many votes may it cast in one term? How many votes form a quorum?`,
+Hints: when should a node become a candidate? How many votes may it cast per term? How many votes form a quorum?`,
   start: `import { defineProtocol, ms, type Node } from 'splitbrain';
 
 interface Election {
@@ -90,7 +90,7 @@ export const protocol = defineProtocol<Election>({
   },
 });
 `,
-  // No fault selects the role `leader`: it would never be injected into a solution that does not report roles.
+  // No fault targets the role `leader`, because it would never be injected if a solution did not report roles.
   goals: [
     {
       says: 'elects a leader',
@@ -114,10 +114,12 @@ export const protocol = defineProtocol<Election>({
         ...{ nodes: 5, until: '30s', network, properties },
         faults: [
           { do: 'link', rule: { duplicate: 1 }, at: 0, for: '15s' },
-          // Candidates on both sides of n3 compete for its vote, and paused leaders return with heartbeats of old terms.
+          // Candidates on both sides of n3 compete for its vote, and paused leaders return with heartbeats of old
+          // terms.
           { do: 'partition', shape: { bridge: 'n3' }, at: 0, for: '1s' },
           { do: 'pause', target: 'subject', when: leads, for: '250ms', times: 10 },
-          // Round trips outlast election timeouts, so votes arrive in later terms. Isolating each winner keeps elections coming.
+          // Round trips outlast election timeouts, so votes arrive in later terms. Isolating each winner keeps
+          // elections coming.
           { do: 'link', rule: { latency: { uniform: ['1ms', '200ms'] } }, at: '3s', for: '4s' },
           { do: 'link', rule: { loss: 1 }, at: '3s', for: '300ms' },
           { do: 'partition', shape: { isolate: 'subject' }, when: { ...leads, from: '3s' }, for: '300ms', times: 8 },

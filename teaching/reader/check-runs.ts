@@ -52,13 +52,13 @@ function modelOf(run: string): RunModel {
   const known = scenarioNamed(scenario);
   if (known.kind === 'experiment')
     throw new UsageError('lesson', `${scenario} is an experiment, but a lesson step needs a scenario`);
-  const judged = runScenario(withSettings(known, settings), {
+  const checked = runScenario(withSettings(known, settings), {
     seed,
     ...(bug === undefined ? {} : { bug }),
     trace: 'states',
     evidence: false,
   });
-  const { trace, history } = judged.result;
-  const header = traceHeader(judged, settings, 'states');
-  return buildRunModel({ header, events: [...trace!.events()], history, footer: traceFooter(judged) });
+  const { trace, history } = checked.result;
+  const header = traceHeader(checked, settings, 'states');
+  return buildRunModel({ header, events: [...trace!.events()], history, footer: traceFooter(checked) });
 }

@@ -18,7 +18,10 @@ interface Style {
   readonly quorum?: number;
 }
 
-/** A correct election without `votedFor` and without roles: a node votes only for a term above every term that it has seen. */
+/**
+ * A correct election without `votedFor` and without roles: a node votes only for a term above every term that it has
+ * seen.
+ */
 function election({ timeoutMs, heartbeatMs, refuses = false, loyal = false, quorum }: Style): AnyProtocol {
   const wait = (node: Node<Election>): void => node.setTimer('timeout', ms(node.random.integer('wait', ...timeoutMs)));
   const yieldTo = (node: Node<Election>, term: number): void => {

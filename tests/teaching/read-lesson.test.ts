@@ -75,7 +75,7 @@ describe('a lesson', () => {
     [lesson('until: 1 s'), 'x.md:6:1: scenario is missing (name a scenario in this step or an earlier one)'],
     [lesson('until: 1 s').replace(/^# .*/, ''), /must start with a title[^]*scenario is missing/],
     [lesson(RUN, 'untill: 1 s'), 'x.md:7:1: untill: unknown key "untill"; did you mean until?'],
-    [lesson(RUN, 'focus: 3'), 'x.md:7:8: focus: a text or a list was expected, found 3'],
+    [lesson(RUN, 'focus: 3'), 'x.md:7:8: focus: expected a string or a list, got 3'],
     [lesson(RUN, 'seed: [1'), /^x\.md:[78]:\d+: /],
     [lesson(RUN, 'try: Crash it.'), 'x.md:6:1: check is missing (a task needs a condition that shows it is complete)'],
     [

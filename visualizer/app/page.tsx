@@ -83,7 +83,7 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
         const read = await engine.call('read', text, name);
         if ('events' in read) showRun(read, [], null);
         else
-          content.value = { history: { ...read, judge: (...by) => engine.call('checkHistory', ...by) }, drop: ++drops };
+          content.value = { history: { ...read, check: (...by) => engine.call('checkHistory', ...by) }, drop: ++drops };
       }),
   };
 }

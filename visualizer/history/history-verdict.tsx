@@ -7,35 +7,35 @@ import { saveFile } from '../app/save-file.js';
 
 export interface HistoryVerdictProps extends HistoryChoices {
   /** Checks the history and returns the HTML report that `check --html` would write. */
-  readonly judge: (model: string, level: string) => Promise<string>;
+  readonly check: (model: string, level: string) => Promise<string>;
 }
 
 const UNCHOSEN = 'choose …';
 
-type Judged = { readonly page: string } | { readonly problem: string };
+type CheckResult = { readonly page: string } | { readonly problem: string };
 
 /** Shows a dropped history file: selectors for the model and consistency level, and the check result. */
-export function HistoryVerdict({ file, models, levels, judge }: HistoryVerdictProps): JSX.Element {
+export function HistoryVerdict({ file, models, levels, check }: HistoryVerdictProps): JSX.Element {
   // Do not guess the model. Adds and reads could belong to a set or a counter, and the wrong model could reject a
   // correct history.
   const offered = models.length > 1 ? [UNCHOSEN, ...models] : models;
   const model = useSignal(offered[0] ?? '');
   const level = useSignal(levels[0] ?? '');
-  const judged = useSignal<Judged | null>(null);
+  const result = useSignal<CheckResult | null>(null);
   useEffect(() => {
     document.title = `${file} · splitbrain`;
     let isWanted = true;
-    judged.value = null;
+    result.value = null;
     if (model.value === UNCHOSEN) return;
-    void judge(model.value, level.value)
+    void check(model.value, level.value)
       .then(
-        (page): Judged => ({ page }),
+        (page): CheckResult => ({ page }),
         (error: Error) => ({ problem: error.message }),
       )
-      .then((found) => isWanted && (judged.value = found));
+      .then((found) => isWanted && (result.value = found));
     return () => void (isWanted = false);
   }, [model.value, level.value]);
-  const found = judged.value;
+  const found = result.value;
   return (
     <main class="history-verdict">
       <header>

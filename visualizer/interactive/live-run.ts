@@ -37,7 +37,7 @@ export interface LiveRun {
   change(place: Place, actions: readonly PageAction[]): Promise<void>;
   pending(place: Place): Promise<readonly PendingLook[]>;
   /** Returns the verdict of the same run with a different seed. */
-  judge(seed: string): Promise<SeedVerdict>;
+  checkSeed(seed: string): Promise<SeedVerdict>;
   /** Aborts the engine's current work. */
   stop(): void;
 }
@@ -94,7 +94,7 @@ export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
       await checkDigest();
       return engine.call('pending', shown.value.record.repro, place);
     },
-    judge: (seed) => engine.call('judge', shown.value.record.repro, seed),
+    checkSeed: (seed) => engine.call('checkSeed', shown.value.record.repro, seed),
     stop: () => engine.stop(),
   };
 }

@@ -20,7 +20,7 @@ export function SeedGrid(): JSX.Element | null {
     let isCancelled = false;
     void (async () => {
       for (let seed = 1; seed <= SEEDS && !isCancelled; seed += 1) {
-        const verdict = await live.judge(String(seed));
+        const verdict = await live.checkSeed(String(seed));
         if (!isCancelled) updateSignal(verdicts, (all) => all.push(verdict));
       }
     })().catch((error: unknown) => (live.problem.value = (error as Error).message));

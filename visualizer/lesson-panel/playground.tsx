@@ -19,31 +19,31 @@ interface GoalResult {
 /** A student's code and results, preserved while one of the runs is being viewed. */
 export interface StudentWork {
   readonly code: Signal<string>;
-  readonly judged: Signal<readonly GoalResult[]>;
+  readonly results: Signal<readonly GoalResult[]>;
   /** The engine that has loaded the most recently tested code. */
   readonly student: Signal<StudentEngine | null>;
 }
 
 /** Restores the code saved in this browser, or starts from the exercise's starter code. */
 export function resumeWork({ name, start }: ShownExercise): StudentWork {
-  return { code: signal(savedCode(name) ?? start), judged: signal([]), student: signal(null) };
+  return { code: signal(savedCode(name) ?? start), results: signal([]), student: signal(null) };
 }
 
 export interface PlaygroundProps {
   readonly exercise: ShownExercise;
   readonly engine: EngineInPage;
   readonly work: StudentWork;
-  readonly look: (engine: EngineInPage, run: string, seed: string) => Promise<void>;
+  readonly viewRun: (engine: EngineInPage, run: string, seed: string) => Promise<void>;
 }
 
 /** The playground: an exercise's task and goals next to a code editor. */
 export function Playground(props: PlaygroundProps): JSX.Element {
   const { exercise, engine, work } = props;
-  const { judged } = work;
+  const { results } = work;
   const problem = useSignal<string | null>(null);
   const isBusy = useSignal(false);
   const goals = useRef<HTMLHeadingElement>(null);
-  const judge = async (): Promise<void> => {
+  const runTests = async (): Promise<void> => {
     // The goals may be out of view below a long task description.
     goals.current?.scrollIntoView();
     isBusy.value = true;
@@ -80,8 +80,8 @@ export function Playground(props: PlaygroundProps): JSX.Element {
                 stop
               </button>
             </>
-          ) : judged.value.length === exercise.goals.length &&
-            judged.value.every(({ reached }) => reached === exercise.seeds) ? (
+          ) : results.value.length === exercise.goals.length &&
+            results.value.every(({ reached }) => reached === exercise.seeds) ? (
             '✓ All goals reached.'
           ) : null}
         </p>
@@ -91,15 +91,15 @@ export function Playground(props: PlaygroundProps): JSX.Element {
           </p>
         )}
       </section>
-      <Editor {...props} isBusy={isBusy.value} judge={judge} />
+      <Editor {...props} isBusy={isBusy.value} runTests={runTests} />
     </main>
   );
 }
 
 function Editor(
-  props: PlaygroundProps & { readonly isBusy: boolean; readonly judge: () => Promise<void> },
+  props: PlaygroundProps & { readonly isBusy: boolean; readonly runTests: () => Promise<void> },
 ): JSX.Element {
-  const { exercise, work, isBusy, judge } = props;
+  const { exercise, work, isBusy, runTests } = props;
   const { code } = work;
   const field = useRef<HTMLTextAreaElement>(null);
   const replace = (text: string): void => replaceCode(field.current!, text);
@@ -123,10 +123,10 @@ function Editor(
           code.value = text;
           saveCode(exercise.name, text);
         }}
-        run={() => void judge()}
+        run={() => void runTests()}
       />
       <div class="actions">
-        <button type="button" class="main" disabled={isBusy} onClick={() => void judge()}>
+        <button type="button" class="main" disabled={isBusy} onClick={() => void runTests()}>
           run (Ctrl + Enter)
         </button>
         <button
@@ -192,8 +192,8 @@ function CodeField({ field, code, change, run }: CodeFieldProps): JSX.Element {
 
 /** Tests each goal with every seed, stopping at the first seed that fails. */
 async function testAllGoals(exercise: ShownExercise, engine: EngineInPage, work: StudentWork): Promise<void> {
-  const { code, judged, student } = work;
-  judged.value = [];
+  const { code, results, student } = work;
+  results.value = [];
   student.value?.stop();
   const one = new StudentEngine(document, await engine.call('programOf', exercise.name, code.value));
   student.value = one;
@@ -201,8 +201,8 @@ async function testAllGoals(exercise: ShownExercise, engine: EngineInPage, work:
     for (let seed = 1; seed <= exercise.seeds; seed++) {
       const verdict = await one.checkWithTimeout(run, String(seed));
       const isReached = verdict.verdict === 'ok';
-      updateSignal(judged, (results) => {
-        results[goal] = { reached: isReached ? seed : seed - 1, missed: isReached ? null : verdict };
+      updateSignal(results, (draft) => {
+        draft[goal] = { reached: isReached ? seed : seed - 1, missed: isReached ? null : verdict };
       });
       if (!isReached) break;
     }
@@ -210,12 +210,12 @@ async function testAllGoals(exercise: ShownExercise, engine: EngineInPage, work:
 }
 
 /** Lists the goals and their results. */
-function Goals({ exercise, work, look }: PlaygroundProps): JSX.Element {
-  const { judged, student } = work;
+function Goals({ exercise, work, viewRun }: PlaygroundProps): JSX.Element {
+  const { results, student } = work;
   return (
     <ol class="goals">
       {exercise.goals.map(({ says, run }, index) => {
-        const known = judged.value[index];
+        const known = results.value[index];
         const missed = known?.missed ?? null;
         const isReached = known !== undefined && missed === null && known.reached === exercise.seeds;
         return (
@@ -232,7 +232,7 @@ function Goals({ exercise, work, look }: PlaygroundProps): JSX.Element {
             {missed === null ? null : (
               <p>
                 Seed {missed.seed}: {missed.says ?? 'the result is undecided'}{' '}
-                <button type="button" onClick={() => void look(student.value!, run, missed.seed)}>
+                <button type="button" onClick={() => void viewRun(student.value!, run, missed.seed)}>
                   view run
                 </button>
               </p>

@@ -24,13 +24,13 @@ export class Teaching {
   async showExercise(name: string): Promise<void> {
     const { engine, content } = this;
     const exercise = await engine.call('exercise', name);
-    const look = (student: EngineInPage, run: string, seed: string): Promise<void> =>
+    const viewRun = (student: EngineInPage, run: string, seed: string): Promise<void> =>
       this.attempt('This run cannot be shown', async () => {
         const record = await student.call('open', JSON.stringify({ ...(JSON.parse(run) as object), seed }));
         const back = (): void => void (content.value = { playground });
         content.value = { record, notices: [], live: makeLiveRun(student, record), address: null, back };
       });
-    const playground: PlaygroundProps = { exercise, engine, work: resumeWork(exercise), look };
+    const playground: PlaygroundProps = { exercise, engine, work: resumeWork(exercise), viewRun };
     content.value = { playground };
   }
 

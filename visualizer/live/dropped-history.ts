@@ -64,13 +64,13 @@ export class DroppedHistory {
   /** `model` and `level` come from `choices()`; pass an empty string if the list is empty. */
   evidence(model: string, level: string): EvidenceData {
     const end = performance.now() + CHECK_MS_MAX;
-    const judged = this.judge(this.read, model, level, () => performance.now() > end);
-    return evidenceOf(judged, this.read.history);
+    const checked = this.check(this.read, model, level, () => performance.now() > end);
+    return evidenceOf(checked, this.read.history);
   }
 
   private fits(model: string): boolean {
     try {
-      this.judge({ ...this.read, history: this.read.history.slice(0, TRIED_EVENTS) }, model, '', () => true);
+      this.check({ ...this.read, history: this.read.history.slice(0, TRIED_EVENTS) }, model, '', () => true);
       return true;
     } catch (error) {
       if (error instanceof UsageError || error instanceof CheckError) return false;
@@ -78,7 +78,7 @@ export class DroppedHistory {
     }
   }
 
-  private judge(read: ReadHistory, model: string, level: string, shouldStop: () => boolean): Judged {
+  private check(read: ReadHistory, model: string, level: string, shouldStop: () => boolean): Judged {
     return judgeHistory(read, this.file, {
       model: model === '' ? undefined : model,
       consistency: level === '' ? undefined : level,

@@ -47,11 +47,11 @@ const engineOf = (): LiveEngine => (started ??= new LiveEngine(scope.lessons, sc
 
 scope.ownCode = (modules, file) => {
   const scenario = scenarioIn(modules);
-  if (scenario !== undefined) engineOf().learn({ ...scenario, file });
+  if (scenario !== undefined) engineOf().register({ ...scenario, file });
 };
-scope.ownText = (yaml, file) => engineOf().learn(readYamlScenario(yaml, file));
+scope.ownText = (yaml, file) => engineOf().register(readYamlScenario(yaml, file));
 scope.ownProtocol = (modules, exercise) => {
-  for (const scenario of scenariosOf(modules, exercise)) engineOf().learn(scenario);
+  for (const scenario of scenariosOf(modules, exercise)) engineOf().register(scenario);
 };
 let [iterations, began] = [0, Infinity];
 scope.onLoopIteration = (line) => {

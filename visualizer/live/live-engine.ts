@@ -188,7 +188,7 @@ export class LiveEngine {
     }
     const scenario = readYamlScenario(text, file);
     // The browser exposes the file's name but not its path.
-    this.learn({ ...scenario, file: undefined });
+    this.register({ ...scenario, file: undefined });
     return this.open(reproOf(scenario.name));
   }
 
@@ -203,7 +203,7 @@ export class LiveEngine {
   }
 
   /** Registers a user's scenario by name. Repros record its file, so that the CLI can find it again. */
-  learn(scenario: Scenario): void {
+  register(scenario: Scenario): void {
     this.own.set(scenario.name, scenario);
   }
 
@@ -224,7 +224,7 @@ export class LiveEngine {
   }
 
   /** Returns the verdict of the same run with a different seed. */
-  judge(text: string, seed: string): SeedVerdict {
+  checkSeed(text: string, seed: string): SeedVerdict {
     const { scenario, repro } = this.readRun(text);
     const { verdict, expected, violations, undecided } = runScenario(scenario, {
       ...runOptionsOf({ ...repro, seed }),
@@ -260,18 +260,18 @@ export class LiveEngine {
   }
 
   private finished({ run, repro, future }: Branch): LiveRecord {
-    const judged = run.finish();
+    const checked = run.finish();
     const { settings = {} } = repro;
-    const parts = pageParts(judged, settings, repro);
+    const parts = pageParts(checked, settings, repro);
     this.branches.set(parts.repro, { run, repro, future });
     return {
-      header: traceHeader(judged, settings, 'states'),
-      events: [...judged.result.trace!.events()],
-      history: judged.result.history,
-      footer: traceFooter(judged),
+      header: traceHeader(checked, settings, 'states'),
+      events: [...checked.result.trace!.events()],
+      history: checked.result.history,
+      footer: traceFooter(checked),
       ...parts,
-      ...reproduceLine(judged, settings),
-      notes: [...planNotes(judged), ...notesOf(judged.result)],
+      ...reproduceLine(checked, settings),
+      notes: [...planNotes(checked), ...notesOf(checked.result)],
     };
   }
 }
@@ -302,7 +302,7 @@ function ofTrace(trace: TraceFile): PageRecord {
   return header.file === undefined ? { ...record, repro: JSON.stringify(reproOfTrace(trace)) } : record;
 }
 
-/** The visualizer describes every run as a repro, but reports a check without input as `run` does. */
+/** Drops `requireChecks`, so that a check without input is reported as it is by `run` rather than by `replay`. */
 function runOptionsOf(repro: Parameters<typeof optionsOf>[0]): ReturnType<typeof optionsOf> {
   const { requireChecks: _, ...options } = optionsOf(repro);
   return options;

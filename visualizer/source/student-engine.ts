@@ -13,7 +13,7 @@ export class StudentEngine extends EngineInPage {
   async checkWithTimeout(run: string, seed: string): Promise<SeedVerdict> {
     const timer = setTimeout(() => this.stop(`the code did not terminate (seed ${seed})`), RUN_MS_MAX);
     try {
-      return await this.call('judge', run, seed);
+      return await this.call('checkSeed', run, seed);
     } finally {
       clearTimeout(timer);
     }

@@ -89,7 +89,7 @@ export function SpaceTime(props: { readonly title?: string; readonly isSecond?: 
       </div>
       {drawn.value.stride > 1 ? (
         <p class="footnote" role="status">
-          {drawn.value.messages.toLocaleString('en')} messages in view; showing 1 in {drawn.value.stride} . Zoom in to
+          {drawn.value.messages.toLocaleString('en')} messages in view; showing 1 in {drawn.value.stride}. Zoom in to
           see all of them.
         </p>
       ) : null}

@@ -40,7 +40,7 @@ faults:
     for: 1500ms
   # Half a second after the next election, wherever that is.
   - do: clock
-    whom: subject
+    target: subject
     jump: -2s
     when: { mark: became-leader, from: 2s }
     after: 500ms

@@ -1,64 +1,64 @@
 /*
- * Names that `splitbrain/scenarios` had when its inner parts were still exported. Programs that use them go on working; our own rooms
- * import such parts from their files.
+ * Internal names that `splitbrain/scenarios` used to export, kept for backward compatibility. Code in this repository
+ * imports them from their own files.
  */
 
 export {
-  /** @deprecated A `ScenarioRun` has them in `added`. */
+  /** @deprecated Use `ScenarioRun.added`. */
   addedBy,
 } from './run/added.js';
 export {
-  /** @deprecated `splitbrain cap` prints it. */
+  /** @deprecated `splitbrain cap` prints this value. */
   percentAnswered,
 } from './experiments/cap/availability.js';
 export {
-  /** @deprecated `measureCap` keeps to it. */
+  /** @deprecated An internal constant of `measureCap`. */
   BOUND,
-  /** @deprecated `measureCap` keeps to it. */
+  /** @deprecated An internal constant of `measureCap`. */
   SETTLING,
 } from './experiments/cap/probe.js';
 export {
-  /** @deprecated Use `defineScenario`, which checks the whole scenario. */
+  /** @deprecated Use `defineScenario`, which validates the whole scenario. */
   fault,
 } from './schema/fault-schema.js';
 export {
-  /** @deprecated Use `readYamlScenario`, whose errors say where they are. */
+  /** @deprecated Use `readYamlScenario`, whose errors include positions. */
   LocatedDocument,
-  /** @deprecated Use `readYamlScenario`, whose errors say where they are. */
+  /** @deprecated Use `readYamlScenario`, whose errors include positions. */
   type Place,
 } from './schema/located-document.js';
 export {
-  /** @deprecated The errors of splitbrain name what is nearest. */
+  /** @deprecated Error hints already suggest the closest name. */
   nearest,
 } from './schema/nearest.js';
 export {
-  /** @deprecated `splitbrain run --json` has them in `notes`. */
+  /** @deprecated Use `notes` in the output of `splitbrain run --json`. */
   notesOf,
-  /** @deprecated `splitbrain run --json` has it in `notes`. */
+  /** @deprecated Use `notes` in the output of `splitbrain run --json`. */
   whyNeverStruck,
 } from './run/notes.js';
 export {
-  /** @deprecated Use `defineScenario`, which checks the whole scenario. */
+  /** @deprecated Use `defineScenario`, which validates the whole scenario. */
   parseWith,
   /** @deprecated Use `JSON.stringify`. */
   excerpt,
 } from './schema/problems.js';
 export {
-  /** @deprecated Use `readRepro` and `makeRepro` of `splitbrain/fuzz`. */
+  /** @deprecated Use `readRepro` and `makeRepro` from `splitbrain/fuzz`. */
   REPRO_FORMAT,
-  /** @deprecated Use `readRepro` and `makeRepro` of `splitbrain/fuzz`. */
+  /** @deprecated Use `readRepro` and `makeRepro` from `splitbrain/fuzz`. */
   REPRO_VERSION,
-  /** @deprecated Use `readRepro` of `splitbrain/fuzz`, or the JSON Schema `docs/schema/repro.schema.json`. */
+  /** @deprecated Use `readRepro` from `splitbrain/fuzz`, or the JSON Schema `docs/schema/repro.schema.json`. */
   reproSchema,
 } from './schema/repro-schema.js';
 export {
-  /** @deprecated A `TraceHeader` has them in `clients`. */
+  /** @deprecated Use `TraceHeader.clients`. */
   clientsOf,
 } from './run/run.js';
 export {
   /** @deprecated Use `defineScenario`. */
   makeScenario,
-  /** @deprecated Use `modelNamed` of `splitbrain/checkers` with the scenario's `check.model`. */
+  /** @deprecated Use `modelNamed` from `splitbrain/checkers` with the scenario's `check.model`. */
   modelOf,
 } from './schema/scenario.js';
 export {
@@ -66,7 +66,7 @@ export {
   scenarioSchema,
 } from './schema/schema.js';
 export {
-  /** @deprecated `withSettings` takes values as texts. */
+  /** @deprecated `withSettings` parses its values itself. */
   scalar,
 } from './schema/settings.js';
 export {
@@ -78,12 +78,12 @@ export {
   summarize,
 } from './run/summary.js';
 export {
-  /** @deprecated Use `fuzzSeed` of `splitbrain/fuzz`. */
+  /** @deprecated Use `fuzzSeed` from `splitbrain/fuzz`. */
   drawSwarm,
-  /** @deprecated Use `fuzzSeed` of `splitbrain/fuzz`. */
+  /** @deprecated Use `fuzzSeed` from `splitbrain/fuzz`. */
   type Swarm,
 } from './swarm/swarm.js';
 export {
-  /** @deprecated A `ScenarioFileError` says where it is. */
+  /** @deprecated `ScenarioFileError.places` contains the positions. */
   placeOfName,
 } from './schema/yaml.js';

@@ -4,10 +4,14 @@ import { nearest } from './schema/nearest.js';
 
 export { protocols };
 
-/** @throws UsageError that suggests the nearest name. */
+/**
+ * Returns the built-in protocol with this name.
+ *
+ * @throws UsageError if there is none. The hint suggests the closest name.
+ */
 export function protocolNamed(name: string): AnyProtocol {
   const found = protocols.find((protocol) => protocol.name === name);
   if (found !== undefined) return found;
   const names = protocols.map((protocol) => protocol.name);
-  throw new UsageError('unknown-protocol', `there is no protocol ${JSON.stringify(name)}`, nearest(name, names));
+  throw new UsageError('unknown-protocol', `unknown protocol ${JSON.stringify(name)}`, nearest(name, names));
 }

@@ -8,8 +8,43 @@ export function quantile(sorted: ArrayLike<number>, q: number): number {
 
 /** The middle value, or the mean of the two middle values; NaN if there are none. The values need not be sorted. */
 export function median(values: ArrayLike<number>): number {
-  const sorted = Float64Array.from(values).sort((a, b) => a - b);
-  return ((sorted[(sorted.length - 1) >> 1] ?? NaN) + (sorted[sorted.length >> 1] ?? NaN)) / 2;
+  if (values.length === 0) return NaN;
+  const copy = new Float64Array(values);
+  const middle = values.length >> 1;
+  const upper = quickselect(copy, middle);
+  if (values.length % 2 === 1) return upper;
+  return (copy.subarray(0, middle).reduce((a, b) => Math.max(a, b)) + upper) / 2;
+}
+
+/**
+ * Returns the value with the given rank, and moves the smaller values in front of it (Hoare's algorithm). Failure
+ * traces have tens of millions of values, which would be slow to sort.
+ */
+function quickselect(numbers: Float64Array, rank: number): number {
+  let [low, high] = [0, numbers.length - 1];
+  while (low < high) {
+    const pivot = numbers[(low + high) >> 1]!;
+    let [left, right] = [low, high];
+    while (left <= right) {
+      while (numbers[left]! < pivot) left++;
+      while (numbers[right]! > pivot) right--;
+      if (left > right) break;
+      const moved = numbers[left]!;
+      numbers[left++] = numbers[right]!;
+      numbers[right--] = moved;
+    }
+    if (rank <= right) high = right;
+    else if (rank >= left) low = left;
+    else break;
+  }
+  return numbers[rank]!;
+}
+
+/** The arithmetic mean; NaN if there are no values. */
+export function mean(values: readonly number[] | Float64Array): number {
+  let sum = 0;
+  for (const value of values) sum += value;
+  return sum / values.length;
 }
 
 /**

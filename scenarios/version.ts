@@ -1,2 +1,2 @@
-/** As in package.json; a test keeps them equal. */
+/** The package version. A test checks that it matches package.json. */
 export const VERSION = '0.1.0';

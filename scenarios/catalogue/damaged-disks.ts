@@ -1,10 +1,9 @@
 import type { ScenarioInput } from '../schema/schema.js';
 import { linearizableStore, mixedWorkload, mostlyQuick } from './key-value-workload.js';
 
-/** What happens in the storms of damaged disks, whatever the store. */
+/** The settings shared by the disk-fault storms of all stores. */
 export const damagedDisks = {
-  summary:
-    'Disks sync late, tear what a crash interrupts, turn bad, fill up or cannot be read, while nodes restart all the time.',
+  summary: 'Nodes restart constantly while disks sync late, tear writes, corrupt data, fill up or become unreadable.',
   nodes: 5,
   until: '10500ms',
   network: { latency: mostlyQuick, loss: 0.03, duplicate: 0.03 },

@@ -5,14 +5,14 @@ import { nearest } from '../schema/nearest.js';
 import { defineScenario, type Scenario } from '../schema/scenario.js';
 
 /**
- * Everything that `splitbrain run` knows by name. To check and make all scenarios takes as long as some hundred runs, so each is
- * made when it is first read.
+ * All built-in scenarios and experiments. Validating every scenario would take as long as a few hundred runs, so each
+ * one is built on first access.
  */
-export const catalogue: readonly (Scenario | Experiment)[] = madeWhenRead(definitions, (definition) =>
+export const catalogue: readonly (Scenario | Experiment)[] = lazyMap(definitions, (definition) =>
   'run' in definition ? definition : defineScenario(definition),
 );
 
-function madeWhenRead<From, To>(from: readonly From[], make: (item: From) => To): readonly To[] {
+function lazyMap<From, To>(from: readonly From[], make: (item: From) => To): readonly To[] {
   const list: To[] = [];
   from.forEach((item, index) => {
     const get = (): To => {
@@ -25,10 +25,14 @@ function madeWhenRead<From, To>(from: readonly From[], make: (item: From) => To)
   return list;
 }
 
-/** @throws UsageError that suggests the nearest name. */
+/**
+ * Returns the built-in scenario or experiment with this name. Use `kind` to tell the two apart.
+ *
+ * @throws UsageError if there is none. The hint suggests the closest name.
+ */
 export function scenarioNamed(name: string): Scenario | Experiment {
   const found = catalogue[definitions.findIndex((definition) => definition.name === name)];
   if (found !== undefined) return found;
   const names = definitions.map((definition) => definition.name);
-  throw new UsageError('unknown-scenario', `there is no scenario ${JSON.stringify(name)}`, nearest(name, names));
+  throw new UsageError('unknown-scenario', `unknown scenario ${JSON.stringify(name)}`, nearest(name, names));
 }

@@ -2,7 +2,7 @@ import type { ScenarioInput } from '../schema/schema.js';
 
 type Clients = NonNullable<ScenarioInput['clients']>;
 
-/** Four clients that read, write and compare-and-set three keys, and repeat what is not answered. */
+/** Four clients that read, write and compare-and-set three keys, and retry unanswered requests. */
 export const mixedWorkload = {
   count: 4,
   keys: 3,
@@ -14,7 +14,10 @@ export const mixedWorkload = {
   retry: true,
 } as const satisfies Clients;
 
-/** Many clients that mostly read one key and ask any node, so that some ask an old leader when others ask the new one. */
+/**
+ * Many clients that mostly read one key from random nodes, so that some reach the old leader while others reach the new
+ * one.
+ */
 export const leaseReaders = {
   count: 12,
   operations: [{ request: 'read', weight: 4 }, { request: 'write' }],
@@ -23,10 +26,10 @@ export const leaseReaders = {
   timeout: '150ms',
 } as const satisfies Clients;
 
-/** A network as in one data centre with busy machines. */
+/** The latency within one data centre with busy machines. */
 export const dataCentre = { latency: { uniform: ['1ms', '10ms'] } } as const satisfies ScenarioInput['network'];
 
-/** One message in twenty takes long, and is overtaken. */
+/** One message in twenty is slow, and is overtaken by later ones. */
 export const mostlyQuick = {
   mixture: [
     { weight: 19, of: { uniform: ['1ms', '10ms'] } },
@@ -34,7 +37,7 @@ export const mostlyQuick = {
   ],
 } as const;
 
-/** One message in twenty comes later than the time-outs of elections are long, and may meet a later leadership. */
+/** One message in twenty takes longer than an election timeout, so it can arrive under a later leader. */
 export const sometimesVeryLate = {
   mixture: [
     { weight: 19, of: { uniform: ['1ms', '5ms'] } },
@@ -43,9 +46,10 @@ export const sometimesVeryLate = {
 } as const;
 
 /**
- * The order in which nodes deliver, by the marks of `options: { marksDeliveries: true }`. Total order: of commands, however often
- * their clients had to repeat them. Primary order (Zab, 2011): what one primary broadcasts is delivered in its order and without
- * gaps, here by zxid, and where nobody is primary twice.
+ * Delivery order properties, based on the marks enabled by `options: { marksDeliveries: true }`. `total` requires all
+ * nodes to deliver commands in the same order, however often clients retried them. `primary` is Zab's primary order
+ * (2011): the broadcasts of one primary are delivered in order and without gaps. It identifies messages by zxid, and
+ * applies only to runs in which no node is primary twice.
  */
 export const deliveryOrder = {
   total: { property: 'uniform total order', deliver: { mark: 'delivered' }, message: 'command' },
@@ -60,7 +64,7 @@ export const deliveryOrder = {
 
 export const linearizableStore = { consistency: 'linearizable', model: 'kv' } as const satisfies ScenarioInput['check'];
 
-/** For short scripted runs in which only a faulty store may answer a read, so that the check can be left without input. */
+/** For short scripted runs in which only a buggy store would answer a read, so the check may have no input. */
 export const linearizableIfRead = {
   ...linearizableStore,
   requireInput: false,

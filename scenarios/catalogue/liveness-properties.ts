@@ -2,8 +2,8 @@ import type { Condition, EventPattern } from '../schema/property-schema.js';
 import type { ScenarioInput } from '../schema/schema.js';
 
 /*
- * `progress` is satisfied by any answer, so it holds in a store that serves reads and acknowledges no write. These properties name
- * the event that must happen.
+ * Any reply satisfies `progress`, so it holds in a store that serves reads but never acknowledges a write. These
+ * properties require a specific event.
  */
 
 type Property = NonNullable<ScenarioInput['properties']>[number];
@@ -23,21 +23,21 @@ export function succeedAtAll(within: string, ...requests: readonly string[]): Pr
   return requests.map((name) => happens(`${name} succeeds`, { event: 'ok', name }, within));
 }
 
-/** The event happens while faults last, or within this time after the last one. */
+/** The event happens during the faults, or within this time after the last one. */
 export function happens(name: string, event: EventPattern, within: string): Property {
   return { name, property: 'eventually', holds: hasHappened(event), within };
 }
 
 /**
- * Some node sets this mark after the first request, and at the latest this long after the last fault. Unlike with `happens`, the
- * mark still counts if that node crashes later.
+ * Some node emits this mark after the first request, and no later than `within` after the last fault. Unlike with
+ * `happens`, the mark still counts if that node crashes later.
  */
 export function marksOnce(name: string, mark: string, within: string): Property {
   const beforeFirstRequest = { inside: { enter: { event: 'invoke' }, leave: { event: 'halt' }, max: 0 } } as const;
   return { name, property: 'leadsTo', when: beforeFirstRequest, then: { mark }, within };
 }
 
-/** Holds from the event on, until the node at which it happened crashes. */
+/** A condition that holds from the event until the node where it happened crashes. */
 function hasHappened(event: EventPattern): Condition {
   return { inside: { enter: event, leave: { event: 'halt' }, min: 1 } };
 }

@@ -2,7 +2,10 @@ import type { ScenarioInput } from '../schema/schema.js';
 
 type Properties = NonNullable<ScenarioInput['properties']>;
 
-/** What nodes mark when they stand for a term (ballot, view, epoch), lead, and lead no longer. */
+/**
+ * The marks that each protocol emits when a node becomes a candidate, becomes leader and steps down, and the field that
+ * contains the term.
+ */
 const marks = {
   raft: { stands: 'became-candidate', leads: 'became-leader', leaves: 'stepped-down', term: 'term' },
   'multi-paxos': { stands: 'became-candidate', leads: 'became-leader', leaves: 'stepped-down', term: 'number' },
@@ -17,20 +20,22 @@ const marks = {
 } as const;
 
 /**
- * Bounds for elections once a storm is over, several times what was measured.
+ * Limits for elections after a storm, set to several times the measured values.
  *
- * - `usual`: time-outs are drawn from 150 to 300 ms. In the Raft paper (section 9.3), no election with 50 ms of randomness took longer than
- *   513 ms; in 156 seeds of raft/stormy, with its late messages, none took longer than 328 ms, or more than 3 terms.
- * - `long`: seeds draw narrower ranges, down to 150 to 175 ms, so that votes are often split. In 480 seeds of raft/stormy-small and
- *   raft/stormy-options one election in a hundred took 0.8 s, and the longest 1.2 s and 7 terms; each further term is half as likely.
- *   In Zab, whoever is elected may wait half a second for followers before another election begins: 0.8 s in one of 156 seeds.
+ * - `usual`: timeouts are drawn from 150 to 300 ms. In the Raft paper (section 9.3), no election with 50 ms of
+ *   randomness took longer than 513 ms. In 156 seeds of raft/stormy, which has late messages, none took more than 328
+ *   ms or 3 terms.
+ * - `long`: seeds pick narrower ranges, down to 150 to 175 ms, so split votes are common. In 480 seeds of
+ *   raft/stormy-small and raft/stormy-options, 1% of elections took 0.8 s and the longest took 1.2 s and 7 terms; each
+ *   additional term is half as likely. In Zab, the elected node may wait half a second for followers before another
+ *   election starts, which took 0.8 s in one of 156 seeds.
  */
 const bounds = {
   usual: { within: '1500ms', termsMax: 10 },
   long: { within: '2500ms', termsMax: 20 },
 } as const;
 
-/** Soon after a storm there is a leader, and one stays. */
+/** Requires a stable leader to emerge soon after a storm. */
 export function shortElections(protocol: keyof typeof marks, bound: keyof typeof bounds): Properties {
   const { stands, leads, leaves, term } = marks[protocol];
   return [

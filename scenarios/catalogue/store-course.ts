@@ -2,17 +2,20 @@ import type { ScenarioInput } from '../schema/schema.js';
 import { linearizableIfRead } from './key-value-workload.js';
 
 /*
- * For scenarios of replicated stores with a leader that follow one course step by step, whatever the seed: who stands for
- * election when, and which client asks whom for what.
+ * Helpers for scripted scenarios of leader-based stores. These scenarios follow the same steps for every seed: they fix
+ * when each node starts an election and where each client sends its requests.
  */
 
-/** A quick network, and a leader that leads until it hears of another one. For runs in which no read or write completes. */
+/**
+ * A fast network, and a leader that stays in office until it learns of another. For runs in which no read or write
+ * completes.
+ */
 export const invariantsOnly = {
   network: { latency: { uniform: ['1ms', '5ms'] } },
   options: { checkQuorum: false },
 } as const satisfies Partial<ScenarioInput>;
 
-/** The same setting with a store that must be linearizable. */
+/** `invariantsOnly` plus a linearizability check. */
 export const oneCourse = { ...invariantsOnly, check: linearizableIfRead } as const satisfies Partial<ScenarioInput>;
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
@@ -25,10 +28,13 @@ export function read(at: string, client: string, target: string): Scripted {
   return { at, client, request: 'read', args: { key: 'x' }, target };
 }
 
-/** Longer than any run: whoever has this election time-out never stands by himself. */
+/** Longer than any run, so a node with this election timeout never starts an election on its own. */
 const NEVER_MS = 60_000;
 
-/** Settles who stands first: nodes named here have exactly this election time-out, in milliseconds; no other node ever stands. */
+/**
+ * Fixes the order of elections. The listed nodes get exactly the given election timeout in milliseconds, and the other
+ * nodes never time out.
+ */
 export function standingAfter(
   nodes: number,
   timeoutsMs: Readonly<Record<string, number>>,

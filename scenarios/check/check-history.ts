@@ -32,7 +32,7 @@ import { InternalError, UsageError } from '../../engine/errors.js';
 import { nearest } from '../schema/nearest.js';
 import { judgeTransactionsWithout, judgeWithout, withAssumptions, type JudgedWith } from './history-prefixes.js';
 
-/** A setting that the folder of a Jepsen or Maelstrom run records, and the file or name that it comes from. */
+/** A setting found in the results folder of a Jepsen or Maelstrom run, and the file or name that it came from. */
 interface Recorded<T> {
   readonly value: T;
   readonly source: string;
@@ -44,11 +44,11 @@ export interface RecordedSettings {
   /** The initial value of registers; null if they start empty. */
   readonly initial?: Recorded<Exclude<ModelOptions['initial'], undefined>>;
   readonly isolation?: Recorded<IsolationLevel>;
-  /** Sentences about the files of the run, to be shown with the verdict. */
+  /** Notes about the run's files, to be shown with the verdict. */
   readonly notes?: readonly string[];
 }
 
-/** What a history is to be judged by, as it was asked for. */
+/** The options for checking a history, as the user gave them. */
 export interface Asked {
   readonly model: string | undefined;
   readonly consistency: string | undefined;
@@ -63,7 +63,10 @@ export interface Asked {
   readonly shouldStop: () => boolean;
 }
 
-/** `model` is the one that operations were judged with; transactions have the `initial` values of their registers instead. */
+/**
+ * `model` is the model that the operations were checked against. For transactions, the `initial` register values are
+ * given instead.
+ */
 export type Judged =
   | JudgedWith
   | { readonly judgement: Judgement; readonly model: undefined; readonly initial?: TransactionOptions['initial'] };
@@ -73,11 +76,15 @@ const ALL = 'all';
 const STRONGEST_WITHOUT_TIMES = 'strong-session-serializable';
 
 /**
- * Judges a history as what it is: of a workload where the model is one or none but that has such
- * operations, of transactions where its operations are called `txn` or the
- * model is a kind of transactions, else of the model's operations.
+ * Checks a history with the appropriate checker:
  *
- * @throws UsageError for unknown levels, a missing model, and problems of the history, at the lines where they stand.
+ * - a workload checker if the model names a workload, or if there is no model and the operations match a workload;
+ * - the transaction checker if the model is a kind of transaction, or if there is no model and the operations are
+ *   `txn`;
+ * - otherwise the consistency checker for the model.
+ *
+ * @throws UsageError if the level is unknown, the model is missing, or the history is malformed. Errors in the history
+ *   include their line numbers.
  */
 export function judgeHistory(read: ReadHistory, shown: string, asked: Asked): Judged {
   const { model, notes = [] } = asked.recorded ?? {};
@@ -98,7 +105,10 @@ function judgeByModel(read: ReadHistory, asked: Asked): Judged {
   return ofTransactions ? judgeAsTransactions(read, asked) : judgeObjects(read, asked);
 }
 
-/** Can the level be checked with this model? If not, the user wants something other than the check that the run recorded. */
+/**
+ * True if the level can be checked with this model. If not, the user wants a different check from the one that the run
+ * recorded.
+ */
 function takesLevel(model: string | undefined, level: string | undefined): boolean {
   if (model === undefined || level === undefined) return true;
   if (workloadNamed(model) !== undefined) return false;
@@ -121,12 +131,12 @@ function initialNote({ value, source }: NonNullable<RecordedSettings['initial']>
   return `registers start ${start}, according to ${source}; --initial overrides it`;
 }
 
-/** The strongest level that a history with or without times can be judged by. */
+/** Returns the strongest isolation level that can be checked, depending on whether the history has timestamps. */
 export function usualIsolationLevel(hasTimes: boolean): IsolationLevel {
   return hasTimes ? 'strict-serializable' : STRONGEST_WITHOUT_TIMES;
 }
 
-/** What a picture of the verdict shows. */
+/** Returns the data needed to draw the result. */
 export function evidenceOf({ judgement, model }: Judged, history: ReadHistory['history']): EvidenceData {
   return evidenceData({ history, judgement, model });
 }
@@ -140,24 +150,24 @@ export function knownModel(name: string): void {
 function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: Asked): Judged {
   refuseUnused(asked, `${workload.name} is a workload`);
   if (asked.consistency !== undefined) {
-    const hint = `leave --consistency out: ${workload.name} defines the properties itself`;
-    throw new UsageError('consistency', `${workload.name} is a workload, and has no levels`, hint);
+    const hint = `omit --consistency: ${workload.name} defines its own properties`;
+    throw new UsageError('consistency', `${workload.name} is a workload and has no consistency levels`, hint);
   }
   const judgement = judgeWorkload(history, workload, { budget: asked.budget ?? {}, shouldStop: asked.shouldStop });
   return { judgement, model: undefined };
 }
 
 function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): Judged {
-  refuseUnused({ ...asked, initial: undefined }, 'the operations are transactions, which take null for nothing');
+  refuseUnused({ ...asked, initial: undefined }, 'in transactions, null always means that the key is absent');
   const isolation = asked.consistency === undefined ? asked.recorded?.isolation : undefined;
   const level = asked.consistency ?? isolation?.value ?? usualIsolationLevel(hasTimes);
   const known = [...Object.keys(isolationLevels), ALL];
-  checkLevel(level, known, 'isolation level', CONSISTENCY_LEVELS, 'of single operations');
+  checkLevel(level, known, 'isolation level', CONSISTENCY_LEVELS, 'for single operations');
   if (!hasTimes && level !== ALL && countsTime(level as IsolationLevel))
     throw new UsageError(
       'consistency',
-      `${level} needs the order in real time, and this history has the order of each session only`,
-      `the strongest level for it is ${STRONGEST_WITHOUT_TIMES}`,
+      `${level} requires real-time order, but this history records only the order within each session`,
+      `the strongest level that can be checked is ${STRONGEST_WITHOUT_TIMES}`,
     );
   const judge = (initial: TransactionOptions['initial']): Judgement =>
     judgeTransactions(history, {
@@ -187,10 +197,16 @@ function judgeObjects(read: ReadHistory, asked: Asked): Judged {
   const { history } = read;
   if (asked.model === undefined && !isEmpty(read)) {
     const names = [...models, ...workloads].map(({ name }) => name).join(', ');
-    throw new UsageError('model', 'the model of the operations is missing', `--model one of: ${names}`);
+    throw new UsageError('model', 'no model was given for the operations', `pass --model with one of: ${names}`);
   }
   const level = asked.consistency ?? 'linearizable';
-  checkLevel(level, [...CONSISTENCY_LEVELS, ALL], 'consistency level', Object.keys(isolationLevels), 'of transactions');
+  checkLevel(
+    level,
+    [...CONSISTENCY_LEVELS, ALL],
+    'consistency level',
+    Object.keys(isolationLevels),
+    'for transactions',
+  );
   const { staleness, settleUs, budget = {}, everyKey = false, shouldStop } = asked;
   const options = {
     everyKey,
@@ -199,11 +215,11 @@ function judgeObjects(read: ReadHistory, asked: Asked): Judged {
     ...(staleness && { staleness }),
     ...(settleUs !== undefined && { settleUs }),
   };
-  // Judged again from another initial value, it has the steps that are left.
+  // // Repeated checks with other initial values share one step budget.
   let steps = budget.steps ?? DEFAULT_BUDGET.steps;
   const plain = asked.model === undefined ? { ...register, name: 'none' } : modelNamed(asked.model);
   const recorded = asked.initial === undefined && plain.initial !== undefined ? asked.recorded?.initial : undefined;
-  // The model knows how an empty register reads: as null, or as the empty string.
+  // // The model defines the value of an empty register: null or the empty string.
   const initial = recorded === undefined ? asked.initial : (recorded.value ?? plain.initial);
   const judged = judgeWithout(history, plain, { initial, nil: asked.nil }, (model) => {
     const judgement = judgeOperations(history, model, level, { ...options, budget: { ...budget, steps } });
@@ -214,17 +230,19 @@ function judgeObjects(read: ReadHistory, asked: Asked): Judged {
 }
 
 /**
- * Has a verdict confirmed from its certificate: any on linearizability, and of transactions that a level holds.
+ * Verifies a verdict against its certificate. Every decided linearizability result has one, and so does every isolation
+ * level that holds.
  *
- * @returns whether it was; nothing undecided can be.
+ * @returns false if the result has no certificate.
+ * @throws InternalError if the certificate is invalid.
  */
 export function certify(judged: Judged, { history }: ReadHistory): boolean {
   const fault = certified(judged, history);
   if (typeof fault === 'boolean') return fault;
-  throw new InternalError(`the verdict ${judged.judgement.verdict} was not confirmed: ${fault}`);
+  throw new InternalError(`the certificate for the verdict ${judged.judgement.verdict} is invalid: ${fault}`);
 }
 
-/** @returns whether there is a certificate, or what is wrong with it. */
+/** @returns true if the certificate is valid, false if there is none, or a description of its defect. */
 function certified(judged: Judged, history: ReadHistory['history']): boolean | string {
   const { judgement, model } = judged;
   if (judgement.verdict === 'undecided') return false;
@@ -237,21 +255,21 @@ function certified(judged: Judged, history: ReadHistory['history']): boolean | s
   for (const { level, certificate } of asked) {
     const fault =
       certificate === undefined
-        ? 'no order of commits'
+        ? 'the commit order is missing'
         : commitOrderFault(history, level, certificate, { kind, initial });
     if (fault !== undefined) return `${level}: ${fault}`;
   }
   return true;
 }
 
-/** What would be given for nothing. */
+/** Rejects `--initial` and `--nil` where they would have no effect. */
 function refuseUnused({ initial, nil }: Asked, why: string): void {
   const option = initial !== undefined ? 'initial' : nil !== undefined ? 'nil' : undefined;
   if (option === undefined) return;
   throw new UsageError(
     option,
-    `--${option} has no meaning here: ${why}`,
-    'Models of registers, keys and counters take it.',
+    `--${option} does not apply here: ${why}`,
+    'it applies to register, key-value and counter models',
   );
 }
 
@@ -264,10 +282,10 @@ function checkLevel(
 ): void {
   if (known.includes(given)) return;
   const hint = others.includes(given) ? `${given} is a level ${ofWhat}` : nearest(given, known);
-  throw new UsageError('consistency', `there is no ${what} ${JSON.stringify(given)}`, hint);
+  throw new UsageError('consistency', `unknown ${what} ${JSON.stringify(given)}`, hint);
 }
 
-/** Problems of the history as a whole, such as an answer to nothing, at the lines where they stand. */
+/** Adds line numbers to structural errors in the history, such as a response without an invocation. */
 function located<T>(read: ReadHistory, file: string, judge: () => T): T {
   try {
     return judge();

@@ -8,9 +8,12 @@ import type { Scenario } from '../schema/scenario.js';
 export interface CheckCoverage {
   /** Unique within the scenario, and the same in all of its runs. */
   readonly check: string;
-  /** The reason why it was not checked, or null if it was. */
+  /** The reason why the check was not performed, or null if it was. */
   readonly reason: string | null;
-  /** True if the scenario asks for it and neither disables it nor waives its input. A run is `undecided` if such a check compared nothing. */
+  /**
+   * True if the scenario requests the check and neither disables it nor sets `requireInput: false`. A run is
+   * `undecided` if a required check had no input.
+   */
   readonly isRequired: boolean;
 }
 
@@ -25,14 +28,19 @@ export interface CheckResults {
 const MEASURED = 'history is "measured", so operations and events are not kept';
 const FAULTS_TO_THE_END = 'the faults last until the run ends';
 
-/** Lists every check that the protocol or the scenario has, with the reason for each one that checked nothing. */
+/** Lists every check of the protocol and the scenario, with a reason for each one that was not checked. */
 export function coverageOf(scenario: Scenario, results: CheckResults): CheckCoverage[] {
   const idle = new Map(results.result.invariantsNotChecked.map(({ check, reason }) => [check, reason]));
   const invariants = (scenario.protocol.invariants ?? []).map(({ name }) => optional(name, idle.get(name) ?? null));
   return withUniqueNames([...invariants, ...scenarioChecks(scenario, results)]);
 }
 
-/** The checks that checked nothing, as reports list them. */
+/** Returns the entry for the scenario's consistency or isolation level, if it has one. It follows the invariants. */
+export function levelCoverage(scenario: Scenario, coverage: readonly CheckCoverage[]): CheckCoverage | undefined {
+  return scenario.check === undefined ? undefined : coverage[scenario.protocol.invariants?.length ?? 0];
+}
+
+/** Returns the checks that were not performed, in the form that reports use. */
 export function notCheckedIn(coverage: readonly CheckCoverage[]): NotChecked[] {
   return coverage.flatMap(({ check, reason }) => (reason === null ? [] : [{ check, reason }]));
 }
@@ -51,7 +59,8 @@ function scenarioChecks(
     return required(checked.property, checked.verdict === 'undecided' ? (checked.says ?? 'undecided') : null);
   });
   if (progress === null) return [...level, ...own];
-  // Progress is a demand on the time after the faults. A plan without such a time, as in a replayed failure trace, disables it.
+  // // Progress applies to the time after the last fault. It is disabled if there is no such time, as in a replayed
+  // failure trace.
   const isDisabled = progress.unjudged !== null && result.quietSince >= scenario.until;
   return [
     ...level,
@@ -60,9 +69,10 @@ function scenarioChecks(
   ];
 }
 
-type Checks = Pick<Scenario['input'], 'check' | 'properties' | 'progress'>;
+type Checks = Pick<Scenario['input'] | Scenario, 'check' | 'properties' | 'progress'>;
 
-function namesOfChecks({ check, properties = [], progress }: Checks): string[] {
+/** Returns the names of the checks that a scenario requests, in addition to its protocol's invariants. */
+export function namesOfChecks({ check, properties = [], progress }: Checks): string[] {
   return [
     ...(check === undefined ? [] : [levelOf(check)]),
     ...properties.map(({ name, property }) => name ?? property),
@@ -77,7 +87,8 @@ function levelOf(check: { readonly isolation: string } | { readonly consistency?
 function whyHistoryUnchecked(judgement: Judgement | null, history: History): string | null {
   if (judgement === null) return 'the history has no operation to check';
   if (judgement.verdict !== 'ok') return judgement.open;
-  // A script sends no arguments unless it has `args` or the protocol declares `requests`. Lost writes of nothing cannot be seen.
+  // // A script sends no arguments unless it has `args` or the protocol declares `requests`. Losing a write without a
+  // value is undetectable.
   const writes = history.filter(({ type, f }) => type === 'invoke' && f === 'write');
   const areEmpty = writes.length > 0 && writes.every(({ key, value }) => key === undefined && value === null);
   return areEmpty

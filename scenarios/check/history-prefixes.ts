@@ -18,27 +18,29 @@ import {
 } from '../../checkers/models/beginnings.js';
 import { legible } from '../../checkers/report/legible.js';
 import type { History, Value } from '../../engine/index.js';
+import { excerpt } from '../schema/problems.js';
 
-/** A judgement, and the model that it was made with: certificates and pictures need it, too. */
+/** A check result and the model that produced it, which certificates and diagrams also need. */
 export interface JudgedWith {
   readonly judgement: Judgement;
   readonly model: AnyModel;
 }
 
-/** What a verdict takes for granted, as the history does not say it and neither did the one who asked. */
+/** Assumptions behind a verdict that neither the history nor the user specified. */
 interface Assumed {
-  /** A line for each. */
+  /** One line per assumption. */
   readonly says: readonly string[];
   readonly initial?: readonly FirstValue[];
   readonly nil?: 'absent' | 'unknown';
 }
 
 /**
- * Checks a history that does not state the initial values of its registers, or the meaning of a read of null.
+ * Checks a history that does not state the initial values of its registers, or what a read of null means.
  *
- * Unless `initial` is given, the reads suggest initial values (see `Beginnings`). A guess can hide a bug: a read of 4 before any write
- * is correct if the register starts at 4, and a read of garbage otherwise. So only the two conventional starts can give `ok`, all
- * registers empty and all registers 0. A history that passes only with another guess is `undecided`.
+ * Unless `initial` is given, the initial values are guessed from the reads. A guess can hide a bug: a read of 4 before
+ * any write is correct if the register starts at 4, and is garbage otherwise. Therefore only the two conventional
+ * initial states, all registers empty and all registers 0, can give `ok`. A history that passes only with another guess
+ * is `undecided`.
  */
 export function judgeWithout(
   history: History,
@@ -53,7 +55,10 @@ export function judgeWithout(
   return { model: found.model, judgement: withAssumptions(found.judgement, assumed) };
 }
 
-/** The same for transactions over registers, which all start alike or each with its own; null means that nothing was there. */
+/**
+ * Like `judgeWithout`, for transactions over registers. The registers can have one common initial value or one each;
+ * null means absent.
+ */
 export function judgeTransactionsWithout(
   history: History,
   given: TransactionOptions['initial'],
@@ -74,7 +79,7 @@ export function judgeTransactionsWithout(
     const guessed = fromGuess(judge(initial), shown, startsAt(shown));
     return { judgement: withAssumptions(guessed.judgement, guessed.assumed), initial };
   } catch (error) {
-    // A transaction writes the guessed value to another key, which therefore cannot have started with it.
+    // // A transaction writes the guessed value to another key, so that key cannot have started with it.
     if (error instanceof HistoryError && !isConventional(shown)) return { judgement, initial: given };
     throw error;
   }
@@ -88,13 +93,13 @@ function isConventional(guess: readonly FirstValue[]): boolean {
   return guess.every(({ value }) => value === 0) || guess.every(({ value }) => isEmptyValue(value));
 }
 
-/** The result of a check that started from guessed values. */
+/** Adjusts the result of a check that used guessed initial values. */
 function fromGuess(judgement: Judgement, guess: readonly FirstValue[], says: string): Omit<Found, 'model'> {
   if (judgement.verdict === 'violation' || isConventional(guess))
     return { judgement, assumed: [{ says: [says], initial: guess }] };
   const [{ key, name, value, text }] = guess as readonly [FirstValue];
   const register = shownName(key, name) || 'the register ';
-  const others = guess.length === 1 ? '' : ` (and ${guess.length - 1} more at guessed values)`;
+  const others = guess.length === 1 ? '' : ` (and ${guess.length - 1} more start at guessed values)`;
   const reason = `the history is a violation unless ${register}starts at ${shown(value)}${others}, as ${text} suggests`;
   const hint = guess.every((one) => shown(one.value) === shown(value))
     ? `  pass --initial ${shown(value)} if the store starts with that value, or --initial null if it starts empty`
@@ -108,7 +113,7 @@ function fromGuess(judgement: Judgement, guess: readonly FirstValue[], says: str
 function startsEmpty(refused: Value, { text }: FirstValue): Assumed {
   return {
     says: [
-      `  ${shown(refused)} is not taken for an initial value, because ${text} shows that keys start empty; --initial overrides it`,
+      `  ${shown(refused)} is not treated as an initial value, because ${text} shows that keys start empty; --initial overrides it`,
     ],
   };
 }
@@ -132,7 +137,7 @@ function judgeFromReads(history: History, model: AnyModel, judge: (model: AnyMod
     const other = modelWith(model, { initial: one.value });
     const again = judge(other);
     if (again.verdict === 'violation') continue;
-    const says = `  taken to start at ${shown(one.value)}, which explains what was read; --initial says otherwise`;
+    const says = `  assuming the initial value ${shown(one.value)}, which explains the reads; --initial overrides it`;
     return { ...fromGuess(again, [one], says), model: other };
   }
   if (refused !== undefined) return { judgement, model, assumed: [startsEmpty(refused.value, refused.empty)] };
@@ -144,22 +149,22 @@ function startsAt(all: readonly FirstValue[]): string {
   const { key, name } = first;
   const isOne = all.every(({ value }) => shown(value) === shown(first.value));
   const where = isOne && all.length > 1 ? 'all start' : `${shownName(key, name)}starts`;
-  const others = isOne ? '' : `, and ${all.length - 1} more elsewhere`;
-  return `  ${where} at ${shown(first.value)}, as ${first.text} shows${others}; --initial says otherwise`;
+  const others = isOne ? '' : `, and ${all.length - 1} more start at other values`;
+  return `  ${where} at ${shown(first.value)}, as ${first.text} shows${others}; --initial overrides it`;
 }
 
 function tooLate({ value, text }: FirstValue): string {
   const what = shown(value);
-  return `  ${what} was never written, and ${text} came after an acknowledged write: it is not taken for the initial value (--initial ${what} says that it is)`;
+  return `  ${what} was never written, but it is not treated as the initial value because ${text} came after an acknowledged write (pass --initial ${what} if it is)`;
 }
 
-/** Which meaning of null was taken, where it bears upon the verdict. */
+/** Reports how null reads were interpreted, if that affects the verdict. */
 function assumedOfNull(history: History, { judgement, model }: Found, nil: ModelOptions['nil']): Assumed[] {
   if (nil === 'unknown') {
     if (judgement.verdict === 'violation' || answeredWithNull(model, history).length === 0) return [];
     return [
       {
-        says: ['  reads that were answered with null are taken to tell nothing; --nil absent: nothing was there'],
+        says: ['  reads that returned null are ignored; pass --nil absent if null means that the key is absent'],
         nil,
       },
     ];
@@ -167,12 +172,11 @@ function assumedOfNull(history: History, { judgement, model }: Found, nil: Model
   if (judgement.verdict !== 'violation') return [];
   const evidence = new Set(judgement.picture().findings.flatMap(({ operations }) => operations));
   if (!answeredWithNull(model, history).some(({ id }) => evidence.has(id))) return [];
-  const says =
-    '  a read that was answered with null is taken to have found nothing there; --nil unknown: it tells nothing';
+  const says = '  a read that returned null is assumed to have found no value; pass --nil unknown to ignore such reads';
   return [{ says: [says], nil: 'absent' }];
 }
 
-/** Adds assumptions to the text, the report and the picture of a result, after those that it already has. */
+/** Appends assumptions to the text, the report and the diagram of a result. */
 export function withAssumptions<J extends Judgement>(judgement: J, assumed: readonly Assumed[]): J {
   if (assumed.length === 0) return judgement;
   const says = assumed.flatMap((one) => one.says);
@@ -187,12 +191,9 @@ export function withAssumptions<J extends Judgement>(judgement: J, assumed: read
   };
 }
 
-const SHOWN_CHARS_MAX = 60;
-
-/** As `--initial` takes it. */
+/** Formats a value in the syntax that `--initial` accepts. */
 function shown(value: Value): string {
-  const text = legible(JSON.stringify(valueToJson(value)));
-  return text.length > SHOWN_CHARS_MAX ? `${text.slice(0, SHOWN_CHARS_MAX)}…` : text;
+  return excerpt(valueToJson(value));
 }
 
 function shownName(key: Value | undefined, name: Value | undefined): string {

@@ -10,9 +10,9 @@ const EMPTY: ReadHistory = { format: 'jepsen', history: [], takenForPairs: false
 const ESCAPED_STRAY_BYTE = /\\udc[89a-f]/;
 
 /**
- * Reads a history file for `check` and for the visualizer. It differs from `readHistory` in two ways. A file without events is an empty
- * history, whose check is `undecided`. Bytes that are not UTF-8 (see `decodeWithStrayBytes`) are accepted in log messages, comments and
- * error messages, and rejected in the name, key or value of an operation.
+ * Reads a history file for `check` and for the visualizer. It differs from `readHistory` in two ways. A file without
+ * events is an empty history, whose check is `undecided`. Bytes that are not UTF-8 (see `decodeWithStrayBytes`) are
+ * accepted in log messages, comments and error messages, and rejected in the name, key or value of an operation.
  *
  * @throws FormatError, or UsageError with the location of the byte.
  */
@@ -23,7 +23,7 @@ export function readHistoryText(pieces: Iterable<string>, options: ReadOptions &
     read = readHistory(strays.noting(pieces), options);
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
-    // A binary file has no known format, and its encoding is the more useful complaint.
+    // // A binary file has no known format either, but the encoding error is more helpful.
     if (error.code === 'unknown-format' || error.code === 'empty') strays.refuseIn(1, Infinity);
     if (error.code === 'empty') return EMPTY;
     strays.refuseIn(error.line, error.line);
@@ -38,7 +38,7 @@ function hasStrayByte({ process, f, key, value }: HistoryEvent): boolean {
   return process !== 'nemesis' && ESCAPED_STRAY_BYTE.test(canonical([f, key, value]));
 }
 
-/** Records the first stray byte of each line. */
+/** Records the first invalid byte of each line. */
 class StrayBytes {
   private readonly found: { readonly line: number; readonly column: number; readonly byte: number }[] = [];
 
@@ -65,12 +65,12 @@ class StrayBytes {
     }
   }
 
-  /** @throws UsageError if there is a stray byte in these lines. */
+  /** @throws UsageError if these lines contain an invalid byte. */
   refuseIn(firstLine: number, lastLine: number): void {
     const stray = this.found.find(({ line }) => line >= firstLine && line <= lastLine);
     if (stray === undefined) return;
     const { line, column, byte } = stray;
-    const message = `${this.file}:${line}:${column}: the byte 0x${byte.toString(16)} is no UTF-8`;
+    const message = `${this.file}:${line}:${column}: the byte 0x${byte.toString(16)} is not valid UTF-8`;
     throw new UsageError('encoding', message, 'convert the file to UTF-8, for example with iconv');
   }
 }

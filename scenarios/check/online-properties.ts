@@ -9,19 +9,27 @@ import {
 } from '../../checkers/index.js';
 import type { ObservedEvent } from '../../engine/index.js';
 import type { Property } from '../schema/property-schema.js';
-import { balancesIn, broadcastIn, deliveryOf, Insiders, leadershipOf, Truth, updateOf } from './property-events.js';
+import {
+  balancesIn,
+  broadcastIn,
+  deliveryOf,
+  LockHolders,
+  leadershipOf,
+  ConditionEvaluator,
+  updateOf,
+} from './property-events.js';
 
-/** Does this event break it? */
+/** Consumes an event, and returns true if it violates the property. */
 type Sees = (event: ObservedEvent) => boolean;
 
 /**
- * Those properties of a scenario that one event can break for good, judged while the run goes. What needs the end of a trace is judged
- * afterwards, also where it is only known then which nodes never crashed.
+ * Checks, during the run, the properties that a single event can violate irrevocably. Properties that need the complete
+ * trace are checked afterwards, including those that depend on which nodes never crashed.
  */
 export class OnlineProperties {
   private readonly judges: readonly { readonly name: string; readonly sees: Sees }[];
 
-  /** @param nodes of which broadcasts are judged. */
+  /** @param nodes the nodes that take part in broadcasts. */
   constructor(properties: readonly Property[], nodes: readonly string[]) {
     this.judges = properties.flatMap((property) => {
       const sees = judgeOf(property, nodes);
@@ -29,21 +37,21 @@ export class OnlineProperties {
     });
   }
 
-  /** Those that it judges. */
+  /** The names of the properties that can be checked online. */
   get names(): readonly string[] {
     return this.judges.map(({ name }) => name);
   }
 
-  /** Which of them is broken by this event? */
+  /** Consumes an event, and returns the name of the first property that it violates. */
   see(event: ObservedEvent): string | undefined {
     let broken: string | undefined;
-    // Each has to see every event, as it remembers.
+    // // The checkers are stateful, so each one must see every event.
     for (const { name, sees } of this.judges) if (sees(event)) broken ??= name;
     return broken;
   }
 }
 
-/** Can a single event break one of these for good? */
+/** True if any of these properties can be checked online. */
 export function areJudgedOnline(properties: readonly Property[]): boolean {
   return new OnlineProperties(properties, []).names.length > 0;
 }
@@ -51,14 +59,14 @@ export function areJudgedOnline(properties: readonly Property[]): boolean {
 function judgeOf(property: Property, nodes: readonly string[]): Sees | undefined {
   switch (property.property) {
     case 'always': {
-      const truth = new Truth(property.holds);
+      const truth = new ConditionEvaluator(property.holds);
       return (event) => !truth.at(event) || !truth.now;
     }
     case 'one leader a term':
       return fed(new LeaderUniqueness(), (event) => leadershipOf(property, event));
     case 'mutual exclusion': {
       const online = new MutualExclusion();
-      const insiders = new Insiders(property);
+      const insiders = new LockHolders(property);
       return (event) => insiders.see(event).some((step) => online.feed(step) !== undefined);
     }
     case 'at most once':
@@ -85,7 +93,7 @@ function judgeOf(property: Property, nodes: readonly string[]): Sees | undefined
   }
 }
 
-/** Judges those events that the property is about. */
+/** Feeds a checker only the events that are relevant to its property. */
 function fed<Entry>(online: OnlineProperty<Entry>, entryOf: (event: ObservedEvent) => Entry | undefined): Sees {
   return (event) => {
     const entry = entryOf(event);

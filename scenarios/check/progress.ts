@@ -9,33 +9,36 @@ import {
 import { isServed } from '../../engine/clients/is-served.js';
 import type { Scenario } from '../schema/scenario.js';
 
-/** Did the system serve a client in time? `unjudged` says why a run cannot tell. */
+/**
+ * The result of the `progress` check. `unjudged` is the reason why it could not be checked; otherwise `broken` is the
+ * violation, if any.
+ */
 export type Progress = { readonly unjudged: string } | { readonly unjudged: null; readonly broken: Violation | null };
 
-/** A client that thinks for this part of the time before it asks does not put it off. */
-const THOUGHT_MAX = 0.1;
+/** If a client sends its first request within this fraction of the time limit, the deadline is not extended. */
+const THINK_FRACTION_MAX = 0.1;
 
 /**
- * Safety, then progress: once no fault begins or ends any more, the system has its time, and must then have served a client.
+ * Checks that some client is served within the time limit after the last fault begins or ends.
  *
- * @param added faults that stand beside the scenario's own.
- * @param peace since when the system was left in peace; infinite where it never was.
- * @returns null where the scenario asks for no progress.
+ * @param added the faults that were added to the scenario's own.
+ * @param recoveryFrom the start of the recovery period; Infinity if there is none.
+ * @returns null if the scenario has no `progress` requirement.
  */
 export function judgeProgress(
   scenario: Scenario,
   added: readonly Fault[],
   result: RunResult,
-  peace: Micros,
+  recoveryFrom: Micros,
 ): Progress | null {
   const { progress, clients, until } = scenario;
   if (progress === undefined) return null;
-  if (result.ending !== 'finished') return { unjudged: 'the run was cut short' };
-  if (peace === Infinity) return { unjudged: 'messages were lost to the end' };
+  if (result.ending !== 'finished') return { unjudged: 'the run stopped early' };
+  if (recoveryFrom === Infinity) return { unjudged: 'added message loss lasted until the end of the run' };
   const { history } = result;
-  const asked = askingSince(history, peace, clients?.retry ?? false);
-  if (asked === null) return { unjudged: `no client asked for anything after ${formatDuration(peace)}` };
-  const from = asked - peace <= progress * THOUGHT_MAX ? peace : asked;
+  const asked = askingSince(history, recoveryFrom, clients?.retry ?? false);
+  if (asked === null) return { unjudged: `no client sent a request after ${formatDuration(recoveryFrom)}` };
+  const from = asked - recoveryFrom <= progress * THINK_FRACTION_MAX ? recoveryFrom : asked;
   const to = from + progress;
   if (history.some((event) => isServed(event) && event.time > from && event.time <= to))
     return { unjudged: null, broken: null };
@@ -43,32 +46,35 @@ export function judgeProgress(
   const asking = Math.min(clients?.stop ?? until, until);
   if (to > asking) {
     const end = asking === until ? 'the run ended' : 'clients stopped';
-    return { unjudged: `it had until ${formatDuration(to)}, and ${end} at ${formatDuration(asking)}` };
+    return { unjudged: `the deadline was ${formatDuration(to)}, but ${end} at ${formatDuration(asking)}` };
   }
   const faults = [...(scenario.faults ?? []), ...added];
   if (!result.hasMajority && !expectsStall(scenario)) return { unjudged: whyNoMajority(faults, result) };
-  const stays = whatStayed(faults, result);
-  const began = stays === null ? whatWasThen(faults, result) : null;
-  const asks = from === peace && peace > result.quietSince ? 'when an administrator had asked' : 'when a client asked';
+  const stays = describeActiveFaults(faults, result);
+  const began = stays === null ? describeRecoveryStart(faults, result) : null;
+  const asks =
+    from === recoveryFrom && recoveryFrom > result.quietSince
+      ? 'when the last administrative request was sent'
+      : 'when a client sent a request';
   const since = from === result.quietSince ? began : asks;
   const span = `between ${formatDuration(from)}${since === null ? '' : `, ${since},`} and ${formatDuration(to)}`;
   const message = `no operation succeeded ${span}${stays === null ? '' : `, while ${stays}`}`;
   return { unjudged: null, broken: { property: 'progress', message, time: to } };
 }
 
-/** A scenario may exist to show that a protocol stops without a majority. */
+/** A scenario's purpose can be to show that a protocol stalls without a majority. */
 function expectsStall({ expects }: Scenario): boolean {
   return typeof expects === 'object' && expects.violation === 'progress';
 }
 
-/** The reason why a liveness check does not apply to a run without `hasMajority`. */
+/** Explains why a liveness check does not apply to a run that ended without a majority. */
 export function whyNoMajority(faults: readonly Fault[], result: RunResult): string {
   return `no majority of the nodes was reachable at the end${endlessFaults(faults, result)}`;
 }
 
 /**
- * Requests of the workload that no node answers any more after the last fault. `progress` asks for any answer, so it holds in a cluster that
- * serves reads and refuses to take writes.
+ * Returns the request types that no node answered after the last fault. Any reply satisfies `progress`, so it still
+ * holds in a cluster that serves reads but no writes.
  */
 export function unansweredRequests({ clients }: Scenario, { history, quietSince }: RunResult): string[] {
   const ended = history.filter(({ type, time }) => type !== 'invoke' && time > quietSince);
@@ -80,9 +86,9 @@ export function unansweredRequests({ clients }: Scenario, { history, quietSince 
 }
 
 /**
- * The first moment from this one on at which a client was asking. One that does not try again asks once, when its operation begins.
- * Worked case: n1 crashes for 300 ms, and with it go the requests of both clients, which wait a second for an answer. Until they ask
- * anew there is nothing that the system could answer.
+ * Returns the first time at or after `from` at which a client was sending a request. A client without retries sends
+ * only once, at the start of an operation. For example, n1 crashes for 300 ms and loses the requests of both clients,
+ * which then wait for their one-second timeout. Until they send new requests, the system has nothing to answer.
  */
 function askingSince(history: readonly HistoryEvent[], from: Micros, retries: boolean): Micros | null {
   const open = new Set<HistoryEvent['process']>();
@@ -95,32 +101,32 @@ function askingSince(history: readonly HistoryEvent[], from: Micros, retries: bo
   return retries && open.size > 0 ? from : null;
 }
 
-/** What happened when faults began or ended for the last time. */
-function whatWasThen(faults: readonly Fault[], { strikes }: RunResult): string {
+/** Describes the event that started the recovery period. */
+function describeRecoveryStart(faults: readonly Fault[], { strikes }: RunResult): string {
   return faults.some((_, i) => strikes[i]! > 0) ? 'when the last fault ended' : 'when the run began';
 }
 
-/** What is to be said of faults that may not have ended; null where all have. */
-function whatStayed(faults: readonly Fault[], result: RunResult): string | null {
+/** Describes the faults that may still be active; null if all have ended. */
+function describeActiveFaults(faults: readonly Fault[], result: RunResult): string | null {
   const { strikes, quietSince, virtualTime } = result;
   const endless = endlessFaults(faults, result);
   const endInTime = faults.every((fault, i) => strikes[i] === 0 || quietSince + (fault.for ?? 0) <= virtualTime);
-  return endless === '' && endInTime ? null : `no fault began or ended${endless}`;
+  return endless === '' && endInTime ? null : `no fault started or ended${endless}`;
 }
 
-/** A clause that names the injected faults that never end; empty if there are none. */
+/** Returns a clause that lists the injected faults that never end; empty if there are none. */
 function endlessFaults(faults: readonly Fault[], { strikes }: RunResult): string {
   const named = faults.flatMap((fault, i) =>
     strikes[i]! > 0 && isEndless(fault) ? [`fault ${i + 1} (${fault.do})`] : [],
   );
-  return named.length === 0 ? '' : `; without a "for" to end it: ${named.join(', ')}`;
+  return named.length === 0 ? '' : `; still active because "for" is not set: ${named.join(', ')}`;
 }
 
 export function isEndless(fault: Fault): boolean {
-  return fault.for === undefined && !isOverAtOnce(fault);
+  return fault.for === undefined && !isInstantaneous(fault);
 }
 
-function isOverAtOnce(fault: Fault): boolean {
+function isInstantaneous(fault: Fault): boolean {
   if (fault.do === 'clock') return fault.driftPpm === undefined;
   if (fault.do === 'disk') return fault.how !== 'full' && fault.how !== 'slow';
   return ['restart', 'resume', 'start', 'upgrade', 'heal'].includes(fault.do);

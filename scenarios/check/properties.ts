@@ -22,42 +22,42 @@ import {
   broadcastIn,
   deliveryOf,
   electionIn,
-  Insiders,
+  LockHolders,
   leadershipOf,
-  Truth,
+  ConditionEvaluator,
   updateOf,
   type Broadcast,
   type Called,
 } from './property-events.js';
 
-/** What a run showed of itself. */
+/** The facts about a run that properties are checked against. */
 export interface Observation {
   readonly events: readonly ObservedEvent[];
   readonly nodes: readonly string[];
-  /** When the last fault was over, and until when the run was observed. */
+  /** The time at which the last fault ended. `end` is the time up to which the run was observed. */
   readonly quietSince: Micros;
   readonly end: Micros;
-  /** Did it go on to its end? One that was cut short leaves open what would still have come. */
+  /** False if the run stopped early, in which case its later events are unknown. */
   readonly finished: boolean;
   /** The marks that the protocol declares, if it does. */
   readonly marks?: readonly string[] | undefined;
-  /** If set, the reason why liveness cannot be demanded of this run. */
+  /** If set, the reason why liveness is not required in this run. */
   readonly livenessWaived?: string | undefined;
 }
 
-/** What a run says about a property of its scenario. */
+/** The result of checking one of a scenario's `properties`. */
 export interface JudgedProperty {
   readonly property: string;
   readonly verdict: PropertyVerdict['verdict'];
-  /** Why it is broken, or why nobody can tell. */
+  /** The reason for a `violation` or `undecided` verdict. */
   readonly says?: string;
-  /** When the last of the events happened that show it. */
+  /** The time of the last event in the counterexample, in microseconds. */
   readonly time?: Micros;
-  /** What the budget had too little of, where that is why nobody can tell. */
+  /** The budget that ran out, if that is why the result is undecided. */
   readonly exhausted?: Exhausted;
 }
 
-/** Judges what a scenario asks for beside invariants and the history. */
+/** Checks a scenario's `properties`. */
 export function judgeProperties(properties: readonly Property[], observation: Observation): JudgedProperty[] {
   return properties.map((property) => {
     const { found, at } = judgeOne(property, observation);
@@ -97,7 +97,7 @@ function whyNotChecked(
 
 interface Found {
   readonly found: PropertyVerdict;
-  /** The time of a position that the verdict names. */
+  /** Maps a position in the verdict to its time. */
   readonly at: (position: number) => Micros;
 }
 
@@ -139,7 +139,7 @@ function judgeOne(property: Property, observation: Observation): Found {
   }
 }
 
-/** Will what has not arrived never do so? */
+/** True if undelivered messages should count as never delivered. */
 function isComplete({ complete }: { readonly complete?: boolean | undefined }, { finished }: Observation): boolean {
   return complete === true && finished;
 }
@@ -152,14 +152,14 @@ function broadcast(property: Broadcast, observation: Observation): Found {
 }
 
 function exclusion(property: Called<'mutual exclusion'>, { events }: Observation): Found {
-  const insiders = new Insiders(property);
+  const insiders = new LockHolders(property);
   const trace = events.flatMap((event) => insiders.see(event).map((entry) => ({ entry, time: event.time })));
   return { found: mutualExclusion(trace.map(({ entry }) => entry)), at: (position) => trace[position]!.time };
 }
 
 type Temporal = Extract<Property, { readonly property: 'always' | 'eventually' | 'eventuallyAlways' | 'leadsTo' }>;
 
-/** States are moments: before anything, at each event, and after it. */
+/** The trace has an initial state and two states per event: one at the event, and one after it. */
 function temporal(property: Temporal, { events, quietSince: from, end }: Observation): Found {
   const states = [{ time: 0, state: 0 }];
   for (const { time } of events) {
@@ -168,7 +168,7 @@ function temporal(property: Temporal, { events, quietSince: from, end }: Observa
   }
   const trace: ObservedTrace<number> = { states, end };
   const holds = (condition: Condition): ((state: number) => boolean) => {
-    const truth = new Truth(condition);
+    const truth = new ConditionEvaluator(condition);
     const at = [truth.now, ...events.flatMap((event) => [truth.at(event), truth.now])];
     return (state) => at[state]!;
   };
@@ -182,7 +182,7 @@ function temporal(property: Temporal, { events, quietSince: from, end }: Observa
   return { found: judged(), at: (position) => states[position]!.time };
 }
 
-/** Those events that a property is about, as its checker wants them. */
+/** Converts the relevant events to the entries that a property's checker takes. */
 function traced<Entry>(
   { events }: Observation,
   entryOf: (event: ObservedEvent) => Entry | undefined,

@@ -10,13 +10,13 @@ import type {
 import { plainEquals, type HistoryEvent, type ObservedEvent, type Plain } from '../../engine/index.js';
 import type { Condition, EventPattern, Property } from '../schema/property-schema.js';
 
-/** How often something arrives. */
+/** A property about how many times a message is delivered. */
 type Deliveries = Extract<Property, { readonly sent: unknown }>;
 
-/** What nodes deliver of what was broadcast. */
+/** A property of broadcast and delivery. */
 export type Broadcast = Extract<Property, { readonly deliver: unknown }>;
 
-/** A property that is called by this name. */
+/** The property type with the given name. */
 export type Called<Name extends Property['property']> = Extract<Property, { readonly property: Name }>;
 
 export function isDown({ kind }: ObservedEvent): boolean {
@@ -71,7 +71,7 @@ export function deliveryOf({ sent, delivered, message }: Deliveries, event: Obse
   return matches(delivered, event) ? { type: 'delivered', message: text(event, message) } : undefined;
 }
 
-/** Only what succeeded counts: an update without an answer may not have taken place. */
+/** Only successful operations count, because an update without a reply may not have happened. */
 export function updateOf({ read }: Called<'no lost update'>, event: ObservedEvent): UpdateEvent | undefined {
   if (event.kind !== 'ok') return undefined;
   const { key = null, value } = event.body as unknown as HistoryEvent;
@@ -88,15 +88,15 @@ export function balancesIn(
   const steps = value as readonly (readonly [f: string, key: string, value: number | null])[];
   const found = new Map<string, number>();
   for (const [f, key, balance] of steps) {
-    // From its first write on, what it reads is partly its own.
+    // // After its first write, a transaction may read its own writes.
     if (f !== 'r') break;
     if (accounts.includes(key)) found.set(key, balance ?? 0);
   }
   return found.size === accounts.length ? { balances: Object.fromEntries(found) } : undefined;
 }
 
-/** Who is inside of which lock. Who crashes is inside no more. */
-export class Insiders {
+/** Tracks which nodes hold which locks. A crash releases all of a node's locks. */
+export class LockHolders {
   private readonly inside = new Map<string, Set<string>>();
 
   constructor(private readonly property: Called<'mutual exclusion'>) {}
@@ -120,16 +120,19 @@ export class Insiders {
   }
 }
 
-/** In which moments a condition holds: an event at its own moment only, how many are inside from then on. */
-export class Truth {
+/**
+ * Evaluates a condition over time. An event pattern holds only at the instant of the event; an `inside` condition holds
+ * between events too.
+ */
+export class ConditionEvaluator {
   private readonly inside = new Set<string>();
-  private readonly negated: Truth | undefined;
+  private readonly negated: ConditionEvaluator | undefined;
 
   constructor(private readonly condition: Condition) {
-    if ('not' in condition) this.negated = new Truth(condition.not);
+    if ('not' in condition) this.negated = new ConditionEvaluator(condition.not);
   }
 
-  /** Between two events. */
+  /** True if the condition holds after the latest event. */
   get now(): boolean {
     if (this.negated !== undefined) return !this.negated.now;
     if (!('inside' in this.condition)) return false;
@@ -137,7 +140,7 @@ export class Truth {
     return this.inside.size >= min && this.inside.size <= max;
   }
 
-  /** Does it hold at this event? After it, `now` tells. */
+  /** Consumes an event, and returns true if the condition holds at that event. */
   at(event: ObservedEvent): boolean {
     if (this.negated !== undefined) return !this.negated.at(event);
     if (!('inside' in this.condition)) return matches(this.condition as EventPattern, event);

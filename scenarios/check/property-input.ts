@@ -1,16 +1,16 @@
 import type { AnyProtocol, ObservedEvent } from '../../engine/index.js';
-import { balancesIn, fieldOf, matches, Truth, updateOf } from './property-events.js';
+import { balancesIn, fieldOf, matches, ConditionEvaluator, updateOf } from './property-events.js';
 import type { Condition, EventPattern, Property } from '../schema/property-schema.js';
 
 type Events = readonly ObservedEvent[];
 type Marks = AnyProtocol['marks'];
 
 /**
- * Finds out whether a property that held had anything to hold for. Mutual exclusion, for example, holds in every run in which no node
- * enters, and also if the scenario misspells the mark for entering.
+ * Detects a property that held vacuously. Mutual exclusion, for example, holds in every run in which no node enters the
+ * critical section, and also if the scenario misspells the `enter` mark.
  *
  * @param marks the marks that the protocol declares, if it does.
- * @returns the missing input in words, or null if the property was exercised.
+ * @returns a description of the missing input, or null if the property was exercised.
  */
 export function missingInput(property: Property, events: Events, marks: Marks): string | null {
   switch (property.property) {
@@ -54,8 +54,8 @@ function whyAbsent(pattern: EventPattern, events: Events, field?: string): strin
 }
 
 /**
- * "This never happens" is a real check even though nothing matches, provided that it could have happened. It could not if the protocol
- * has no such mark, or if no client made the request whose outcome the condition names.
+ * "This never happens" is a real check even though nothing matches, provided that it could have happened. It could not
+ * if the protocol has no such mark, or if no client made the request whose outcome the condition names.
  */
 function whyConstant(condition: Condition, events: Events, marks: Marks): string | null {
   if ('not' in condition) return whyConstant(condition.not, events, marks);
@@ -71,7 +71,7 @@ function whyConstant(condition: Condition, events: Events, marks: Marks): string
 }
 
 function everHolds(condition: Condition, events: Events): boolean {
-  const truth = new Truth(condition);
+  const truth = new ConditionEvaluator(condition);
   return truth.now || events.some((event) => truth.at(event) || truth.now);
 }
 

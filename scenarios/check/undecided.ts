@@ -5,7 +5,7 @@ import type { CheckCoverage, CheckResults } from './coverage.js';
  * The reasons why a run without a violation is `undecided`. Each function returns null if its reason does not apply.
  */
 
-/** Is nothing open but whether replicas have converged, because no client read anything late enough? */
+/** True if the only undecided question is convergence, because no client read late enough. */
 function lacksLateReads(judgement: Judgement | null): boolean {
   if (judgement?.kind !== 'levels') return false;
   return judgement.result.levels.every(
@@ -13,16 +13,16 @@ function lacksLateReads(judgement: Judgement | null): boolean {
   );
 }
 
-/** The run or one of its checkers stopped before it had an answer, although there was something to check. */
+/** The run or one of its checkers stopped before reaching a result, although there was input to check. */
 export function whyUnfinished({ result, judgement, properties }: CheckResults): string | null {
   if (result.ending !== 'finished') return result.endingMessage;
   const lacksInput = judgement?.isUnanswered === true || lacksLateReads(judgement);
   if (judgement !== null && judgement.open !== null && !lacksInput) return judgement.open;
   const stopped = properties.find(({ exhausted }) => exhausted !== undefined);
-  return stopped === undefined ? null : `${stopped.property} could not be judged: ${stopped.says ?? ''}`;
+  return stopped === undefined ? null : `${stopped.property} could not be checked: ${stopped.says ?? ''}`;
 }
 
-/** A check that the scenario asks for compared nothing. */
+/** A check that the scenario requires had no input. */
 export function whyUnchecked(coverage: readonly CheckCoverage[]): string | null {
   const idle = coverage.find(({ isRequired, reason }) => isRequired && reason !== null);
   return idle === undefined ? null : `${idle.check} was not checked: ${idle.reason}`;

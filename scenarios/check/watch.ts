@@ -1,21 +1,28 @@
 import { OnlineLinearizability, OnlineReads, READ_LEVELS, type OnlineAnswer } from '../../checkers/index.js';
 import type { HistoryEvent, Micros, ObservedEvent, Observer, Violation } from '../../engine/index.js';
+import { namesOfChecks } from './coverage.js';
 import { OnlineProperties } from './online-properties.js';
 import { modelOf, nodesOf, stalenessOf, type Scenario } from '../schema/scenario.js';
 
-/** What was judged while a run went. */
+/** The results of the checks made during a run. */
 export interface OnlineFindings {
-  /** Invariants, which are always judged on the way, and what else can be. */
+  /** The checks made during the run: all invariants, and any other check that supports it. */
   readonly judged: readonly string[];
-  /** What only the whole run can be judged by. */
+  /** The checks that need the complete run. */
   readonly afterwards: readonly string[];
-  /** What was refuted first, by which event of the trace; the run ended there. Null: nothing was. */
+  /** The first violation and the trace event that caused it, at which the run stopped. Null if there was none. */
   readonly refuted: { readonly property: string; readonly event: number; readonly time: Micros } | null;
-  /** Did some key have too many possibilities to go on with? It was then judged afterwards only. */
+  /**
+   * True if the online checker gave up on some key because it had too many candidate states. That key was then checked
+   * only after the run.
+   */
   readonly gaveUp: boolean;
 }
 
-/** Looks on while a run goes: keeps what properties are about, and stops it where its history, or one of them, is refuted. */
+/**
+ * Observes a run. It collects the events that properties need and, in online mode, stops the run when the history or a
+ * property is violated.
+ */
 export class Watch {
   readonly events: ObservedEvent[] = [];
   private readonly keeps: boolean;
@@ -36,24 +43,20 @@ export class Watch {
     this.leftOut = new Set(check?.leaveOut ?? []);
   }
 
-  /** Undefined where there is nothing to look for. */
+  /** Undefined if there is nothing to observe. */
   get observer(): Observer | undefined {
     return this.keeps || this.check !== null ? (event) => this.see(event) : undefined;
   }
 
   /**
-   * Null where the run was not to be judged on the way. An invariant ends any run.
+   * Returns null if the run was not in online mode.
    *
-   * @param progress was it judged?
+   * @param progress whether the `progress` check was performed
    */
   findings([broken]: readonly Violation[], progress: boolean): OnlineFindings | null {
     if (!this.online) return null;
-    const { protocol, check, properties } = this.scenario;
-    const asked = [
-      ...(check === undefined ? [] : ['model' in check ? check.consistency : check.isolation]),
-      ...(properties ?? []).map(({ name, property }) => name ?? property),
-      ...(progress ? ['progress'] : []),
-    ];
+    const { protocol, progress: limit } = this.scenario;
+    const asked = namesOfChecks({ ...this.scenario, progress: progress ? limit : undefined });
     const found = new Set([...(this.check === null ? [] : [this.check.level]), ...(this.properties?.names ?? [])]);
     return {
       judged: [...(protocol.invariants ?? []).map(({ name }) => name), ...found],
@@ -89,7 +92,7 @@ interface HistoryCheck {
   readonly online: { feed(event: HistoryEvent): OnlineAnswer };
 }
 
-/** Null where the history has to be judged as a whole. */
+/** Returns null if the level can be checked only on the complete history. */
 function checkOf(scenario: Scenario): HistoryCheck | null {
   const model = modelOf(scenario);
   const { check } = scenario;

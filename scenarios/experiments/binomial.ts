@@ -3,12 +3,12 @@ import type { Comparison } from './experiment.js';
 /** The z-score of a two-sided 99.99% confidence interval. */
 export const Z_9999 = 3.890592;
 const TAIL = 0.00005;
-/** Below this variance of the number of hits, the bell curve is no good guide to tails of 0.005 %. */
+/** If the variance of the hit count is below this, the normal approximation is too inaccurate for tails of 0.005%. */
 const VARIANCE_MIN = 100;
 
 /**
- * Where a frequency over `trials` lies with 99.99 % if this is its probability: so wide that a table of fifty figures is
- * wrongly refused once in two hundred seeds. Exact where few hits, or few misses, are expected.
+ * Returns the interval that contains the observed frequency with 99.99% probability. At this level, a table of fifty
+ * measurements fails by chance in one of 200 seeds. The interval is exact when few hits or few misses are expected.
  */
 export function frequencyInterval(probability: number, trials: number): { readonly from: number; readonly to: number } {
   if (probability > 0.5) {
@@ -20,7 +20,7 @@ export function frequencyInterval(probability: number, trials: number): { readon
     const half = (Z_9999 * Math.sqrt(variance)) / trials;
     return { from: probability - half, to: probability + half };
   }
-  // P(no hit), then from each number of hits to the next.
+  // // Start with P(0 hits), and derive each binomial term from the previous one.
   let of = 1;
   for (let i = 0; i < trials; i++) of *= 1 - probability;
   let upTo = of;
@@ -35,7 +35,7 @@ function next(hits: number, probability: number, trials: number): number {
   return ((trials - hits) / (hits + 1)) * (probability / (1 - probability));
 }
 
-/** A frequency against the probability that it should have. */
+/** Compares an observed frequency with its expected probability. */
 export function compareFrequency(name: string, hits: number, trials: number, expected: number): Comparison {
   const measured = hits / trials;
   const { from, to } = frequencyInterval(expected, trials);
@@ -43,9 +43,9 @@ export function compareFrequency(name: string, hits: number, trials: number, exp
 }
 
 /**
- * An interval for the median of whatever these were drawn from, by order statistics: no assumption about its shape.
+ * Returns a distribution-free confidence interval for the median, based on order statistics.
  *
- * @param sorted rising
+ * @param sorted the sample in ascending order
  */
 export function medianInterval(sorted: readonly number[], z: number): { readonly from: number; readonly to: number } {
   const n = sorted.length;

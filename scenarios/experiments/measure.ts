@@ -1,9 +1,9 @@
 import { type RunResult, Simulation, type SimulationConfig } from '../../engine/index.js';
 import { Digest } from '../../engine/kernel/digest.js';
 import { Z_95 } from '../statistics.js';
-import { compare, type Comparison } from './experiment.js';
+import { compare, type Comparison, type ExperimentReport } from './experiment.js';
 
-/** Runs many simulations and keeps what their report needs. */
+/** Runs simulations, and accumulates the digest and totals for an experiment's report. */
 export class Bench {
   readonly digest = new Digest();
   runs = 0;
@@ -12,18 +12,27 @@ export class Bench {
   run(config: SimulationConfig): { readonly result: RunResult; readonly simulation: Simulation } {
     const simulation = new Simulation(config);
     const result = simulation.run();
-    this.digest.text(result.digest);
-    this.runs++;
-    this.events += result.events;
+    this.count(result);
     if (result.ending !== 'finished') {
       const said = result.violations.map(({ message }) => message).join('; ');
-      throw new Error(`a run that must be clean ends with ${result.ending}: ${said}`);
+      throw new Error(`expected the run to finish normally, but it ended with ${result.ending}: ${said}`);
     }
     return { result, simulation };
   }
+
+  /** Adds a run that was simulated elsewhere. */
+  count({ digest, events }: Pick<RunResult, 'digest' | 'events'>): void {
+    this.digest.text(digest);
+    this.runs++;
+    this.events += events;
+  }
+
+  totals(): Pick<ExperimentReport, 'digest' | 'runs' | 'events'> {
+    return { digest: this.digest.toString(), runs: this.runs, events: this.events };
+  }
 }
 
-/** Mean and variance as they come (Welford's recurrence). */
+/** A running mean and variance (Welford's algorithm). */
 export class Mean {
   count = 0;
   mean = 0;
@@ -36,7 +45,7 @@ export class Mean {
     this.squares += before * (value - this.mean);
   }
 
-  /** Half the width of the usual interval around the mean. */
+  /** Returns half the width of the confidence interval for the mean, given a z-score. */
   margin(z: number): number {
     return this.count < 2 ? 0 : z * Math.sqrt(this.squares / (this.count - 1) / this.count);
   }
@@ -46,14 +55,14 @@ export class Mean {
   }
 }
 
-/** A figure that must be met exactly. */
+/** A comparison with zero tolerance. */
 export function exactly(name: string, measured: number, expected: number, unit: string): Comparison {
   return compare(name, measured, expected, 0, unit);
 }
 
 const BAR_WIDTH = 40;
 
-/** A bar for a value, in proportion to the largest. */
+/** Draws a bar whose length is proportional to `value / largest`. */
 export function bar(value: number, largest: number): string {
   return '█'.repeat(Math.max(value > 0 ? 1 : 0, Math.round((value / largest) * BAR_WIDTH)));
 }

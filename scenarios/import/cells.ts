@@ -1,13 +1,13 @@
-/** The cells of a line. */
 export type Cells = readonly string[];
 
-/** Separators by how surely they are one. */
+/** Candidate separators, least ambiguous first. */
 const SEPARATORS = ['\t', ';', ',', '|'] as const;
 
-/** What separates the cells of a table whose first lines these are; null for blanks. */
+/** Detects a table's separator from its first lines. Returns null for whitespace. */
 export function separatorOf(lines: readonly string[]): string | null {
   const counts = SEPARATORS.map((separator) => lines.map((line) => cellsOf(line, separator).length));
-  // In the most lines, and in the same number: a title above the table has none.
+  // // Prefer the separator that gives the same column count on the most lines. A title above the table has no
+  // separators.
   const score = (perLine: readonly number[]): number => {
     const usual = Math.max(...perLine);
     return usual === 1 ? 0 : perLine.filter((count) => count === usual).length;
@@ -16,7 +16,7 @@ export function separatorOf(lines: readonly string[]): string | null {
   return score(best) === 0 ? null : SEPARATORS[counts.indexOf(best)]!;
 }
 
-/** The cells of a line, as spreadsheets write them: in quotes where they contain the separator. */
+/** Splits a line into cells. As in CSV, a cell that contains the separator must be quoted. */
 export function cellsOf(line: string, separator: string | null): Cells {
   if (separator === null) return line.trim().split(/\s+/);
   if (!line.includes('"')) {
@@ -40,22 +40,22 @@ export function cellsOf(line: string, separator: string | null): Cells {
 
 const NUMBER = /^[+-]?\d+(?:[.,]\d+)?(?:e[+-]?\d+)?$/i;
 
-/** A number with a point or, as in much of Europe, a comma. */
+/** Parses a number with a decimal point or a decimal comma. */
 export function numberIn(cell: string | undefined): number | null {
   return cell !== undefined && NUMBER.test(cell) ? Number(cell.replace(',', '.')) : null;
 }
 
-/** Days from 1899-12-30, which spreadsheets count from, to 1970. */
+/** The number of days from the spreadsheet epoch, 1899-12-30, to 1970-01-01. */
 const EXCEL_EPOCH_DAYS = 25_569;
 const ISO = /^(\d{4})-(\d\d?)-(\d\d?)(?:[T ](\d\d?):(\d\d)(?::(\d\d)(?:[.,]\d+)?)?)?\s*(Z|[+-]\d\d:?\d\d)?$/i;
 const SHORT = /^(\d\d?)([/.])(\d\d?)\2(\d{4}|\d\d)(?:[, ]+(\d\d?):(\d\d)(?::(\d\d))?\s*(am|pm)?)?$/i;
 
 /**
- * A date and time in seconds since 1970, as the clock on the wall showed it. With slashes the month comes first, as in the United States,
- * and with points the day.
+ * Parses a date and time into seconds since 1970. A time without an offset is treated as UTC. Dates with slashes start
+ * with the month, as in the United States, and dates with dots start with the day.
  *
- * @param dayFirst with slashes as well
- * @returns null for what is no date, or no day of any calendar
+ * @param dayFirst if true, dates with slashes also start with the day
+ * @returns null if the cell is not a valid date
  */
 export function dateIn(cell: string | undefined, dayFirst = false): number | null {
   if (cell === undefined) return null;
@@ -75,7 +75,10 @@ export function dateIn(cell: string | undefined, dayFirst = false): number | nul
     : instantOf(whole, short[3]!, short[1]!, hour, short[6], short[7]);
 }
 
-/** A date as spreadsheets keep it: days since 1899-12-30. To be asked for only where dates stand, as seconds look the same. */
+/**
+ * Converts a spreadsheet date (days since 1899-12-30) to seconds since 1970. The caller must know that the column
+ * contains dates, because the numbers look like any others.
+ */
 export function serialDate(days: number): number {
   return Math.round((days - EXCEL_EPOCH_DAYS) * 86_400);
 }
@@ -86,7 +89,7 @@ function offsetOf(zone: string | undefined): number {
   return (sign === '-' ? -1 : 1) * (Number(hours) * 3_600 + Number(minutes) * 60);
 }
 
-/** Seconds since 1970; null for what no calendar or clock shows. */
+/** Returns seconds since 1970, or null if a field is out of range. */
 function instantOf(
   yearText: string,
   monthText: string,
@@ -107,7 +110,7 @@ function daysIn(year: number, month: number): number {
   return month === 2 ? (isLeap ? 29 : 28) : [4, 6, 9, 11].includes(month) ? 30 : 31;
 }
 
-/** By the rule of the Gregorian calendar, with years that begin in March, so that the leap day is the last one. */
+/** Uses the Gregorian calendar with years that start in March, so that the leap day comes last. */
 function daysSince1970(year: number, month: number, day: number): number {
   const shifted = month > 2 ? year : year - 1;
   const sinceMarch = Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 1;

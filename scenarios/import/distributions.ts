@@ -1,33 +1,31 @@
+import { mean } from '../statistics.js';
+
 /*
- * Distributions of times between failures, and to repair: those that studies of real systems compare (Schroeder and Gibson, A large-scale
- * study of failures in high-performance computing systems, DSN 2006).
+ * Distributions for the time between failures and the time to repair. These are the four that studies of real systems
+ * compare (Schroeder and Gibson, A large-scale study of failures in high-performance computing systems, DSN 2006).
  */
 
-/** A distribution with its parameters. */
-export interface Law {
+/** A probability distribution with its parameters. */
+export interface FittedDistribution {
   readonly name: 'exponential' | 'Weibull' | 'log-normal' | 'gamma';
   readonly parameters: Readonly<Record<string, number>>;
-  /** The share of times up to this one. */
+  /** The cumulative distribution function. */
   below(time: number): number;
   logDensity(time: number): number;
-  /** The time that this share stays below, where there is a formula for it. */
+  /** The quantile function, if it has a closed form. */
   at?(share: number): number;
 }
 
-type Fit = (times: readonly number[]) => Law;
-
-function mean(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
-}
+type Fit = (times: readonly number[]) => FittedDistribution;
 
 const ROOT_STEPS_MAX = 100;
 const ROOT_PRECISION = 1e-15;
 
 /**
- * Where a rising function passes zero, between two bounds of which the ratio may be large. By false position, in which a bound that stays
- * counts half the next time (the Illinois method); every third step halves, so that no function takes long.
+ * Finds the root of an increasing function between two positive bounds, which may be orders of magnitude apart. It uses
+ * the Illinois variant of regula falsi, and bisects on every third step to guarantee convergence.
  */
-function rootOf(rising: (x: number) => number, low: number, high: number): number {
+function findRoot(rising: (x: number) => number, low: number, high: number): number {
   let [from, to] = [Math.log(low), Math.log(high)];
   let [below, above] = [rising(low), rising(high)];
   if (below >= 0 || above <= 0) return below >= 0 ? low : high;
@@ -60,12 +58,12 @@ const exponential: Fit = (times) => {
   };
 };
 
-/** Maximum likelihood: the shape solves an equation of its own, and the scale follows from it. */
+/** The maximum-likelihood fit. The shape is found numerically, and the scale follows from it. */
 const weibull: Fit = (times) => {
   const most = times.reduce((a, b) => Math.max(a, b));
   const logs = times.map((time) => Math.log(time / most));
   const averageLog = mean(logs);
-  const shape = rootOf(
+  const shape = findRoot(
     (k) => {
       let powers = 0;
       let weighted = 0;
@@ -98,7 +96,7 @@ const logNormal: Fit = (times) => {
     parameters: { median: Math.exp(centre), sigma: deviation },
     below(time) {
       const z = (Math.log(time) - centre) / deviation;
-      // The error function is an incomplete gamma function.
+      // // The error function is a special case of the incomplete gamma function.
       return z < 0 ? incompleteGamma(0.5, (z * z) / 2, true) / 2 : 1 - incompleteGamma(0.5, (z * z) / 2, true) / 2;
     },
     logDensity: (time) =>
@@ -109,7 +107,7 @@ const logNormal: Fit = (times) => {
 const gamma: Fit = (times) => {
   const average = mean(times);
   const spread = Math.log(average) - mean(times.map((time) => Math.log(time)));
-  const shape = rootOf((k) => spread - (Math.log(k) - digamma(k)), 0.01, 1e6);
+  const shape = findRoot((k) => spread - (Math.log(k) - digamma(k)), 0.01, 1e6);
   const scale = average / shape;
   return {
     name: 'gamma',
@@ -121,12 +119,15 @@ const gamma: Fit = (times) => {
 
 export const FITS: readonly Fit[] = [exponential, weibull, logNormal, gamma];
 
-/** The time that a share of all stays below. */
-export function quantile(law: Law, share: number): number {
-  return law.at?.(share) ?? rootOf((time) => law.below(time) - share, 1e-6, 1e12);
+/** Returns the quantile of a distribution, solving numerically if there is no closed form. */
+export function quantile(law: FittedDistribution, share: number): number {
+  return law.at?.(share) ?? findRoot((time) => law.below(time) - share, 1e-6, 1e12);
 }
 
-/** The logarithm of the gamma function: Stirling's series, with the argument raised to where it is exact. */
+/**
+ * The logarithm of the gamma function, by Stirling's series. The argument is first shifted up to where the series is
+ * accurate.
+ */
 function logGamma(x: number): number {
   let [shifted, below] = [x, 0];
   for (; shifted < 10; shifted += 1) below += Math.log(shifted);
@@ -143,7 +144,10 @@ function digamma(x: number): number {
   return Math.log(shifted) - 1 / (2 * shifted) - square * (1 / 12 - square * (1 / 120 - square / 252)) - below;
 }
 
-/** The regularised incomplete gamma function: its lower part, or what is above. By its series, or by its continued fraction (Lentz). */
+/**
+ * The regularized incomplete gamma function, lower or upper. It uses the series for small x and Lentz's continued
+ * fraction otherwise.
+ */
 function incompleteGamma(shape: number, x: number, upper: boolean): number {
   if (x <= 0) return upper ? 1 : 0;
   const factor = Math.exp(shape * Math.log(x) - x - logGamma(shape));

@@ -1,75 +1,78 @@
 import { AleaGenerators } from '../../engine/random/alea-generators.js';
 import { seedOfStream } from '../../engine/random/choices.js';
-import { FITS, quantile, type Law } from './distributions.js';
+import { FITS, quantile, type FittedDistribution } from './distributions.js';
 
-/** The law that describes times best, and whether it does so well. */
-export interface FittedLaw {
-  readonly law: Law;
-  /** The share of samples of this very law that lie further from their own fit: below 0.05, it does not describe the times. */
+/** The best-fitting distribution and its goodness of fit. */
+export interface BestFit {
+  readonly law: FittedDistribution;
+  /** The p-value of the Kolmogorov-Smirnov test. Below 0.05, the distribution does not fit the data. */
   readonly p: number;
 }
 
-const LEAST_TIMES = 10;
-/** Of more times than this, so many are drawn: enough to tell the laws apart. */
-const MOST_TIMES = 2_000;
-/** So many times are looked at, altogether, to test a fit. */
+const SAMPLE_MIN = 10;
+/** Larger inputs are sampled down to this size, which is enough to distinguish the distributions. */
+const SAMPLE_MAX = 2_000;
+/** The total number of values to generate for the bootstrap test. */
 const WORK = 40_000;
 
 /**
- * Fits the four laws, and takes the likeliest (by Akaike's criterion). The test is that of Kolmogorov and Smirnov; as the parameters come from
- * the times themselves, its distances are compared with those of samples that were drawn from the law and fitted in the same way.
+ * Fits the four distributions and picks the best by the Akaike information criterion. The fit is then tested with a
+ * Kolmogorov-Smirnov test. Because the parameters were estimated from the same data, the p-value comes from a
+ * parametric bootstrap: samples are drawn from the fitted distribution and refitted in the same way.
  *
- * @returns null for fewer than ten times
+ * @returns null if there are fewer than ten positive values
  */
-export function fitLaw(times: Float64Array, seed = 'fit'): FittedLaw | null {
-  const positive = someOf(above0(times), seed).sort((a, b) => a - b);
-  if (positive.length < LEAST_TIMES) return null;
+export function fitDistribution(times: Float64Array, seed = 'fit'): BestFit | null {
+  const positive = sampleOf(positiveValues(times), seed).sort((a, b) => a - b);
+  if (positive.length < SAMPLE_MIN) return null;
   const fitted = FITS.map((fit) => {
     const law = fit(positive);
     const likelihood = positive.reduce((sum, time) => sum + law.logDensity(time), 0);
     return { fit, law, criterion: 2 * Object.keys(law.parameters).length - 2 * likelihood };
   });
   const { fit, law } = fitted.reduce((best, one) => (one.criterion < best.criterion ? one : best));
-  const found = distance(law, positive);
+  const found = ksDistance(law, positive);
   const trials = Math.max(40, Math.min(200, Math.floor(WORK / positive.length)));
   let further = 0;
   for (let trial = 0; trial < trials; trial++) {
     const sample = drawTimes(law, positive.length, `${seed} ${trial}`).sort((a, b) => a - b);
-    if (distance(fit(sample), sample) >= found) further++;
+    if (ksDistance(fit(sample), sample) >= found) further++;
   }
   return { law, p: further / trials };
 }
 
-function above0(times: Float64Array): Float64Array {
+function positiveValues(times: Float64Array): Float64Array {
   const found = new Float64Array(times.length);
   let count = 0;
   for (const time of times) if (time > 0) found[count++] = time;
   return found.subarray(0, count);
 }
 
-function someOf(times: Float64Array, seed: string): number[] {
-  if (times.length <= MOST_TIMES) return [...times];
+function sampleOf(times: Float64Array, seed: string): number[] {
+  if (times.length <= SAMPLE_MAX) return [...times];
   const draw = draws(seed, 'some');
-  return Array.from({ length: MOST_TIMES }, (_, place) => times[Math.floor(draw(place) * times.length)]!);
+  return Array.from({ length: SAMPLE_MAX }, (_, index) => times[Math.floor(draw(index) * times.length)]!);
 }
 
-export function drawTimes(law: Law, count: number, seed: string): number[] {
+export function drawTimes(law: FittedDistribution, count: number, seed: string): number[] {
   const draw = draws(seed, law.name);
-  return Array.from({ length: count }, (_, place) => quantile(law, draw(place)));
+  return Array.from({ length: count }, (_, index) => quantile(law, draw(index)));
 }
 
-/** The first choice of each of the streams 0, 1, 2, … */
+/** Returns a function that gives the first random number of stream 0, 1, 2, … */
 function draws(seed: string, label: string): (stream: number) => number {
   const generators = new AleaGenerators();
   return (stream) => generators.next(generators.seed(0, seedOfStream(seed, label, String(stream))));
 }
 
-/** Kolmogorov's: how far the shares of the times and of the law are apart at most. */
-function distance(law: Law, ascending: readonly number[]): number {
+/**
+ * The Kolmogorov-Smirnov statistic: the largest distance between the empirical and the fitted distribution function.
+ */
+function ksDistance(law: FittedDistribution, ascending: readonly number[]): number {
   let most = 0;
-  for (const [place, time] of ascending.entries()) {
+  for (const [index, time] of ascending.entries()) {
     const below = law.below(time);
-    most = Math.max(most, below - place / ascending.length, (place + 1) / ascending.length - below);
+    most = Math.max(most, below - index / ascending.length, (index + 1) / ascending.length - below);
   }
   return most;
 }

@@ -1,18 +1,20 @@
 import { singleDraw } from '../../engine/random/single-draw.js';
-import { quantile, type Law } from './distributions.js';
+import { quantile, type FittedDistribution } from './distributions.js';
 
 /**
- * A record that never was: nodes that fail and come back, each by itself, as often and as long as the laws say.
+ * Generates a synthetic failure trace in which nodes fail and recover independently.
  *
- * @returns lines of the format `changes`
+ * @param laws the distributions of uptime and downtime, in seconds
+ * @param seconds the length of the trace
+ * @returns CSV lines in the `changes` format
  */
 export function* generateRecord(
-  laws: { readonly up: Law; readonly down: Law },
+  laws: { readonly up: FittedDistribution; readonly down: FittedDistribution },
   nodes: number,
   seconds: number,
   seed: string,
 ): Generator<string> {
-  const draw = (law: Law, node: number, turn: number): number =>
+  const draw = (law: FittedDistribution, node: number, turn: number): number =>
     quantile(law, singleDraw(seed, law.name, `node ${node} ${turn}`));
   yield 'time,node,state';
   for (let node = 1; node <= nodes; node++) {

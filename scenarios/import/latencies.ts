@@ -1,55 +1,76 @@
 import { ms, UsageError } from '../../engine/index.js';
 import { nearest } from '../schema/nearest.js';
-import type { ScenarioInput } from '../index.js';
+import type { ScenarioInput } from '../schema/schema.js';
+import { median } from '../statistics.js';
 import { cellsOf, numberIn, separatorOf } from './cells.js';
 
-/** How long messages take between places, as somebody measured it: a row for each place that sends, in milliseconds. */
+/** Measured latencies between sites. `ms[i][j]` is the time from `places[i]` to `places[j]`, in milliseconds. */
 export interface Latencies {
   readonly places: readonly string[];
   readonly ms: readonly (readonly number[])[];
 }
 
+/** Statistics of a latency matrix. */
 export interface LatencySummary {
   readonly format: 'latencies';
   readonly places: number;
-  /** Between different places, in milliseconds. */
+  /**
+   * The minimum latency between two different sites, in milliseconds. `median` and `most` are the median and the
+   * maximum.
+   */
   readonly least: number;
   readonly median: number;
   readonly most: number;
-  /** Pairs between which the two directions differ by more than a tenth. */
+  /** The number of pairs whose two directions differ by more than 10%. */
   readonly uneven: number;
-  /** Pairs that would be faster by way of a third place: networks do not take the shortest way. They are kept as they are. */
+  /**
+   * The number of pairs that would be faster through a third site (triangle-inequality violations). Real networks have
+   * these, so they are not corrected.
+   */
   readonly detours: number;
-  /** The pair with the longest detour. */
+  /** The pair that would gain the most by going through a third site (`by`). `saves` is in milliseconds. */
   readonly worst: { readonly from: string; readonly to: string; readonly by: string; readonly saves: number } | null;
 }
 
-/** Is this the heading of a matrix of latencies: `from`, and then the places of the rows? */
+/**
+ * True if the lines look like a latency matrix: a header of site names, followed by a row of numbers for the first
+ * site.
+ */
 export function isLatencyMatrix(lines: readonly string[]): boolean {
   const separator = separatorOf(lines);
   const [heading = [], first = []] = lines.map((line) => cellsOf(line, separator));
   return heading.length > 2 && heading[1] === first[0] && first.slice(1).every((cell) => numberIn(cell) !== null);
 }
 
-/** @throws UsageError that names the line */
+/**
+ * Parses a latency matrix with a header row and one row per sending site.
+ *
+ * @throws UsageError with the file and line, if the matrix is malformed
+ */
 export function readLatencies(lines: readonly string[], file: string): Latencies {
   const separator = separatorOf(lines);
   const [[, ...places] = [], ...rows] = lines.map((line) => cellsOf(line, separator));
   const fail = (row: number, message: string): never => {
     throw new UsageError('record', `${file}:${row + 2}: ${message}`);
   };
-  if (rows.length !== places.length) fail(rows.length - 1, `${places.length} rows were expected, found ${rows.length}`);
+  if (rows.length !== places.length) fail(rows.length - 1, `expected ${places.length} rows, got ${rows.length}`);
   const times = rows.map(([from, ...cells], row) => {
-    if (from !== places[row]) fail(row, `the row of ${places[row]} was expected, found ${JSON.stringify(from)}`);
-    if (cells.length !== places.length) fail(row, `${places.length} times were expected, found ${cells.length}`);
+    if (from !== places[row]) fail(row, `expected the row for ${places[row]}, got ${JSON.stringify(from)}`);
+    if (cells.length !== places.length) fail(row, `expected ${places.length} latencies, got ${cells.length}`);
     return cells.map((cell) => {
       const time = numberIn(cell);
-      return time === null || time < 0 ? fail(row, `milliseconds were expected, found ${JSON.stringify(cell)}`) : time;
+      return time === null || time < 0
+        ? fail(row, `expected a latency in milliseconds, got ${JSON.stringify(cell)}`)
+        : time;
     });
   });
   return { places, ms: times };
 }
 
+/**
+ * Computes the range and median of a latency matrix, and counts its asymmetric pairs and triangle-inequality
+ * violations.
+ */
 export function summariseLatencies({ places, ms: times }: Latencies): LatencySummary {
   const pairs = places.flatMap((_, from) => places.flatMap((__, to) => (from === to ? [] : [[from, to] as const])));
   const all = pairs.map(([from, to]) => times[from]![to]!).sort((a, b) => a - b);
@@ -61,7 +82,7 @@ export function summariseLatencies({ places, ms: times }: Latencies): LatencySum
   });
   return {
     ...{ format: 'latencies', places: places.length },
-    ...{ least: all[0] ?? 0, median: all[all.length >> 1] ?? 0, most: all.at(-1) ?? 0 },
+    ...{ least: all[0] ?? 0, median: median(all) || 0, most: all.at(-1) ?? 0 },
     uneven: pairs.filter(([a, b]) => a < b && Math.abs(times[a]![b]! - times[b]![a]!) > times[a]![b]! / 10).length,
     detours: detours.length,
     worst: detours.reduce<LatencySummary['worst']>(
@@ -71,7 +92,11 @@ export function summariseLatencies({ places, ms: times }: Latencies): LatencySum
   };
 }
 
-/** The links between simulated nodes at these places, n1 first. Messages take up to a tenth longer than measured. */
+/**
+ * Returns network links for nodes n1, n2, … placed at the `chosen` sites. Messages take up to 10% longer than measured.
+ *
+ * @throws UsageError if a site is unknown
+ */
 export function linksAt(
   latencies: Latencies,
   chosen: readonly string[],
@@ -79,7 +104,7 @@ export function linksAt(
   const rows = chosen.map((place) => {
     const row = latencies.places.indexOf(place);
     if (row < 0)
-      throw new UsageError('record', `there is no place ${JSON.stringify(place)}`, nearest(place, latencies.places));
+      throw new UsageError('record', `unknown site ${JSON.stringify(place)}`, nearest(place, latencies.places));
     return row;
   });
   return rows.flatMap((from, a) =>

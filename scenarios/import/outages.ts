@@ -1,49 +1,63 @@
 import { ascending } from './ascending.js';
-import type { Outage } from './record.js';
+
+/** An interval during which a node or service was down. Times are in seconds, from an arbitrary origin. */
+export interface Outage {
+  readonly node: string;
+  readonly from: number;
+  readonly to: number;
+  readonly cause?: string;
+  /** The fraction that was down, between 0 and 1. Omitted for a complete outage. */
+  readonly share?: number;
+  /** The line of the input that reported the outage. */
+  readonly line: number;
+}
 
 const FIRST_CAPACITY = 1_024;
 
 type Column = Uint16Array | Uint32Array | Float64Array;
 
-/** What may be known of an outage beside its node and times. */
+/** The optional fields of an outage. */
 export interface OutageDetails {
   readonly cause?: string | undefined;
   readonly share?: number | undefined;
 }
 
-/** Outages as columns of numbers: 24 bytes each, where an object takes over 100. Some records have tens of millions. */
+/**
+ * Columnar storage for outages. Some traces have tens of millions, and this takes 24 bytes for each instead of over 100
+ * for an object.
+ */
 export class OutageColumns {
   length = 0;
   node = new Uint32Array(FIRST_CAPACITY);
   line = new Uint32Array(FIRST_CAPACITY);
   from = new Float64Array(FIRST_CAPACITY);
   to = new Float64Array(FIRST_CAPACITY);
-  /** Only where a record has any. */
+  /** Allocated only if the trace has partial outages. */
   share: Float64Array | null = null;
   cause: Uint16Array | null = null;
   readonly causes: string[] = [];
 
   add(node: number, from: number, to: number, line: number, details: OutageDetails | null): void {
     if (this.length === this.node.length) this.grow();
-    const place = this.length++;
-    this.node[place] = node;
-    this.line[place] = line;
-    // Not −0, whose bits are those of a large number.
-    this.from[place] = from + 0;
-    this.to[place] = to;
-    if (details !== null) this.describe(place, details);
+    const index = this.length++;
+    this.node[index] = node;
+    this.line[index] = line;
+    // // Adding 0 turns −0 into 0. The radix sort would treat the bits of −0 as a large number.
+    this.from[index] = from + 0;
+    this.to[index] = to;
+    if (details !== null) this.describe(index, details);
   }
 
-  private describe(place: number, { cause, share }: OutageDetails): void {
+  private describe(index: number, { cause, share }: OutageDetails): void {
     if (share !== undefined) {
       this.share ??= new Float64Array(this.node.length).fill(1);
-      this.share[place] = share;
+      this.share[index] = share;
     }
     if (cause === undefined) return;
     this.cause ??= new Uint16Array(this.node.length);
     const known = this.causes.indexOf(cause);
-    // 0 stands for none.
-    this.cause[place] = known >= 0 ? known + 1 : this.causes.push(cause);
+    // // 0 means no cause.
+    this.cause[index] = known >= 0 ? known + 1 : this.causes.push(cause);
   }
 
   private grow(): void {
@@ -55,17 +69,17 @@ export class OutageColumns {
     });
   }
 
-  /** Leaves these outages, in this order. */
-  keep(places: Uint32Array): void {
-    this.length = places.length;
+  /** Keeps only the outages at these indices, in the given order. */
+  keep(indices: Uint32Array): void {
+    this.length = indices.length;
     this.replace((column, empty) => {
-      const kept = empty(places.length);
-      for (let at = 0; at < places.length; at++) kept[at] = column[places[at]!]!;
+      const kept = empty(indices.length);
+      for (let at = 0; at < indices.length; at++) kept[at] = column[indices[at]!]!;
       return kept;
     });
   }
 
-  /** One column after the other, so that only one is there twice. */
+  /** Replaces the columns one at a time, so that only one is duplicated in memory. */
   private replace(by: <C extends Column>(column: C, empty: (length: number) => C) => C): void {
     this.node = by(this.node, (length) => new Uint32Array(length));
     this.line = by(this.line, (length) => new Uint32Array(length));
@@ -76,7 +90,10 @@ export class OutageColumns {
   }
 }
 
-/** The outages of a record, by their beginning. Objects are made as they are asked for; large records are read by columns. */
+/**
+ * The outages of a failure trace, sorted by start time. `at` and iteration create objects on demand; for large traces,
+ * use the per-field accessors instead.
+ */
 export class Outages implements Iterable<Outage> {
   private constructor(
     private readonly columns: OutageColumns,
@@ -84,23 +101,23 @@ export class Outages implements Iterable<Outage> {
   ) {}
 
   /**
-   * Puts outages in order. Those of one node that overlap or touch become one.
+   * Sorts the outages, and merges overlapping or adjacent outages of the same node.
    *
-   * @param joined is told the line of each that was joined with an earlier one
+   * @param joined called with the line number of each outage that is merged into an earlier one
    */
   static inOrder(columns: OutageColumns, names: readonly string[], joined: (line: number) => void): Outages {
     const { node, from, to, line } = columns;
     const order = ascending(from.subarray(0, columns.length));
     const last = new Float64Array(names.length).fill(-1);
     let kept = 0;
-    for (const place of order) {
-      const before = last[node[place]!]!;
-      if (before < 0 || from[place]! > to[before]!) {
-        last[node[place]!] = place;
-        order[kept++] = place;
+    for (const index of order) {
+      const before = last[node[index]!]!;
+      if (before < 0 || from[index]! > to[before]!) {
+        last[node[index]!] = index;
+        order[kept++] = index;
       } else {
-        joined(line[place]!);
-        to[before] = Math.max(to[before]!, to[place]!);
+        joined(line[index]!);
+        to[before] = Math.max(to[before]!, to[index]!);
       }
     }
     const ordered = order.subarray(0, kept);
@@ -109,50 +126,55 @@ export class Outages implements Iterable<Outage> {
     return new Outages(columns, names);
   }
 
+  /** The number of outages. */
   get length(): number {
     return this.columns.length;
   }
 
-  /** The place of its node among those of the record. */
-  node(place: number): number {
-    return this.columns.node[place]!;
+  /** Returns the index of the outage's node in `FailureRecord.nodes`. */
+  node(index: number): number {
+    return this.columns.node[index]!;
   }
 
-  from(place: number): number {
-    return this.columns.from[place]!;
+  /** Returns the start time of the outage at this index, in seconds. */
+  from(index: number): number {
+    return this.columns.from[index]!;
   }
 
-  to(place: number): number {
-    return this.columns.to[place]!;
+  /** Returns the end time of the outage at this index, in seconds. */
+  to(index: number): number {
+    return this.columns.to[index]!;
   }
 
-  /** 1 where all of it was down. */
-  share(place: number): number {
-    return this.columns.share === null ? 1 : this.columns.share[place]!;
+  /** Returns the fraction that was down; 1 for a complete outage. */
+  share(index: number): number {
+    return this.columns.share === null ? 1 : this.columns.share[index]!;
   }
 
-  cause(place: number): string | undefined {
-    return this.columns.cause === null ? undefined : this.columns.causes[this.columns.cause[place]! - 1];
+  /** Returns the cause of the outage at this index, if the trace gives one. */
+  cause(index: number): string | undefined {
+    return this.columns.cause === null ? undefined : this.columns.causes[this.columns.cause[index]! - 1];
   }
 
-  at(place: number): Outage {
-    const [cause, share] = [this.cause(place), this.share(place)];
+  /** Returns the outage at this index as an object. */
+  at(index: number): Outage {
+    const [cause, share] = [this.cause(index), this.share(index)];
     return {
-      node: this.names[this.node(place)]!,
-      from: this.from(place),
-      to: this.to(place),
+      node: this.names[this.node(index)]!,
+      from: this.from(index),
+      to: this.to(index),
       ...(cause === undefined ? {} : { cause }),
       ...(share === 1 ? {} : { share }),
-      line: this.columns.line[place]!,
+      line: this.columns.line[index]!,
     };
   }
 
   *[Symbol.iterator](): Generator<Outage, void> {
-    for (let place = 0; place < this.length; place++) yield this.at(place);
+    for (let index = 0; index < this.length; index++) yield this.at(index);
   }
 }
 
-/** Sorts each run of places that have the same key. */
+/** Sorts each run of indices with equal keys. */
 function sortTies(order: Uint32Array, keys: Float64Array, compare: (a: number, b: number) => number): void {
   for (let begin = 0, end = 1; end <= order.length; end++) {
     if (end < order.length && keys[order[end]!] === keys[order[begin]!]) continue;

@@ -1,35 +1,36 @@
 import { UsageError } from '../../engine/index.js';
 import { nearest } from '../schema/nearest.js';
 import { cellsOf, separatorOf, type Cells } from './cells.js';
-import { headingOf, type Begun, type RecordFormat } from './formats/format.js';
+import { headingOf, type TableParser, type RecordFormat } from './formats/format.js';
 import { recordFormats, type FormatOptions } from './formats/formats.js';
-import { Gathering, type TimeOptions } from './gathering.js';
+import { TraceBuilder, type TimeOptions } from './trace-builder.js';
 import type { FailureRecord } from './record.js';
 import { Row } from './row.js';
 
-/** So many lines may stand above a table: a title, a source, an empty line. */
+/** The number of lines searched for the start of the table, which may follow a title, a source note or blank lines. */
 const ABOVE_MAX = 20;
-/** What has no end of a line for so long is no table. */
+/** A file with a longer line than this is not a table. */
 const LINE_CHARS_MAX = 1 << 26;
-/** So many lines may a cell in quotes have. */
+/** The maximum number of lines in a quoted cell. */
 const CELL_LINES_MAX = 20;
 const COMMENT = 35;
-/** What spreadsheets write where they cannot calculate: it begins like a comment, and is none. */
+/** Spreadsheet error values, which start with `#` but are not comments. */
 const CELL_ERROR = /^#(REF!|N\/A|VALUE!|DIV\/0!|NAME\?|NUM!|NULL!)/;
 
+/** Options for reading a failure trace. */
 export interface ReadOptions extends FormatOptions, TimeOptions {
-  /** The name of a format; default: the one that fits. */
+  /** The name of the format. Default: detected from the contents. */
   readonly format?: string;
-  /** The columns that tell to which part of the system a node belongs: `rack`, `region`. */
+  /** The headings of the columns that identify a node's zone, such as `rack` or `region`. */
   readonly zone?: readonly string[];
 }
 
 /**
- * Reads a record of failures, of any length, whose text comes as a whole or in pieces of any size. Comments begin with `#`, and titles may
- * stand above the table.
+ * Parses a failure trace of any length, given as one string or as chunks of any size. Lines that start with `#` are
+ * comments, and title lines may precede the table.
  *
- * @param name of the file, for messages
- * @throws UsageError with file and line for what cannot be read
+ * @param name the file name to use in error messages
+ * @throws UsageError with the file and line, if the input is malformed
  */
 export function readRecord(text: string | Iterable<string>, name: string, options: ReadOptions = {}): FailureRecord {
   const reader = new RecordReader(name, options);
@@ -37,20 +38,20 @@ export function readRecord(text: string | Iterable<string>, name: string, option
   return reader.finish();
 }
 
-/** Reads a record whose text is handed to it piece by piece. Keeps its nodes and outages, and no lines. */
+/** A streaming parser for failure traces. It retains the nodes and outages, but not the input. */
 export class RecordReader {
-  private readonly into: Gathering;
+  private readonly into: TraceBuilder;
   private readonly formats: readonly RecordFormat[];
   private readonly above: string[] = [];
-  private table: (Begun & { readonly name: string; readonly row: Row; readonly zones: readonly number[] }) | null =
-    null;
+  private table:
+    (TableParser & { readonly name: string; readonly row: Row; readonly zones: readonly number[] }) | null = null;
   private readonly formatsRead = new Set<string>();
   private rest = '';
-  /** Lines of which the last cell goes on in the next line. */
+  /** The lines so far of a row with an unterminated quoted cell. */
   private open: string[] = [];
   private line = 0;
   private linesBefore = 0;
-  /** The text of the line before, where a format can do without reading it again. */
+  /** The previous line, for formats that have a fast path for repeated lines. */
   private before = '';
 
   constructor(
@@ -58,14 +59,15 @@ export class RecordReader {
     private readonly options: ReadOptions = {},
   ) {
     const { format } = options;
-    this.into = new Gathering(options);
+    this.into = new TraceBuilder(options);
     this.into.beginFile(name, 0);
     this.formats = recordFormats(options).filter((one) => format === undefined || one.name === format);
   }
 
   take(piece: string): void {
     const first = piece.indexOf('\n');
-    // The line that began in the piece before. Two texts that are put together are slow to read, so this is done for no more than a line.
+    // // Finish the line from the previous chunk separately. Concatenated strings are slow to scan, so only one line is
+    // concatenated.
     if (first >= 0 && this.rest !== '') {
       this.lines(withLineFeeds(`${this.rest}${piece.slice(0, first)}\n`));
       this.lines(withLineFeeds(piece), first + 1);
@@ -74,7 +76,7 @@ export class RecordReader {
       this.into.fail(this.line + 1, `the line has more than ${LINE_CHARS_MAX} characters`);
   }
 
-  /** Takes the lines of a text from there on, and keeps what has no end. */
+  /** Processes the complete lines from offset `from`, and keeps any incomplete last line. */
   private lines(text: string, from = 0): void {
     for (let end = text.indexOf('\n', from); end >= 0; end = text.indexOf('\n', from)) {
       this.next(text, from, end);
@@ -83,7 +85,7 @@ export class RecordReader {
     this.rest = text.slice(from);
   }
 
-  /** What is taken from here on is another file of the same record: of other hosts, or of a later time. */
+  /** Starts another file of the same trace, which may cover other hosts or a later period. */
   nextFile(name: string): void {
     this.endFile();
     this.above.length = 0;
@@ -100,9 +102,9 @@ export class RecordReader {
   private endFile(): void {
     if (this.rest !== '') this.next(this.rest, 0, this.rest.length);
     this.rest = '';
-    // A short one ends before so many lines are there.
+    // // A file shorter than `ABOVE_MAX` lines has not been examined yet.
     if (this.table === null) this.begin();
-    if (this.open.length > 0) this.into.fail(this.line - this.open.length + 1, 'a quotation mark has no second one');
+    if (this.open.length > 0) this.into.fail(this.line - this.open.length + 1, 'unterminated quoted cell');
     const { name, end } = this.table!;
     end?.();
     this.formatsRead.add(name);
@@ -131,39 +133,39 @@ export class RecordReader {
     if (zones.length > 0) this.into.zone(zones.map((column) => row.cell(column)).join('-'), line);
   }
 
-  /** A cell in quotes may go on for several lines. */
+  /** Continues a quoted cell that spans several lines. */
   private readOpen(text: string, line: number): void {
     const lines = [...this.open, text];
     const first = line - this.open.length;
-    if (lines.length > CELL_LINES_MAX) this.into.fail(first, 'a quotation mark has no second one');
+    if (lines.length > CELL_LINES_MAX) this.into.fail(first, 'unterminated quoted cell');
     this.open = [];
     const whole = lines.join('\n');
     this.read(whole, 0, whole.length, first);
     if (this.open.length > 0) this.open = lines;
   }
 
-  /** Finds the line with which the table begins, and reads those that follow it. */
+  /** Detects the format and the first line of the table, then processes the buffered lines after it. */
   private begin(): void {
     const above = this.above.map((text) => text.replace(/^\ufeff|\r$/g, ''));
     const separator = separatorOf(above.filter(isTable));
-    const cellsAt = (place: number): Cells => cellsOf(above[place] ?? '', separator);
+    const cellsAt = (index: number): Cells => cellsOf(above[index] ?? '', separator);
     for (const { name, begin } of this.formats) {
-      for (const [place, text] of above.entries()) {
+      for (const [index, text] of above.entries()) {
         if (!isTable(text)) continue;
-        const begun = begin(cellsAt(place), this.into, cellsAt(place + 1));
+        const begun = begin(cellsAt(index), this.into, cellsAt(index + 1));
         if (begun === null) continue;
-        const line = this.linesBefore + place + 1;
-        const zones = this.zoneColumns(begun.isHeading ? cellsAt(place) : [], line);
+        const line = this.linesBefore + index + 1;
+        const zones = this.zoneColumns(begun.isHeading ? cellsAt(index) : [], line);
         this.table = { ...begun, name, row: new Row(separator), zones };
         const first = begun.isHeading ? 1 : 0;
-        for (const [after, next] of above.slice(place + first).entries())
+        for (const [after, next] of above.slice(index + first).entries())
           this.read(next, 0, next.length, line + first + after);
         return;
       }
     }
     const known = recordFormats({}).map(({ name, says }) => `${name} (${says})`);
-    const message = `${this.into.file}: this is no record of failures that splitbrain knows`;
-    throw new UsageError('record', message, `known are ${known.join(', ')}`);
+    const message = `${this.into.file}: unrecognized failure trace format`;
+    throw new UsageError('record', message, `supported formats: ${known.join(', ')}`);
   }
 
   private zoneColumns(headings: Cells, line: number): readonly number[] {
@@ -175,19 +177,23 @@ export class RecordReader {
       const column = known.indexOf(wanted);
       if (column >= 0) return column;
       const part = known.findIndex((heading) => heading.startsWith(`${wanted} `));
-      return part >= 0
-        ? part
-        : this.into.fail(line, `there is no column ${JSON.stringify(name)}`, nearest(wanted, named));
+      return part >= 0 ? part : this.into.fail(line, `unknown column ${JSON.stringify(name)}`, nearest(wanted, named));
     });
   }
 }
 
-/** Neither empty nor a comment. The headings of the Failure Trace Archive begin like one. */
+/**
+ * True if the line is neither empty nor a comment. The Failure Trace Archive's header starts with `#` but is not a
+ * comment.
+ */
 function isTable(line: string): boolean {
   return line.trim() !== '' && (!line.startsWith('#') || /^#\s*event/i.test(line));
 }
 
-/** Old programs end a line with a carriage return alone. One before a line feed is a blank at the end of its line. */
+/**
+ * Converts lone carriage returns, which old programs use as line endings. The carriage return in a CRLF is later
+ * trimmed as whitespace.
+ */
 function withLineFeeds(text: string): string {
   return text.includes('\r') && /\r[^\n]/.test(text) ? text.replaceAll(/\r\n|\r(?=[^\n])/g, '\n') : text;
 }

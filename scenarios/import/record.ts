@@ -1,29 +1,19 @@
 import type { Outages } from './outages.js';
 
-/** A stretch in which a node, or a service, was down. Times in seconds; records begin at any number. */
-export interface Outage {
-  readonly node: string;
-  readonly from: number;
-  readonly to: number;
-  readonly cause?: string;
-  /** How much of it was down, where only a part was: 0.1 is a tenth. */
-  readonly share?: number;
-  /** Where the record tells of it. */
-  readonly line: number;
-}
-
-/** What really failed, as some log tells it. */
+/**
+ * A parsed failure trace: the nodes of a real system and their outages. `from` and `to` give its time range in seconds.
+ */
 export interface FailureRecord {
-  /** What the file was recognised as. */
+  /** The name of the detected format. */
   readonly format: string;
-  /** In the order of the file. */
+  /** The node names, in order of first appearance. */
   readonly nodes: readonly string[];
-  /** By their beginning. Those of one node do not touch each other. */
+  /** Sorted by start time. The outages of one node never overlap or touch. */
   readonly outages: Outages;
   readonly from: number;
   readonly to: number;
-  /** What was joined, cut or left out, in sentences. */
+  /** Notes about input that was merged, truncated or omitted. */
   readonly remarks: readonly string[];
-  /** By node: the rack, region or other part of the system that it belongs to, where one asked for it. */
+  /** Each node's rack, region or other zone. Empty unless the `zone` option was given. */
   readonly zones: ReadonlyMap<string, string>;
 }

@@ -2,29 +2,29 @@ import { cellsOf, numberIn } from './cells.js';
 
 const QUOTE = 34;
 const BLANK = 32;
-/** So many digits are a whole number that a double holds exactly. */
+/** A double represents any integer with this many digits exactly. */
 const DIGITS_MAX = 15;
 const POWERS_OF_TEN = Array.from({ length: DIGITS_MAX + 1 }, (_, power) => Number(`1e${power}`));
 
 /**
- * One line of a table after the other. Its cells stay where they are in the text and are cut out when they are asked for: most of a large
- * record is never looked at. The slow path, for cells in quotes and unusual numbers, is in `cells.ts`.
+ * A reusable view of one table row. It stores cell offsets and extracts a cell only on demand, because most cells of a
+ * large trace are never read. The slow path, for quoted cells and unusual numbers, is in `cells.ts`.
  */
 export class Row {
   length = 0;
-  /** Does its last cell go on in the next line? */
+  /** True if the last cell is quoted and continues on the next line. */
   isOpen = false;
   private text = '';
   private readonly begins: number[] = [];
   private readonly ends: number[] = [];
   private readonly code: number;
 
-  /** @param separator null for blanks */
+  /** @param separator null for whitespace */
   constructor(private readonly separator: string | null) {
     this.code = separator === null ? -1 : separator.charCodeAt(0);
   }
 
-  /** Takes the line that lies there in the text. */
+  /** Points the row at the line between offsets `from` and `to`. */
   take(text: string, from: number, to: number): void {
     this.text = text;
     this.length = 0;
@@ -48,8 +48,8 @@ export class Row {
     ends[count++] = to;
     this.length = count;
     if (!hasBlanks) return;
-    for (let place = 0; place < count; place++)
-      if (text.charCodeAt(begins[place]!) <= BLANK || text.charCodeAt(ends[place]! - 1) <= BLANK) this.trim(place);
+    for (let index = 0; index < count; index++)
+      if (text.charCodeAt(begins[index]!) <= BLANK || text.charCodeAt(ends[index]! - 1) <= BLANK) this.trim(index);
   }
 
   private takeWords(text: string, from: number, to: number): void {
@@ -65,7 +65,8 @@ export class Row {
 
   private takeCells(line: string): void {
     const cells = cellsOf(line, this.separator);
-    // Of marks in pairs, the last one ends a cell; a single one within a cell stands for inches.
+    // // An odd number of quotes leaves a cell open only if the last quote starts a cell. Inside a cell, a quote means
+    // inches.
     const last = line.lastIndexOf('"');
     this.isOpen = line.split('"').length % 2 === 0 && (last === 0 || line[last - 1] === this.separator);
     this.text = cells.join('');
@@ -79,50 +80,50 @@ export class Row {
     this.ends[this.length++] = end;
   }
 
-  private trim(place: number): void {
-    let [begin, end] = [this.begins[place]!, this.ends[place]!];
+  private trim(index: number): void {
+    let [begin, end] = [this.begins[index]!, this.ends[index]!];
     while (begin < end && this.text.charCodeAt(begin) <= BLANK) begin++;
     while (end > begin && this.text.charCodeAt(end - 1) <= BLANK) end--;
-    this.begins[place] = begin;
-    this.ends[place] = end;
+    this.begins[index] = begin;
+    this.ends[index] = end;
   }
 
-  /** Spreadsheets fill up the last rows with empty cells. */
+  /** Spreadsheets often export trailing rows of empty cells. */
   isEmpty(): boolean {
-    for (let place = 0; place < this.length; place++) if (this.begins[place]! < this.ends[place]!) return false;
+    for (let index = 0; index < this.length; index++) if (this.begins[index]! < this.ends[index]!) return false;
     return true;
   }
 
-  /** Empty where the line has no such cell. */
-  cell(place: number): string {
-    return place < this.length ? this.text.slice(this.begins[place], this.ends[place]) : '';
+  /** Returns an empty string if the row has no such cell. */
+  cell(index: number): string {
+    return index < this.length ? this.text.slice(this.begins[index], this.ends[index]) : '';
   }
 
-  /** The code of the cell's only letter; NaN where it has none, or several. */
-  letter(place: number): number {
-    return this.ends[place]! - this.begins[place]! === 1 ? this.text.charCodeAt(this.begins[place]!) : NaN;
+  /** Returns the character code of a one-character cell, or NaN for any other cell. */
+  letter(index: number): number {
+    return this.ends[index]! - this.begins[index]! === 1 ? this.text.charCodeAt(this.begins[index]!) : NaN;
   }
 
   cells(): string[] {
-    return Array.from({ length: this.length }, (_, place) => this.cell(place));
+    return Array.from({ length: this.length }, (_, index) => this.cell(index));
   }
 
-  /** A number with a point or a comma; null for anything else. */
-  number(place: number): number | null {
-    if (place >= this.length) return null;
-    const [text, end] = [this.text, this.ends[place]!];
+  /** Parses a number with a decimal point or comma. Returns null for anything else. */
+  number(index: number): number | null {
+    if (index >= this.length) return null;
+    const [text, end] = [this.text, this.ends[index]!];
     let value = 0;
     let digits = 0;
     let point = -1;
-    for (let at = this.begins[place]!; at < end; at++) {
+    for (let at = this.begins[index]!; at < end; at++) {
       const code = text.charCodeAt(at);
       if (code >= 48 && code <= 57) {
         value = value * 10 + code - 48;
         digits++;
       } else if ((code === 46 || code === 44) && point < 0 && digits > 0) point = digits;
-      else return numberIn(this.cell(place));
+      else return numberIn(this.cell(index));
     }
-    if (digits === 0 || digits === point || digits > DIGITS_MAX) return numberIn(this.cell(place));
+    if (digits === 0 || digits === point || digits > DIGITS_MAX) return numberIn(this.cell(index));
     return point < 0 ? value : value / POWERS_OF_TEN[digits - point]!;
   }
 }

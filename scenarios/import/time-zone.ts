@@ -1,38 +1,46 @@
 import { UsageError } from '../../engine/index.js';
 
-/** Clocks are changed at quarters of an hour. */
+/** UTC offsets change only on a quarter-hour boundary. */
 const QUARTER = 900;
 const DAY = 86_400;
 
-/** A part of the world in which clocks show the same, and are changed on the same days. All times are in seconds. */
+/** An IANA time zone, used to convert local times to UTC. All times are in seconds. */
 export class TimeZone {
   private readonly format: Intl.DateTimeFormat;
   private readonly offsets = new Map<number, number>();
 
-  /** @throws UsageError for a name that is not known */
+  /** @throws UsageError if the name is unknown */
   constructor(name: string) {
     try {
       this.format = new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' });
     } catch {
-      throw new UsageError('option', `there is no time zone ${JSON.stringify(name)}`, 'such as Europe/Berlin');
+      throw new UsageError(
+        'option',
+        `unknown time zone ${JSON.stringify(name)}`,
+        'use an IANA name such as Europe/Berlin',
+      );
     }
   }
 
-  /** The instant, since 1970 in UTC, at which clocks showed this date and time; the first one where they showed it twice. */
+  /**
+   * Converts a local time to seconds since 1970 UTC. If the local time occurred twice, returns the first occurrence.
+   */
   instant(shown: number): number {
     const [before, after] = [this.offsetAt(shown - DAY), this.offsetAt(shown + DAY)];
     const first = shown - before;
     return before === after || this.offsetAt(first) === before ? first : shown - after;
   }
 
-  /** The second instant at which clocks showed the same as at this one: in autumn, when they were put back. */
+  /**
+   * If the local time of this instant occurred again when daylight saving time ended, returns the second occurrence.
+   */
   again(instant: number): number | null {
     const offset = this.offsetAt(instant);
     const later = instant + offset - this.offsetAt(instant + DAY);
     return later > instant && this.offsetAt(later) < offset ? later : null;
   }
 
-  /** So many seconds clocks are ahead of UTC. */
+  /** Returns the offset from UTC in seconds. */
   private offsetAt(instant: number): number {
     const quarter = Math.floor(instant / QUARTER);
     const known = this.offsets.get(quarter);

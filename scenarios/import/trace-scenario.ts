@@ -1,59 +1,76 @@
 import { ms, seconds, UsageError, type Micros } from '../../engine/index.js';
 import { nearest } from '../schema/nearest.js';
-import type { ScenarioInput } from '../index.js';
-import type { FailureRecord, Outage } from './record.js';
+import type { NormalizedInput } from '../schema/schema.js';
+import type { Outage } from './outages.js';
+import type { FailureRecord } from './record.js';
 
-type Faults = NonNullable<ScenarioInput['faults']>;
+type Faults = NonNullable<NormalizedInput['faults']>;
 
-/** What an outage means to a simulated node. `wipe`: it comes back with an empty disk. `zone`: all nodes of its zone are cut off. */
+/**
+ * The fault that an outage becomes. `wipe` is a crash that erases the disk, and `zone` isolates all nodes in the node's
+ * zone.
+ */
 export const MEANINGS = ['crash', 'wipe', 'pause', 'slow', 'partition', 'zone'] as const;
 export type Meaning = (typeof MEANINGS)[number];
 
-/** What it means that a service was down in part: that share of its messages is lost, or it is slow by that share. */
+/**
+ * The fault that a partial outage becomes: message loss or slow processing, in proportion to the fraction that was
+ * down.
+ */
 export const PARTIAL_MEANINGS = ['loss', 'slow'] as const;
 export type PartialMeaning = (typeof PARTIAL_MEANINGS)[number];
 
+/** Options for `relive`. */
 export interface Relive {
-  /** Nodes of the record, in the order of the simulated n1, n2, …; default: those with the most outages in the window. */
+  /** The trace's nodes to map to n1, n2, … Default: the nodes with the most outages in the window. */
   readonly nodes?: readonly string[];
-  /** How many, without `nodes`. Default: 5. */
+  /** The number of nodes, if `nodes` is not given. Default: 5. */
   readonly count?: number;
-  /** Seconds after the beginning of the record, and for how long. Default: all of it. */
+  /**
+   * The start of the window, in seconds from the start of the trace. `length` is its duration in seconds. Default: the
+   * whole trace.
+   */
   readonly from?: number;
   readonly length?: number;
-  /** So many seconds of the record pass in one of the run. Default: the window in a minute. */
+  /** Seconds of the trace per second of the run. Default: the window is compressed to at most one minute. */
   readonly speed?: number;
-  /** Default: `crash`. */
+  /** The fault that each outage becomes. Default: `crash`. */
   readonly means?: Meaning;
-  /** Default: `loss`. */
+  /** The fault that each partial outage becomes. Default: `loss`. */
   readonly partial?: PartialMeaning;
-  /** How long a slow node takes for each message. Default: 100 ms. */
+  /** The processing time per message on a slow node, in microseconds. Default: 100 ms. */
   readonly slowness?: Micros;
 }
 
-/** A fault plan in which a part of a record happens again. */
+/** A fault plan that replays part of a failure trace. */
 export interface Relived {
   readonly faults: Faults;
+  /** The length of the window in the run, in microseconds. */
   readonly until: Micros;
-  /** By simulated node. */
+  /** Pairs of simulated and original node names. */
   readonly nodes: readonly (readonly [simulated: string, recorded: string])[];
-  /** What the plan leaves out or changes, in sentences. */
+  /** Notes about outages that the plan omits or changes. */
   readonly remarks: readonly string[];
 }
 
-/** Shorter than a message takes on its way. */
+/** Shorter outages are dropped, because they last less than a typical message delay. */
 const SHORTEST_US = 1_000;
 const RUN_SECONDS = 60;
 
-export function relive(record: FailureRecord, wish: Relive = {}): Relived {
-  const begin = record.from + (wish.from ?? 0);
-  const end = Math.min(record.to, begin + (wish.length ?? Infinity));
-  if (end <= begin) throw new UsageError('record', 'there is nothing in this part of the record');
-  const speed = wish.speed ?? Math.max(1, (end - begin) / RUN_SECONDS);
-  const { chosen, others } = choose(record, begin, end, wish);
-  const simulated = new Map(chosen.map((node, place) => [node, `n${place + 1}`]));
-  const { means = 'crash' } = wish;
-  const strike = striker(record, simulated, means, wish);
+/**
+ * Converts a window of a failure trace into faults for a scenario.
+ *
+ * @throws UsageError if the window is empty, a node is unknown, or `means` is `zone` and the trace has no zones.
+ */
+export function relive(record: FailureRecord, options: Relive = {}): Relived {
+  const begin = record.from + (options.from ?? 0);
+  const end = Math.min(record.to, begin + (options.length ?? Infinity));
+  if (end <= begin) throw new UsageError('record', 'the selected window is outside the failure trace');
+  const speed = options.speed ?? Math.max(1, (end - begin) / RUN_SECONDS);
+  const { chosen, others } = choose(record, begin, end, options);
+  const simulated = new Map(chosen.map((node, index) => [node, `n${index + 1}`]));
+  const { means = 'crash' } = options;
+  const strike = faultBuilder(record, simulated, means, options);
   const faults: Faults[number][] = [];
   let [tooShort, cut] = [0, 0];
   for (const outage of within(record, begin, end)) {
@@ -63,64 +80,74 @@ export function relive(record: FailureRecord, wish: Relive = {}): Relived {
     const length = seconds((Math.min(outage.to, end) - begin) / speed) - at;
     if (length < SHORTEST_US) tooShort++;
     else {
-      faults.push({ ...strike(whom, outage), at: inWords(at), for: inWords(length) });
+      faults.push({ ...strike(whom, outage), at: msText(at), for: msText(length) });
       if (outage.from < begin || outage.to > end) cut++;
     }
   }
   const remarks = [
-    told(tooShort, 'too short at this speed, and left out'),
-    told(others, 'of other nodes, and left out'),
-    told(cut, 'cut where the window begins or ends'),
-    means === 'zone' && isOneZone(record, chosen) ? 'all nodes are in one zone: to cut it off parts none of them' : '',
+    countRemark(tooShort, 'omitted: too short at this speed'),
+    countRemark(others, 'omitted: on other nodes'),
+    countRemark(cut, 'truncated at the start or end of the window'),
+    means === 'zone' && isOneZone(record, chosen)
+      ? 'all nodes are in one zone, so isolating it does not separate any of them'
+      : '',
   ].filter((remark) => remark !== '');
   const nodes = [...simulated].map(([recorded, name]) => [name, recorded] as const);
   return { faults, until: seconds((end - begin) / speed), nodes, remarks };
 }
 
-/** Outages that touch the window, one object at a time. */
+/** Yields the outages that overlap the window. */
 function* within({ outages }: FailureRecord, begin: number, end: number): Generator<Outage, void> {
-  for (let place = 0; place < outages.length && outages.from(place) < end; place++)
-    if (outages.to(place) > begin) yield outages.at(place);
+  for (let index = 0; index < outages.length && outages.from(index) < end; index++)
+    if (outages.to(index) > begin) yield outages.at(index);
 }
 
-/** The nodes that were wished for, or those that failed the most in the window; of equals, the one that the record names first. */
+/**
+ * Returns the requested nodes, or else the nodes with the most outages in the window. Ties go to the node that appears
+ * first in the trace.
+ */
 function choose(
   { nodes, outages }: FailureRecord,
   begin: number,
   end: number,
-  wish: Relive,
+  options: Relive,
 ): { readonly chosen: readonly string[]; readonly others: number } {
   const counts = new Uint32Array(nodes.length);
   let all = 0;
-  for (let place = 0; place < outages.length && outages.from(place) < end; place++) {
-    if (outages.to(place) <= begin) continue;
-    counts[outages.node(place)]!++;
+  for (let index = 0; index < outages.length && outages.from(index) < end; index++) {
+    if (outages.to(index) <= begin) continue;
+    counts[outages.node(index)]!++;
     all++;
   }
-  const places = new Map(nodes.map((name, place) => [name, place]));
-  const { count = 5 } = wish;
+  const indices = new Map(nodes.map((name, index) => [name, index]));
+  const { count = 5 } = options;
   const byFailures = [...nodes.keys()].sort((a, b) => counts[b]! - counts[a]!);
-  // If none is left out, they keep their order: in groups of nodes, those that fail most would else be together.
+  // // If all nodes are used, keep their order. Sorting would put the least reliable nodes in the same group.
   const chosen =
-    wish.nodes ?? (count >= nodes.length ? nodes : byFailures.slice(0, count).map((place) => nodes[place]!));
+    options.nodes ?? (count >= nodes.length ? nodes : byFailures.slice(0, count).map((index) => nodes[index]!));
   const kept = chosen.map((name) => {
-    const place = places.get(name);
-    if (place === undefined)
-      throw new UsageError('record', `the record has no node ${JSON.stringify(name)}`, nearest(name, nodes));
-    return counts[place]!;
+    const index = indices.get(name);
+    if (index === undefined)
+      throw new UsageError('record', `the failure trace has no node ${JSON.stringify(name)}`, nearest(name, nodes));
+    return counts[index]!;
   });
   return { chosen, others: kept.reduce((rest, count) => rest - count, all) };
 }
 
-type Strike = (whom: string, outage: Outage) => Faults[number];
+type FaultBuilder = (whom: string, outage: Outage) => Faults[number];
 
-/** What happens to a simulated node, by what one says that an outage means. */
-function striker(record: FailureRecord, simulated: ReadonlyMap<string, string>, means: Meaning, wish: Relive): Strike {
-  const { partial = 'loss', slowness = ms(100) } = wish;
+/** Returns a function that converts an outage to a fault. */
+function faultBuilder(
+  record: FailureRecord,
+  simulated: ReadonlyMap<string, string>,
+  means: Meaning,
+  options: Relive,
+): FaultBuilder {
+  const { partial = 'loss', slowness = ms(100) } = options;
   const slow = (whom: string, share: number): Faults[number] => ({
     do: 'slow',
     whom,
-    processing: inWords(Math.round(slowness * share)),
+    processing: msText(Math.round(slowness * share)),
   });
   const whole = (whom: string, node: string): Faults[number] => {
     if (means === 'slow') return slow(whom, 1);
@@ -130,15 +157,19 @@ function striker(record: FailureRecord, simulated: ReadonlyMap<string, string>, 
   };
   return (whom, { node, share }) => {
     if (share === undefined) return whole(whom, node);
-    // Of what it is asked, and of its answers.
+    // // Loss applies in both directions, to requests and replies.
     return partial === 'slow' ? slow(whom, share) : { do: 'link', from: whom, bothWays: true, rule: { loss: share } };
   };
 }
 
-/** The simulated nodes of the zone to which this node of the record belongs. */
+/** Returns the simulated nodes that are in the same zone as this node of the trace. */
 function neighbours({ zones }: FailureRecord, simulated: ReadonlyMap<string, string>, node: string): string[] {
   if (zones.size === 0)
-    throw new UsageError('record', 'the record was read without zones', 'name their column: --zone rack');
+    throw new UsageError(
+      'record',
+      'the failure trace has no zones',
+      'name the column that contains them, as in --zone rack',
+    );
   const zone = zones.get(node);
   return [...simulated].flatMap(([other, name]) => (zones.get(other) === zone ? [name] : []));
 }
@@ -147,11 +178,11 @@ function isOneZone({ zones }: FailureRecord, nodes: readonly string[]): boolean 
   return new Set(nodes.map((node) => zones.get(node))).size === 1;
 }
 
-/** `3 outages are …`; nothing where there is none. */
-function told(count: number, says: string): string {
-  return count === 0 ? '' : `${count} outage${count === 1 ? ' is' : 's are'} ${says}`;
+/** Returns a remark such as `3 outages omitted: …`, or an empty string if the count is 0. */
+function countRemark(count: number, says: string): string {
+  return count === 0 ? '' : `${count} outage${count === 1 ? '' : 's'} ${says}`;
 }
 
-function inWords(time: Micros): string {
+function msText(time: Micros): string {
   return `${time / 1_000} ms`;
 }

@@ -1,6 +1,6 @@
 import { UsageError, type AnyProtocol, type HostServices, type NotChecked, type Plain } from '../../engine/index.js';
-import { ActionLine, type Cast } from '../script/action-line.js';
-import { readDeed } from '../script/commands.js';
+import { ActionLine, type ScriptContext } from '../script/action-line.js';
+import { readCommand } from '../script/commands.js';
 import { partOf } from '../script/show.js';
 import { StillRun } from '../script/scripted-run.js';
 import { valueText } from '../script/value-text.js';
@@ -12,31 +12,31 @@ import { renamed } from './model-value.js';
 import { StateComparison } from './state-comparison.js';
 
 export interface FollowOptions {
-  /** How messages name the two texts. */
+  /** The file names to use in error messages. */
   readonly traceFile?: string;
   readonly mappingFile?: string;
-  /** A planted bug, in place of the mapping's. */
+  /** A planted bug that overrides the mapping's `bug`. */
   readonly bug?: string;
   readonly protocolNamed?: (name: string) => AnyProtocol;
   readonly host?: HostServices;
 }
 
-/** Where a protocol first does something else than its model. */
+/** The first step at which the protocol diverges from its model. */
 export interface Departure {
-  /** From 1; 0 is the state at the beginning. */
+  /** The step number, starting at 1. Step 0 is the initial state. */
   readonly step: number;
-  /** With what was chosen for it: `vote (node: n2)`. */
+  /** The action with its arguments: `vote (node: n2)`. */
   readonly action: string;
-  /** The lines of the script that did it. */
+  /** The script lines that performed the action. */
   readonly did: readonly string[];
-  /** What came of it that is not so in the model. */
+  /** The ways in which the result differs from the model. */
   readonly differences: readonly string[];
 }
 
 export interface Followed {
   readonly steps: number;
   readonly departure: Departure | null;
-  /** Why a run without a departure still does not show that the protocol follows the model; null if it does, or if it departs. */
+  /** The reason why the result is inconclusive; null if the protocol conforms or diverges. */
   readonly undecided: string | null;
   /** The variables of the model that were compared at least once. */
   readonly checked: readonly string[];
@@ -44,11 +44,12 @@ export interface Followed {
 }
 
 /**
- * Drives a protocol through the steps of a model, and compares them after each.
+ * Drives a protocol through the steps of a model trace, and compares the two states after each step.
  *
- * @param trace of Apalache or Quint (ITF), the output of TLC, or a list of actions
- * @param mapping says in YAML how each action is done, and where the variables are kept
- * @throws UsageError for a trace, and ScenarioFileError for a mapping that cannot be read
+ * @param trace an ITF trace from Apalache or Quint, the output of TLC, or a list of actions
+ * @param mapping YAML that maps the model's actions to script lines and its variables to node state
+ * @throws UsageError if the trace is invalid
+ * @throws ScenarioFileError if the mapping is invalid
  */
 export function followModel(trace: string, mapping: string, options: FollowOptions = {}): Followed {
   const { traceFile = 'trace', mappingFile = 'mapping', protocolNamed, host } = options;
@@ -58,7 +59,7 @@ export function followModel(trace: string, mapping: string, options: FollowOptio
   const run = new StillRun(how.scenario, { seed: how.seed, ...(bug !== undefined && { bug }), ...(host && { host }) });
   const names = new ModelNames(run.nodes, how.names);
   const comparison = new StateComparison(run, how, names);
-  // A list of actions has no state before the first.
+  // // A list of actions has no initial state.
   const first = (steps[0]?.state ?? null) === null ? 1 : 0;
   const count = steps.length - 1 + first;
   const outcome = (departure: Departure | null, undecided: string | null): Followed => {
@@ -78,7 +79,7 @@ export function followModel(trace: string, mapping: string, options: FollowOptio
     state = step.state && { ...(state as ModelStep['state']), ...step.state };
     const did = linesOf({ ...step, state }, place, how, names);
     executed += did.length;
-    const differences = did.flatMap(({ text, line }) => unlikeAsked(run, text, line, how));
+    const differences = did.flatMap(({ text, line }) => executeLine(run, text, line, how));
     if (state !== null) differences.push(...comparison.differences(state));
     if (run.simulation.ending !== null || (place === steps.length - 1 && run.hasFinalChecks))
       differences.push(...run.judge().filter((line) => line.startsWith('BROKEN')));
@@ -91,19 +92,19 @@ export function followModel(trace: string, mapping: string, options: FollowOptio
   if (run.judged?.verdict === 'undecided') return outcome(null, run.judged.undecided);
   const missing = comparison.neverCompared().map(({ check }) => check);
   if (steps.length === 0) return outcome(null, `${traceFile} has no steps`);
-  if (missing.length > 0) return outcome(null, `nothing was compared with ${missing.join(', ')}`);
+  if (missing.length > 0) return outcome(null, `these variables were never compared: ${missing.join(', ')}`);
   if (how.state.size > 0) return outcome(null, null);
   if (first === 0) return outcome(null, `no variable was compared: ${mappingFile} has no state section`);
-  // A list of actions asks only whether the protocol can take them.
-  return outcome(null, executed > 0 ? null : `${mappingFile} maps no action of the trace to a line of a script`);
+  // // For a list of actions, the only question is whether the protocol can perform them.
+  return outcome(null, executed > 0 ? null : `${mappingFile} does not map any action of the trace to a script line`);
 }
 
-/** The variables of the model that the mapping does not name, not even in part. */
+/** Returns the model's variables that the mapping does not mention, even in part. */
 function unmapped([initial]: readonly ModelStep[], { state, action, file }: Mapping): NotChecked[] {
   const mapped = [...state.keys()].map((path) => path.split('.')[0]);
   return Object.keys(initial?.state ?? {})
     .filter((variable) => !mapped.includes(variable) && !isAboutAction(variable, action))
-    .map((check) => ({ check, reason: `not under state in ${file}` }));
+    .map((check) => ({ check, reason: `not listed under "state" in ${file}` }));
 }
 
 interface ScriptLine {
@@ -111,7 +112,10 @@ interface ScriptLine {
   readonly line: number;
 }
 
-/** What a step is here. The first state of a trace comes from no action, whatever it is called. */
+/**
+ * Returns the script lines for a step. The first state of a trace is not the result of an action, whatever its label
+ * says.
+ */
 function linesOf(
   step: ModelStep,
   place: number,
@@ -122,7 +126,7 @@ function linesOf(
   if (how === undefined) {
     if (place === 0 && step.state !== null) return [];
     const known = [...actions.keys()].join(', ');
-    throw new UsageError('mapping', `${file} does not say how ${step.action} is done (it knows ${known})`);
+    throw new UsageError('mapping', `${file} has no mapping for the action ${step.action} (mapped actions: ${known})`);
   }
   return how.lines.flatMap((template, i) => {
     const line = how.line + i;
@@ -130,26 +134,29 @@ function linesOf(
       const value = partOf({ ...step.state, ...step.picks } as Plain, path.split('.'));
       if (value !== undefined && value !== null) return valueText(renamed(value, names));
       const chosen = Object.keys(step.picks).join(', ');
-      const message = `${step.action} has no ${path} (it was chosen for it: ${chosen === '' ? 'nothing' : chosen})`;
+      const message = `${step.action} has no argument or variable ${path} (its arguments: ${chosen === '' ? 'none' : chosen})`;
       throw new ScenarioFileError(file, [{ line, column: 1, message }]);
     });
     return text.trim() === '' ? [] : [{ text: withNodeNames(text.trim(), servers), line }];
   });
 }
 
-/** Replaces numbered servers where a line needs a node: `deliver 1>2` becomes `deliver n1>n2`. Only `ask` and `fault` take other plain numbers. */
+/**
+ * Replaces numbered servers where a line needs a node: `deliver 1>2` becomes `deliver n1>n2`. Only `ask` and `fault`
+ * take other plain numbers.
+ */
 function withNodeNames(text: string, servers: ModelNames): string {
   const numbers = /^(?:ask|fault)\s/.test(text) ? /(?<=^ask\s+)\d+(?=\s)/g : /(?<=[\s>])\d+(?=[\s>]|$)/g;
   return text.replaceAll(numbers, (number) => String(servers.ofNumber(Number(number))));
 }
 
-/** Does what a line says. @returns what it asked for and did not get */
-function unlikeAsked(run: StillRun, text: string, line: number, { file, scenario }: Mapping): readonly string[] {
+/** Executes a script line. Returns a message for each part of it that could not be performed. */
+function executeLine(run: StillRun, text: string, line: number, { file, scenario }: Mapping): readonly string[] {
   if (run.simulation.ending !== null) return [];
-  const cast: Cast = { file, nodes: run.nodes, protocol: scenario.protocol };
-  const deed = readDeed(new ActionLine(text, line, cast));
+  const cast: ScriptContext = { file, nodes: run.nodes, protocol: scenario.protocol };
+  const command = readCommand(new ActionLine(text, line, cast));
   try {
-    const { lines } = deed(run);
+    const { lines } = command(run);
     // The caller reports the verdict of a run that has ended.
     return /^(?:show|judge)\b/.test(text) ? [] : lines;
   } catch (error) {

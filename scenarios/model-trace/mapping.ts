@@ -7,16 +7,19 @@ import { readScript } from '../script/read-script.js';
 import { ScenarioFileError } from '../schema/yaml.js';
 
 const mappingSchema = z.strictObject({
-  action: z.string().optional().describe('The variable that names the action'),
-  actions: z.record(z.string(), z.string().nullable()).describe('By action of the model: lines of a script'),
+  action: z.string().optional().describe('The variable that contains the name of the action'),
+  actions: z.record(z.string(), z.string().nullable()).describe('The script lines for each action of the model'),
   state: z
     .record(z.string(), z.string())
     .default({})
-    .describe('By variable of the model: the field of each node, or n1.field of one'),
-  names: z.record(z.string(), z.json()).default({}).describe('Values of the model, and what they are called here'),
+    .describe('For each variable of the model, the matching field of every node, or n1.field for one node'),
+  names: z
+    .record(z.string(), z.json())
+    .default({})
+    .describe('Translations from values in the model to values in the protocol'),
 });
 
-/** How steps of a model are done here, and where its variables are kept. */
+/** Maps a model's actions to script lines, and its variables to node state. */
 export interface Mapping {
   readonly file: string;
   readonly scenario: Scenario;
@@ -28,10 +31,10 @@ export interface Mapping {
   readonly names: ReadonlyMap<string, Plain>;
 }
 
-/** The parts that a mapping has beside the settings of a script. */
+/** The keys that a mapping has in addition to a script's settings. */
 const OWN = /^(action|actions|state|names):/;
 
-/** @throws ScenarioFileError that names the line and the column of what is wrong */
+/** @throws ScenarioFileError with the line and column of the error */
 export function readMapping(text: string, file: string, protocolNamed?: (name: string) => AnyProtocol): Mapping {
   const document = new LocatedDocument(text);
   if (document.errors.length > 0) throw new ScenarioFileError(file, document.errors);
@@ -46,7 +49,7 @@ export function readMapping(text: string, file: string, protocolNamed?: (name: s
   const { scenario, seed, bug } = readScript(withoutOwn(text), file, protocolNamed);
   const linesOf = (name: string, lines: string | null): { line: number; lines: string[] } => {
     const { line } = document.place(['actions', name]);
-    // The lines of a block begin below its name.
+    // // A block scalar starts on the line after its key.
     return { line: lines?.includes('\n') === true ? line + 1 : line, lines: (lines ?? '').split('\n') };
   };
   return {
@@ -57,7 +60,7 @@ export function readMapping(text: string, file: string, protocolNamed?: (name: s
   };
 }
 
-/** The settings alone, each on its line. */
+/** Blanks everything except the script settings, preserving line numbers. */
 function withoutOwn(text: string): string {
   let isOwn = false;
   return text

@@ -12,21 +12,21 @@ export class ModelNames {
     this.countsFromOne = ![...names].some(([key, name]) => /^\d+$/.test(key) && nodes.includes(name as string));
   }
 
-  /** The meaning of a number where a name is expected. A number that is compared with a number is never translated. */
+  /** Translates a number that is used as a name. A number that is compared with another number is never translated. */
   ofNumber(number: number): Plain {
     if (this.names.has(String(number))) return this.names.get(String(number));
     return (this.countsFromOne ? this.nodes[number - 1] : undefined) ?? number;
   }
 
   /**
-   * The entries of a function of the model, with numbered servers translated. TLC prints a function on 1..n as a sequence, so `<<5, 7>>` gives
-   * 5 for n1 and 7 for n2.
+   * Returns the entries of a TLA+ function, with numbered servers translated. TLC prints a function on 1..n as a
+   * sequence, so `<<5, 7>>` gives 5 for n1 and 7 for n2.
    *
    * @returns null for a value that is not a function
    */
   entriesOf(value: Plain): (readonly [key: Plain, value: Plain])[] | null {
     const entries = functionEntries(value);
-    // The servers of such a model start at 0. Taking its server 1 for n1 would compare the wrong nodes.
+    // // This model numbers its servers from 0, so mapping server 1 to n1 would compare the wrong nodes.
     if (entries === null || (this.countsFromOne && entries.some(([key]) => key === 0))) return entries;
     return entries.map(([key, item]) => [typeof key === 'number' ? this.ofNumber(key) : key, item]);
   }

@@ -1,33 +1,35 @@
 import { UsageError, type NotChecked, type Plain } from '../../engine/index.js';
 import { readItfValue } from './model-value.js';
-import { TlaFault, TlaReader } from './tla-value.js';
+import { TlaSyntaxError, TlaReader } from './tla-value.js';
 import { readTlcOutput } from './tlc-output.js';
 
 type Named = Readonly<Record<string, Plain>>;
 
-/** A step of a model: its action, with what was chosen for it, and the variables after it. */
+/** One step of a model trace: the action, its arguments, and the resulting state. */
 export interface ModelStep {
   readonly action: string;
   readonly picks: Named;
-  /** Null: the list tells actions only. */
+  /** Null if the trace is only a list of actions. */
   readonly state: Named | null;
-  /** On the last step: the parts of the file after it that are not followed. */
+  /** Set on the last step: the remaining parts of the file, which are not replayed. */
   readonly leftOut?: readonly NotChecked[];
 }
 
-/** Where models keep the name of the action: Quint with `--mbt`, and what people write in TLA+. */
+/** Variables that conventionally contain the action's name: Quint's with `--mbt`, and common choices in TLA+. */
 const ACTION_VARIABLES = ['mbt::actionTaken', 'actionTaken', 'action_taken', 'lastAction', 'last_action', 'action'];
 const PICKS = 'mbt::nondetPicks';
 
-/** Does this variable only record the action that was taken? */
+/** True if the variable only records which action was taken. */
 export function isAboutAction(variable: string, actionVariable?: string): boolean {
   return [PICKS, actionVariable, ...ACTION_VARIABLES].includes(variable);
 }
 
 /**
- * Reads a trace of Apalache or Quint (ITF), the output of TLC, or a list with one action per line: `Stand(n1)`.
+ * Parses an ITF trace from Apalache or Quint, the output of TLC, or a list with one action per line, such as
+ * `Stand(n1)`.
  *
- * @param actionVariable the variable that names the action; default: one of the usual names for ITF, and the state's heading for TLC
+ * @param actionVariable the variable that contains the action. Default: a conventional name for ITF, and the state's
+ *   heading for TLC
  */
 export function readModelSteps(text: string, file: string, actionVariable?: string): readonly ModelStep[] {
   if (/^\s*\{/.test(text)) return itfSteps(text, file, actionVariable);
@@ -38,10 +40,10 @@ export function readModelSteps(text: string, file: string, actionVariable?: stri
       ? { ...(listed(action, `${file}:${line}`) ?? { action, picks: {} }), state }
       : stepOf(state, file, actionVariable),
   );
-  const loop = { check: 'the step back to an earlier state', reason: 'a loop is followed only up to its last state' };
+  const loop = { check: 'the step back to an earlier state', reason: 'a loop is replayed only up to its last state' };
   const later = {
     check: `${tlc.laterTraces} of ${tlc.laterTraces + 1} error traces`,
-    reason: 'only the first is followed',
+    reason: 'only the first trace is replayed',
   };
   const leftOut = [...(tlc.loops ? [loop] : []), ...(tlc.laterTraces > 0 ? [later] : [])];
   return leftOut.length === 0 ? steps : [...steps.slice(0, -1), { ...steps.at(-1)!, leftOut }];
@@ -52,11 +54,11 @@ function itfSteps(text: string, file: string, actionVariable?: string): readonly
   try {
     trace = JSON.parse(text) as typeof trace;
   } catch (error) {
-    throw new UsageError('trace', `${file} is not JSON: ${(error as Error).message}`);
+    throw new UsageError('trace', `${file} is not valid JSON: ${(error as Error).message}`);
   }
   const { states } = trace;
   if (!Array.isArray(states) || states.length === 0)
-    throw new UsageError('trace', `${file} has no states (a trace in the ITF format was expected)`);
+    throw new UsageError('trace', `${file} has no states; expected a trace in ITF format`);
   return states.map((written: Readonly<Record<string, never>>) => {
     const { '#meta': _, ...variables } = written;
     const state = Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, readItfValue(value)]));
@@ -69,14 +71,14 @@ function stepOf(state: Named, file: string, actionVariable?: string): ModelStep 
   if (variable === undefined || state[variable] === undefined)
     throw new UsageError(
       'trace',
-      `${file} does not say which action was taken: it has ${Object.keys(state).join(', ')}`,
-      'name the variable that holds the action in the mapping, as in `action: lastStep`',
+      `${file} does not record which action was taken; its variables are ${Object.keys(state).join(', ')}`,
+      'in the mapping, name the variable that contains the action, as in `action: lastStep`',
     );
   const { name, picks } = actionOf(state[variable]);
   return { action: name, picks: { ...(state[PICKS] as Named | undefined), ...picks }, state };
 }
 
-/** A text, a variant or record with a name, or a tuple that begins with it. */
+/** An action can be a string, a variant or record with a name, or a tuple that starts with the name. */
 function actionOf(value: Plain): { readonly name: string; readonly picks: Named } {
   if (Array.isArray(value)) return { name: String(value[0]), picks: numbered(value.slice(1) as Plain[]) };
   if (typeof value !== 'object' || value === null) return { name: String(value), picks: {} };
@@ -88,7 +90,7 @@ function numbered(values: readonly Plain[]): Named {
   return Object.fromEntries(values.map((value, place) => [String(place + 1), value]));
 }
 
-/** `Stand(n1)` */
+/** Matches an action such as `Stand(n1)`. */
 const ACTION = /^([\w!]+)(?:\((.*)\))?$/;
 
 function listedSteps(text: string, file: string): readonly ModelStep[] {
@@ -97,7 +99,7 @@ function listedSteps(text: string, file: string): readonly ModelStep[] {
     if (line === '' || line.startsWith('#')) return [];
     const step = listed(line, `${file}:${at + 1}`);
     if (step !== undefined) return [{ ...step, state: null }];
-    const message = `${file}:${at + 1}: an action such as Stand(n1) was expected, found ${JSON.stringify(written)}`;
+    const message = `${file}:${at + 1}: expected an action such as Stand(n1), got ${JSON.stringify(written)}`;
     throw new UsageError('trace', message);
   });
 }
@@ -108,7 +110,7 @@ function listed(text: string, location: string): Omit<ModelStep, 'state'> | unde
   try {
     return { action: match[1]!, picks: numbered(new TlaReader(`<<${match[2] ?? ''}>>`).value() as Plain[]) };
   } catch (error) {
-    if (!(error instanceof TlaFault)) throw error;
-    throw new UsageError('trace', `${location}: ${error.expected} was expected in the arguments of ${text}`);
+    if (!(error instanceof TlaSyntaxError)) throw error;
+    throw new UsageError('trace', `${location}: expected ${error.expected} in the arguments of ${text}`);
   }
 }

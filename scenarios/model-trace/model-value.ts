@@ -5,8 +5,8 @@ import { functionEntries, type ModelNames } from './model-names.js';
 type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 /**
- * A value of the Informal Trace Format, with sets and maps as such. `None` and the unit are null, `Some(v)` is v, and a variant without a value its
- * name.
+ * Decodes a value in the Informal Trace Format (ITF). Sets and maps become `Set` and `Map`. `None` and the unit value
+ * become null, `Some(v)` becomes v, and a variant without a value becomes its name.
  */
 export function readItfValue(value: Json): Plain {
   if (typeof value !== 'object' || value === null) return value;
@@ -33,9 +33,10 @@ function isList(value: Json | undefined): value is readonly Json[] {
 }
 
 /**
- * Does a value of a node equal the model's? A set may be a list here, a function an object, and a record may have more fields than the model's.
+ * True if a node's value matches the model's. A set can match a list, a function can match an object, and a record can
+ * match an object with additional fields.
  *
- * @param names translates numbered servers: `{1, 3}` then equals `['n1', 'n3']`
+ * @param names translates numbered servers, so that `{1, 3}` matches `['n1', 'n3']`
  */
 export function isAsInModel(model: Plain, ours: Plain, names?: ModelNames): boolean {
   const isSame = (one: Plain, other: Plain): boolean => isAsInModel(one, other, names);
@@ -68,7 +69,7 @@ function itemsOf(value: object): Iterable<unknown> {
   return isIterable ? (value as Iterable<unknown>) : Object.values(value);
 }
 
-/** The same value with other names, keys included. */
+/** Applies the `names` translations throughout a value, including its keys. */
 export function renamed(value: Plain, names: ReadonlyMap<string, Plain>): Plain {
   if (typeof value === 'string') return names.has(value) ? names.get(value)! : value;
   if (typeof value !== 'object' || value === null) return value;

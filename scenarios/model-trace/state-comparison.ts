@@ -7,13 +7,13 @@ import type { Mapping } from './mapping.js';
 import type { ModelNames } from './model-names.js';
 import { isAsInModel, renamed } from './model-value.js';
 
-/** Compares the nodes of a run with the states of a model, and records which variables it really compared. */
+/** Compares the nodes of a run with the states of a model, and records which variables were actually compared. */
 export class StateComparison {
   /** The variables of the mapping that were compared at least once. */
   readonly compared = new Set<string>();
-  /** By variable, the latest reason for which a comparison was skipped. */
+  /** For each variable, the latest reason why a comparison was skipped. */
   private readonly skipped = new Map<string, string>();
-  /** By variable, the keys that matched no node. */
+  /** For each variable, the keys that matched no node. */
   private readonly unmatched = new Map<string, Set<string>>();
 
   constructor(
@@ -28,7 +28,7 @@ export class StateComparison {
     return [...places].flatMap(([variable, place]) => {
       const value = partOf(state, variable.split('.'));
       if (value === undefined)
-        throw new UsageError('mapping', `the model has no variable ${variable}, which ${file} names`);
+        throw new UsageError('mapping', `${file} refers to the variable ${variable}, which the model does not have`);
       const expected = renamed(value, names);
       const [first = '', ...path] = place.split('.');
       if (this.run.nodes.includes(first)) return this.differenceAt(variable, first, path, expected);
@@ -45,7 +45,7 @@ export class StateComparison {
       .map((name) => ({ check: name, reason: this.skipped.get(name) ?? 'the trace has no variables' }));
   }
 
-  /** The entries that were left out of variables that were compared otherwise. */
+  /** Returns the skipped entries of variables that were otherwise compared. */
   entriesLeftOut(): NotChecked[] {
     return [...this.unmatched]
       .filter(([variable]) => this.compared.has(variable))
@@ -91,7 +91,7 @@ export class StateComparison {
     return [];
   }
 
-  /** A misspelled field is a mistake in the mapping, and no departure of the protocol. */
+  /** A misspelled field is an error in the mapping, not a divergence of the protocol. */
   private checkField(variable: string, field: string): void {
     const { file, scenario } = this.mapping;
     const present = this.run.nodes.flatMap((node) => Object.keys(stateOf(this.run, node)));

@@ -1,7 +1,7 @@
 import type { Plain } from '../../engine/index.js';
 
-/** What was expected, and where in the text. */
-export class TlaFault extends Error {
+/** A syntax error in a TLA+ value, with its offset and a description of the expected token. */
+export class TlaSyntaxError extends Error {
   constructor(
     readonly at: number,
     readonly expected: string,
@@ -15,25 +15,28 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', f
 const INTERVAL_MAX = 100_000;
 
 /**
- * Values as TLC prints them: `{n1, n2}` is a set, `<<1, 2>>` a list, `[term |-> 1]` a record, `(n1 :> 1 @@ n2 :> 0)` a map, and a model value its
- * name.
+ * Parses values as TLC prints them: `{n1, n2}` is a set, `<<1, 2>>` a list, `[term |-> 1]` a record, and `(n1 :> 1 @@
+ * n2 :> 0)` a map. A model value becomes its name.
  */
 export class TlaReader {
   private at = 0;
 
   constructor(private readonly text: string) {}
 
-  /** A state: a conjunction of `/\ name = value`, or a single `name = value`. Lines of other output may follow it. */
+  /**
+   * Parses a state: a conjunction of `/\ name = value`, or a single `name = value`. Other output may follow on later
+   * lines.
+   */
   state(): Record<string, Plain> {
     const variables: [string, Plain][] = [];
     this.takes('/\\');
     do {
-      const name = this.take('the name of a variable');
+      const name = this.take('a variable name');
       this.needs('=');
       variables.push([name, this.value()]);
     } while (this.takes('/\\'));
-    // Stopping within a line, or before a further variable, would silently drop a part of the state.
-    if (/^[^\n]*\S|\/\\/.test(this.text.slice(this.at))) throw new TlaFault(this.at, 'the end of the value');
+    // // Stopping in the middle of a line, or before another variable, would silently drop part of the state.
+    if (/^[^\n]*\S|\/\\/.test(this.text.slice(this.at))) throw new TlaSyntaxError(this.at, 'the end of the value');
     return Object.fromEntries(variables);
   }
 
@@ -52,12 +55,13 @@ export class TlaReader {
     }
     if (/^-?\d+$/.test(token)) return this.takes('..') ? this.interval(Number(token)) : Number(token);
     if (/^\w/.test(token)) return token === 'TRUE' || (token !== 'FALSE' && token);
-    throw new TlaFault(this.at, 'a value');
+    throw new TlaSyntaxError(this.at, 'a value');
   }
 
   private interval(from: number): Plain {
     const to = Number(this.take('a number'));
-    if (!(to - from < INTERVAL_MAX)) throw new TlaFault(this.at, `an interval of at most ${INTERVAL_MAX} numbers`);
+    if (!(to - from < INTERVAL_MAX))
+      throw new TlaSyntaxError(this.at, `an interval of at most ${INTERVAL_MAX} numbers`);
     return new Set(Array.from({ length: Math.max(0, to - from + 1) }, (_, i) => from + i)) as unknown as Plain;
   }
 
@@ -83,7 +87,7 @@ export class TlaReader {
 
   private take(expected: string): string {
     const token = this.next();
-    if (token === '') throw new TlaFault(this.at, expected);
+    if (token === '') throw new TlaSyntaxError(this.at, expected);
     this.at = TOKEN.lastIndex;
     return token;
   }
@@ -95,6 +99,6 @@ export class TlaReader {
   }
 
   private needs(token: string): void {
-    if (!this.takes(token)) throw new TlaFault(this.at, token);
+    if (!this.takes(token)) throw new TlaSyntaxError(this.at, token);
   }
 }

@@ -1,11 +1,11 @@
 import { UsageError, type Plain } from '../../engine/index.js';
-import { TlaFault, TlaReader } from './tla-value.js';
+import { TlaSyntaxError, TlaReader } from './tla-value.js';
 
-/** A state of an error trace of TLC. */
+/** One state in a TLC error trace. */
 export interface TlcState {
   /** The action that led to it, with its arguments if TLC prints them: `Stand(n1)`. */
   readonly action: string;
-  /** The line of its heading, from 1. */
+  /** The line number of its heading, starting at 1. */
   readonly line: number;
   readonly variables: Readonly<Record<string, Plain>>;
 }
@@ -15,7 +15,7 @@ export interface TlcOutput {
   readonly states: readonly TlcState[];
   /** The number of further error traces, which `-continue` produces. */
   readonly laterTraces: number;
-  /** Does the first trace end in a step back to an earlier state, as a liveness counterexample does? */
+  /** True if the first trace ends with a step back to an earlier state, as a liveness counterexample does. */
   readonly loops: boolean;
 }
 
@@ -44,8 +44,8 @@ export function readTlcOutput(text: string, file: string): TlcOutput | null {
   });
   if (headings.length === 0) {
     if (plain === text && !BANNER.test(text)) return null;
-    const hint = 'TLC prints a trace only for a violation: check an invariant that the wanted behaviour breaks';
-    throw new UsageError('trace', `${file} is output of TLC, but has no error trace`, hint);
+    const hint = 'TLC prints a trace only for a violation; check an invariant that the behaviour you want violates';
+    throw new UsageError('trace', `${file} is TLC output, but it contains no error trace`, hint);
   }
   const later = headings.slice(1).filter(({ isFirst }) => isFirst);
   const end = later[0]?.at ?? lines.length;
@@ -65,8 +65,8 @@ function variablesIn(lines: readonly string[], file: string, headingLine: number
   try {
     return new TlaReader(written).state();
   } catch (error) {
-    if (!(error instanceof TlaFault)) throw error;
+    if (!(error instanceof TlaSyntaxError)) throw error;
     const line = headingLine + written.slice(0, error.at).split('\n').length;
-    throw new UsageError('trace', `${file}:${line}: ${error.expected} was expected in what TLC printed`);
+    throw new UsageError('trace', `${file}:${line}: expected ${error.expected} in the TLC output`);
   }
 }

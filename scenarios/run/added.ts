@@ -1,23 +1,24 @@
 import type { DiskConfig, Fault, Intervention, NetworkConfig, Plain, ScriptedOperation } from '../../engine/index.js';
 
-/** Faults, operations and settings that a run has besides those of its scenario, e.g. drawn by a swarm. */
+/** Faults, operations and settings added to a scenario for one run, for example by a swarm. */
 export interface Added {
-  /** In place of the scenario's own number. */
+  /** Replaces the scenario's node count. */
   readonly nodes?: number;
-  /** Options of the protocol, each in place of the scenario's own. */
+  /** Protocol options. Each one overrides the scenario's option of the same name. */
   readonly options?: Readonly<Record<string, Plain>>;
-  /** Besides the scenario's own. */
+  /** Appended to the scenario's faults. */
   readonly faults?: readonly Fault[];
-  /** Besides the scenario's own. */
+  /** Appended to the scenario's scripted operations. */
   readonly script?: readonly ScriptedOperation[];
-  /** What is done by hand, in this order. */
+  /** Manual interventions, in the order in which they are applied. */
   readonly interventions?: readonly Intervention[];
-  /** In place of the scenario's own, field by field. */
+  /** Overrides the scenario's network settings, field by field. */
   readonly network?: NetworkConfig;
+  /** Overrides the scenario's disk settings, field by field. */
   readonly disk?: DiskConfig;
 }
 
-/** The same without empty parts: `{}` if nothing is added. */
+/** Returns the additions without their empty parts, so `{}` if nothing is added. */
 export function addedBy({ nodes, options, faults, script, interventions, network, disk }: Added): Added {
   return {
     ...(nodes === undefined ? {} : { nodes }),

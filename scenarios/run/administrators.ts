@@ -2,24 +2,24 @@ import type { Fault, Micros, Plain, ScriptedOperation } from '../../engine/index
 import { US_PER_MS } from '../../engine/time.js';
 import type { Dice } from '../swarm/seeded-draws.js';
 
-/** What an administrator may ask: `addServer`, `elect`, `leave`, … */
+/** An administrative request, such as `addServer`, `elect` or `leave`. */
 export interface AdministratorRequest {
   readonly request: string;
   readonly args?: Plain | undefined;
 }
 
 const REQUESTS_MAX = 10;
-/** One may ask while the other still waits for an answer. */
+/** With two administrators, one can send a request while the other is still waiting for a reply. */
 const ADMINISTRATORS = 2;
-/** How soon after a fault has struck the administrator acts upon it. */
+/** The longest delay between a fault and an administrator's reaction to it. */
 const REACTION_MS_MAX = 200;
 
 /**
- * What administrators ask, at drawn times: every other request comes shortly after a fault has struck, when it is most likely to
- * meet a system that is busy with something else. Each seed turns every kind of request on or off.
+ * Generates administrative requests at random times. About half of them follow shortly after a fault, when the system
+ * is most likely to be in the middle of something else. Each seed enables or disables each kind of request.
  *
- * @param clients how many there are beside them
- * @param end the last moment at which one asks
+ * @param clients the number of ordinary clients; the administrators are numbered after them
+ * @param end the latest time for a request
  */
 export function administratorRequests(
   dice: Dice,

@@ -4,16 +4,20 @@ import { US_PER_MS } from '../../engine/time.js';
 import type { Dice } from '../swarm/seeded-draws.js';
 import type { Scenario } from '../schema/scenario.js';
 
-/** How much later a late message is than others: longer than the time-outs of elections, so that it may meet a later leadership. */
+/**
+ * The latency of a late message. It exceeds typical election timeouts, so the message can arrive under a later leader.
+ */
 const LATE: Distribution = { uniform: [300 * US_PER_MS, 1_500 * US_PER_MS] };
-/** Of a hundred messages. On a connection all that follows waits behind a late one: few are enough there. */
+/**
+ * The percentage of messages that are late. Connections need fewer, because one late message blocks all that follow it.
+ */
 const LATE_PERCENT = { datagram: [2, 5, 10], connection: [0.5, 1, 2] } as const;
 
 /**
- * For a part of the run a few messages are very late, and meanwhile nodes restart or leaders are cut off again and again: an
- * answer then arrives when its question, or the leadership that asked it, is long over.
+ * Returns faults that make a few messages very late during part of the run, while nodes restart or leaders are isolated
+ * repeatedly. A reply can then arrive long after its request was abandoned or its leader was deposed.
  *
- * @param allowed whether nodes may restart, and leaders be cut off
+ * @param allowed the permitted fault families; `crash` allows the restarts and `partition` the isolation
  */
 export function lateMessages(
   dice: Dice,
@@ -25,7 +29,7 @@ export function lateMessages(
   const lasts = Math.floor((0.4 + 0.2 * dice.unit('late for')) * until);
   const percent = dice.pick('late percent', LATE_PERCENT[transport]);
   const links = network.links ?? [];
-  // An exception that has a latency of its own keeps it, with a tail of its own.
+  // // A link override with its own latency keeps that latency and gets its own tail.
   const scopes = [
     { latency: network.latency ?? DEFAULT_LATENCY },
     ...links.filter(({ latency }) => latency !== undefined),
@@ -45,7 +49,7 @@ export function lateMessages(
   return [...tails, ...disturbance(dice, at, lasts, allowed)];
 }
 
-/** Is this what makes a few messages late? No other fault that is drawn mixes latencies. */
+/** True for the fault that `lateMessages` adds. No other generated fault uses a latency mixture. */
 export function isLateMessages(fault: Fault): boolean {
   return fault.do === 'link' && fault.rule.latency !== undefined && 'mixture' in fault.rule.latency;
 }
@@ -60,8 +64,8 @@ function withTail(usual: Distribution, percent: number): Distribution {
 }
 
 /**
- * What strikes again and again while messages are late. A leader that is cut off for about half the time loses its leadership and
- * wins it again, and may then be told what was meant for the earlier one.
+ * Returns the fault that recurs while messages are late. A leader that is isolated about half the time repeatedly loses
+ * and regains leadership, and can then receive messages that were meant for its earlier term.
  */
 function disturbance(dice: Dice, at: Micros, lasts: Micros, allowed: readonly FaultFamily[]): readonly Fault[] {
   const families = (['crash', 'partition'] as const).filter((family) => allowed.includes(family));

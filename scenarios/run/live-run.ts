@@ -3,16 +3,23 @@ import { OBSERVED_KINDS } from '../../engine/trace/record.js';
 import { judge, simulationConfig, type RunOptions, type ScenarioRun } from './run.js';
 import type { Scenario } from '../schema/scenario.js';
 
-/** A run of a scenario that can be stopped anywhere, looked at, changed by hand, and taken back. */
+/** An interactive run of a scenario. It can be paused at any event, inspected, modified and rewound. */
 export interface LiveRun {
   readonly simulation: Simulation;
-  /** Takes the run to its end, and judges it as `runScenario` does. What was done by hand is in `added` of the answer, so in its repro. */
+  /**
+   * Runs to the end and checks the result like `runScenario`. Manual interventions are included in the result's
+   * `added`, and therefore in its repro.
+   */
   finish(): ScenarioRun;
 }
 
-/** @throws UsageError for options that make no sense. */
+/**
+ * Starts an interactive run, paused before its first event.
+ *
+ * @throws UsageError if the options are invalid.
+ */
 export function openRun(scenario: Scenario, options: Omit<RunOptions, 'online' | 'live'>): LiveRun {
-  // Properties are about events, which the trace has.
+  // // Properties are checked against the events in the trace.
   const trace = options.trace ?? 'events';
   const simulation = new Simulation(simulationConfig(scenario, { ...options, trace, live: true }));
   return {

@@ -3,10 +3,13 @@ import { US_PER_MS } from '../../engine/time.js';
 import type { Dice } from '../swarm/seeded-draws.js';
 
 const CUTS_MAX = 4;
-/** A disk needs this long for what has just been written: the power fails in the middle of it. */
+/** Roughly how long a disk takes to sync a write, so the power fails during the sync. */
 const SOON_MS_MAX = 10;
 
-/** The power fails a few milliseconds after protocol code made one of these marks, where it happened or everywhere. */
+/**
+ * Returns crashes that follow one of these marks by a few milliseconds. Each hits the node that emitted the mark, one
+ * other node, or all nodes.
+ */
 export function powerCuts(dice: Dice, marks: readonly string[], until: Micros): readonly Fault[] {
   const wanted = marks.filter((mark) => dice.chance(`power ${mark}`, 0.5));
   const whom: readonly Whom[] = ['subject', 'all', { random: 1, of: { not: 'subject' } }];
@@ -20,7 +23,7 @@ export function powerCuts(dice: Dice, marks: readonly string[], until: Micros): 
   }));
 }
 
-/** Disks that still write when the power fails, and tear what they write. */
+/** Returns disk settings with delayed syncs and torn writes, so that a power cut can interrupt a write. */
 export function tearingDisk(dice: Dice): DiskConfig {
   const longest = dice.pick('tearing sync latency', [2, 10, 30]) * US_PER_MS;
   return { syncLatency: { uniform: [0, longest] }, torn: dice.pick('tearing torn', [0.5, 1]) };

@@ -23,8 +23,8 @@ import type { ProcessId } from '../../engine/history.js';
 import { addedBy, type Added } from './added.js';
 import { coverageOf, notCheckedIn, type CheckCoverage } from '../check/coverage.js';
 import { nearest } from '../schema/nearest.js';
-import { inWorld } from '../swarm/swarm-environment.js';
-import { peaceSince } from '../check/quiescence.js';
+import { withEnvironment } from '../swarm/swarm-environment.js';
+import { recoveryStart } from '../check/quiescence.js';
 import { isEndless, judgeProgress, whyNoMajority, type Progress } from '../check/progress.js';
 import { judgeProperties, type JudgedProperty } from '../check/properties.js';
 import { whyUnchecked, whyUnfinished } from '../check/undecided.js';
@@ -34,48 +34,63 @@ import type { Settings } from '../schema/settings.js';
 import { measuredSummary, summarize, type WorkloadSummary } from './summary.js';
 import { Watch, type OnlineFindings } from '../check/watch.js';
 
+/** Options for one run of a scenario. */
 export interface RunOptions extends Added {
+  /** Determines all random choices. The same scenario and seed always give the same run. */
   readonly seed: string;
+  /** A planted bug to enable, overriding the scenario's `bug`. */
   readonly bug?: string;
-  /** The planted bug is mended after the step of this event. Default: never. */
+  /** Turns the planted bug off after the event with this number. Default: it stays on. */
   readonly bugUntil?: number;
+  /** The execution mode. Both modes give the same run. */
   readonly speed?: 'direct' | 'recorded';
+  /** How much of the run to record in `result.trace`. */
   readonly trace?: TraceLevel;
+  /** Passed to the engine; see `SimulationConfig.compare`. */
   readonly compare?: boolean;
+  /** Overrides for individual random choices. */
   readonly choices?: ChoicesOptions;
+  /** Switches to another seed after the event with this number. */
   readonly fork?: { readonly afterEvent: number; readonly seed: string };
-  /** Can the run be stopped, changed by hand, and taken back? `openRun` makes such a one. */
+  /** Makes the run interactive, so it can be paused, modified and rewound. `openRun` sets this. */
   readonly live?: boolean;
+  /** Services that the host environment provides to the engine. */
   readonly host?: HostServices;
-  /** Look for evidence when the history is not consistent. Default true. */
+  /** Whether to search for a minimal counterexample if the history is inconsistent. Default: true. */
   readonly evidence?: boolean;
-  /** End the run where its history, or one of its properties, is refuted. Default: as the scenario says, which is false by default. */
+  /**
+   * Stops the run at the first event that violates its consistency check or a property. Default: the scenario's
+   * `check.online`, or false.
+   */
   readonly online?: boolean;
   /**
-   * Is the run `undecided` if a check that the scenario asks for compared nothing? Default: true, unless the run has additions
-   * (a swarm, interactive changes) or the plan of a repro. These may leave a check without input through no fault of the scenario.
-   * A run that ends without a majority always defaults to true.
+   * If true, the run is `undecided` when a check that the scenario requests had no input.
+   *
+   * The default is true, except for a run with additions (a swarm, interventions) or a repro's plan, because these can
+   * deprive a check of its input even in a well-designed scenario. If the run ends without a majority, the default is
+   * always true.
    */
   readonly requireChecks?: boolean;
 }
 
+/** The outcome of a run. `undecided` means that a budget ran out or that a required check had no input. */
 export type RunVerdict = 'ok' | 'violation' | 'undecided';
 
-/** A run of a scenario, judged. */
+/** A finished run of a scenario, with the results of its checks. */
 export interface ScenarioRun {
   readonly scenario: Scenario;
   readonly seed: string;
   readonly bug: string | undefined;
   readonly added: Added;
   readonly verdict: RunVerdict;
-  /** The outcome is the one that the scenario `expects`. */
+  /** True if the outcome matches the scenario's `expects`. */
   readonly expected: boolean;
   readonly violations: readonly Violation[];
-  /** The reason for a verdict `undecided`. */
+  /** The reason for an `undecided` verdict; null for other verdicts. */
   readonly undecided: string | null;
-  /** Every check of the protocol and the scenario, with the reason for each one that checked nothing. */
+  /** Every check of the protocol and the scenario, with a reason for each one that was not checked. */
   readonly coverage: readonly CheckCoverage[];
-  /** The verdict on the history of the clients; null if the scenario has no check, or no client did an operation. */
+  /** The result of checking the client history; null if the scenario has no `check` or the history is empty. */
   readonly judgement: Judgement | null;
   /** @deprecated The `judgement` of kind `linearizability`. */
   readonly consistency: LinearizabilityResult | null;
@@ -83,16 +98,21 @@ export interface ScenarioRun {
   readonly weaker: ConsistencyResult | null;
   /** @deprecated The `judgement` of kind `transactions`. */
   readonly isolation: TransactionsResult | null;
-  /** The verdicts on the scenario's own `properties`. */
+  /** The results of the scenario's `properties`. */
   readonly properties: readonly JudgedProperty[];
-  /** Null if the scenario asks for no progress. */
+  /** Null if the scenario has no `progress` requirement. */
   readonly progress: Progress | null;
-  /** The findings of the watch that can end a run early; null if the run was not `online`. */
+  /** The results of the checks made during the run; null if the run was not `online`. */
   readonly online: OnlineFindings | null;
+  /** The engine's result, with the history, trace, digest and statistics. */
   readonly result: RunResult;
 }
 
-/** The engine's configuration for a scenario. */
+/**
+ * Builds the engine configuration for one run of a scenario.
+ *
+ * @throws UsageError if the planted bug or an added option is unknown or invalid.
+ */
 export function simulationConfig(scenario: Scenario, options: RunOptions): SimulationConfig {
   const bug = bugOf(scenario, options);
   if (bug !== undefined) checkBugName(scenario, bug);
@@ -111,7 +131,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     budget,
     history,
     latencyWindow,
-  } = inWorld(scenario, options);
+  } = withEnvironment(scenario, options);
   const network = options.network === undefined ? scenario.network : { ...scenario.network, ...options.network };
   const disk = options.disk === undefined ? scenario.disk : { ...scenario.disk, ...options.disk };
   const script = options.script === undefined ? scenario.script : [...(scenario.script ?? []), ...options.script];
@@ -142,7 +162,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
   };
 }
 
-/** The planted bug of a run: the one that was asked for, or else that of the scenario. */
+/** Returns the planted bug requested in the options, falling back to the scenario's. */
 function bugOf(scenario: Scenario, options: RunOptions): string | undefined {
   return options.bug ?? (scenario.bug === NO_BUG ? undefined : scenario.bug);
 }
@@ -157,12 +177,24 @@ function checkBugName({ protocol, versions }: Scenario, bug: string): void {
   );
 }
 
-/** Leaves out fields that are undefined: the engine tells an option that is missing from one that is undefined. */
+/** Omits undefined fields, because the engine distinguishes a missing option from an undefined one. */
 function given<T extends object>(options: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as never;
 }
 
-/** Runs a scenario once and judges it: invariants, consistency of the history, properties, progress after the last fault. */
+/**
+ * Runs a scenario once and checks its invariants, history, properties and progress. A violation is reported in the
+ * result and is not thrown.
+ *
+ * @throws UsageError if the options are invalid, or if the history does not fit the model in the scenario's `check`.
+ * @example
+ * ```ts
+ * import { runScenario, scenarioNamed, type Scenario } from 'splitbrain/scenarios';
+ *
+ * const run = runScenario(scenarioNamed('raft/leader-crash') as Scenario, { seed: '42' });
+ * run.verdict; // => "ok"
+ * ```
+ */
 export function runScenario(scenario: Scenario, options: RunOptions): ScenarioRun {
   const { watch, config } = watched(scenario, options);
   try {
@@ -172,7 +204,10 @@ export function runScenario(scenario: Scenario, options: RunOptions): ScenarioRu
   }
 }
 
-/** The number of events of a run, counted up to `eventsMax`. Nothing is recorded, and only checks that may end the run early are done. */
+/**
+ * Counts the events of a run, up to `eventsMax`. Nothing is recorded, and only the checks that can stop a run early are
+ * performed.
+ */
 export function countEvents(scenario: Scenario, options: RunOptions, eventsMax: number): number {
   const { config } = watched(scenario, { ...options, trace: 'off', speed: 'direct' });
   return new Simulation({ ...config, budget: { ...config.budget, events: eventsMax } }).run().events;
@@ -182,49 +217,56 @@ function watched(
   scenario: Scenario,
   options: RunOptions,
 ): { readonly watch: Watch; readonly config: SimulationConfig } {
-  const watch = new Watch(inWorld(scenario, options), options.online ?? onlineOf(scenario));
+  const watch = new Watch(withEnvironment(scenario, options), options.online ?? onlineOf(scenario));
   return { watch, config: { ...simulationConfig(scenario, options), ...given({ observer: watch.observer }) } };
 }
 
-/** The clients do operations that the model of the scenario's check does not know, or with other inputs. */
+/** Builds the error for a history with operations or arguments that the check's model does not support. */
 function unfitCheck({ check }: Scenario, { problems }: HistoryError): UsageError {
   const asked = check !== undefined && 'model' in check ? check.model : check?.isolation;
   const [{ message, expected, hint }] = problems as [(typeof problems)[0]];
-  return new UsageError('unfit-check', `check "${asked}" does not fit: ${message} (expected: ${expected})`, hint);
+  return new UsageError(
+    'unfit-check',
+    `check "${asked}" does not apply to this history: ${message} (expected: ${expected})`,
+    hint,
+  );
 }
 
 function onlineOf({ check }: Scenario): boolean {
   return check !== undefined && 'model' in check && check.online === true;
 }
 
-/** Judges a run that has ended. Its properties are judged only if there was a `watch`, which gathers their events while the run goes. */
+/**
+ * Checks a finished run. The scenario's properties are checked only if `watch` is given, since it collects their events
+ * during the run.
+ */
 export function judge(
   general: Scenario,
   options: RunOptions,
   result: RunResult,
   watch?: Pick<Watch, 'events' | 'findings'>,
 ): ScenarioRun {
-  const scenario = inWorld(general, options);
+  const scenario = withEnvironment(general, options);
   const violations = [...result.violations];
   if (result.ending === 'livelock')
     violations.push({ property: 'no-livelock', message: result.endingMessage, time: result.virtualTime });
   const judgement = judgeHistory(scenario, result, options.evidence !== false);
   violations.push(...(judgement?.breaches ?? []).map((breach) => asViolation(breach, result)));
-  const peace = peaceSince(result.quietSince, scenario.network, options);
+  const recoveryFrom = recoveryStart(result.quietSince, scenario.network, options);
   const properties = judgeProperties(watch === undefined ? [] : (scenario.properties ?? []), {
     events: watch?.events ?? [],
     nodes: nodesOf(scenario),
-    quietSince: Math.min(peace, scenario.until),
-    // A run that had no events left has ended before its time.
+    quietSince: Math.min(recoveryFrom, scenario.until),
+    // // A run that runs out of events stops before `until`, but counts as observed up to `until`.
     end: result.ending === 'finished' ? scenario.until : result.virtualTime,
     finished: result.ending === 'finished',
     marks: declaredMarks(scenario),
     livenessWaived: whyLivenessWaived(scenario, options, result),
   });
   violations.push(...properties.filter(({ verdict }) => verdict === 'violation').map(brokenProperty));
-  const progress = judgeProgress(scenario, options.faults ?? [], result, peace);
+  const progress = judgeProgress(scenario, options.faults ?? [], result, recoveryFrom);
   const online = watch?.findings(result.violations, progress !== null && progress.unjudged === null) ?? null;
-  violations.push(...refutedOnTheWay(online, violations));
+  violations.push(...onlineViolations(online, violations));
   if (progress?.unjudged === null && progress.broken !== null && violations.length === 0)
     violations.push(progress.broken);
   const results = { result, judgement, properties, progress };
@@ -255,15 +297,15 @@ export function judge(
   };
 }
 
-/** Undefined if any version of the protocol leaves its marks undeclared. */
+/** Returns the marks that the protocol declares, or undefined if any version does not declare them. */
 function declaredMarks({ protocol, versions }: Scenario): readonly string[] | undefined {
   const lists = [protocol, ...Object.values(versions)].map(({ marks }) => marks);
   return lists.every((marks) => marks !== undefined) ? lists.flat() : undefined;
 }
 
 /**
- * A scenario's liveness properties were written for its own faults. They do not apply once faults that were added to it, for example in
- * the visualizer, have taken the majority away for good.
+ * A scenario's liveness properties assume the scenario's own faults. They no longer apply if added faults, for example
+ * from the visualizer, have permanently removed the majority.
  */
 function whyLivenessWaived(scenario: Scenario, added: Added, result: RunResult): string | undefined {
   const { faults = [], interventions = [] } = added;
@@ -271,25 +313,28 @@ function whyLivenessWaived(scenario: Scenario, added: Added, result: RunResult):
   return wasChanged && !result.hasMajority ? whyNoMajority([...(scenario.faults ?? []), ...faults], result) : undefined;
 }
 
-/** The finding that ended the run early is a violation, even if the judgement of the whole run ran out of budget before it found it. */
-function refutedOnTheWay(online: OnlineFindings | null, found: readonly Violation[]): Violation[] {
+/** A violation that stopped the run early still counts if the final check ran out of budget before finding it again. */
+function onlineViolations(online: OnlineFindings | null, found: readonly Violation[]): Violation[] {
   const refuted = online?.refuted ?? null;
   if (refuted === null || found.some(({ property }) => property === refuted.property)) return [];
   const { property, event, time } = refuted;
-  return [{ property, message: `not ${property}: refuted while the run went`, time, event }];
+  return [{ property, message: `not ${property}: the violation was detected during the run`, time, event }];
 }
 
 function brokenProperty({ property, says, time }: JudgedProperty): Violation {
-  return { property, message: `${property}: ${says ?? 'broken'}`, ...(time === undefined ? {} : { time }) };
+  return { property, message: `${property}: ${says ?? 'violated'}`, ...(time === undefined ? {} : { time }) };
 }
 
-/** The history without the operations that the check leaves out, such as a change of members, which concerns no data. */
+/** Returns the history without the requests in `check.leaveOut`, such as membership changes. */
 function judgedHistory({ check }: Scenario, { history }: RunResult): RunResult['history'] {
   const leftOut = check?.leaveOut ?? [];
   return leftOut.length === 0 ? history : history.filter(({ f }) => !leftOut.includes(f));
 }
 
-/** A history that a broken invariant cut short is judged all the same: it may show how the fault reached the clients. */
+/**
+ * The history is checked even if an invariant violation ended the run, because it may show how the bug affected
+ * clients.
+ */
 function judgeHistory(scenario: Scenario, result: RunResult, evidence: boolean): Judgement | null {
   const { check } = scenario;
   if (check === undefined) return null;
@@ -301,7 +346,7 @@ function judgeHistory(scenario: Scenario, result: RunResult, evidence: boolean):
   return judgeOperations(history, model, check.consistency, {
     evidence,
     requireComparison: true,
-    // While faults last, a replica cannot be expected to hear of a write.
+    // // Replicas cannot be expected to converge while faults are active.
     ...(check.settle !== undefined && { settleUs: check.settle, quietSinceUs: result.quietSince }),
     staleness: stalenessOf(scenario),
   });
@@ -312,7 +357,7 @@ function asViolation({ property, message, at, evidence }: Breach, { history }: R
   return { property, message, ...(time !== undefined && { time }), evidence };
 }
 
-/** When the last of these operations was answered: before, they did not contradict each other. */
+/** Returns the time at which the last of these operations completed. Until then, they were not contradictory. */
 function lastAnswer(history: RunResult['history'], operations: readonly number[]): number | undefined {
   const wanted = new Set(operations);
   const asked = new Map<ProcessId, number>();
@@ -329,7 +374,7 @@ function asExpected({ expects }: Scenario, verdict: RunVerdict, violations: read
   return violations.some(({ property }) => property === expects.violation);
 }
 
-/** The header of a trace of this run. */
+/** Returns the header record for this run's trace file. */
 export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLevel): TraceHeader {
   const { scenario } = run;
   return {
@@ -350,7 +395,7 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
   };
 }
 
-/** The clients that draw their operations, and the ones that only a script names. */
+/** Returns the names of all clients, including those that appear only in a script or an intervention. */
 export function clientsOf({ clients, script }: Scenario, added: Added = {}): string[] {
   const byHand = (added.interventions ?? []).filter((one) => one.do === 'request');
   const scripted = [...(script ?? []), ...(added.script ?? []), ...byHand].map(({ client }) => Number(client.slice(1)));
@@ -358,6 +403,7 @@ export function clientsOf({ clients, script }: Scenario, added: Added = {}): str
   return Array.from({ length: count }, (_, i) => `c${i + 1}`);
 }
 
+/** Returns the footer record for this run's trace file. */
 export function traceFooter(run: ScenarioRun): TraceFooter {
   const notChecked = notCheckedIn(run.coverage);
   return {
@@ -373,7 +419,8 @@ export function traceFooter(run: ScenarioRun): TraceFooter {
 }
 
 /**
- * The latencies of the clients; and the silences in each phase, for a run that has its history and was traced at level `events` or `states`.
+ * Summarizes the client operations of a run. The phases are included only if the run kept its history and was traced at
+ * level `events` or `states`.
  */
 export function summaryOf({ scenario, result }: ScenarioRun): WorkloadSummary {
   if (scenario.history === 'measured' && result.history.length === 0)

@@ -3,7 +3,7 @@ import { isServed } from '../../engine/clients/is-served.js';
 import { US_PER_SECOND } from '../../engine/time.js';
 import { quantile } from '../statistics.js';
 
-/** Durations of operations that succeeded, in microseconds; null when there were none. */
+/** Latency percentiles of the successful operations, in microseconds. */
 export interface Latency {
   readonly p50: Micros;
   readonly p90: Micros;
@@ -11,39 +11,47 @@ export interface Latency {
   readonly max: Micros;
 }
 
-/** A stretch of the run between two changes of what is broken. */
+/** An interval of the run during which the set of active faults does not change. */
 export interface Phase {
   readonly from: Micros;
   readonly to: Micros;
-  /** The faults in force, as sentences; empty for peace. */
+  /** Descriptions of the active faults; empty if there are none. */
   readonly faults: readonly string[];
-  /** Operations that began in it, and what became of them. */
+  /** The number of operations that started in this phase. The next three fields count their outcomes. */
   readonly operations: number;
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;
-  /** The `ok` operations plus those `failed` ones that are a correctly refused compare-and-set. */
+  /** The `ok` operations plus the compare-and-sets that were correctly rejected, which also count as `failed`. */
   readonly served: number;
-  /** The longest stretch of the phase in which somebody waited and nobody was served: what clients felt of a fault. */
+  /**
+   * The longest interval in which some client was waiting and no client was served. This is the outage that clients
+   * observed.
+   */
   readonly longestSilence: Micros;
 }
 
+/** A run's client operations: their outcomes, latency, and availability in each phase. */
 export interface WorkloadSummary {
   readonly operations: number;
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;
-  /** The `ok` operations plus those `failed` ones that are a correctly refused compare-and-set. */
+  /** The `ok` operations plus the compare-and-sets that were correctly rejected, which also count as `failed`. */
   readonly served: number;
-  /** The `unknown` operations that the end of the run cut off before they had waited longer than the slowest served one. */
+  /**
+   * The `unknown` operations that were still pending at the end of the run, and had not yet waited as long as the
+   * slowest served operation.
+   */
   readonly inFlight: number;
   /** Successful operations per virtual second. */
   readonly throughput: number;
+  /** Null if no operation succeeded. */
   readonly latency: Latency | null;
   readonly phases: readonly Phase[];
 }
 
-/** What clients saw: how many operations, how fast, and how available the system was in each phase of the run. */
+/** Summarizes a history from the clients' point of view: operation counts, latency, and availability in each phase. */
 export function summarize(
   history: readonly HistoryEvent[],
   faults: readonly TraceEvent[],
@@ -71,7 +79,7 @@ export function summarize(
   };
 }
 
-/** The same of a history that was measured only. It has no phases. */
+/** Summarizes a run with `history: measured`. The result has no phases. */
 export function measuredSummary({ all }: Latencies, until: Micros): WorkloadSummary {
   const { ok, failed, unknown, served, p50, p90, p99, max } = all;
   return {
@@ -87,7 +95,7 @@ export function measuredSummary({ all }: Latencies, until: Micros): WorkloadSumm
   };
 }
 
-/** Goes through the operations once, as a long run has many phases: both follow one another in time. */
+/** A long run has many phases, so this makes a single pass. Phases and operations are both sorted by time. */
 function judgePhases(
   phases: readonly Pick<Phase, 'from' | 'to' | 'faults'>[],
   operations: readonly Finished[],
@@ -104,7 +112,9 @@ function judgePhases(
   });
 }
 
-/** The longest time between `from` and `to` in which at least one operation was open and none succeeded. */
+/**
+ * Returns the longest interval between `from` and `to` in which at least one operation was pending and none succeeded.
+ */
 function longestSilence(operations: readonly Finished[], from: Micros, to: Micros): Micros {
   const changes: { readonly time: Micros; readonly open: number; readonly served: boolean }[] = [];
   for (const { start, end, isServed, answered } of operations) {
@@ -113,7 +123,7 @@ function longestSilence(operations: readonly Finished[], from: Micros, to: Micro
     changes.push({ time: Math.max(start, from), open: 1, served: false });
     changes.push({ time: Math.min(until, to), open: -1, served: isServed && until <= to });
   }
-  // Of one instant, openings come first: whoever asks at once again has not stopped waiting.
+  // // At equal times, process starts first: a client that immediately sends another request is still waiting.
   changes.sort((a, b) => a.time - b.time || b.open - a.open);
   let open = 0;
   let since = from;
@@ -128,7 +138,7 @@ function longestSilence(operations: readonly Finished[], from: Micros, to: Micro
 
 interface Finished {
   readonly start: Micros;
-  /** As far as known: `start` for what was never answered. */
+  /** Equal to `start` if the operation never completed. */
   readonly end: Micros;
   readonly answered: boolean;
   readonly outcome: 'ok' | 'fail' | 'info';
@@ -142,7 +152,7 @@ function operationsIn(history: readonly HistoryEvent[]): Finished[] {
     const { type, process, time } = event;
     if (type === 'invoke') {
       open.set(process, finished.length);
-      // Until it is answered nobody knows.
+      // // The outcome is unknown until a completion event is found.
       finished.push({ start: time, end: time, answered: false, outcome: 'info', isServed: false });
     } else {
       const at = open.get(process);
@@ -191,7 +201,7 @@ function phasesOf(faults: readonly TraceEvent[], until: Micros): Pick<Phase, 'fr
   return phases;
 }
 
-/** Faults that end: only these make a phase; a jump of a clock is over at once. */
+/** Returns the faults that have an end event. Instantaneous faults, such as clock jumps, do not start a phase. */
 function lastingFaults(faults: readonly TraceEvent[]): ReadonlySet<number> {
   const ended = faults.filter(({ name }) => name === 'end');
   return new Set(ended.map(({ body }) => (body as unknown as { fault: number }).fault));

@@ -1,8 +1,8 @@
 import type { HistoryEvent, Micros, TraceEvent } from '../../engine/index.js';
 
-/** One thing that requests spend time with: the mean of all requests, and of the slowest ones. */
+/** One component of request latency, with its mean over all requests (`usual`) and over the slowest ones. */
 export interface TimePart {
-  /** `Get on its way`, `Call waits at store`, `served at store`. */
+  /** For example `Get in transit`, `Call queued at store` or `served at store`. */
   readonly what: string;
   readonly usual: Micros;
   readonly slowest: Micros;
@@ -10,9 +10,9 @@ export interface TimePart {
 
 export interface TimeSpent {
   readonly requests: number;
-  /** How many of them are the slowest ones: a hundredth, at least one. */
+  /** The number of requests counted as slowest: 1% of all requests, and at least one. */
   readonly slowest: number;
-  /** The longest first, as the slowest requests have them. */
+  /** Sorted by their contribution to the slowest requests, largest first. */
   readonly parts: readonly TimePart[];
 }
 
@@ -21,13 +21,14 @@ const CLIENT = /^c\d+$/;
 const OPERATION: ReadonlySet<TraceEvent['kind']> = new Set(['invoke', 'ok', 'fail', 'info']);
 
 /**
- * Where requests spend their time: each one's is followed backwards from its answer to the moment when its client asked.
+ * Breaks down request latency by following each request's causal chain backwards, from the reply to the invocation.
  *
- * An event has one cause. While that is a part of the same request, the time between the two went into a message on its way, or a timer. Where
- * the cause belongs to another request, this one has waited since it last did something at that node. Example: the store answers c1 and so has a
- * thread free for c2; c2's call had arrived 30 ms before, and waited until then.
+ * Every event has one cause. If the cause belongs to the same request, the time between the two was spent on a message
+ * in transit or on a timer. If it belongs to another request, this request has been queued since its last event at that
+ * node. For example, the store replies to c1, which frees a thread for c2. The call from c2 arrived 30 ms earlier, so
+ * it was queued for 30 ms.
  *
- * @param events a whole trace, from its first event on
+ * @param events a complete trace, starting with its first event
  */
 export function timeSpent(events: Iterable<TraceEvent>): TimeSpent | null {
   const run = new Lineages();
@@ -47,18 +48,18 @@ export function timeSpent(events: Iterable<TraceEvent>): TimeSpent | null {
   return { requests: requests.length, slowest: slowest.length, parts };
 }
 
-/** The events of a run, by number, with the request that each is a part of. */
+/** The events of a run, indexed by event number, with the request that each belongs to. */
 class Lineages {
   private readonly times: Micros[] = [0];
   private readonly causes: number[] = [0];
   private readonly nodes: (string | null)[] = [null];
-  /** The event in which a client asked; 0 for none. */
+  /** The `invoke` event of the request; 0 if the event belongs to no request. */
   private readonly requests: number[] = [0];
   private readonly kinds: (TraceEvent['kind'] | null)[] = [null];
   private readonly names: string[] = [''];
-  /** The event in which each process has asked last. */
+  /** The latest `invoke` event of each process. */
   private readonly asked = new Map<unknown, number>();
-  /** By request, its events in order. */
+  /** The events of each request, in order. */
   private readonly events = new Map<number, number[]>();
 
   add({ id, time, kind, node, cause, body, name = kind }: TraceEvent): void {
@@ -98,21 +99,21 @@ class Lineages {
   }
 
   /**
-   * Goes back over events of other requests, to one of this request from which they led here: the last one that happened at a node where they
-   * passed by.
+   * Walks backwards through events of other requests. Returns this request's latest event on any node that the walk
+   * passed through.
    */
   private acrossOthers(request: number, from: number, spend: (what: string, time: Micros) => void): number {
     const { times, causes } = this;
     const passed: number[] = [];
     let own = request;
-    /** Where `own` has waited for the others, and how many of them came after that. */
+    /** `met` is the event that `own` was waiting for, and `after` is the number of passed events that followed it. */
     let met = from;
     let after = 0;
     let timers = 0;
     for (let other = from; other > own; other = causes[other]!) {
       const last = this.lastAt(request, this.nodes[other]!, other) ?? 0;
       if (last > own) timers = 0;
-      // One timer was set for this request: those before it were for others.
+      // // Only one timer was set on behalf of this request; earlier timers belonged to other requests.
       if (last > own || (last === own && timers <= 1)) {
         own = last;
         met = other;
@@ -130,25 +131,25 @@ class Lineages {
     return this.events.get(request)!.findLast((event) => event < before && this.nodes[event] === node);
   }
 
-  /** What the time between an event and its cause went into. */
+  /** Describes how the time between an event and its cause was spent. */
   private partOf(event: number): string {
     const [kind, node, name] = [this.kinds[event], this.nodes[event], plainName(this.names[event]!)];
-    if (kind === 'deliver') return `${name} on its way`;
+    if (kind === 'deliver') return `${name} in transit`;
     if (kind !== 'send') return `${name} at ${node}`;
-    // A node sends in the step that asks for it, or when its disk has synced; a client asks again after a while.
-    return CLIENT.test(node!) ? 'client asks again' : `disk of ${node}`;
+    // // A send is delayed only if a node waits for a disk sync, or a client waits before retrying.
+    return CLIENT.test(node!) ? 'client retry' : `disk of ${node}`;
   }
 
   private waiting(event: number): string {
     const node = this.nodes[event]!;
-    return CLIENT.test(node) ? 'client waits' : `${plainName(this.names[event]!)} waits at ${node}`;
+    return CLIENT.test(node) ? 'client waiting' : `${plainName(this.names[event]!)} queued at ${node}`;
   }
 }
 
-/** `read` for `request:read`, and `answer` for what a client gets. */
+/** Shortens `request:read` to `read`, and `reply:ok` and `reply:fail` to `reply`. */
 function plainName(name: string): string {
   return name
     .replace(/^request:/, '')
-    .replace(/^reply:(ok|fail)$/, 'answer')
+    .replace(/^reply:(ok|fail)$/, 'reply')
     .replace(/^reply:/, '');
 }

@@ -6,7 +6,7 @@ import { count, distribution, duration, linkRule, name, plain, signedDuration, t
 export const clientName = z.string().regex(/^c[1-9]\d*$/, 'expected a client name such as c1 or c2');
 
 const shape: z.ZodType<PartitionShape> = z.union([
-  z.strictObject({ groups: z.array(whom).describe('Who can still talk among themselves') }),
+  z.strictObject({ groups: z.array(whom).describe('The groups of nodes that can still communicate internally') }),
   z.strictObject({ from: whom, to: whom }),
   z.strictObject({ isolate: whom }),
   z.strictObject({ halves: z.literal(true), with: whom.optional() }),
@@ -16,27 +16,27 @@ const shape: z.ZodType<PartitionShape> = z.union([
   z.strictObject({
     constrained: z
       .strictObject({ leader: whom, hub: whom })
-      .describe('The hub is connected to all; the leader has lost all but the hub'),
+      .describe('The hub can reach every node; the leader can reach only the hub'),
   }),
   z.strictObject({ chain: z.literal(true) }),
 ]) as unknown as z.ZodType<PartitionShape>;
 
 const trigger = z.strictObject({
-  mark: name.optional().describe('A mark that protocol code makes'),
-  sent: name.optional().describe('A message of this type is sent'),
-  delivered: name.optional().describe('A message of this type is handled'),
+  mark: name.optional().describe('Triggers when protocol code emits this mark'),
+  sent: name.optional().describe('Triggers when a message of this type is sent'),
+  delivered: name.optional().describe('Triggers when a message of this type is handled'),
   node: whom.optional(),
   peer: whom.optional(),
-  nth: count.optional().describe('Which of them; default: the first'),
+  nth: count.optional().describe('The first matching event that counts, starting at 1. Default: 1'),
   from: duration.optional(),
 });
 
 const timing = {
   at: duration.optional(),
-  when: trigger.optional().describe('In place of a time: the event upon which it strikes'),
+  when: trigger.optional().describe('The event that triggers the fault, as an alternative to "at"'),
   after: duration.optional(),
   for: duration.optional(),
-  times: count.optional().describe('How often it strikes; default: once'),
+  times: count.optional().describe('The number of times the fault is injected. Default: 1'),
   every: duration.optional(),
 };
 
@@ -73,7 +73,7 @@ const actions = <T extends z.ZodRawShape>(common: T) =>
   [
     nodeFault({
       do: z.literal('crash'),
-      disk: z.enum(['kept', 'wiped']).optional().describe('What becomes of the disk; default: kept'),
+      disk: z.enum(['kept', 'wiped']).optional().describe('Whether the disk contents survive the crash. Default: kept'),
       ...target,
       ...common,
     }),
@@ -85,20 +85,20 @@ const actions = <T extends z.ZodRawShape>(common: T) =>
     nodeFault({ do: z.literal('start'), ...target, ...common }),
     nodeFault({
       do: z.literal('upgrade'),
-      options: z.record(name, plain).optional().describe('Other options for the protocol'),
-      version: name.optional().describe('Another version of the protocol, which the scenario names'),
+      options: z.record(name, plain).optional().describe('The protocol options to restart with'),
+      version: name.optional().describe("The protocol version to restart with, from the scenario's versions"),
       ...target,
       ...common,
     }),
     z.strictObject({
       do: z.literal('partition'),
-      shape: shape.describe('Who can still talk to whom'),
-      name: name.optional().describe('For the heal that ends it'),
+      shape: shape.describe('The shape of the partition'),
+      name: name.optional().describe('A name that a heal fault can refer to'),
       ...common,
     }),
     z.strictObject({
       do: z.literal('heal'),
-      name: name.optional().describe('Which partition ends; default: all'),
+      name: name.optional().describe('The name of the partition to heal. Default: all partitions'),
       ...common,
     }),
     z.strictObject({
@@ -106,49 +106,55 @@ const actions = <T extends z.ZodRawShape>(common: T) =>
       from: whom.optional(),
       to: whom.optional(),
       types,
-      rule: z.strictObject(linkRule).describe('How these links behave meanwhile'),
-      bothWays: z.boolean().optional().describe('Also from `to` to `from`'),
+      rule: z.strictObject(linkRule).describe('The behaviour of the selected links while the fault is active'),
+      bothWays: z.boolean().optional().describe('Applies the rule in both directions'),
       ...common,
     }),
     nodeFault({
       do: z.literal('clock'),
-      driftPpm: z.number().min(-900_000).max(900_000).optional().describe('Runs so much faster, in millionths'),
+      driftPpm: z
+        .number()
+        .min(-900_000)
+        .max(900_000)
+        .optional()
+        .describe('Clock drift in parts per million; positive values run fast'),
       jump: signedDuration.optional(),
       ...target,
       ...common,
     }),
     nodeFault({
       do: z.literal('disk'),
-      how: z.enum(['corrupt', 'misdirected', 'unreadable', 'full', 'slow']).describe('What goes wrong'),
-      field: name.optional().describe('The field of the durable state that is damaged; default: one that is drawn'),
-      noticed: z.boolean().optional().describe('Does the checksum of the node notice it? Default: true'),
+      how: z.enum(['corrupt', 'misdirected', 'unreadable', 'full', 'slow']).describe('The kind of disk fault'),
+      field: name.optional().describe('The field of the durable state to damage. Default: a random field'),
+      noticed: z.boolean().optional().describe("Whether the node's checksum detects the damage. Default: true"),
       syncLatency: distribution.optional(),
       ...target,
       ...common,
     }),
   ] as const;
 
+/** The schema of one fault in a scenario. */
 export const fault = z.discriminatedUnion('do', actions(timing));
 
-/** Where something was done by hand: right after an event, or when everything up to a time had happened. */
+/** The position of an intervention: directly after an event, or after all events up to a given time. */
 const placed = {
-  afterEvent: z.int().min(0).optional().describe('Right after the event of this number'),
+  afterEvent: z.int().min(0).optional().describe('Applies the intervention directly after the event with this number'),
   afterTime: duration.optional(),
 };
 const message = z
   .string()
   .regex(/^\S+>\S+ .+#\d+$/, 'expected a message ID (link, type and number) such as n2>n4 Vote#1')
-  .describe('A message by its link, type and number: n2>n4 Vote#1');
+  .describe('A message ID, made of link, type and number: n2>n4 Vote#1');
 
 export const intervention = z
   .discriminatedUnion('do', [
     ...actions({ for: duration.optional(), ...placed }),
     z.strictObject({
       do: z.literal('request'),
-      client: clientName.describe('Who asks'),
-      request: name.describe('What for'),
+      client: clientName.describe('The client that sends the request'),
+      request: name.describe('The name of the request'),
       args: plain.optional(),
-      target: name.optional().describe('The node that is asked'),
+      target: name.optional().describe('The node that receives the request'),
       ...placed,
     }),
     z.strictObject({ do: z.literal('deliver'), message, ...placed }),
@@ -157,11 +163,15 @@ export const intervention = z
     z.strictObject({ do: z.literal('delay'), message, until: duration, ...placed }),
     z.strictObject({
       do: z.literal('tick'),
-      node: name.describe('Whose clock goes on, where clocks go by hand'),
+      node: name.describe('The node whose clock advances; requires clocks.byHand'),
       by: duration,
       ...placed,
     }),
-    z.strictObject({ do: z.literal('reseed'), seed: name.describe('Of all choices from here on'), ...placed }),
+    z.strictObject({
+      do: z.literal('reseed'),
+      seed: name.describe('The seed for all later random choices'),
+      ...placed,
+    }),
   ])
   .refine(({ afterEvent, afterTime }) => (afterEvent === undefined) !== (afterTime === undefined), {
     message: 'an intervention needs exactly one of afterEvent and afterTime',

@@ -5,29 +5,29 @@ import type { ScenarioData } from './schema.js';
 
 type Path = readonly (string | number)[];
 
-/** Where a name is looked up: what is known, and whose it is. */
+/** A set of valid names. `what` is the kind of name and `owner` is what defines them; both appear in error messages. */
 export interface Names {
   readonly what: string;
   readonly owner: string;
   readonly known: readonly string[];
 }
 
-/** The problem with a name that is not known; none where it is. */
+/** Returns a problem if the name is unknown, and an empty list otherwise. */
 export function unknownName(name: string, path: Path, { what, owner, known }: Names): Problem[] {
   if (known.includes(name)) return [];
   const like = nearestName(name, known);
   const meant = like === undefined ? '' : `; did you mean ${like}?`;
-  return [{ path, message: `unknown ${what} "${name}" (${owner} knows: ${known.join(', ') || 'none'})${meant}` }];
+  return [{ path, message: `unknown ${what} "${name}" (${owner} has: ${known.join(', ') || 'none'})${meant}` }];
 }
 
-/** Roles and message types in faults, link rules and targets of clients that no version of the protocol knows. */
+/** Finds roles and message types in faults, link rules and client targets that no version of the protocol defines. */
 export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol[]): Problem[] {
   const owner = protocols[0]!.name;
   const types: Names = { what: 'message type', owner, known: protocols.flatMap(messageTypes) };
   const roles = protocols.map((protocol) => protocol.roles ?? (protocol.role === undefined ? [] : undefined));
   const told = roles.filter((list) => list !== undefined).flat();
   const all: Names = { what: 'role', owner, known: [...new Set(told)] };
-  // Where one of them does not say which roles it has, any may be meant.
+  // // If any version does not declare its roles, every role name is accepted.
   const open = roles.includes(undefined);
   const inType = (name: string | undefined, path: Path): Problem[] =>
     name === undefined ? [] : unknownName(name, path, types);
@@ -70,14 +70,14 @@ function inShape(shape: object, path: Path, inWhom: (whom: Whom, path: Path) => 
   return Object.entries(shape).flatMap(([key, value]: [string, unknown]): Problem[] => {
     if (key === 'groups') return (value as readonly Whom[]).flatMap((group, i) => inWhom(group, [...path, key, i]));
     if (key === 'constrained') return inShape(value as object, [...path, key], inWhom);
-    // `halves: true`, `ring: 'majorities'`, `chain: true` name nobody.
+    // // `halves: true`, `ring: 'majorities'` and `chain: true` contain no selector.
     return key === 'halves' || key === 'ring' || key === 'chain' ? [] : inWhom(value as Whom, [...path, key]);
   });
 }
 
 const EVERYBODY = ['all', 'clients', 'subject', 'peer'];
 
-/** The names in a selector that can only be roles. */
+/** Returns the names in a selector that can only refer to roles. */
 function rolesIn(whom: Whom, path: Path, data: ScenarioData): { role: string; at: Path }[] {
   if (typeof whom === 'string') return isRole(whom, data) ? [{ role: whom, at: path }] : [];
   if (isList(whom)) return whom.flatMap((part, i) => rolesIn(part, [...path, i], data));
@@ -92,6 +92,6 @@ function isList(whom: Exclude<Whom, string>): whom is readonly Whom[] {
 
 function isRole(name: string, { nodes, zones }: ScenarioData): boolean {
   if (EVERYBODY.includes(name) || Object.hasOwn(zones ?? {}, name)) return false;
-  // Names such as n2 and c1 are told where the run looks for them: --set may change how many there are.
+  // // Names such as n2 and c1 are validated during the run, because --set can change the number of nodes and clients.
   return !/^[a-z]\d+$/.test(name) && !(Array.isArray(nodes) && nodes.includes(name));
 }

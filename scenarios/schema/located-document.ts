@@ -14,7 +14,7 @@ import {
 import { nearestName } from '../../checkers/values.js';
 import { excerpt, type Problem } from './problems.js';
 
-/** A place in a text, lines and columns from 1. */
+/** A position in a file. Lines and columns start at 1. */
 export interface Place {
   readonly line: number;
   readonly column: number;
@@ -22,7 +22,7 @@ export interface Place {
 
 const ALIASES_MAX = 1_000;
 const NESTING_MAX = 200;
-/** Far beyond what a person writes or a campaign saves; the parser takes minutes for a tenfold of it. */
+/** Far larger than any handwritten or saved file. The parser takes minutes for a file ten times this size. */
 const CHARACTERS_MAX = 10_000_000;
 const ERRORS_MAX = 5;
 
@@ -31,23 +31,23 @@ export interface Located extends Place {
 }
 
 /**
- * YAML, or JSON as a part of it, that remembers where everything stands. YAML 1.2, with the merge keys (`<<`) of 1.1; what begins
- * with `%YAML 1.1` is read by its rules.
+ * A parsed YAML or JSON document that can map a path back to a line and column. It is read as YAML 1.2 plus the merge
+ * keys (`<<`) of YAML 1.1. A document that starts with `%YAML 1.1` is read as YAML 1.1.
  */
 export class LocatedDocument {
   private readonly lines = new LineCounter();
   private readonly document: Document.Parsed;
-  /** What the text says; undefined where `errors` says why there is nothing. */
+  /** The parsed value; undefined if there are `errors`. */
   readonly content: unknown;
   readonly errors: readonly Located[];
-  /** What was read all the same, and may be why something else is wrong. */
+  /** Suspicious syntax that parsed successfully but may explain a validation error. */
   readonly warnings: readonly Located[];
 
   constructor(text: string) {
     const refused = tooLong(text) ?? nestedTooDeeply(text);
-    // A carriage return alone ends a line of YAML too.
+    // // YAML also treats a lone carriage return as a line break.
     const lines = text.replace(/\r(?!\n)/g, '\n');
-    // A text that was refused would only exhaust the parser's stack.
+    // // Do not parse rejected input, which could overflow the parser's stack.
     this.document = parseDocument(refused === null ? lines : '', {
       lineCounter: this.lines,
       prettyErrors: false,
@@ -55,19 +55,19 @@ export class LocatedDocument {
       merge: true,
       logLevel: 'error',
     });
-    this.warnings = doubtsAbout(this.document).map(({ offset, message }) => ({ ...this.placeAt(offset), message }));
+    this.warnings = warningsIn(this.document).map(({ offset, message }) => ({ ...this.placeAt(offset), message }));
     if (refused !== null) {
       this.errors = [refused];
     } else if (this.document.errors.length > 0) {
-      const pasted = pastedIn(lines).map(({ offset, message }) => ({ ...this.placeAt(offset), message }));
-      // One cause, and not all that the parser makes of it.
+      const pasted = pasteArtefactsIn(lines).map(({ offset, message }) => ({ ...this.placeAt(offset), message }));
+      // // If there is a copy-and-paste artefact, report it instead of the parser errors that it causes.
       this.errors =
         pasted.length > 0
           ? pasted
           : this.document.errors.slice(0, ERRORS_MAX).map((error) => {
               return {
                 ...this.placeAt(error.pos[0]),
-                message: wording(error.code, error.message, text.slice(error.pos[0])),
+                message: syntaxErrorMessage(error.code, error.message, text.slice(error.pos[0])),
               };
             });
     } else {
@@ -82,27 +82,27 @@ export class LocatedDocument {
     }
   }
 
-  /** A problem with its place, told with the path of what is wrong. */
+  /** Adds the line and column to a problem, and prefixes its message with the path. */
   located({ path, message }: Problem): Located {
     const place = /^unknown (key|argument|option) /.test(message) ? this.placeOfKey(path) : this.place(path);
     return { ...place, message: path.length === 0 ? message : `${path.join('.')}: ${message}` };
   }
 
-  /** Where a path leads, or the nearest place on the way there that exists. */
+  /** Returns the position of the value at a path, or of its closest existing ancestor. */
   place(path: readonly (string | number)[]): Place {
     const { node, pair } = this.follow(path);
-    // A value that is not there stands at its key.
+    // // An empty value has no position, so use its key's.
     const empty = pair !== undefined && (!isNode(node) || node.range?.[0] === node.range?.[1]);
     return this.placeAt(offsetOf(empty ? pair.key : node));
   }
 
-  /** Where a key stands, whatever its value. */
+  /** Returns the position of the key at a path. */
   placeOfKey(path: readonly (string | number)[]): Place {
     const { node, pair } = this.follow(path);
     return this.placeAt(offsetOf(pair?.key ?? node));
   }
 
-  /** The last node on this path that exists, with the pair that it is the value of. */
+  /** Returns the deepest existing node on a path, and the key-value pair that contains it. */
   private follow(path: readonly (string | number)[]): { readonly node: unknown; readonly pair?: Pair } {
     let found: { readonly node: unknown; readonly pair?: Pair } = { node: this.document.contents };
     for (const part of path) {
@@ -116,7 +116,7 @@ export class LocatedDocument {
     return found;
   }
 
-  /** Where this value stands for the first time; null when it is nowhere. */
+  /** Returns the position of the first occurrence of a scalar value, or null if there is none. */
   placeOfValue(value: string): Place | null {
     let found: number | null = null;
     visit(this.document, {
@@ -139,7 +139,7 @@ function resolved(node: unknown, document: Document.Parsed): unknown {
   return isAlias(node) ? node.resolve(document) : node;
 }
 
-/** A mapping's own pair with this key, or the first of what it merges. */
+/** Finds a key in a mapping, or else in the mappings that it merges. */
 function pairOf(map: YAMLMap, key: string, document: Document.Parsed): Pair | undefined {
   const own = map.items.find((item) => String(item.key) === key);
   if (own !== undefined) return own;
@@ -154,12 +154,12 @@ function pairOf(map: YAMLMap, key: string, document: Document.Parsed): Pair | un
   return undefined;
 }
 
-/** The parser turns `<<` into a symbol where it means a merge. */
+/** The parser represents the merge key `<<` as a symbol. */
 function merges({ key }: Pair): boolean {
   return isScalar(key) && typeof key.value === 'symbol';
 }
 
-/** Aliases of nothing, and merges of what is no mapping. */
+/** Finds aliases without an anchor, and invalid merges. */
 function danglingIn(document: Document.Parsed): { readonly node: unknown; readonly message: string }[] {
   const found: { readonly node: unknown; readonly message: string }[] = [];
   const anchors = new Map<string, unknown>();
@@ -171,7 +171,7 @@ function danglingIn(document: Document.Parsed): { readonly node: unknown; readon
       } else if (!anchors.has(node.source)) {
         const like = nearestName(node.source, [...anchors.keys()]);
         const meant = like === undefined ? '' : `; did you mean *${like}?`;
-        found.push({ node, message: `*${node.source} stands for nothing: no &${node.source} comes before it${meant}` });
+        found.push({ node, message: `undefined alias *${node.source}: no anchor &${node.source} precedes it${meant}` });
       }
     },
     Pair(_, pair, path) {
@@ -179,7 +179,7 @@ function danglingIn(document: Document.Parsed): { readonly node: unknown; readon
       const source = follow(pair.value);
       const merged = isSeq(source) ? source.items.map(follow) : [source];
       const mappings = merged.every((one) => one === undefined || isMap(one));
-      if (!mappings) found.push({ node: pair.key, message: '<< merges mappings, such as <<: *name' });
+      if (!mappings) found.push({ node: pair.key, message: '<< can only merge mappings, as in <<: *name' });
       else if (merged.some((one) => path.includes(one as never)))
         found.push({ node: pair.key, message: '<< merges a mapping into itself' });
     },
@@ -188,36 +188,36 @@ function danglingIn(document: Document.Parsed): { readonly node: unknown; readon
 }
 
 const PASTED = [
-  { pattern: /^[ \t]*\/\//m, message: 'a comment begins with # here, and not with //' },
-  { pattern: /^[ \t]*```/m, message: 'a fence of Markdown stands here (leave the line out)' },
+  { pattern: /^[ \t]*\/\//m, message: 'YAML comments start with #, not //' },
+  { pattern: /^[ \t]*```/m, message: 'this line is a Markdown code fence; remove it' },
   {
     pattern: /(?<=^[ \t]*(?:- )*[\w.-]+:)[\u00a0\u2000-\u200b\u202f\u3000]/m,
-    message: 'a no-break space stands here (YAML wants plain ones)',
+    message: 'found a non-breaking space; replace it with an ordinary space',
   },
 ] as const;
 
-/** What came along when a text was copied from a page, and is why it is no YAML. */
-function pastedIn(text: string): { readonly offset: number; readonly message: string }[] {
+/** Finds copy-and-paste artefacts that make the text invalid YAML. */
+function pasteArtefactsIn(text: string): { readonly offset: number; readonly message: string }[] {
   return PASTED.flatMap(({ pattern, message }) => {
     const offset = text.search(pattern);
     return offset < 0 ? [] : [{ offset, message }];
   });
 }
 
-/** Valid YAML that was surely meant otherwise. */
-function doubtsAbout(document: Document.Parsed): { readonly offset: number; readonly message: string }[] {
+/** Finds valid YAML that is almost certainly a mistake. */
+function warningsIn(document: Document.Parsed): { readonly offset: number; readonly message: string }[] {
   const found = document.warnings.map(({ pos: [offset], message }) => ({
     offset,
-    message: `${message.replace('Unresolved tag: ', 'unknown tag ')} (leave it out)`,
+    message: `${message.replace('Unresolved tag: ', 'unknown tag ')}; remove it`,
   }));
   visit(document, {
     Pair(_, { key, value }) {
       if (!isScalar(key) || key.type !== 'PLAIN' || typeof key.value !== 'string') return;
       const offset = offsetOf(key);
       if (/^[\p{Z}\uFEFF]/u.test(key.value)) {
-        found.push({ offset, message: 'a no-break space stands here (YAML wants plain ones)' });
+        found.push({ offset, message: 'found a non-breaking space; replace it with an ordinary space' });
       } else if (value === null && key.value.includes(':')) {
-        found.push({ offset, message: `a space is missing after the colon of ${excerpt(key.value)}` });
+        found.push({ offset, message: `missing space after the colon in ${excerpt(key.value)}` });
       }
     },
   });
@@ -230,7 +230,7 @@ function contentOf(document: Document.Parsed): { content: unknown; problem: stri
   } catch (error) {
     const aliases = (error as Error).message.includes('alias');
     const problem = aliases
-      ? `aliases that stand for too much (at most ${ALIASES_MAX} uses are followed)`
+      ? `aliases expand to too much data (the limit is ${ALIASES_MAX} uses)`
       : firstLine((error as Error).message);
     return { content: undefined, problem };
   }
@@ -238,10 +238,14 @@ function contentOf(document: Document.Parsed): { content: unknown; problem: stri
 
 function tooLong({ length }: string): Located | null {
   if (length <= CHARACTERS_MAX) return null;
-  return { line: 1, column: 1, message: `the file has ${length} characters (at most ${CHARACTERS_MAX} were expected)` };
+  return {
+    line: 1,
+    column: 1,
+    message: `the file is too large: ${length} characters (the limit is ${CHARACTERS_MAX})`,
+  };
 }
 
-/** Where brackets nest deeper than anything that is meant to be read. */
+/** Returns an error if brackets or lists are nested more than `NESTING_MAX` levels deep. */
 function nestedTooDeeply(text: string): Located | null {
   let depth = 0;
   let line = 1;
@@ -253,27 +257,27 @@ function nestedTooDeeply(text: string): Located | null {
       lineStart = i + 1;
     } else if (character === '[' || character === '{') {
       if (++depth > NESTING_MAX)
-        return { line, column: i - lineStart + 1, message: `brackets nest deeper than ${NESTING_MAX}` };
+        return { line, column: i - lineStart + 1, message: `brackets are nested more than ${NESTING_MAX} levels deep` };
     } else if (character === ']' || character === '}') {
       depth--;
     }
-    // Lines that go deeper and deeper into the page nest as well: "- - - - -".
+    // // Block collections can also nest on a single line: "- - - - -".
     if (i - lineStart === 0 && /^(?:[ \t]*[-?:] ){200}/.test(text.slice(i, i + 2_000))) {
-      return { line, column: 1, message: `lists nest deeper than ${NESTING_MAX}` };
+      return { line, column: 1, message: `lists are nested more than ${NESTING_MAX} levels deep` };
     }
   }
   return null;
 }
 
-function wording(code: string, message: string, rest: string): string {
+function syntaxErrorMessage(code: string, message: string, rest: string): string {
   const key = /^[^:\n]{1,60}/.exec(rest)?.[0].trim();
   switch (code) {
     case 'DUPLICATE_KEY':
-      return `the key ${JSON.stringify(key ?? '')} is there twice`;
+      return `duplicate key ${JSON.stringify(key ?? '')}`;
     case 'TAB_AS_INDENT':
-      return 'a tab indents this line (YAML wants spaces)';
+      return 'this line is indented with a tab; YAML requires spaces';
     case 'MULTIPLE_DOCS':
-      return 'a second document begins here (one was expected)';
+      return 'expected one YAML document, but a second one starts here';
     default:
       return firstLine(message);
   }

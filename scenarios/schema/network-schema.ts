@@ -8,27 +8,29 @@ const networkFields = z.strictObject({
   links: z
     .array(z.strictObject({ from: whom.optional(), to: whom.optional(), types, ...linkRule }))
     .optional()
-    .describe('Links that behave otherwise'),
+    .describe('Overrides for specific links; the last matching entry wins'),
   regions: z
     .record(name, name)
     .optional()
-    .describe('Where nodes and clients are: regions of AWS such as eu-west-1, or cities such as dublin'),
+    .describe('The location of each node and client: an AWS region such as eu-west-1, or a city such as dublin'),
   transport: z
     .enum(['datagram', 'connection'])
     .optional()
-    .describe('Messages for themselves (the default), or connections: in order, and sent again when lost'),
+    .describe(
+      'datagram (the default): messages are independent. connection: messages arrive in order and are retransmitted if lost',
+    ),
   retransmit: duration.optional(),
   notice: duration.optional(),
 });
 
-/** Regions become links of their latency, which the scenario's own links override. */
+/** `regions` is expanded into links with the measured latencies. The scenario's own `links` take precedence. */
 export const network = networkFields.transform(({ regions, ...rest }, context) => {
   if (regions === undefined) return rest;
   for (const [place, region] of Object.entries(regions)) {
     if (isRegion(region)) continue;
     const like = nearestName(region, regionNames);
     const meant = like === undefined ? '' : `; did you mean ${like}?`;
-    const message = `a region or a city was expected (${regionNames.slice(0, 4).join(', ')}, …)${meant}`;
+    const message = `expected a region or city (${regionNames.slice(0, 4).join(', ')}, …), got ${JSON.stringify(region)}${meant}`;
     context.addIssue({ code: 'custom', path: ['regions', place], message, input: region });
     return z.NEVER;
   }

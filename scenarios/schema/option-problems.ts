@@ -8,7 +8,7 @@ import type { ScenarioData } from './schema.js';
 type Options = Readonly<Record<string, unknown>>;
 type Path = Problem['path'];
 
-/** Problems with options anywhere in a scenario: for all nodes, for single nodes, in the swarm and in upgrades. */
+/** Validates the options everywhere in a scenario: shared, per node, in the swarm and in upgrades. */
 export function scenarioOptionProblems(
   { options = {}, nodeOptions = {}, swarm, faults = [] }: ScenarioData,
   protocol: AnyProtocol,
@@ -26,7 +26,7 @@ export function scenarioOptionProblems(
     ),
     ...faults.flatMap((fault, i) => {
       if (fault.do !== 'upgrade') return [];
-      // Without a version, the node keeps the one that it runs, which an earlier upgrade may have changed.
+      // // Without a version, the node keeps its current one, which an earlier upgrade may have changed.
       const named = fault.version === undefined ? undefined : versions[fault.version];
       const candidates = named === undefined ? [protocol, ...Object.values(versions)] : [named];
       const found = candidates.map((one) => optionProblems(fault.options ?? {}, ['faults', i, 'options'], one, null));
@@ -36,7 +36,7 @@ export function scenarioOptionProblems(
 }
 
 /**
- * Unknown options, invalid values, and conflicts between options.
+ * Finds unknown options, invalid values, and conflicts between options.
  *
  * @param base the options that `given` overrides, or null to skip the check for conflicts.
  */
@@ -64,5 +64,5 @@ function valueProblems(name: string, value: unknown, path: Path, protocol: AnyPr
   const words = isValueList(rule) ? rule.filter((one) => typeof one === 'string') : [];
   const like = typeof value === 'string' ? nearestName(value, words) : undefined;
   const meant = like === undefined ? '' : `; did you mean ${like}?`;
-  return [{ path: [...path, name], message: `${describeRule(rule)} was expected, found ${excerpt(value)}${meant}` }];
+  return [{ path: [...path, name], message: `expected ${describeRule(rule)}, got ${excerpt(value)}${meant}` }];
 }

@@ -1,29 +1,30 @@
 import { z } from 'zod';
 import { legible } from '../../checkers/report/legible.js';
 import { nearestName } from '../../checkers/values.js';
+import { shorten } from '../../engine/content/format-plain.js';
 
-/** One thing that is wrong with data that somebody wrote. */
+/** A validation error in user input. */
 export interface Problem {
   readonly path: readonly (string | number)[];
-  /** What is wrong, the offending value, what was expected, the nearest name that there is. */
+  /** Describes the error. Where possible it includes the expected value, the actual value and a suggested name. */
   readonly message: string;
 }
 
 const SHOWN_MAX = 60;
 const CANDIDATES_MAX = 4;
 
-/** Parses what somebody wrote, or tells every problem with it in words. */
+/** Validates input against a schema. Returns the parsed data, or all problems with readable messages. */
 export function parseWith<T>(
   schema: z.ZodType<T>,
   input: unknown,
 ): { readonly data: T } | { readonly problems: readonly Problem[] } {
   let parsed: z.ZodSafeParseResult<T>;
   try {
-    // Without code made for this schema, which takes as long to compile as to parse a hundred scenarios.
+    // // Turn off zod's JIT: compiling the schema takes as long as parsing a hundred scenarios.
     parsed = schema.safeParse(input, { reportInput: true, jitless: true });
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return { problems: [{ path: [], message: 'it nests too deeply, or holds itself' }] };
+    return { problems: [{ path: [], message: 'the value is nested too deeply or contains a circular reference' }] };
   }
   if (parsed.success) {
     const lost = prototypeKeys(input, []);
@@ -31,20 +32,20 @@ export function parseWith<T>(
   }
   return {
     problems: parsed.error.issues
-      .flatMap((issue) => told(issue as Issue, []))
-      .map((found) => worded(found, schema, input)),
+      .flatMap((issue) => flattenIssue(issue as Issue, []))
+      .map((found) => toProblem(found, schema, input)),
   };
 }
 
-/** A key that no object made by reading keeps: it would be lost without a word. */
+/** Finds `__proto__` keys, which parsing would silently drop. */
 function prototypeKeys(value: unknown, path: readonly (string | number)[], seen = new Set<object>()): Problem[] {
-  // What is there twice, or holds itself, was looked at.
+  // // Shared and circular references are visited once.
   if (typeof value !== 'object' || value === null || seen.has(value)) return [];
   seen.add(value);
   if (Array.isArray(value)) return value.flatMap((item, i) => prototypeKeys(item, [...path, i], seen));
   return Object.entries(value).flatMap(([key, item]) =>
     key === '__proto__'
-      ? [{ path: [...path, key], message: `a key named ${JSON.stringify(key)} cannot be used` }]
+      ? [{ path: [...path, key], message: `the key ${JSON.stringify(key)} is not allowed` }]
       : prototypeKeys(item, [...path, key], seen),
   );
 }
@@ -70,11 +71,11 @@ interface Found {
   /** For `rule`, a custom check failed and `expected` is its complete message. */
   readonly kind: 'unknown-key' | 'missing' | 'wrong' | 'rule';
   readonly expected: string;
-  /** Names of which the value should be one. */
+  /** The allowed values, if they form a fixed list. */
   readonly names?: readonly string[];
 }
 
-function told(issue: Issue, before: readonly (string | number)[]): Found[] {
+function flattenIssue(issue: Issue, before: readonly (string | number)[]): Found[] {
   const path = [...before, ...issue.path.map((part) => (typeof part === 'symbol' ? String(part) : part))];
   if (issue.code === 'unrecognized_keys') {
     return (issue.keys ?? []).map((key) => ({ path: [...path, key], kind: 'unknown-key', expected: '' }));
@@ -95,16 +96,18 @@ function told(issue: Issue, before: readonly (string | number)[]): Found[] {
   return [{ path, kind: 'wrong', expected: expectation(issue) }];
 }
 
-/** Of a union, the branch that the writer meant is told: the one that knows all the keys, or gets furthest. */
+/**
+ * Reports only the union branch that the author most likely meant: the one that recognizes all keys, or fails deepest.
+ */
 function ofUnion(branches: readonly (readonly Issue[])[], path: readonly (string | number)[]): Found[] {
-  const found = branches.map((branch) => branch.flatMap((issue) => told(issue, path)));
+  const found = branches.map((branch) => branch.flatMap((issue) => flattenIssue(issue, path)));
   const score = (branch: readonly Found[]): number => {
     if (branch.some(({ kind }) => kind === 'unknown-key')) return 1;
     return branch.some((one) => one.path.length > path.length) ? 2 : 0;
   };
   const best = found.reduce((a, b) => (score(b) > score(a) || (score(b) === score(a) && depth(b) > depth(a)) ? b : a));
   if (score(best) === 2) return best;
-  // A key that no branch knows says more than all that each of them misses.
+  // // If no branch accepts a key, report that key rather than the fields that each branch is missing.
   if (score(best) === 1) return best.filter(({ kind }) => kind === 'unknown-key');
   const all = found.flat();
   const names = all.flatMap((one) => one.names ?? []);
@@ -147,11 +150,11 @@ export function typeWord(expected = 'something else'): string {
   return TYPE_WORDS[expected] ?? expected;
 }
 
-function worded(found: Found, schema: z.ZodType, input: unknown): Problem {
+function toProblem(found: Found, schema: z.ZodType, input: unknown): Problem {
   const { path, kind, expected, names } = found;
   if (kind === 'unknown-key') {
     const key = String(path.at(-1));
-    const like = keyMeant(schema, input, path);
+    const like = suggestKey(schema, input, path);
     return {
       path,
       message: `unknown key ${JSON.stringify(key)}${like === undefined ? '' : `; did you mean ${like}?`}`,
@@ -168,8 +171,8 @@ function worded(found: Found, schema: z.ZodType, input: unknown): Problem {
   };
 }
 
-/** The key that a misspelt one was to be: near in spelling, and known in that very place. */
-function keyMeant(schema: z.ZodType, input: unknown, path: readonly (string | number)[]): string | undefined {
+/** Suggests a correction for a misspelt key: a similar key that the schema accepts at the same path. */
+function suggestKey(schema: z.ZodType, input: unknown, path: readonly (string | number)[]): string | undefined {
   const wrong = String(path.at(-1));
   const place = path.slice(0, -1);
   const holder = at(input, place) as Readonly<Record<string, unknown>> | undefined;
@@ -179,7 +182,7 @@ function keyMeant(schema: z.ZodType, input: unknown, path: readonly (string | nu
     if (candidate === undefined) return undefined;
     const { [wrong]: value, ...rest } = holder ?? {};
     const again = schema.safeParse(replaced(input, place, { ...rest, [candidate]: value }));
-    const still = again.success ? [] : again.error.issues.flatMap((issue) => told(issue as Issue, []));
+    const still = again.success ? [] : again.error.issues.flatMap((issue) => flattenIssue(issue as Issue, []));
     const refused = still.some(
       (one) => one.kind === 'unknown-key' && one.path.join('.') === [...place, candidate].join('.'),
     );
@@ -191,7 +194,7 @@ function keyMeant(schema: z.ZodType, input: unknown, path: readonly (string | nu
 
 const keysOf = new WeakMap<z.ZodType, readonly string[]>();
 
-/** Every key that a schema knows anywhere. */
+/** Returns every key that appears anywhere in a schema. */
 function knownKeys(schema: z.ZodType): readonly string[] {
   const known = keysOf.get(schema);
   if (known !== undefined) return known;
@@ -226,7 +229,7 @@ function replaced(value: unknown, path: readonly (string | number)[], to: unknow
   return { ...record, [key]: replaced(record[key], rest, to) };
 }
 
-/** A value for a message: short, on one line, whatever it is. */
+/** Formats any value as a short, single-line string for an error message. */
 export function excerpt(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (typeof value === 'number') return String(value);
@@ -235,7 +238,7 @@ export function excerpt(value: unknown): string {
   try {
     text = legible(JSON.stringify(value) ?? String(value));
   } catch {
-    text = 'something that holds itself';
+    text = 'a circular structure';
   }
-  return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text;
+  return shorten(text, SHOWN_MAX);
 }

@@ -2,20 +2,20 @@ import { z } from 'zod';
 import type { Plain } from '../../engine/index.js';
 
 /*
- * Properties that a scenario names: what is looked for among the marks of its protocol, what becomes of nodes, and what
- * clients see. Judged by `checkers/properties`.
+ * The schema of a scenario's `properties`. They refer to protocol marks, node lifecycle events and client operations,
+ * and are checked by `checkers/properties`.
  */
 
 const name = z.string().min(1).max(100);
 const count = z.int().min(0);
 
-/** Events that a property may ask for, beside marks. */
+/** The events other than marks that a property can refer to. */
 const EVENTS = ['start', 'crash', 'halt', 'pause', 'resume', 'fault', 'invoke', 'ok', 'fail', 'info'] as const;
 
 export interface EventPattern {
   readonly mark?: string | undefined;
   readonly event?: (typeof EVENTS)[number] | undefined;
-  /** Of `invoke`, `ok`, `fail` and `info`: which request; of `fault`: `begin` or `end`. */
+  /** For `invoke`, `ok`, `fail` and `info`, the request name. For `fault`, `begin` or `end`. */
   readonly name?: string | undefined;
   readonly node?: string | undefined;
   readonly detail?: Readonly<Record<string, Plain>> | undefined;
@@ -34,24 +34,24 @@ export type Condition =
     };
 
 const scalar = z.union([z.null(), z.boolean(), z.number(), z.string()]);
-const node = name.optional().describe('Only at this node, or of this client');
+const node = name.optional().describe('Matches only events at this node or client');
 
 export const eventPattern = z
   .union([
     z.strictObject({
       mark: name,
       node,
-      detail: z.record(name, scalar).optional().describe('Fields of the mark’s detail'),
+      detail: z.record(name, scalar).optional().describe('Required values of fields in the mark’s detail'),
     }),
     z.strictObject({
       event: z.enum(EVENTS),
-      name: name.optional().describe('Of a request; of a fault: begin or end'),
+      name: name.optional().describe('The request name; for a fault, begin or end'),
       node,
     }),
   ])
   .meta({
     id: 'event',
-    description: 'The events: a mark of the protocol, a change of a node, a call or answer of a client',
+    description: 'An event pattern: a protocol mark, a node lifecycle event, or a client invocation or response',
   });
 
 const condition: z.ZodType<Condition> = z
@@ -72,24 +72,28 @@ const condition: z.ZodType<Condition> = z
   .meta({
     id: 'condition',
     description:
-      'An event that happens; not this; or how many nodes are inside, which each is from one event to another, or until it crashes',
+      'An event pattern, a negated condition, or bounds on the number of nodes that are "inside". A node is inside from its enter event until its leave event or a crash',
   });
 
-const called = { name: name.optional().describe('The name in reports; default: the property itself') };
+const called = { name: name.optional().describe('The name used in reports. Default: the kind of property') };
 const complete = z
   .boolean()
   .optional()
-  .describe('True: messages that have not been delivered at the end never will be; default: undecided');
-const message = name.describe('The field of a mark that names the message');
+  .describe(
+    'If true, messages still undelivered at the end count as never delivered. By default the result is then undecided',
+  );
+const message = name.describe('The field of the mark that identifies the message');
 const noLostUpdate = z.strictObject({
   property: z.literal('no lost update'),
-  read: name.describe('The request that reads. Any other one of the same client and key then replaces what was read'),
+  read: name.describe(
+    'The read request. Any other request by the same client on the same key counts as overwriting the value read',
+  ),
   ...called,
 });
 
-/** A schema for durations comes from where the others are. */
+/** Builds the schema, given the schema to use for durations. */
 export function propertySchema(duration: z.ZodType<number, string | number>) {
-  const within = duration.describe('How long it may take, from the end of the last fault on');
+  const within = duration.describe('The time limit, counted from the end of the last fault');
   return z.discriminatedUnion('property', [
     z.strictObject({ property: z.enum(['always']), holds: condition, ...called }),
     z.strictObject({ property: z.enum(['eventually', 'eventuallyAlways']), holds: condition, within, ...called }),
@@ -120,7 +124,7 @@ export function propertySchema(duration: z.ZodType<number, string | number>) {
     z.strictObject({
       property: z.literal('one leader a term'),
       leads: eventPattern,
-      term: name.describe('The field of the mark that holds the term'),
+      term: name.describe('The field of the mark that contains the term'),
       ...called,
     }),
     z.strictObject({ ...electionFields(duration), ...called }),
@@ -128,7 +132,9 @@ export function propertySchema(duration: z.ZodType<number, string | number>) {
       property: z.literal('mutual exclusion'),
       enter: eventPattern,
       leave: eventPattern,
-      lock: name.optional().describe('The field of the marks that names the lock; default: there is one'),
+      lock: name
+        .optional()
+        .describe('The field of the marks that identifies the lock. Default: there is a single lock'),
       ...called,
     }),
     z.strictObject({
@@ -142,12 +148,14 @@ export function propertySchema(duration: z.ZodType<number, string | number>) {
     noLostUpdate,
     z.strictObject({
       property: z.literal('conservation'),
-      request: name.describe('The request that reads all accounts: it answers with a balance a name'),
+      request: name.describe('The request that reads all accounts and returns a balance for each name'),
       accounts: z
         .array(name)
         .min(1)
         .optional()
-        .describe('Where it answers with the steps of a transaction: one that has read all of these is looked at'),
+        .describe(
+          'For requests that return transaction steps: only transactions that read all of these accounts are checked',
+        ),
       total: z.number(),
       mayOverdraw: z.boolean().optional(),
       ...called,
@@ -160,10 +168,12 @@ function electionFields(duration: z.ZodType<number, string | number>) {
     property: z.literal('short elections'),
     stands: eventPattern,
     leads: eventPattern,
-    leaves: eventPattern.optional().describe('A node leads no longer. Nor does one that crashes, or stands again'),
-    term: name.describe('The field of the mark `stands` that holds the term, ballot or view'),
-    within: duration.describe('The longest time without a leader, from the end of the last fault on'),
-    termsMax: count.min(1).describe('The most terms for which nodes may stand before one of them leads'),
+    leaves: eventPattern
+      .optional()
+      .describe('The event with which a node steps down. A crash or a new candidacy also ends its leadership'),
+    term: name.describe('The field of the `stands` mark that contains the term, ballot or view'),
+    within: duration.describe('The longest allowed time without a leader, counted from the end of the last fault'),
+    termsMax: count.min(1).describe('The maximum number of terms with candidates before a leader is elected'),
   };
 }
 

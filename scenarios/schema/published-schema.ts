@@ -1,20 +1,24 @@
 import { z } from 'zod';
 import { duration } from './schema-parts.js';
 
-/** What was published about the failure that a scenario relives. It is shown beside the run and has no effect on it. */
+/**
+ * A published report of the incident that a scenario reproduces. It is displayed with the run and does not affect it.
+ */
 export const published = z.strictObject({
   source: z.string().min(1).describe('Author, title and date'),
-  url: z.url({ protocol: /^https?$/ }).describe('Where it can be read'),
+  url: z.url({ protocol: /^https?$/ }).describe('The URL of the report'),
   events: z
     .array(
       z.strictObject({
-        at: duration.optional().describe('The time of the run that it belongs to; without it: after the run'),
-        says: z.string().min(1).describe('What happened, with its own date or time where that is known'),
+        at: duration
+          .optional()
+          .describe('The corresponding time in the run. If omitted, the event is listed after the run'),
+        says: z.string().min(1).describe('A description of the event, with its real date or time if known'),
       }),
     )
     .min(1)
-    .describe('What happened, in order'),
-  assumed: z.string().min(1).optional().describe('What the scenario adds to what was published'),
+    .describe('The timeline of the incident'),
+  assumed: z.string().min(1).optional().describe('Assumptions that the scenario makes beyond the report'),
 });
 
 export type Published = z.output<typeof published>;

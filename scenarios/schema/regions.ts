@@ -1,8 +1,9 @@
 import { ms, type Distribution } from '../../engine/index.js';
 
 /**
- * Round trips between regions of AWS in milliseconds, each with those above it: medians of January 2019, as published with the simulator
- * Wittgenstein (github.com/ConsenSys/wittgenstein). Cities have their region's figures.
+ * Round-trip times between AWS regions in milliseconds. Each row lists the times to the regions in the rows above it.
+ * The values are medians from January 2019, published with the Wittgenstein simulator
+ * (github.com/ConsenSys/wittgenstein). A city is an alias for its region.
  */
 const ROUND_TRIPS: readonly (readonly [region: string, city: string, toThoseAbove: readonly number[]])[] = [
   ['us-west-2', 'oregon', []],
@@ -18,14 +19,14 @@ const ROUND_TRIPS: readonly (readonly [region: string, city: string, toThoseAbov
   ['eu-west-2', 'london', [141, 75, 113, 264, 171, 271, 234, 87, 13, 12]],
 ];
 
-/** Of messages that stay in a region. */
+/** The latency within a region. */
 const WITHIN: Distribution = { uniform: [ms(0.25), ms(1)] };
-/** A message takes up to a tenth longer than half of the round trip. */
+/** A message takes between 100% and 110% of half the round-trip time. */
 const SPREAD = 1.1;
 
 export const regionNames: readonly string[] = ROUND_TRIPS.flatMap(([region, city]) => [region, city]);
 
-/** The place of a region or city in the table; -1 for neither. */
+/** Returns the row of a region or city in the table, or -1. */
 function placeOf(name: string): number {
   return ROUND_TRIPS.findIndex(([region, city]) => region === name || city === name.toLowerCase());
 }
@@ -34,7 +35,7 @@ export function isRegion(name: string): boolean {
   return placeOf(name) >= 0;
 }
 
-/** How long a message takes from one region to another. */
+/** Returns the one-way latency between two regions. */
 export function latencyBetween(from: string, to: string): Distribution {
   const [above, below] = [placeOf(from), placeOf(to)].sort((a, b) => a - b) as [number, number];
   if (above === below) return WITHIN;
@@ -42,7 +43,7 @@ export function latencyBetween(from: string, to: string): Distribution {
   return { uniform: [ms(oneWay), ms(oneWay * SPREAD)] };
 }
 
-/** The links between nodes and clients whose regions are given. */
+/** Returns a link for every pair of nodes and clients that have a region. */
 export function linksBetween(
   regions: Readonly<Record<string, string>>,
 ): readonly { readonly from: string; readonly to: string; readonly latency: Distribution }[] {

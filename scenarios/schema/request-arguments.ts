@@ -7,16 +7,16 @@ import { excerpt, typeWord, type Problem } from './problems.js';
 
 type Path = readonly (string | number)[];
 
-/** A request as a scenario writes it. */
+/** A request as written in a scenario. */
 export interface Asked {
   readonly request: string;
   readonly args?: Plain | undefined;
 }
 
 /**
- * What is wrong with the arguments of an operation, as far as its protocol says what its requests take.
+ * Validates an operation's arguments against the protocol's `requests` declaration, if it has one.
  *
- * @param kept the names under which its client has kept results
+ * @param kept the names under which the client has saved earlier results
  */
 export function argumentProblems(
   { request, args }: Asked,
@@ -35,18 +35,18 @@ export function argumentProblems(
 function wrongIn(args: Plain, path: Path, kinds: ArgumentKinds, request: string): Problem[] {
   if (typeof kinds === 'string' || isOneOf(kinds) || isList(kinds)) return wrongKind(args, path, kinds);
   if (typeof args !== 'object' || args === null || Array.isArray(args))
-    return [{ path, message: `a mapping was expected, found ${excerpt(args)}` }];
+    return [{ path, message: `expected a mapping, got ${excerpt(args)}` }];
   const taken = new Map(Object.entries(kinds).map(([name, kind]) => [name.replace('?', ''), kind]));
   const names = [...taken.keys()];
   const given = args as Readonly<Record<string, Plain>>;
   const unknown = Object.keys(given).flatMap((name) =>
     unknownName(name, [...path, name], { what: 'argument', owner: request, known: names }),
   );
-  // What was misspelt is not missing as well.
+  // // Do not also report a misspelt argument as missing.
   const needed = unknown.length > 0 ? [] : Object.keys(kinds).filter((name) => !name.endsWith('?'));
   const missing = needed
     .filter((name) => given[name] === undefined)
-    .map((name) => ({ path, message: `${name} is missing (${request} takes ${names.join(', ')})` }));
+    .map((name) => ({ path, message: `missing argument ${name} (${request} takes ${names.join(', ')})` }));
   const wrong = Object.entries(given).flatMap(([name, value]) =>
     taken.has(name) ? wrongKind(value, [...path, name], taken.get(name)!) : [],
   );
@@ -63,10 +63,10 @@ function wrongKind(value: Plain, path: Path, kind: ArgumentKind): Problem[] {
     );
   }
   if (kind === 'any' || isOfKind(value, kind)) return [];
-  if (!isOneOf(kind)) return [{ path, message: `${typeWord(kind)} was expected, found ${excerpt(value)}` }];
+  if (!isOneOf(kind)) return [{ path, message: `expected ${typeWord(kind)}, got ${excerpt(value)}` }];
   const like = typeof value === 'string' ? nearestName(value, kind) : undefined;
   const meant = like === undefined ? '' : `; did you mean ${like}?`;
-  return [{ path, message: `one of ${kind.join(', ')} was expected, found ${excerpt(value)}${meant}` }];
+  return [{ path, message: `expected one of ${kind.join(', ')}, got ${excerpt(value)}${meant}` }];
 }
 
 function isOfKind(value: Plain, kind: Exclude<ArgumentKind, readonly [readonly string[]]>): boolean {
@@ -74,11 +74,11 @@ function isOfKind(value: Plain, kind: Exclude<ArgumentKind, readonly [readonly s
     typeof value === 'string' && value.startsWith('$')
       ? (ARGUMENT_VARIABLES[value as keyof typeof ARGUMENT_VARIABLES] ?? null)
       : typeof value;
-  // What a client has seen or kept is known when it asks.
+  // // The type of a saved or previously seen value is known only at run time.
   if (type === null) return true;
   if (isOneOf(kind)) return kind.includes(value as string);
   if (kind === 'array') return Array.isArray(value);
-  // YAML reads `key: 1` as a number, and a store takes it for a name.
+  // // YAML parses `key: 1` as a number, which stores accept as a key.
   return type === kind || (kind === 'string' && type === 'number');
 }
 
@@ -90,13 +90,13 @@ function isList(kind: ArgumentKinds): kind is readonly [readonly string[]] {
   return Array.isArray(kind) && Array.isArray(kind[0]);
 }
 
-/** Texts that begin with `$` and are nothing that is filled in. */
+/** Finds strings that start with `$` but are not known variables. */
 function variablesIn(value: Plain, path: Path, known: readonly string[]): Problem[] {
   if (typeof value === 'string' && value.startsWith('$')) {
-    // A field of a result that was kept: `$token.number`.
+    // // A variable can select a field of a saved result: `$token.number`.
     const [whole = value] = value.split('.');
     const name = whole in ARGUMENT_VARIABLES ? value : whole;
-    return unknownName(name, path, { what: 'variable', owner: 'a workload', known });
+    return unknownName(name, path, { what: 'variable', owner: 'the workload', known });
   }
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, item]: [string, Plain]) =>

@@ -7,12 +7,12 @@ import type { ScenarioData } from './schema.js';
 
 type Path = readonly (string | number)[];
 
-/** A request whose result may be kept. */
+/** A request that can save its result under a name. */
 interface Keeping extends Asked {
   readonly keep?: string | undefined;
 }
 
-/** What is wrong with the requests that a scenario makes: of its clients, its script, and the administrators of a swarm. */
+/** Validates the requests in a scenario's `clients`, `script` and `swarm`. */
 export function requestProblems({ clients, script, swarm }: ScenarioData, protocol: AnyProtocol): Problem[] {
   const requests = Object.keys(protocol.onRequest as object);
   const inRequest = (asked: Keeping, path: Path, kept: readonly string[] = []): Problem[] => [
@@ -42,18 +42,19 @@ function namesKept(requests: readonly Keeping[]): string[] {
 
 function takenName({ keep }: Keeping, path: Path): Problem[] {
   if (keep === undefined || !Object.hasOwn(ARGUMENT_VARIABLES, `$${keep}`)) return [];
-  return [{ path: [...path, 'keep'], message: `$${keep} has a meaning already; another name was expected` }];
+  return [{ path: [...path, 'keep'], message: `$${keep} is a built-in variable; choose another name` }];
 }
 
 type Operation = NonNullable<ScenarioData['clients']>['operations'][number];
 
-/** With a rate, requests come whether or not earlier ones have been answered. */
+/** With a `rate`, clients send requests without waiting for replies, so fields that depend on a reply are errors. */
 function withoutWaiting(operation: Operation, path: Path, rate: number | undefined): Problem[] {
   if (rate === undefined) return [];
   return (['then', 'times', 'ifFailed', 'ifUnknown'] as const)
     .filter((field) => operation[field] !== undefined)
     .map((field) => ({
       path: [...path, field],
-      message: 'clients with a rate do not wait for answers; think, in place of rate, was expected',
+      message:
+        'clients with a rate do not wait for replies; to use this field, replace clients.rate with clients.think',
     }));
 }

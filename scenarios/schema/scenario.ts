@@ -9,59 +9,74 @@ import { parseWith, type Problem } from './problems.js';
 import { requestProblems } from './request-problems.js';
 import { scenarioSchema, type NormalizedInput, type RunPlan, type ScenarioData, type ScenarioInput } from './schema.js';
 
-/** What to run: a protocol, the world it runs in, what goes wrong there, how the outcome is judged. */
+/** A validated scenario: a protocol, its environment and workload, the faults to inject, and the checks to run. */
 export interface Scenario extends ScenarioData {
   readonly kind: 'scenario';
   readonly protocol: AnyProtocol;
   readonly versions: Readonly<Record<string, AnyProtocol>>;
-  /** The file it came from, where it is none of the catalogue. */
+  /** The file that the scenario was loaded from; undefined for a built-in scenario. */
   readonly file: string | undefined;
-  /** What a repro put in place of the scenario's own parts. */
+  /** The explicit plan from a repro, if one replaced the scenario's own nodes, clients and faults. */
   readonly plan?: RunPlan;
   /** The input before parsing, which `withSettings` edits. A fault's `target` appears here as `whom`. */
   readonly input: NormalizedInput;
 }
 
-/** A scenario that makes no sense, with every problem found. */
+/** Thrown when a scenario is invalid. `problems` lists every error found. */
 export class ScenarioError extends UsageError {
   override readonly name = 'ScenarioError';
   constructor(
     what: string,
     readonly problems: readonly Problem[],
   ) {
-    super('invalid-scenario', `${what}: ${problems.map(tell).join('; ')}`);
+    super('invalid-scenario', `${what}: ${problems.map(formatProblem).join('; ')}`);
   }
 }
 
-function tell({ path, message }: Problem): string {
+function formatProblem({ path, message }: Problem): string {
   return path.length === 0 ? message : `${path.join('.')}: ${message}`;
 }
 
+/** The parts of a scenario definition that are not plain data. */
 export interface ScenarioParts {
   readonly protocol: AnyProtocol;
-  /** Other versions by name, for `upgrade` faults. */
+  /** Other versions of the protocol by name, for `upgrade` faults. */
   readonly versions?: Readonly<Record<string, AnyProtocol>>;
+  /** The source file, for error messages and repros. */
   readonly file?: string;
 }
 
 type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 
-/** A scenario as its author writes it. */
+/** The argument of `defineScenario`. */
 export type ScenarioDefinition = ScenarioInput & ScenarioParts;
 
 /**
- * Declares a scenario.
+ * Validates a scenario definition and converts its durations to microseconds.
  *
- * @throws ScenarioError with the path of everything that is wrong.
+ * @throws ScenarioError if the definition is invalid. The error lists the path of every problem.
  * @example
- * defineScenario({ protocol: raft, name: 'raft/mine', summary: 'Two crashes', nodes: 5, until: '10s',
- *   faults: [{ do: 'crash', whom: 'leader', at: '1s', for: '500ms' }] });
+ * ```ts
+ * import { raft } from 'splitbrain/protocols/raft';
+ * import { defineScenario } from 'splitbrain/scenarios';
+ *
+ * const scenario = defineScenario({
+ *   protocol: raft,
+ *   name: 'my/leader-crash',
+ *   summary: 'The leader crashes for half a second.',
+ *   nodes: 5,
+ *   until: '10s',
+ *   faults: [{ do: 'crash', target: 'leader', at: '1s', for: '500ms' }],
+ * });
+ * scenario.until; // => 10000000
+ * ```
  */
 export function defineScenario(definition: ScenarioDefinition): Scenario {
   const { protocol, versions, file, ...input } = definition;
   return makeScenario(input, { protocol, versions, file });
 }
 
+/** Like `defineScenario`, but takes the data fields and the protocol separately. */
 export function makeScenario(
   input: ScenarioInput,
   parts: Pick<Scenario, 'protocol'> & Optional<ScenarioParts>,
@@ -76,7 +91,7 @@ export function makeScenario(
       problems.map((problem) => asWritten(problem, input)),
     );
   return {
-    ...(data.history === 'measured' ? judgedByInvariants(data) : data),
+    ...(data.history === 'measured' ? withoutHistoryChecks(data) : data),
     kind: 'scenario',
     protocol: parts.protocol,
     versions: parts.versions ?? {},
@@ -97,8 +112,8 @@ function asWritten(problem: Problem, input: ScenarioInput): Problem {
   return { ...problem, path: [field, index!, 'target', ...rest] };
 }
 
-/** A history that is not kept cannot be judged, nor can what needs it. */
-function judgedByInvariants({ check: _, properties: __, progress: ___, ...data }: ScenarioData): ScenarioData {
+/** With `history: measured`, no history is kept, so the checks that need one are removed. */
+function withoutHistoryChecks({ check: _, properties: __, progress: ___, ...data }: ScenarioData): ScenarioData {
   return data;
 }
 
@@ -107,10 +122,10 @@ function nameOf(input: ScenarioInput): string {
   return typeof name === 'string' ? name : 'scenario';
 }
 
-/** The `bug` of a scenario that has none. */
+/** The value of `bug` that turns the planted bug off. */
 export const NO_BUG = 'none';
 
-/** What the schema cannot see: names that must be known to the protocol or to the scenario itself. */
+/** Validation that the schema cannot express, such as names that the protocol or the scenario must define. */
 function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenario['versions']): Problem[] {
   const versions = Object.values(named);
   const problems: Problem[] = [];
@@ -129,13 +144,16 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
     data.clients.operations.length === 0 &&
     !data.script?.length
   ) {
-    problems.push({ path: ['clients', 'operations'], message: 'clients without operations have nothing to do' });
+    problems.push({
+      path: ['clients', 'operations'],
+      message: 'clients need at least one operation, unless the scenario has a script',
+    });
   }
   data.faults?.forEach((fault, i) => {
     if (fault.at === undefined && fault.when === undefined) {
       problems.push({
         path: ['faults', i],
-        message: `a fault needs "at" (a time) or "when" (an event); ${fault.do} has neither`,
+        message: `a fault needs "at" (a time) or "when" (a trigger); this ${fault.do} has neither`,
       });
     }
   });
@@ -150,18 +168,18 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
   return problems;
 }
 
-/** The nodes that are there from the beginning. */
+/** Returns the names of a scenario's nodes. */
 export function nodesOf({ nodes }: Scenario): readonly string[] {
   return nodeNames(nodes);
 }
 
-/** What its check allows reads to be behind, where that is bounded staleness. */
+/** Returns the staleness bound of a `bounded-staleness` check. */
 export function stalenessOf({ check }: Scenario): StalenessBound {
   const { versions, time } = (check !== undefined && 'model' in check ? check.staleness : undefined) ?? {};
   return { ...(versions === undefined ? {} : { versions }), ...(time === undefined ? {} : { us: time }) };
 }
 
-/** The model that a scenario's history is judged by; null where it is not, or is one of transactions. */
+/** Returns the model that the history is checked against; null if there is no check, or it is an isolation check. */
 export function modelOf(scenario: Scenario): AnyModel | null {
   return scenario.check !== undefined && 'model' in scenario.check ? modelNamed(scenario.check.model) : null;
 }

@@ -2,7 +2,10 @@ import { z } from 'zod';
 import { parseDuration, type Distribution, type Micros, type Plain, type Whom } from '../../engine/index.js';
 import { DURATION_UNITS } from '../../engine/time.js';
 
-/* What scenarios, faults and repros are written with: durations, distributions, selectors, rules for links. */
+/*
+ * Building blocks shared by the scenario, fault and repro schemas: durations, distributions, node selectors and link
+ * rules.
+ */
 
 const expectedDuration = `expected a duration such as 150ms (units: ${DURATION_UNITS.join(', ')})`;
 
@@ -14,13 +17,16 @@ export const signedDuration = z
     context.addIssue({ code: 'custom', message: expectedDuration, input: value });
     return z.NEVER;
   })
-  .meta({ description: 'A duration: 150ms, 2s, 1.5h, … or whole microseconds', examples: ['150ms', '2s'] });
+  .meta({
+    description: 'A duration such as 150ms, 2s or 1.5h, or an integer number of microseconds',
+    examples: ['150ms', '2s'],
+  });
 
 export const duration = signedDuration
   .refine((us) => us >= 0, { message: 'expected a non-negative duration' })
   .meta({
     id: 'duration',
-    description: 'A duration: 150ms, 2s, 1.5h, … or whole microseconds',
+    description: 'A duration such as 150ms, 2s or 1.5h, or an integer number of microseconds',
     examples: ['150ms', '2s'],
   });
 
@@ -37,56 +43,70 @@ const spread = z.union([
   duration.transform((us): readonly [Micros, Micros] => [us, us]),
 ]);
 
-/** A bare duration is a constant. */
+/** A plain duration is shorthand for a constant distribution. */
 export const distribution: z.ZodType<Distribution> = z
   .lazy(() =>
     z.union([
       duration.transform((constant): Distribution => ({ constant })),
       z.strictObject({ constant: duration, max: duration.optional() }),
-      z.strictObject({ uniform: spread.describe('Evenly between two durations'), max: duration.optional() }),
       z.strictObject({
-        exponential: z.strictObject({ mean: duration, min: duration.optional() }).describe('Mostly short, seldom long'),
+        uniform: spread.describe('A uniform distribution between two durations'),
+        max: duration.optional(),
+      }),
+      z.strictObject({
+        exponential: z
+          .strictObject({ mean: duration, min: duration.optional() })
+          .describe('An exponential distribution'),
         max: duration.optional(),
       }),
       z.strictObject({
         normal: z
           .strictObject({ mean: duration, deviation: duration, min: duration.optional() })
-          .describe('About the mean, as often below as above'),
+          .describe('A normal distribution'),
         max: duration.optional(),
       }),
       z.strictObject({
         logNormal: z
-          .strictObject({ median: duration, sigma: z.number().describe('Of the logarithm: 0.5 is a moderate spread') })
-          .describe('About the median, with a long tail'),
+          .strictObject({
+            median: duration,
+            sigma: z.number().describe('The standard deviation of the logarithm; 0.5 is a moderate spread'),
+          })
+          .describe('A log-normal distribution, which has a long tail'),
         max: duration.optional(),
       }),
       z.strictObject({
         pareto: z
-          .strictObject({ min: duration, alpha: z.number().describe('The smaller, the heavier the tail') })
-          .describe('Mostly near the least, with a heavy tail'),
+          .strictObject({
+            min: duration,
+            alpha: z.number().describe('The shape parameter; smaller values give a heavier tail'),
+          })
+          .describe('A Pareto distribution: mostly close to the minimum, with a heavy tail'),
         max: duration.optional(),
       }),
       z.strictObject({
         empirical: z
           .array(z.tuple([probability, duration]).readonly())
           .readonly()
-          .describe('As measured: shares with the duration that each stays below'),
+          .describe('Measured quantiles, as pairs of cumulative probability and duration'),
         max: duration.optional(),
       }),
       z.strictObject({
         mixture: z
           .array(
-            z.strictObject({ weight: z.number().min(0).describe('How often, beside the others'), of: distribution }),
+            z.strictObject({
+              weight: z.number().min(0).describe('The relative weight of this component'),
+              of: distribution,
+            }),
           )
           .readonly()
-          .describe('One of several distributions'),
+          .describe('A weighted mixture of distributions'),
         max: duration.optional(),
       }),
     ]),
   )
   .meta({
     id: 'distribution',
-    description: 'How long something takes: a duration, or how it is drawn',
+    description: 'A constant duration, or a distribution of durations',
   }) as unknown as z.ZodType<Distribution>;
 
 export const whom: z.ZodType<Whom> = z
@@ -94,26 +114,32 @@ export const whom: z.ZodType<Whom> = z
     z.union([
       name,
       z.array(whom),
-      z.strictObject({ role: name.describe('Every node that has this role now') }),
-      z.strictObject({ zone: name.describe('Every node of a zone') }),
-      z.strictObject({ random: count.describe('So many, drawn by chance'), of: whom.optional() }),
+      z.strictObject({ role: name.describe('All nodes that currently have this role') }),
+      z.strictObject({ zone: name.describe('All nodes in this zone') }),
+      z.strictObject({ random: count.describe('The number of nodes to pick at random'), of: whom.optional() }),
       z.strictObject({ not: whom }),
     ]),
   )
   .meta({
     id: 'whom',
     description:
-      'Whom: a name (n2, c1), a role (leader), all, clients, subject, peer, a zone, a list of these, or a choice',
+      'A node selector: a name (n2, c1), a role (leader), a zone, all, clients, subject, peer, a list of selectors, or a random choice',
   }) as unknown as z.ZodType<Whom>;
 
 export const linkRule = {
   latency: distribution.optional(),
-  loss: probability.optional().describe('How likely a message is lost'),
-  duplicate: probability.optional().describe('How likely a second copy arrives'),
-  corrupt: probability.optional().describe('How likely the content arrives damaged'),
-  corruptionNoticed: z.boolean().optional().describe('Is a damaged message dropped? Default: true'),
-  bandwidth: z.number().min(0).optional().describe('Bytes a second; 0: as many as there are'),
-  hold: z.boolean().optional().describe('Messages wait until this ends, and arrive in the order of sending'),
+  loss: probability.optional().describe('The probability that a message is lost'),
+  duplicate: probability.optional().describe('The probability that a message is duplicated'),
+  corrupt: probability.optional().describe('The probability that a message is corrupted'),
+  corruptionNoticed: z
+    .boolean()
+    .optional()
+    .describe('Whether corrupted messages are detected and dropped. Default: true'),
+  bandwidth: z.number().min(0).optional().describe('Bytes per second; 0 means unlimited'),
+  hold: z
+    .boolean()
+    .optional()
+    .describe('Holds messages until the rule ends, then delivers them in the order they were sent'),
 };
 
-export const types = z.array(name).optional().describe('Only messages of these types');
+export const types = z.array(name).optional().describe('Applies only to messages of these types');

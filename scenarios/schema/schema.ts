@@ -25,11 +25,11 @@ import { published } from './published-schema.js';
 import { count, distribution, duration, name, plain, probability, signedDuration, whom } from './schema-parts.js';
 
 /*
- * What a scenario may say, for TypeScript and YAML alike. Durations are written `'150ms'` or, in TypeScript, as whole
- * microseconds; they come out as microseconds. Everything is strict: an unknown key is an error, never ignored.
+ * The scenario schema, used for both TypeScript and YAML. Durations are strings such as `'150ms'` or integer
+ * microseconds, and are parsed to microseconds. All objects are strict: an unknown key is an error.
  */
 
-// Far beyond what one process runs in reasonable time; a slip of the finger fills its memory.
+// // Far more than one process can simulate in reasonable time. The limits stop a typo from exhausting memory.
 const NODES_MAX = 10_000;
 const CLIENTS_MAX = 100_000;
 
@@ -37,29 +37,35 @@ export const nodeCount = count.max(NODES_MAX);
 
 const clocks = z.strictObject({
   offsetMax: duration.optional(),
-  driftPpmMax: z.number().min(0).optional().describe('Clocks run fast or slow by at most so many millionths'),
-  byHand: z.boolean().optional().describe('Do they stand still until a hand lets one go on (tick)? Default: false'),
+  driftPpmMax: z
+    .number()
+    .min(0)
+    .optional()
+    .describe('The maximum clock drift in either direction, in parts per million'),
+  byHand: z.boolean().optional().describe('If true, clocks advance only through tick interventions. Default: false'),
   perNode: z
     .record(
       name,
       z.strictObject({
-        driftPpm: z.number().optional().describe('Runs so much faster, in millionths'),
+        driftPpm: z.number().optional().describe('Clock drift in parts per million; positive values run fast'),
         offset: signedDuration.optional(),
       }),
     )
     .optional()
-    .describe('Clocks that are wrong in a way of their own'),
+    .describe('The drift and offset of specific nodes'),
 });
 
 export const disk = z.strictObject({
   syncLatency: distribution.optional(),
-  loseUnsynced: z.boolean().optional().describe('May a crash lose writes that were not synced? Default: true'),
-  torn: probability.optional().describe('How likely a crash keeps a part of the first write that it loses'),
-  lyingSync: probability.optional().describe('How likely a sync reports success without syncing'),
+  loseUnsynced: z.boolean().optional().describe('Whether a crash can lose unsynced writes. Default: true'),
+  torn: probability
+    .optional()
+    .describe('The probability that a crash keeps part of the first lost write (a torn write)'),
+  lyingSync: probability.optional().describe('The probability that a sync reports success without syncing'),
   syncBeforeSend: z
     .boolean()
     .optional()
-    .describe('Do messages wait for the sync of what they follow from? Default: true'),
+    .describe('Whether outgoing messages wait until earlier writes are synced. Default: true'),
 });
 
 const afterRequest = z.enum(['continue', 'repeat', 'restart']);
@@ -68,67 +74,77 @@ const keep = z
   .string()
   .regex(/^[A-Za-z]\w*$/, 'expected a name made of letters, digits and _')
   .optional()
-  .describe('The name for the result: later arguments have it as $name, or a field of it as $name.field');
+  .describe('Saves the result under this name. Later arguments can refer to it as $name or $name.field');
 
-/** One request of clients. */
+/** The fields of a client request. */
 const request = {
-  request: name.describe('A request of the protocol'),
+  request: name.describe('The name of a request that the protocol handles'),
   args: plain.optional(),
   keep,
   ifFailed: afterRequest
     .optional()
-    .describe('After a request that has surely had no effect: go on, ask it again, or begin anew (the default)'),
+    .describe(
+      'The next step after a request that definitely had no effect: continue, repeat the request, or restart with a new operation. Default: restart',
+    ),
   ifUnknown: afterRequest
     .optional()
-    .describe('After a request without an answer, which may have had its effect: the same. Default: restart'),
+    .describe('Like ifFailed, for a request that got no reply and may have taken effect. Default: restart'),
 };
 
 const clients = z.strictObject({
-  count: z.int().min(0).max(CLIENTS_MAX).describe('How many clients'),
+  count: z.int().min(0).max(CLIENTS_MAX).describe('The number of clients'),
   operations: z
     .array(
       z.strictObject({
         ...request,
-        weight: z.number().positive().optional().describe('How often, beside the others; default: 1'),
+        weight: z.number().positive().optional().describe('The relative frequency of this operation. Default: 1'),
         then: z
-          .array(z.strictObject({ ...request, think: distribution.optional().describe('The pause before it') }))
+          .array(
+            z.strictObject({ ...request, think: distribution.optional().describe('The pause before this request') }),
+          )
           .optional()
-          .describe('Requests that the same client makes afterwards, one by one'),
-        times: count.optional().describe('How often each client completes it; default: to the end'),
+          .describe('Follow-up requests that the same client sends in order'),
+        times: count
+          .optional()
+          .describe('The number of times each client completes this operation. Default: unlimited'),
       }),
     )
-    .describe('The requests that they draw from'),
-  keys: count.optional().describe('How many keys they use; default: 1'),
+    .describe('The operations that clients choose from at random'),
+  keys: count.optional().describe('The number of distinct keys. Default: 1'),
   skew: z
     .number()
     .min(0)
     .max(10)
     .optional()
-    .describe('How much more the first keys are asked for: the n-th one 1/n^skew as often as the first; default: 0'),
-  rate: z.number().positive().optional().describe('Operations a second, all together, in place of think'),
+    .describe('The Zipf exponent of key popularity: key n is used 1/n^skew times as often as the first. Default: 0'),
+  rate: z
+    .number()
+    .positive()
+    .optional()
+    .describe('Operations per second across all clients (open loop), as an alternative to think'),
   think: distribution.optional(),
   target: z
     .union([z.enum(['leader', 'random', 'sticky', 'pinned']), z.strictObject({ nodes: whom })])
     .optional()
-    .describe('Which node they ask'),
+    .describe('How clients choose the node to send a request to'),
   timeout: duration.optional(),
-  retry: z.boolean().optional().describe('Do they ask again when no answer comes?'),
+  retry: z.boolean().optional().describe('Whether clients retry a request that gets no reply'),
   attemptTimeout: duration.optional(),
   start: duration.optional(),
   stop: duration.optional(),
-  operationsMax: z.int().min(0).optional().describe('So many operations, and no more'),
+  operationsMax: z.int().min(0).optional().describe('The maximum number of operations'),
 });
 
 export const scripted = z.strictObject({
   at: duration,
-  client: clientName.describe('Who asks; the operations of one client follow one another'),
-  request: name.describe('A request of the protocol'),
+  client: clientName.describe('The client that sends the request. Each client runs its operations one at a time'),
+  request: name.describe('The name of a request that the protocol handles'),
   args: plain.optional(),
   keep,
   target: z
     .union([name, z.array(name).min(1)])
     .optional()
-    .describe('The node that is asked, or those that are asked one after the other; default: as the clients choose'),
+    .describe('The node to send the request to, or a list of nodes to try in order. Default: clients.target'),
 });
 
 const budget = z.strictObject({
@@ -141,46 +157,50 @@ const budget = z.strictObject({
 const leaveOut = z
   .array(name)
   .optional()
-  .describe('Requests that concern no data of the model: a change of membership');
+  .describe('Requests to exclude from the check because they do not touch data, such as membership changes');
 
 const requireInput = z
   .boolean()
   .optional()
-  .describe('False: a history that compares nothing is listed as not checked, but leaves the run ok. Default: true');
+  .describe(
+    'If false, a history with nothing to check is reported as not checked but does not make the run undecided. Default: true',
+  );
 
-/** How a history of operations on single keys is judged. */
+/** A consistency check for a history of single-key operations. */
 const operationsCheck = z.strictObject({
   consistency: z
     .enum(CONSISTENCY_LEVELS as readonly [ConsistencyLevel, ...ConsistencyLevel[]])
-    .describe('The level that the store promises; `splitbrain list --json` explains each'),
+    .describe('The consistency level to check; `splitbrain list --json` describes each level'),
   model: name,
   staleness: z
     .strictObject({ versions: z.int().min(0).optional(), time: duration.optional() })
     .optional()
-    .describe('For bounded-staleness: how far behind reads may be'),
-  settle: duration.optional().describe('For eventual: how long after the last write of a key all must agree'),
+    .describe('For bounded-staleness: the maximum staleness of a read'),
+  settle: duration
+    .optional()
+    .describe('For eventual: the time after the last write to a key by which all reads must agree'),
   online: z
     .boolean()
     .optional()
     .describe(
-      'Ends the run where its history (linearizable, regular, safe, bounded-staleness) or a property is refuted. Fuzzing does so anyway',
+      'Stops the run as soon as the history (linearizable, regular, safe, bounded-staleness) or a property is violated. Fuzzing always does this',
     ),
   leaveOut,
   requireInput,
 });
 
-/** How a history of transactions is judged. */
+/** An isolation check for a history of transactions. */
 const transactionsCheck = z.strictObject({
   isolation: z
     .enum(ISOLATION_LEVELS as readonly [IsolationLevel, ...IsolationLevel[]])
-    .describe('The level of isolation that the store promises to transactions'),
+    .describe('The isolation level to check'),
   leaveOut,
   requireInput,
 });
 
 const expectation = z.union([
   z.literal('ok'),
-  z.strictObject({ violation: name.describe('The property that this scenario is there to see broken') }),
+  z.strictObject({ violation: name.describe('The property that this scenario is expected to violate') }),
 ]);
 
 const swarm = z
@@ -192,30 +212,28 @@ const swarm = z
       .boolean()
       .optional()
       .describe(
-        'May disks sync late, and crashes lose and tear the rest? Default: true without families, false with them; never where the scenario has a disk',
+        'Allows delayed syncs, so that crashes can lose or tear writes. Default: true unless families is set. Ignored if the scenario sets disk',
       ),
     late: z
       .boolean()
       .optional()
-      .describe('May a few messages be very late (0.3 to 1.5 s), while nodes restart? Default: false'),
+      .describe('Allows a few messages to be delayed by 0.3 to 1.5 s while nodes restart. Default: false'),
     requests: z
       .array(z.strictObject({ request: name, args: plain.optional() }))
       .optional()
-      .describe('Requests of administrators while faults strike: a change of members, an election'),
+      .describe('Administrative requests to send while faults are injected, such as membership changes or elections'),
     powerCutsAfter: z
       .array(name)
       .optional()
-      .describe(
-        'Marks of the protocol: the power may fail a few milliseconds after one, and disks tear their last write',
-      ),
+      .describe('Marks after which the power may fail within a few milliseconds, tearing the last disk write'),
     nodesMin: nodeCount
       .optional()
-      .describe('Each seed has its own number of nodes: from this one up to that of the scenario. Default: as many'),
+      .describe("Each seed picks a node count between this and the scenario's nodes. Default: the count does not vary"),
     options: z
       .union([z.boolean(), z.record(name, z.array(plain).min(1))])
       .optional()
       .describe(
-        'Each seed has its own options. true: those that the protocol has for this, but for the ones that the scenario sets; or values for each option. Default: false',
+        "Varies protocol options per seed. Give candidate values for each option, or true to use the protocol's optionsToTry except for options that the scenario sets. Default: false",
       ),
   })
   .superRefine((profile, context) => {
@@ -230,7 +248,7 @@ const swarm = z
       need('powerCutsAfter', 'power cuts require disks with delayed syncs, which disk: false turns off');
   });
 
-/** The families of faults that a swarm may turn on. */
+/** Returns the fault families that a swarm may enable. */
 export function swarmFamilies({
   families,
 }: {
@@ -239,67 +257,74 @@ export function swarmFamilies({
   return families ?? FAULT_FAMILIES.filter((family) => family !== 'disk' && family !== 'membership');
 }
 
-/** Everything of a scenario that is data. */
+/** The serializable fields of a scenario. */
 export const scenarioSchema = z.strictObject({
   name: z
     .string()
     .regex(/^[a-z0-9][a-z0-9-]*(\/[a-z0-9][a-z0-9-]*)*$/, 'expected a name made of lower-case words, - and /')
-    .describe('Lower-case words, - and /: raft/leader-crash'),
-  summary: z.string().min(1).describe('What happens, in one sentence'),
-  teaches: z.string().optional().describe('What a reader can learn from it'),
+    .describe('Lower-case words separated by - and /, such as raft/leader-crash'),
+  summary: z.string().min(1).describe('A one-sentence description'),
+  teaches: z.string().optional().describe('An explanation of what the scenario demonstrates'),
   published: published
     .optional()
-    .describe('A published account of the failure that the scenario relives: shown beside the run'),
-  nodes: z.union([nodeCount, z.array(name).min(1)]).describe('How many nodes, named n1, n2, …; or their names'),
+    .describe('A published report of the incident that the scenario reproduces, displayed with the run'),
+  nodes: z
+    .union([nodeCount, z.array(name).min(1)])
+    .describe('The number of nodes (named n1, n2, …), or a list of node names'),
   groupSize: count
     .optional()
     .describe(
-      'Nodes form groups of so many, each a system of its own with its own clients and keys. Default: all are one',
+      'Splits the nodes into independent groups of this size, each with its own clients and keys. Default: one group',
     ),
-  standby: z.array(name).optional().describe('Nodes that do not run at first: a start fault starts them'),
-  zones: z.record(name, z.array(name)).optional().describe('Names for sets of nodes'),
-  options: z.record(name, plain).optional().describe('Options of the protocol, for every node'),
-  nodeOptions: z.record(name, z.record(name, plain)).optional().describe('Options of the protocol, for some nodes'),
-  bug: name.optional().describe('A planted bug of the protocol that is on; none: as without it'),
-  network: network.optional().describe('How links behave; default: 1 to 10 ms each way, nothing is lost'),
+  standby: z.array(name).optional().describe('Nodes that stay off until a start fault starts them'),
+  zones: z.record(name, z.array(name)).optional().describe('Named sets of nodes'),
+  options: z.record(name, plain).optional().describe('Protocol options for all nodes'),
+  nodeOptions: z.record(name, z.record(name, plain)).optional().describe('Protocol options for specific nodes'),
+  bug: name.optional().describe('The planted bug to enable, or none'),
+  network: network.optional().describe('Network behaviour. Default: a one-way latency of 1 to 10 ms and no loss'),
   clocks: z
     .union([z.literal([true, 'true']).transform(() => ({ offsetMax: 0, driftPpmMax: 0 })), clocks])
     .optional()
-    .describe('How wrong clocks are; default: 50 ms and 50 ppm at most. true: not at all'),
-  disk: disk.optional().describe('Properties of the disks; default: perfect ones'),
-  clients: clients.optional().describe('The requests of clients, and how often they come'),
-  script: z.array(scripted).optional().describe('Operations at fixed times, beside or instead of the generated ones'),
-  faults: z.array(fault).optional().describe('The faults, and when they strike'),
-  survivable: z.boolean().optional().describe('Leave out faults that would leave no majority whole and connected'),
-  until: duration.describe('When the run ends, in virtual time'),
-  budget: budget.optional().describe('Where a run stops by itself, undecided'),
+    .describe('Clock offset and drift. Default: up to 50 ms and 50 ppm. Use true for perfect clocks'),
+  disk: disk.optional().describe('Disk behaviour. Default: perfect disks'),
+  clients: clients.optional().describe('The client workload'),
+  script: z
+    .array(scripted)
+    .optional()
+    .describe('Client operations at fixed times, in addition to or instead of the generated ones'),
+  faults: z.array(fault).optional().describe('The faults to inject'),
+  survivable: z.boolean().optional().describe('Skips any fault that would leave no healthy, connected majority'),
+  until: duration.describe('The length of the run in virtual time'),
+  budget: budget.optional().describe('Resource limits. A run that exceeds one stops and is undecided'),
   check: z
     .union([operationsCheck, transactionsCheck])
     .optional()
-    .describe('How the history is judged; without it: by invariants alone'),
+    .describe('The consistency or isolation check for the client history. Default: the history is not checked'),
   history: z
     .enum(['kept', 'measured'])
     .optional()
     .describe(
-      'measured: operations are counted and timed, and then forgotten, so that memory does not grow with them; only invariants are judged. Default: kept',
+      'With measured, operations are counted and timed but not stored, so memory stays bounded and only invariants are checked. Default: kept',
     ),
   latencyWindow: duration
     .optional()
-    .describe('Latencies over time are told for windows of this length. Default: a round time, at most 30 windows'),
+    .describe(
+      'The window length for latency statistics over time. Default: a round duration that gives at most 30 windows',
+    ),
   properties: z
     .array(propertySchema(duration))
     .optional()
-    .describe('Properties of marks and events that must hold, beside the invariants of the protocol'),
+    .describe("Properties of marks and events to check in addition to the protocol's invariants"),
   progress: duration
     .optional()
     .describe(
-      'After the last fault has ended, some request must be served within this time, if a majority is reachable',
+      'Requires some request to be served within this time after the last fault ends, if a majority is reachable',
     ),
-  expects: expectation.optional().describe('The outcome that this scenario is there to show; default: ok'),
-  swarm: swarm.optional().describe("Additions that fuzzing may make to the scenario's own faults; default: none"),
+  expects: expectation.optional().describe('The expected outcome. Default: ok'),
+  swarm: swarm.optional().describe('The faults and other variations that fuzzing may add. Default: none'),
 });
 
-/** The parts of a scenario that say what there is and what happens, and not how it is judged. */
+/** The fields of a scenario that determine what happens in a run, as opposed to how it is checked. */
 export const planSchema = scenarioSchema.pick({
   nodes: true,
   standby: true,
@@ -326,7 +351,7 @@ export type ScenarioInput = Omit<NormalizedInput, 'faults'> & {
 
 type Parsed = z.output<typeof scenarioSchema>;
 
-/** A scenario's data, durations in microseconds. */
+/** The data fields of a scenario after parsing. Durations are in microseconds. */
 export interface ScenarioData extends Omit<
   Parsed,
   'network' | 'clocks' | 'disk' | 'clients' | 'script' | 'faults' | 'budget'
@@ -342,5 +367,5 @@ export interface ScenarioData extends Omit<
   readonly budget?: Budget;
 }
 
-/** What there is in a run and what happens there: nodes, network, clients, operations, faults. Times are in microseconds. */
+/** An explicit plan for a run: its nodes, network, clients, operations and faults. Times are in microseconds. */
 export type RunPlan = Pick<ScenarioData, keyof z.output<typeof planSchema>>;

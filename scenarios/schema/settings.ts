@@ -1,3 +1,4 @@
+import { isDraftable } from 'immer';
 import { UsageError } from '../../engine/index.js';
 import { withTargetKey, withWhomKey } from './fault-target.js';
 import { produce } from './immutable.js';
@@ -5,8 +6,8 @@ import { makeScenario, type Scenario } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
 
 /**
- * Overrides for a scenario, as given to `--set`. Each key is a dotted path such as `network.loss` or `faults.0.at`. Each
- * value is parsed as a number, boolean, null or JSON if possible, and is otherwise a string.
+ * Overrides for a scenario, as given to `--set`. Each key is a dotted path such as `network.loss` or `faults.0.at`.
+ * Each value is parsed as a number, boolean, null or JSON if possible, and is otherwise a string.
  */
 export type Settings = Readonly<Record<string, string>>;
 
@@ -50,6 +51,9 @@ function set(input: Container, path: string, value: unknown): void {
     if (depth === keys.length - 1) container[slot] = value;
     else {
       if (!Object.hasOwn(container, slot) || container[slot] === undefined) container[slot] = {};
+      // immer does not draft class instances, so copy one rather than modify the caller's.
+      else if (typeof container[slot] === 'object' && container[slot] !== null && !isDraftable(container[slot]))
+        container[slot] = { ...container[slot] };
       if (depth === 1 && keys[0] === 'faults') container[slot] = spelledAs(container[slot], keys[2]!);
       container = container[slot] as Container;
     }
@@ -71,7 +75,7 @@ function spelledAs(fault: unknown, key: string): unknown {
   return key === 'whom' ? withWhomKey(fault) : fault;
 }
 
-/** Numbers, booleans, null, JSON lists and objects; everything else is a text. */
+/** Parses a number, a boolean, null, or a JSON array, object or string. Anything else is returned unchanged. */
 export function scalar(text: string): unknown {
   if (text === 'true') return true;
   if (text === 'false') return false;

@@ -5,7 +5,7 @@ import { protocolNamed as shippedProtocol } from '../registry.js';
 import { makeScenario, ScenarioError, type Scenario } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
 
-/** What is wrong with a scenario file, and where: lines and columns from 1. */
+/** Thrown when a scenario file is invalid. `places` lists each error with its line and column, starting at 1. */
 export class ScenarioFileError extends UsageError {
   override readonly name = 'ScenarioFileError';
   constructor(
@@ -22,27 +22,29 @@ export class ScenarioFileError extends UsageError {
 }
 
 /**
- * Reads a scenario written in YAML: the same fields as `defineScenario`, the protocol by its name.
+ * Parses a YAML scenario. It has the same fields as the argument of `defineScenario`, but `protocol` is a name.
  *
- * @param protocolNamed finds the protocol. Default: those that ship
- * @throws ScenarioFileError that points at every line that is wrong.
+ * @param file the file name to use in error messages
+ * @param protocolNamed resolves the protocol name. Default: the built-in protocols
+ * @throws ScenarioFileError if the scenario is invalid. The error lists the position of every problem.
  */
 export function readYamlScenario(text: string, file: string, protocolNamed = shippedProtocol): Scenario {
   const document = new LocatedDocument(text);
-  if (document.errors.length > 0) throw new ScenarioFileError(file, document.errors, hintOfCut(text, document.errors));
+  if (document.errors.length > 0)
+    throw new ScenarioFileError(file, document.errors, truncationHint(text, document.errors));
   const { content } = document;
   const located = (problems: readonly Problem[]): ScenarioFileError =>
     new ScenarioFileError(file, inOrder(document, problems));
   if (typeof content !== 'object' || content === null || Array.isArray(content)) {
-    const message = `a mapping was expected (name, protocol, nodes, until, …), found ${excerpt(content ?? undefined)}`;
+    const message = `expected a mapping (name, protocol, nodes, until, …), got ${excerpt(content ?? undefined)}`;
     throw located([{ path: [], message }]);
   }
   const { protocol, ...input } = content as { readonly protocol?: unknown };
   if (typeof protocol !== 'string') {
     const message =
       protocol === undefined
-        ? 'protocol is missing (the name of one was expected, e.g. protocol: raft)'
-        : `the name of a protocol was expected, found ${excerpt(protocol)}`;
+        ? 'protocol: required field is missing (expected a protocol name such as raft)'
+        : `expected a protocol name, got ${excerpt(protocol)}`;
     throw located([{ path: protocol === undefined ? [] : ['protocol'], message }]);
   }
   try {
@@ -58,21 +60,21 @@ export function readYamlScenario(text: string, file: string, protocolNamed = shi
   }
 }
 
-/** What is wrong where the text ends may be right where it went on. */
-function hintOfCut(text: string, errors: readonly Place[]): string | undefined {
+/** A syntax error at the very end of a file suggests that the file is truncated. */
+function truncationHint(text: string, errors: readonly Place[]): string | undefined {
   const lines = text.trimEnd().split('\n');
   const end = { line: lines.length, column: lines.at(-1)!.length + 1 };
   const atEnd = errors.some(({ line, column }) => line > end.line || (line === end.line && column >= end.column));
-  return atEnd ? 'the file ends there: was it cut off?' : undefined;
+  return atEnd ? 'the error is at the end of the file; is the file truncated?' : undefined;
 }
 
-/** Problems with their places, from the top of the file down. */
+/** Locates the problems and sorts them by position. */
 function inOrder(document: LocatedDocument, problems: readonly Problem[]): (Place & { message: string })[] {
   const { warnings } = document;
   const seen = new Set<string>();
   const located = problems.flatMap((problem) => {
     const place = document.located(problem);
-    // What an alias repeats is wrong once, and a line that was misread says no more than why.
+    // // Report an error in aliased content once. If a line has a syntax warning, report only the warning.
     const one = `${place.line}:${place.column} ${problem.message}`;
     if (seen.has(one) || warnings.some(({ line }) => line === place.line)) return [];
     seen.add(one);
@@ -81,7 +83,7 @@ function inOrder(document: LocatedDocument, problems: readonly Problem[]): (Plac
   return [...warnings, ...located].sort((a, b) => a.line - b.line || a.column - b.column);
 }
 
-/** Where in a scenario's text the name stands that a message quotes; null when it quotes none of it. */
+/** Finds the first quoted name of an error message in a scenario's source. Returns null if it does not occur there. */
 export function placeOfName(text: string, message: string): Place | null {
   const name = /"([^"]+)"/.exec(message)?.[1];
   if (name === undefined) return null;

@@ -4,8 +4,8 @@ import { LocatedDocument } from '../schema/located-document.js';
 import { nearest } from '../schema/nearest.js';
 import { ScenarioFileError } from '../schema/yaml.js';
 
-/** What the names on a line may mean. */
-export interface Cast {
+/** The context needed to resolve the names on a line. */
+export interface ScriptContext {
   readonly file: string;
   readonly nodes: readonly string[];
   readonly protocol: AnyProtocol;
@@ -16,7 +16,7 @@ interface Word {
   readonly column: number;
 }
 
-/** A line that says what to do: read from left to right, one word after the other. */
+/** A cursor over the words of one action line in a script. */
 export class ActionLine {
   private readonly words: readonly Word[];
   private at = 0;
@@ -24,7 +24,7 @@ export class ActionLine {
   constructor(
     private readonly text: string,
     private readonly number: number,
-    readonly cast: Cast,
+    readonly cast: ScriptContext,
   ) {
     this.words = [...text.matchAll(/\S+/g)].map((match) => ({ text: match[0], column: match.index + 1 }));
   }
@@ -33,25 +33,25 @@ export class ActionLine {
     return this.at === this.words.length;
   }
 
-  /** The next word, which stays there; `''` at the end. */
+  /** The next word, without consuming it; `''` at the end of the line. */
   get next(): string {
     return this.words[this.at]?.text ?? '';
   }
 
-  /** @param expected completes the message where the line ends too soon */
+  /** Consumes the next word. `expected` describes it in the error that is thrown at the end of the line. */
   word(expected: string): string {
-    if (this.isAtEnd) throw this.problem(`${expected} was expected at the end of the line`);
+    if (this.isAtEnd) throw this.problem(`expected ${expected}, but the line ends here`);
     return this.words[this.at++]!.text;
   }
 
-  /** Takes the next word, if it is this one. */
+  /** Consumes the next word if it equals `word`. */
   takes(word: string): boolean {
     if (this.next !== word) return false;
     this.at++;
     return true;
   }
 
-  /** One of these names. */
+  /** Consumes a word that must be one of the `known` names. */
   name(what: string, known: readonly string[]): string {
     const name = this.word(`a ${what}`);
     if (!known.includes(name)) throw this.unknown(what, name, known);
@@ -62,7 +62,7 @@ export class ActionLine {
     return this.name('node', this.cast.nodes);
   }
 
-  /** All nodes that are named here; at least one. */
+  /** Consumes one or more node names. */
   someNodes(): string[] {
     const nodes = [this.node()];
     while (!this.isAtEnd && this.next !== '|') nodes.push(this.node());
@@ -70,13 +70,13 @@ export class ActionLine {
   }
 
   duration(): Micros {
-    const text = this.word('a time such as 100ms');
+    const text = this.word('a duration such as 100ms');
     const time = parseDuration(text);
     if (time !== undefined && time >= 0) return time;
-    throw this.before(`a time such as 100ms was expected (units: ${DURATION_UNITS.join(', ')}), found ${text}`);
+    throw this.before(`expected a duration such as 100ms (units: ${DURATION_UNITS.join(', ')}), got ${text}`);
   }
 
-  /** The rest of the line as YAML, where the braces around fields may be left out: `key: x, value: 1`. */
+  /** Parses the rest of the line as YAML. The outer braces of a mapping are optional: `key: x, value: 1`. */
   rest(): Plain {
     if (this.isAtEnd) return undefined;
     const { column } = this.words[this.at]!;
@@ -89,18 +89,18 @@ export class ActionLine {
     throw this.problem(error.message, column + error.column - (isWhole ? 1 : 2));
   }
 
-  /** Nothing may follow. */
+  /** Throws if any words remain. */
   end(): void {
-    if (!this.isAtEnd) throw this.problem(`the end of the line was expected, found ${this.next}`);
+    if (!this.isAtEnd) throw this.problem(`expected the end of the line, got ${this.next}`);
   }
 
-  /** What is wrong with the word that was taken last. */
+  /** Builds an error that points at the word consumed last. */
   before(message: string): ScenarioFileError {
     return this.problem(message, this.words[this.at - 1]?.column ?? 1);
   }
 
   unknown(what: string, name: string, known: readonly string[]): ScenarioFileError {
-    return this.before(`there is no ${what} ${name}; ${nearest(name, known)}`);
+    return this.before(`unknown ${what} ${name}; ${nearest(name, known)}`);
   }
 
   problem(message: string, column = this.words[this.at]?.column ?? this.text.length + 1): ScenarioFileError {

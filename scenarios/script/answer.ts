@@ -3,36 +3,36 @@ import { abridged, fieldsText, valueText } from './value-text.js';
 
 interface Line {
   readonly text: string;
-  /** Did a node do it in the step that the line above tells of? */
+  /** True if the line is an effect of the step on the previous line, and is therefore indented. */
   readonly isEffect?: boolean;
-  /** Is it told even of an action that is done `quietly`? */
+  /** True if the line is printed even for a `quietly` action. */
   readonly matters?: boolean;
 }
 
 /**
- * Tells in words what has happened in a run: a line for each message that arrives, each timer that fires and each node that starts, and below it
- * what the node did then.
+ * Formats trace events as script output: one line for each delivery, timer and node start, followed by the node's
+ * effects. Users store this output in their scripts, so its wording must not change.
  */
 export class Answers {
-  /** By the number that a message has in the trace. */
+  /** Indexed by the message's number in the trace. */
   private readonly sent = new Map<number, { readonly name: string; readonly body: Plain }>();
   private readonly counts = new Map<string, number>();
-  /** The role that a node took in the present step. */
+  /** The role that a node entered in the current step. */
   private became = '';
   private readonly roles = new Map<string, string>();
-  /** What each client has asked for last; null if it is to learn a value. */
+  /** The value in each client's latest request; null for a read. */
   private readonly asked = new Map<string, Plain>();
 
   /**
-   * @param termName what the protocol calls the term of a role
-   * @param leftOut names of fields that are not told
+   * @param termName the protocol's word for a term, such as `view` or `epoch`
+   * @param leftOut the names of fields to omit
    */
   constructor(
     private readonly termName: string,
     private readonly leftOut: ReadonlySet<string>,
   ) {}
 
-  /** @param quietly tell only of roles, answers to clients, nodes that stop, and what is broken? */
+  /** @param quietly if true, prints only role changes, replies to clients, halted nodes and violations */
   tell(events: readonly TraceEvent[], quietly: boolean): string[] {
     const lines = events.flatMap((event) => this.linesOf(event));
     if (quietly) return lines.filter(({ matters }) => matters === true).map(({ text }) => text);
@@ -123,7 +123,7 @@ export class Answers {
     return this.sent.get(msg!)!.name;
   }
 
-  /** Another term of the same role matters less than another role. */
+  /** `quietly` shows a change of role, but not a new term in the same role. */
   private roleLine(node: string, { name, term }: Role): Line {
     const matters = this.roles.has(node) && this.roles.get(node) !== name;
     this.roles.set(node, name);

@@ -5,14 +5,14 @@ import { argumentProblems } from '../schema/request-arguments.js';
 import type { ActionLine } from './action-line.js';
 import { ACTIONS, type ActionName, type Result } from './actions.js';
 import { selections } from './selection-words.js';
-import { shower } from './show.js';
+import { readShow } from './show.js';
 import type { Selection, StillRun } from './scripted-run.js';
 
 /** Executes one line of a script. */
-export type Deed = (run: StillRun) => Result;
+export type Command = (run: StillRun) => Result;
 
-/** Each reads what follows the first word, up to the end of the line. */
-const READERS: Readonly<Record<ActionName, (line: ActionLine) => Deed>> = {
+/** One parser per action. Each reads the rest of the line after the action's name. */
+const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
   tick: readTick,
   deliver: (line) => withMessages(line, (run, selection) => run.deliver(selection)),
   lose: (line) => withMessages(line, (run, selection) => run.lose(selection)),
@@ -29,37 +29,37 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Deed>> = {
     if (problem !== undefined) throw line.problem(problem.message, 1);
     return silent((run) => run.ask(node, request, args));
   },
-  crash: (line) => striking({ do: 'crash', whom: line.someNodes() }),
-  wipe: (line) => striking({ do: 'crash', whom: line.someNodes(), disk: 'wiped' }),
-  restart: (line) => striking({ do: 'restart', whom: line.someNodes() }),
-  pause: (line) => striking({ do: 'pause', whom: line.someNodes() }),
-  resume: (line) => striking({ do: 'resume', whom: line.someNodes() }),
-  start: (line) => striking({ do: 'start', whom: line.someNodes() }),
-  stop: (line) => striking({ do: 'stop', whom: line.someNodes() }),
-  cut: (line) => striking({ do: 'partition', ...readCut(line) }),
-  heal: (line) => striking(line.isAtEnd ? { do: 'heal' } : { do: 'heal', name: readCut(line).name }),
+  crash: (line) => injecting({ do: 'crash', whom: line.someNodes() }),
+  wipe: (line) => injecting({ do: 'crash', whom: line.someNodes(), disk: 'wiped' }),
+  restart: (line) => injecting({ do: 'restart', whom: line.someNodes() }),
+  pause: (line) => injecting({ do: 'pause', whom: line.someNodes() }),
+  resume: (line) => injecting({ do: 'resume', whom: line.someNodes() }),
+  start: (line) => injecting({ do: 'start', whom: line.someNodes() }),
+  stop: (line) => injecting({ do: 'stop', whom: line.someNodes() }),
+  cut: (line) => injecting({ do: 'partition', ...readCut(line) }),
+  heal: (line) => injecting(line.isAtEnd ? { do: 'heal' } : { do: 'heal', name: readCut(line).name }),
   fault(line) {
     const parsed = parseWith(fault, line.rest() ?? {});
-    if ('data' in parsed) return striking(parsed.data as Fault);
+    if ('data' in parsed) return injecting(parsed.data as Fault);
     throw line.before(parsed.problems.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '));
   },
   wait(line) {
     const time = line.duration();
     return silent((run) => run.wait(time));
   },
-  show: shower,
+  show: readShow,
   judge: () => (run) => ({ lines: run.judge() }),
 };
 
-/** @throws ScenarioFileError for a line that says nothing that can be done */
-export function readDeed(line: ActionLine): Deed {
+/** @throws ScenarioFileError if the line is not a valid action */
+export function readCommand(line: ActionLine): Command {
   const name = line.name('action', Object.keys(ACTIONS)) as ActionName;
-  const deed = READERS[name](line);
+  const command = READERS[name](line);
   line.end();
-  return deed;
+  return command;
 }
 
-function readTick(line: ActionLine): Deed {
+function readTick(line: ActionLine): Command {
   const isTimeNext = (): boolean => line.isAtEnd || line.next === 'until' || /^\d/.test(line.next);
   const named: string[] = [];
   while (!isTimeNext()) named.push(line.node());
@@ -76,7 +76,7 @@ function readTick(line: ActionLine): Deed {
   };
 }
 
-function withMessages(line: ActionLine, act: (run: StillRun, selection: Selection) => number): Deed {
+function withMessages(line: ActionLine, act: (run: StillRun, selection: Selection) => number): Command {
   const wanted = selections(line);
   return (run) => {
     const missing = wanted.filter(({ selection }) => act(run, selection) === 0);
@@ -85,7 +85,7 @@ function withMessages(line: ActionLine, act: (run: StillRun, selection: Selectio
   };
 }
 
-/** What is cut from what. Its name is what the line says, so that `heal` can repeat it. */
+/** Parses a partition. Its name is derived from the arguments, so that `heal` with the same arguments finds it. */
 function readCut(line: ActionLine): { readonly name: string; readonly shape: PartitionShape } {
   const { nodes } = line.cast;
   if (line.next.includes('>')) {
@@ -100,11 +100,11 @@ function readCut(line: ActionLine): { readonly name: string; readonly shape: Par
   return { name, shape: groups.length === 1 ? { isolate: groups[0]! } : { groups } };
 }
 
-function striking(action: Action): Deed {
+function injecting(action: Action): Command {
   return silent((run) => run.do(action));
 }
 
-function silent(act: (run: StillRun) => void): Deed {
+function silent(act: (run: StillRun) => void): Command {
   return (run) => {
     act(run);
     return { lines: [] };

@@ -2,53 +2,54 @@ import type { AnyProtocol } from '../../engine/index.js';
 import { nearest } from '../schema/nearest.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { readYamlScenario, ScenarioFileError } from '../schema/yaml.js';
-import { ActionLine, type Cast } from './action-line.js';
-import { readDeed, type Deed } from './commands.js';
+import { ActionLine, type ScriptContext } from './action-line.js';
+import { readCommand, type Command } from './commands.js';
 
-/** A script: what there is, and what is done step by step. */
+/** A parsed script: its settings and its actions. */
 export interface Script {
   readonly scenario: Scenario;
   readonly seed: string;
   readonly bug: string | undefined;
-  /** Fields that answers leave out. */
+  /** The fields to omit from the output. */
   readonly leftOut: readonly string[];
   readonly steps: readonly Step[];
-  /** All lines of the text. */
+  /** All lines of the source. */
   readonly lines: readonly string[];
 }
 
 export interface Step {
-  /** Its line in the text, from 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
   readonly text: string;
-  readonly deed: Deed;
-  /** Is only told what matters? */
+  readonly command: Command;
+  /** True if the action is prefixed with `quietly`. */
   readonly quietly: boolean;
-  /** The lines below it, which say what came of it when it was last recorded. */
+  /** The expected output, which is the indented lines below the action. */
   readonly recorded: readonly string[];
 }
 
-/** `protocol: raft` */
+/** Matches a setting such as `protocol: raft`. */
 const SETTING = /^[A-Za-z][\w-]*:(?:\s|$)/;
-/** Settings that make something happen by itself. */
+/** Scenario fields that generate events on their own, and are therefore not allowed in a script. */
 const MOVES = /^(?:clients|clocks|faults|progress|script|survivable|swarm|until):/;
-/** Settings that are no part of a scenario. */
+/** Settings that are specific to scripts. */
 const OWN = /^(seed|bug|leave-out):\s*(.*?)\s*(?:\s#.*)?$/;
-/** A comment behind an action. In a text between quotes `#` has no meaning. */
+/** Matches a trailing comment. A `#` inside double quotes does not start one. */
 const BEHIND = /\s#(?=(?:[^"]*"[^"]*")*[^"]*$).*$/;
 const COMMENT = /^#|^\s*$/;
 
 /**
- * Reads a script: first settings as in a scenario (`protocol: raft`), then one action a line. What is indented below an action is its answer.
+ * Parses a script: scenario settings such as `protocol: raft`, followed by one action per line. The indented lines
+ * below an action are its expected output.
  *
- * @param protocolNamed finds protocols that do not ship
- * @throws ScenarioFileError that names the line and the column of what is wrong
+ * @param protocolNamed resolves protocols that are not built in
+ * @throws ScenarioFileError with the line and column of the error
  */
 export function readScript(text: string, file: string, protocolNamed?: (name: string) => AnyProtocol): Script {
   const lines = text.split(/\r?\n/);
   const first = firstAction(lines);
   const header = readHeader(text, lines.slice(0, first), file, protocolNamed);
-  const cast: Cast = { file, nodes: nodesOf(header.scenario), protocol: header.scenario.protocol };
+  const cast: ScriptContext = { file, nodes: nodesOf(header.scenario), protocol: header.scenario.protocol };
   const steps: Step[] = [];
   for (let at = first; at < lines.length; at++) {
     if (COMMENT.test(lines[at]!)) continue;
@@ -59,30 +60,30 @@ export function readScript(text: string, file: string, protocolNamed?: (name: st
   return { ...header, steps, lines };
 }
 
-/** The line, from 0, at which the settings end. */
+/** Returns the zero-based index of the first line after the settings. */
 function firstAction(lines: readonly string[]): number {
   const at = lines.findIndex((line) => !COMMENT.test(line) && !SETTING.test(line) && !/^\s/.test(line));
   return at < 0 ? lines.length : at;
 }
 
 /**
- * The settings of a script as the text of a scenario file.
+ * Converts a script's settings to the text of a scenario file.
  *
- * @throws ScenarioFileError for a setting that would make something happen by itself
+ * @throws ScenarioFileError if a setting would generate events on its own
  */
 export function scenarioText(text: string, file: string): string {
   const lines = text.split(/\r?\n/);
   const settings = lines.slice(0, firstAction(lines));
   const moving = settings.findIndex((line) => MOVES.test(line));
   if (moving >= 0) {
-    const message = `a script has no ${settings[moving]!.split(':')[0]!}: nothing happens in it but its actions`;
+    const message = `${settings[moving]!.split(':')[0]!} is not allowed in a script, where only actions cause events`;
     throw new ScenarioFileError(file, [{ line: moving + 1, column: 1, message }]);
   }
   const named = /([^/\\]*?)(?:\.\w+)?$/.exec(file.toLowerCase())![1]!.replace(/[^a-z0-9]+/g, '-');
   const name = named.replace(/^-|-$/g, '') || 'script';
-  const usual = { name, summary: 'A script drives it step by step.', nodes: '3', until: '1h' };
+  const usual = { name, summary: 'A run driven step by step by a script.', nodes: '3', until: '1h' };
   const missing = Object.entries(usual).filter(([key]) => !settings.some((line) => line.startsWith(`${key}:`)));
-  // Every line stays where it is, so that errors name the right one.
+  // // Blank the lines instead of removing them, so that line numbers in errors stay correct.
   const own = settings.map((line) => (OWN.test(line) ? '' : line));
   return [...own, ...missing.map(([key, value]) => `${key}: ${value}`)].join('\n');
 }
@@ -105,9 +106,9 @@ function readHeader(
   return { scenario, seed: own.get('seed') ?? '1', bug, leftOut: (own.get('leave-out') ?? '').split(/[\s,]+/) };
 }
 
-function readStep(written: string, number: number, recorded: readonly string[], cast: Cast): Step {
+function readStep(written: string, number: number, recorded: readonly string[], cast: ScriptContext): Step {
   const text = written.replace(BEHIND, '').trimEnd();
   const line = new ActionLine(text, number, cast);
   const quietly = line.takes('quietly');
-  return { line: number, text, deed: readDeed(line), quietly, recorded };
+  return { line: number, text, command: readCommand(line), quietly, recorded };
 }

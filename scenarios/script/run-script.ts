@@ -6,33 +6,35 @@ import { Answers } from './answer.js';
 import { readScript, type Step } from './read-script.js';
 import { StillRun } from './scripted-run.js';
 
+/** Options for `runScript`. */
 export interface ScriptOptions {
-  /** How messages name the text. Default `script`. */
+  /** The file name to use in error messages. Default: `script`. */
   readonly file?: string;
-  /** Finds protocols that do not ship. */
+  /** Resolves protocols that are not built in. */
   readonly protocolNamed?: (name: string) => AnyProtocol;
   readonly host?: HostServices;
 }
 
-/** An action that was answered otherwise than it is written. */
+/** An action whose actual output (`came`) differs from its expected output (`written`). */
 export interface ScriptDifference {
-  /** From 1. */
+  /** The action's line number, starting at 1. */
   readonly line: number;
   readonly action: string;
   readonly written: readonly string[];
   readonly came: readonly string[];
 }
 
+/** The result of `runScript`. */
 export interface ScriptOutcome {
-  /** The script with the answers that came. It is the same text if all are written there already. */
+  /** The script with each action's expected output replaced by its actual output. */
   readonly text: string;
-  /** The first one; null if every answer is as it is written. */
+  /** The first mismatch; null if all output was as expected. */
   readonly difference: ScriptDifference | null;
-  /** Why a script without a difference still shows nothing; null if it has a difference, or checked something. */
+  /** The reason why the script is inconclusive. Null if there is a mismatch, or if something was checked. */
   readonly undecided: string | null;
-  /** The actions that matched nothing, and the checks of `judge` that compared nothing. */
+  /** The actions that matched nothing, and the checks of `judge` that had no input. */
   readonly notChecked: readonly NotChecked[];
-  /** How many actions there are. */
+  /** The number of actions. */
   readonly steps: number;
   readonly seed: string;
   readonly bug: string | undefined;
@@ -42,11 +44,16 @@ export interface ScriptOutcome {
 const INDENT = '    ';
 
 /**
- * Does what a script says, step by step, and compares the answers with those that are written below each action.
+ * Runs a script and compares the output of each action with the expected output written below it.
  *
- * @throws ScenarioFileError for a line that cannot be done
+ * @throws ScenarioFileError if a line is invalid or cannot be executed
  * @example
- * const { difference } = runScript('protocol: raft\n\ntick n1 until candidate\n');
+ * ```ts
+ * import { runScript } from 'splitbrain/scenarios';
+ *
+ * const recorded = runScript('protocol: raft\n\ntick n1 until candidate\n').text;
+ * runScript(recorded).difference; // => null
+ * ```
  */
 export function runScript(text: string, { file = 'script', protocolNamed, host }: ScriptOptions = {}): ScriptOutcome {
   const { scenario, seed, bug, leftOut, steps, lines } = readScript(text, file, protocolNamed);
@@ -66,7 +73,7 @@ export function runScript(text: string, { file = 'script', protocolNamed, host }
     else notChecked.push({ check: `line ${step.line}, ${step.text}`, reason });
     written.push(...lines.slice(next, step.line), ...came);
     next = step.line + step.recorded.length;
-    if (difference === null && came.join('\n') !== step.recorded.map((line) => line.trimEnd()).join('\n'))
+    if (difference === null && comparable(came) !== comparable(step.recorded))
       difference = { line: step.line, action: step.text, written: step.recorded, came };
   }
   notChecked.push(...notCheckedIn(run.judged?.coverage ?? []));
@@ -77,9 +84,20 @@ export function runScript(text: string, { file = 'script', protocolNamed, host }
   };
 }
 
+/**
+ * Matches the lines that end in an explanation for people: violations, undecided verdicts, actions without effect, and
+ * marks. The first group is the part before the explanation.
+ */
+const EXPLAINED = /^( {4}(?:BROKEN [^:]+|undecided|nothing happens)| {6}\S+ \S+(?: \(.*?\))?): .*/;
+
+/** Removes the explanations, so that rewording a message does not fail stored scripts. */
+function comparable(lines: readonly string[]): string {
+  return lines.map((line) => line.trimEnd().replace(EXPLAINED, '$1')).join('\n');
+}
+
 function whyChecksUndecided({ judged, hasFinalChecks, simulation }: StillRun): string | null {
   if (judged !== null) return judged.undecided;
-  // A broken invariant ends the run before `judge`.
+  // // An invariant violation ends the run before `judge` is reached.
   return hasFinalChecks && simulation.ending === null
     ? 'check and properties were not checked: add judge as the last action'
     : null;
@@ -87,21 +105,22 @@ function whyChecksUndecided({ judged, hasFinalChecks, simulation }: StillRun): s
 
 function whyNothingCompared(steps: readonly Step[]): string {
   if (steps.length === 0) return 'the script has no actions';
-  if (steps.some(({ recorded }) => recorded.length > 0)) return 'no action with an expected answer matched anything';
-  return 'the script expects no answer; add an action such as show or judge, and record it with --update';
+  if (steps.some(({ recorded }) => recorded.length > 0))
+    return 'none of the actions with expected output matched anything';
+  return 'the script has no expected output; add an action such as show or judge, and record its output with --update';
 }
 
 function answered(step: Step, run: StillRun, answers: Answers, file: string): Result {
-  if (run.simulation.ending !== null) return { lines: ['the run is over'], unmatched: 'the run had ended before it' };
+  if (run.simulation.ending !== null) return { lines: ['the run is over'], unmatched: 'the run had already ended' };
   const result = done(step, run, file);
-  // What a node did on the way to something that never came would fill pages.
+  // // If `tick … until` never reaches its goal, the full output would be pages long.
   const happened = answers.tell(run.news(), step.quietly || result.inVain === true);
   return { ...result, lines: [...happened, ...result.lines] };
 }
 
-function done({ deed, line }: Step, run: StillRun, file: string): Result {
+function done({ command, line }: Step, run: StillRun, file: string): Result {
   try {
-    return deed(run);
+    return command(run);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     if (error.code === 'no-effect')

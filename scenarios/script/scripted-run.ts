@@ -5,25 +5,26 @@ import type { RunOptions, ScenarioRun } from '../run/run.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import type { RunPlan } from '../schema/schema.js';
 
-/** Far beyond the end of the run: no message arrives by itself. */
+/** A latency far beyond the end of the run, so that no message arrives on its own. */
 const NEVER: Micros = 562_949_953_421_312;
 const HOUR: Micros = 3_600_000_000;
-/** Each thing that is done takes a microsecond of true time, so that pictures show the order. */
+/** Each action takes one microsecond of simulation time, so that diagrams show the actions in order. */
 const INSTANT: Micros = 1;
 const DELIVERIES_MAX = 10_000;
 const TIMERS_MAX = 50;
 
-/** Some of the messages in flight. What is not said is any. */
+/** A filter for messages in flight. An omitted field matches any message. */
 export interface Selection {
   readonly from?: string;
   readonly to?: string;
   readonly type?: string;
-  /** Only the so many-th of its type on its link. */
+  /** Selects the n-th message of its type on its link, starting at 1. */
   readonly number?: number;
 }
 
+/** A message that has been sent but not yet delivered. */
 export interface MessageInFlight {
-  /** `n1>n2 Vote#1` */
+  /** The message ID, such as `n1>n2 Vote#1`. */
   readonly name: string;
   readonly from: string;
   readonly to: string;
@@ -32,7 +33,10 @@ export interface MessageInFlight {
   readonly body: Plain;
 }
 
-/** The same nodes and options, in a world in which nothing happens by itself. Only clients and disks are as quick as they were. */
+/**
+ * Returns a scenario with the same nodes and options in which nothing happens on its own. Only client messages and
+ * disks still proceed automatically.
+ */
 export function standingStill(scenario: Scenario): Scenario {
   const types = Object.keys(scenario.protocol.onRequest).map((request) => `request:${request}`);
   const ofClients = [...types, 'reply:ok', 'reply:fail', 'reply:redirect'];
@@ -50,13 +54,17 @@ export function standingStill(scenario: Scenario): Scenario {
 }
 
 /**
- * A run that stands still: a message arrives when it is delivered, a timer fires when its node's clock is told to go on, and clients ask what
- * they are told to. Every method does one thing, which has happened when it returns.
+ * A run that advances only when told to. A message arrives when you deliver it, a timer fires when you advance its
+ * node's clock, and clients send only the requests that you give them. Each method has taken effect when it returns.
  *
  * @example
- * const run = new StillRun(scenario, { seed: '1' });
+ * ```ts
+ * import { StillRun, scenarioNamed, type Scenario } from 'splitbrain/scenarios';
+ *
+ * const run = new StillRun(scenarioNamed('raft/leader-crash') as Scenario, { seed: '1' });
  * run.tickUntil('n1', 'candidate');
- * run.deliver({ from: 'n1', to: 'n2' });
+ * run.deliver({ from: 'n1', to: 'n2' }); // => 1
+ * ```
  */
 export class StillRun {
   readonly scenario: Scenario;
@@ -65,7 +73,7 @@ export class StillRun {
   judged: ScenarioRun | null = null;
   private clients = 0;
   private told = 0;
-  /** How far it has come by what was done. */
+  /** The simulation time after the latest action. */
   private reached: Micros = 0;
 
   constructor(scenario: Scenario, options: Pick<RunOptions, 'seed' | 'bug' | 'host'>) {
@@ -74,32 +82,38 @@ export class StillRun {
     this.simulation.goTo({ time: 0 });
   }
 
+  /** The underlying simulation, for inspecting node state. */
   get simulation(): Simulation {
     return this.live.simulation;
   }
 
+  /** The node names. */
   get nodes(): readonly string[] {
     return nodesOf(this.scenario);
   }
 
-  /** Does the scenario have checks that only `judge` runs? */
+  /** True if the scenario has checks that only `judge` runs. */
   get hasFinalChecks(): boolean {
     return this.scenario.check !== undefined || (this.scenario.properties ?? []).length > 0;
   }
 
-  /** Does anything that can be done to a live run by hand. @throws UsageError where it cannot be done, or has no effect */
+  /**
+   * Applies any intervention that an interactive run supports.
+   *
+   * @throws UsageError if the intervention is invalid or has no effect
+   */
   do(action: HandAction): void {
     this.simulation.intervene(action);
     this.wait(INSTANT);
   }
 
-  /** True time passes: for disks, and for clients that wait. The clocks of the nodes stand still. */
+  /** Advances simulation time by `time` microseconds, for disks and waiting clients. The nodes' clocks do not move. */
   wait(time: Micros): void {
     this.simulation.goTo({ time: this.simulation.now + time });
     this.reached = this.simulation.now;
   }
 
-  /** The same run as one that goes by itself, and ends here: its scenario, and what was done by hand. */
+  /** Returns a scenario and a list of interventions that replay this run up to the current point. */
   recorded(): { readonly scenario: Scenario; readonly interventions: readonly Intervention[] } {
     const { nodes, standby, zones, options, nodeOptions, network, clocks, disk } = this.scenario;
     const parts = { nodes, standby, zones, options, nodeOptions, network, clocks, disk, until: this.reached + INSTANT };
@@ -109,10 +123,10 @@ export class StillRun {
     return { scenario: withPlan(this.scenario, plan), interventions: this.simulation.interventions };
   }
 
-  /** The messages between nodes that have not arrived, in the order in which they were sent. */
+  /** Returns the messages in flight between nodes, in the order in which they were sent. */
   messages(selection: Selection = {}): MessageInFlight[] {
     const all = this.simulation.pendingEvents().flatMap(({ kind, what, time, body }) => {
-      // One without a time has arrived, and waits for a node that is paused.
+      // // A message without a time has already arrived and is queued at a paused node.
       if (kind !== 'message' || time === null) return [];
       const [, from, to, type, number] = /^(\S+)>(\S+) (.+)#(\d+)$/.exec(what) as unknown as string[];
       return [{ name: what, from: from!, to: to!, type: type!, number: Number(number), body }];
@@ -120,24 +134,25 @@ export class StillRun {
     return all.filter((message) => isOf(selection, message));
   }
 
-  /** Delivers the messages that are in flight now, and not what is sent in answer. @returns how many */
+  /** Delivers the selected messages that are currently in flight, but not the replies to them. Returns their number. */
   deliver(selection: Selection = {}): number {
     return this.toEach('deliver', selection);
   }
 
+  /** Drops the selected messages. Returns their number. */
   lose(selection: Selection = {}): number {
     return this.toEach('lose', selection);
   }
 
-  /** Each arrives once more. */
+  /** Duplicates the selected messages. Returns their number. */
   double(selection: Selection = {}): number {
     return this.toEach('double', selection);
   }
 
   /**
-   * Delivers messages among these nodes, and what is sent in answer, until none is in flight.
+   * Delivers messages among these nodes, including replies, until none is in flight.
    *
-   * @returns false if they still talk after ten thousand messages
+   * @returns false if the nodes are still sending after 10,000 deliveries
    */
   settle(nodes: readonly string[] = this.nodes): boolean {
     for (let delivered = 0; delivered < DELIVERIES_MAX && this.simulation.ending === null; delivered++) {
@@ -148,16 +163,16 @@ export class StillRun {
     return this.simulation.ending !== null;
   }
 
-  /** The clock of one node goes on, and its timers fire as they come due. */
+  /** Advances one node's clock by `by` microseconds, firing its timers as they become due. */
   tick(node: string, by: Micros): void {
     this.do({ do: 'tick', node, by });
   }
 
   /**
-   * The clock of one node goes on until the timer of this name has fired, or until the node has this role. One that has the role already goes on
-   * to its next timer: a candidate stands once more.
+   * Advances one node's clock until the named timer has fired or the node has the named role. At least one timer always
+   * fires, so a node that is already a candidate starts another election.
    *
-   * @returns false if this never happens
+   * @returns false if the goal is not reached within 50 timers
    */
   tickUntil(node: string, roleOrTimer: string): boolean {
     const isTimer = Object.hasOwn(this.scenario.protocol.onTimer, roleOrTimer);
@@ -173,7 +188,9 @@ export class StillRun {
     return false;
   }
 
-  /** The timers that a node has set, and what is left of each on the node's clock; first what is due first. */
+  /**
+   * Returns a node's pending timers, earliest first. `in` is the remaining time on the node's clock, in microseconds.
+   */
   timers(node: string): { readonly name: string; readonly in: Micros }[] {
     const now = this.simulation.clock(node)?.monotonic ?? 0;
     return this.simulation
@@ -183,24 +200,24 @@ export class StillRun {
       .sort((a, b) => a.in - b.in);
   }
 
-  /** A client that has not asked anything yet asks a node. @returns its name */
+  /** Sends a request to a node from a new client. Returns the client's name. */
   ask(node: string, request: string, args?: Plain): string {
     const client = `c${++this.clients}`;
     this.do({ do: 'request', client, request, target: node, ...(args === undefined ? {} : { args }) });
     return client;
   }
 
-  /** Ends the run. @returns the verdict in words, and what is broken */
+  /** Ends the run and performs its checks. Returns the verdict, or one line per violation. */
   judge(): string[] {
     this.judged = this.live.finish();
     const { verdict, violations, undecided } = this.judged;
-    // What clients that still wait do at the end is no answer to anything.
+    // // Discard the events of clients that were still waiting at the end; they are not the output of an action.
     this.news();
     if (verdict === 'undecided') return [`undecided: ${undecided!}`];
     return verdict === 'ok' ? ['ok'] : violations.map(({ property, message }) => `BROKEN ${property}: ${message}`);
   }
 
-  /** Everything that has happened since the last call. */
+  /** Returns the trace events since the previous call. */
   news(): TraceEvent[] {
     const trace = this.simulation.trace!;
     const news: TraceEvent[] = [];

@@ -7,8 +7,8 @@ export interface NamedSelection {
 }
 
 /**
- * Reads which messages are meant: `all`, a link (`n1>n2`, `n1>` or `>n2`), a type (`Vote`), a type on a link (`n1>n2 Vote`), or one message
- * (`n1>n2 Vote#3`). Several may follow one another.
+ * Parses one or more message selectors: `all`, a link (`n1>n2`, `n1>` or `>n2`), a type (`Vote`), a type on a link
+ * (`n1>n2 Vote`), or a single message (`n1>n2 Vote#3`).
  */
 export function selections(line: ActionLine): NamedSelection[] {
   const found: NamedSelection[] = [];
@@ -35,12 +35,11 @@ function ends(line: ActionLine): Selection {
 }
 
 function ofType(line: ActionLine): { readonly type: string; readonly number?: number } {
-  const [type = '', number] = line.word('messages such as n1>n2, or all,').split('#');
+  const [type = '', number] = line.word('a message selector such as n1>n2 or all').split('#');
   const types = Object.keys(line.cast.protocol.onMessage);
   if (!types.includes(type)) throw line.unknown('message', type, types);
   if (number === undefined) return { type };
-  if (!/^[1-9]\d*$/.test(number))
-    throw line.before(`a number from 1 was expected after the #, found ${number || 'nothing'}`);
+  if (!/^[1-9]\d*$/.test(number)) throw line.before(`expected a positive integer after #, got ${number || 'nothing'}`);
   return { type, number: Number(number) };
 }
 

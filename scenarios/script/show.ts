@@ -4,15 +4,15 @@ import type { Result } from './actions.js';
 import type { StillRun } from './scripted-run.js';
 import { fieldsText, valueText } from './value-text.js';
 
-/** A part of the state of one node, or of each. */
+/** A path into the state of one node, or of every node if `node` is null. */
 interface Asked {
   readonly node: string | null;
-  /** Fields from the outside in; `*` stands for every element. Empty: the whole state. */
+  /** Field names, outermost first. `*` selects every element. An empty path selects the whole state. */
   readonly path: readonly string[];
 }
 
-/** Reads what is to be shown. */
-export function shower(line: ActionLine): (run: StillRun) => Result {
+/** Parses the arguments of `show`. */
+export function readShow(line: ActionLine): (run: StillRun) => Result {
   if (line.takes('messages')) return (run) => ({ lines: messages(run) });
   if (line.takes('timers')) return (run) => ({ lines: timers(run) });
   const asked: Asked[] = [];
@@ -25,7 +25,9 @@ export function shower(line: ActionLine): (run: StillRun) => Result {
   };
 }
 
-/** Does the path lead somewhere? An empty list has every path below `*`, so that a script can expect `log.*.term: []`. */
+/**
+ * True if the path exists. In an empty list, every path below `*` exists, so that a script can expect `log.*.term: []`.
+ */
 function hasPart(value: Plain, [field, ...rest]: readonly string[]): boolean {
   if (field === undefined) return value !== undefined;
   if (field !== '*') return hasPart(partOf(value, [field]), rest);
@@ -45,7 +47,7 @@ function timers(run: StillRun): string[] {
 }
 
 function place(line: ActionLine): Asked {
-  const [first = '', ...path] = line.word('what to show').split('.');
+  const [first = '', ...path] = line.word('a node, a field, "messages" or "timers"').split('.');
   const { nodes, protocol } = line.cast;
   const fields = fieldsOf(protocol);
   const isNode = nodes.includes(first);
@@ -57,7 +59,7 @@ function place(line: ActionLine): Asked {
   return isNode ? { node: first, path } : { node: null, path: [first, ...path] };
 }
 
-/** The fields that a node of this protocol starts with. */
+/** Returns the names of the fields in a node's initial state. */
 export function fieldsOf(protocol: AnyProtocol): string[] {
   return ['role', ...Object.keys({ ...(protocol.durable() as object), ...(protocol.volatile() as object) })];
 }
@@ -67,7 +69,7 @@ function ofNode(run: StillRun, node: string, asked: readonly Asked[]): string[] 
   if (wanted.length === 0) return [];
   const { up } = run.simulation.node(node)!;
   const state = stateOf(run, node);
-  // A node that is down has nothing but its disk.
+  // // A node that is down has only its durable state.
   const there = wanted.filter(({ path: [field] }) => field === undefined || field in state);
   const told = there.map(({ path }) =>
     path.length === 0 ? fieldsText(state) : `${path.join('.')}: ${valueText(partOf(state as Plain, path))}`,
@@ -75,7 +77,7 @@ function ofNode(run: StillRun, node: string, asked: readonly Asked[]): string[] 
   return [[node, ...(up ? [] : ['(down)']), told.join(', ')].join(' ').trimEnd()];
 }
 
-/** Role and fields of a node; of one that is down, those on its disk. */
+/** Returns a node's role and state. For a node that is down, volatile state is omitted. */
 export function stateOf(run: StillRun, node: string): object {
   const { durable, volatile, up } = run.simulation.node(node)!;
   const role = run.simulation.role(node)?.name;

@@ -1,10 +1,13 @@
 import type { Plain } from '../../engine/index.js';
 
-/** A text that needs no quotes in YAML, also within brackets. */
+/** Matches strings that need no quotes in YAML, even in flow style. */
 const BARE = /^[A-Za-z_$][\w$./>-]*$/;
 const MEANS_MORE = /^(?:true|false|null|yes|no|on|off|y|n)$/i;
 
-/** A value on one line, as one would write it in YAML: `{term: 1, to: n2}`. */
+/**
+ * Formats a value as one line of YAML: `{term: 1, to: n2}`. Unlike `formatPlain`, it never truncates, and scripts can
+ * parse the result.
+ */
 export function valueText(value: Plain): string {
   if (value === undefined || value === null) return 'null';
   if (typeof value === 'string') return BARE.test(value) && !MEANS_MORE.test(value) ? value : JSON.stringify(value);
@@ -14,7 +17,7 @@ export function valueText(value: Plain): string {
   return `{${fieldsText(value)}}`;
 }
 
-/** The fields of a value without the braces around them: `term: 1, to: n2`. */
+/** Formats the fields of an object without the braces: `term: 1, to: n2`. */
 export function fieldsText(value: object): string {
   const entries = value instanceof Map ? [...(value as ReadonlyMap<Plain, Plain>)] : Object.entries(value);
   return entries
@@ -23,7 +26,7 @@ export function fieldsText(value: object): string {
     .join(', ');
 }
 
-/** The same value without fields that are null or have one of these names, however deep. */
+/** Recursively removes the fields that are null or are named in `leftOut`. */
 export function abridged(value: Plain, leftOut: ReadonlySet<string>): Plain {
   if (Array.isArray(value)) return value.map((item) => abridged(item, leftOut));
   if (typeof value !== 'object' || value === null || value instanceof Map || value instanceof Set) return value;

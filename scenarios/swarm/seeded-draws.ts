@@ -2,8 +2,8 @@ import { toInteger } from '../../engine/random/choices.js';
 import { singleDraw } from '../../engine/random/single-draw.js';
 
 /**
- * What a swarm draws from: streams that the run itself never uses. Each draw has a label of its own, so that a new draw leaves
- * all others as they are, and a seed its faults.
+ * The random source for swarms, independent of the streams that the run uses. Each draw has its own label, so adding a
+ * new draw does not change the others, and existing seeds keep their faults.
  */
 export class Dice {
   constructor(private readonly seed: string) {}

@@ -5,13 +5,14 @@ import { optionProblems } from '../schema/option-problems.js';
 import { ScenarioError, type Scenario } from '../schema/scenario.js';
 
 type Options = Readonly<Record<string, Plain>>;
-type World = Pick<Added, 'nodes' | 'options'>;
+type Environment = Pick<Added, 'nodes' | 'options'>;
 
 /**
- * The number of nodes and the options of a seed, where they differ from the scenario's. Most mistakes show soonest in small worlds: with
- * three nodes two votes make a leader, and with a snapshot after every second entry each fault meets one.
+ * Picks a seed's node count and options, and returns those that differ from the scenario's. Most bugs appear sooner in
+ * small configurations: with three nodes, two votes elect a leader, and with a snapshot every two entries, every fault
+ * overlaps one.
  */
-export function drawWorld(dice: Dice, scenario: Scenario): World {
+export function drawEnvironment(dice: Dice, scenario: Scenario): Environment {
   const { nodes, swarm = {}, options = {}, protocol } = scenario;
   const count = typeof nodes === 'number' ? drawCount(dice, swarm.nodesMin ?? nodes, nodes) : undefined;
   const usual = { ...(protocol.options as Options), ...options };
@@ -25,12 +26,15 @@ export function drawWorld(dice: Dice, scenario: Scenario): World {
   };
 }
 
-/** Half of the seeds have the least number. */
+/** Half of the seeds use the minimum. */
 function drawCount(dice: Dice, least: number, most: number): number {
   return dice.chance('fewest nodes', 0.5) ? least : dice.integer('nodes', least, most);
 }
 
-/** As with the families of faults, half of the seeds leave out each: a vote that is asked for twice hides mistakes of a single one. */
+/**
+ * Like a fault family, each group of options is enabled in half of the seeds, because a feature can mask bugs. For
+ * example, pre-vote hides bugs in the ordinary vote.
+ */
 function optionsToTry(dice: Dice, { swarm, options = {}, protocol }: Scenario): readonly OptionsToTry<Options>[] {
   const asked = swarm?.options ?? false;
   if (typeof asked === 'object') return [asked];
@@ -42,11 +46,11 @@ function optionsToTry(dice: Dice, { swarm, options = {}, protocol }: Scenario): 
 }
 
 /**
- * The scenario with the number of nodes and the options of a seed.
+ * Returns the scenario with a seed's node count and options applied.
  *
- * @throws ScenarioError for unknown or invalid options.
+ * @throws ScenarioError if an option is unknown or invalid.
  */
-export function inWorld(scenario: Scenario, { nodes, options }: World): Scenario {
+export function withEnvironment(scenario: Scenario, { nodes, options }: Environment): Scenario {
   if (nodes === undefined && options === undefined) return scenario;
   const problems = optionProblems(options ?? {}, ['options'], scenario.protocol, scenario.options);
   if (problems.length > 0) throw new ScenarioError(scenario.name, problems);

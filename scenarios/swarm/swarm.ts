@@ -13,7 +13,7 @@ import { addedBy, type Added } from '../run/added.js';
 import { administratorRequests } from '../run/administrators.js';
 import { Dice } from './seeded-draws.js';
 import { lateMessages } from '../run/late-messages.js';
-import { drawWorld } from './swarm-environment.js';
+import { drawEnvironment } from './swarm-environment.js';
 import { powerCuts, tearingDisk } from '../run/power-cuts.js';
 import { clientsOf } from '../run/run.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -21,9 +21,9 @@ import { swarmFamilies } from '../schema/schema.js';
 
 /** The additions that a seed makes to a scenario. */
 export interface Swarm {
-  /** The families of which any seed may add faults. */
+  /** The fault families that the scenario allows. */
   readonly allowed: readonly FaultFamily[];
-  /** The families that this seed turned on for the faults of its own plan. */
+  /** The families that this seed enabled. */
   readonly families: readonly FaultFamily[];
   /** The family of each fault that this seed added. */
   readonly drawn: readonly FaultFamily[];
@@ -31,15 +31,15 @@ export interface Swarm {
 }
 
 const FAULTS_MAX = 12;
-/** Faults strike in this part of the run; the rest is left for the system to recover. */
-const STRIKING = 0.6;
+/** Faults are injected in this first fraction of the run, which leaves the rest for recovery. */
+const FAULT_PERIOD = 0.6;
 const LONGEST_OUTAGE = 0.2;
 
 /**
- * Draws a fault plan for a seed, in the manner of swarm testing (Groce et al., ISSTA 2012): each seed turns whole families on
- * or off, since with everything on one fault hides the bug that another would show.
+ * Generates the faults for a seed using swarm testing (Groce et al., ISSTA 2012). Each seed enables a random subset of
+ * the fault families, because with all of them enabled, one fault can mask a bug that another would expose.
  *
- * @param scenario its `swarm` lists the faults that may be added; without `swarm` nothing is
+ * @param scenario its `swarm` field lists the faults that may be added; without it, nothing is added
  */
 export function drawSwarm(scenario: Scenario, seed: string): Swarm {
   const profile = scenario.swarm;
@@ -61,14 +61,20 @@ export function drawSwarm(scenario: Scenario, seed: string): Swarm {
     families,
     drawn: [...drawn, ...[...late, ...cuts].map(familyOf)],
     added: addedBy({
-      ...drawWorld(dice, scenario),
+      ...drawEnvironment(dice, scenario),
       faults: all,
       network: planner.network(families.includes('link'), profile.duplicates ?? true),
       disk:
         perfect && cuts.length > 0
           ? tearingDisk(dice)
           : planner.disk(perfect && (profile.disk ?? profile.families === undefined)),
-      script: administratorRequests(dice, profile.requests ?? [], all, clientsOf(scenario).length, STRIKING * until),
+      script: administratorRequests(
+        dice,
+        profile.requests ?? [],
+        all,
+        clientsOf(scenario).length,
+        FAULT_PERIOD * until,
+      ),
     }),
   };
 }
@@ -120,7 +126,7 @@ class Planner {
     };
   }
 
-  /** Power failures go with slow disks: a write that is not synced when the node crashes is lost or torn. */
+  /** Delays disk syncs, so that a crash can lose or tear unsynced writes. */
   disk(draws: boolean): DiskConfig {
     const { dice } = this;
     if (!draws || !dice.chance('disk on', 0.4)) return {};
@@ -130,8 +136,8 @@ class Planner {
 
   private times(number: number): Pick<Fault, 'at' | 'when' | 'after' | 'for'> {
     const { dice, until } = this;
-    const at = Math.floor(dice.unit(`at ${number}`) * STRIKING * until);
-    // Outages of all scales: one of a few milliseconds finds bugs that one of a few seconds never does.
+    const at = Math.floor(dice.unit(`at ${number}`) * FAULT_PERIOD * until);
+    // // Vary the order of magnitude: an outage of milliseconds finds bugs that an outage of seconds does not.
     const scale = dice.pick(`scale ${number}`, [0.01, 0.1, 1]);
     const lasts = Math.max(1, Math.floor(dice.unit(`for ${number}`) * LONGEST_OUTAGE * scale * until));
     return { at, for: lasts };

@@ -5,7 +5,7 @@ import * as fuzz from '../../search/index.js';
 import { protocolModules } from '../../scenarios/generated/protocols.js';
 import * as scenarios from '../../scenarios/index.js';
 
-/** What code of users imports by the package's name. */
+/** The splitbrain modules that user code can import in the browser. */
 const OURS: Readonly<Record<string, unknown>> = {
   splitbrain: engine,
   'splitbrain/engine': engine,
@@ -17,34 +17,37 @@ const OURS: Readonly<Record<string, unknown>> = {
 
 type Exported = Record<string, unknown>;
 
-/** A file of a user as a function, and the places of the files that it imports. The first file is the scenario's. */
+/**
+ * A user's file compiled to a CommonJS function, with the module index for each of its imports. Module 0 is the
+ * scenario file.
+ */
 export type OwnModule = readonly [
   (exports: Exported, module: { readonly exports: Exported }, require: (asked: string) => unknown) => void,
   Readonly<Record<string, number>>,
 ];
 
-/** Loads files of a user, each once. @returns what the first one exports */
+/** Loads a user's modules, each at most once, and returns the exports of the first. */
 export function exportsOf(modules: readonly OwnModule[]): Exported {
   const loaded = new Map<number, Exported>();
   const load = (place: number): Exported => {
     const known = loaded.get(place);
     if (known !== undefined) return known;
     const exported: Exported = {};
-    // Before it runs: files may import one another.
+    // // Register the exports before running the module, to support circular imports.
     loaded.set(place, exported);
     const [run, places] = modules[place]!;
     run(exported, { exports: exported }, (asked) => {
       const place = places[asked];
       if (place !== undefined) return load(place);
       if (asked in OURS) return OURS[asked];
-      throw new UsageError('import', `there is no ${asked} in a page, only splitbrain and what belongs to it`);
+      throw new UsageError('import', `cannot import ${asked} in the browser; only splitbrain modules are available`);
     });
     return exported;
   };
   return load(0);
 }
 
-/** The scenario that the first of these files exports. */
+/** Returns the scenario that the first module exports. */
 export function scenarioIn(modules: readonly OwnModule[]): scenarios.Scenario | undefined {
   return Object.values(exportsOf(modules)).find(
     (one): one is scenarios.Scenario => (one as { readonly kind?: unknown } | null)?.kind === 'scenario',

@@ -21,7 +21,7 @@ import {
   bugTiedTags,
 } from './tags-and-replies.js';
 
-/** In the order in which a newcomer might want them. */
+/** Ordered from introductory to advanced. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   minorityCrash,

@@ -33,7 +33,7 @@ import {
 } from './reconfiguration.js';
 import { stormy, stormyDisks, stormyFlexibleQuorums, stormyReconfiguration, stormySmall } from './stormy.js';
 
-/** In the order in which a newcomer might want them. */
+/** Ordered from introductory to advanced. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   leaderCrash,

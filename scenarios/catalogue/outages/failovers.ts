@@ -5,7 +5,9 @@ import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore } from '../key-value-workload.js';
 import { repaired } from './repaired.js';
 
-/** Three clients that write x, and stop before the cut is over. A read after it shows which of their writes are left. */
+/**
+ * Three clients that write x and stop before the partition heals. A later read shows which of their writes survived.
+ */
 function writersUntil(stop: string) {
   return {
     count: 3,
@@ -25,26 +27,30 @@ function lastRead(at: string): NonNullable<ScenarioInput['script']> {
 const github2018: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'outages/github-2018',
-  summary: 'A data centre is cut off for 43 seconds. Databases on the other coast take over without its last writes.',
+  summary:
+    'A data centre is disconnected for 43 seconds. Databases on the other coast take over without its latest writes.',
   teaches:
-    'Copies to the west coast were asynchronous. During the cut, the primary in the east went on answering clients in its own data centre, ' +
-    'while the other nodes elected a primary in the west, which never got those writes. outages/github-2018-repaired does not fail over ' +
+    'Replication to the west coast was asynchronous. During the partition, the primary in the east kept serving clients in its own data centre, ' +
+    'while the other nodes elected a primary in the west that never received those writes. outages/github-2018-repaired does not fail over ' +
     'to another region.',
   published: {
     source: 'GitHub, October 21 post-incident analysis, 30 October 2018',
     url: 'https://github.blog/2018-10-30-oct21-post-incident-analysis/',
     events: [
-      { at: '10s', says: '22:52 UTC: maintenance cuts the data centre on the east coast off from the network hub.' },
+      { at: '10s', says: '22:52 UTC: maintenance work disconnects the east coast data centre from the network hub.' },
       {
         at: '13s',
-        says: 'The managers of the databases on the west coast and in the public cloud are a quorum. They promote databases on the west coast.',
+        says: 'The database managers on the west coast and in the public cloud form a quorum and promote the west coast databases.',
       },
-      { at: '53s', says: 'The link is back after 43 seconds. Applications write to the west coast at once.' },
-      { says: '23:13 UTC: either side has writes that the other one lacks, and neither can simply take over.' },
-      { says: '22 October, 23:03 UTC: everything works again, after 24 hours and 11 minutes.' },
+      {
+        at: '53s',
+        says: 'The link is restored after 43 seconds. Applications immediately start writing to the west coast.',
+      },
+      { says: '23:13 UTC: each side has writes that the other lacks, so neither can safely take over.' },
+      { says: '22 October, 23:03 UTC: service is fully restored, after 24 hours and 11 minutes.' },
     ],
     assumed:
-      'One database stands for many. Its nodes vote themselves, in place of the separate managers. They fail over after 3 to 4 seconds of ' +
+      'One database represents many. Its nodes run the election themselves, without separate managers, and fail over after 3 to 4 seconds of ' +
       'silence.',
   },
   nodes: ['east', 'west', 'cloud'],
@@ -82,9 +88,10 @@ const github2018: ScenarioDefinition = {
 const github2012: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'outages/github-2012',
-  summary: 'Switches forward nothing for 90 seconds. Both file servers of a pair take the other one for dead.',
+  summary:
+    'Switches stop forwarding traffic for 90 seconds. Each file server in a pair concludes that the other is dead.',
   teaches:
-    'Two servers cannot tell a dead partner from a cut network. Here both go on as the active one. In outages/github-2012-repaired a third ' +
+    'Two servers cannot distinguish a dead partner from a network partition, so both become active. In outages/github-2012-repaired, a third ' +
     'machine has a vote, and only the server that it can reach is active.',
   published: {
     source: 'GitHub, Downtime last Saturday, 26 December 2012',
@@ -94,15 +101,15 @@ const github2012: ScenarioDefinition = {
         at: '10s',
         says: '22 December: after an upgrade, a failover between two switches blocks the network for 90 seconds.',
       },
-      { at: '20s', says: 'Servers of many pairs miss the heartbeats of their partners, and tell these to power off.' },
+      { at: '20s', says: 'Servers in many pairs miss their partner’s heartbeats and send it a power-off command.' },
       {
         at: '100s',
-        says: 'The network is back. In some pairs both servers expect to be the active one; others are off.',
+        says: 'The network recovers. In some pairs both servers expect to be active; other servers are powered off.',
       },
-      { says: 'It takes more than five hours to find out from logs which server of each pair was active last.' },
+      { says: 'It takes more than five hours to determine from the logs which server in each pair was last active.' },
     ],
     assumed:
-      'The command to power off never arrives. Clients reach both servers during the cut. A server counts as dead after 10 seconds.',
+      'The power-off command never arrives. Clients can reach both servers during the partition. A server is declared dead after 10 seconds.',
   },
   nodes: ['fs-a', 'fs-b', 'witness'],
   options: {
@@ -124,7 +131,7 @@ const github2012: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-/** n1 and n2 on one side, as in both tests of Jepsen. Clients reach all nodes. */
+/** Partitions n1 and n2 from the rest, as both Jepsen tests do. Clients can reach all nodes. */
 const minorityWithThePrimary = {
   nodes: 5,
   options: {
@@ -155,24 +162,27 @@ const redis2013: ScenarioDefinition = {
   ...minorityWithThePrimary,
   protocol: primaryBackup,
   name: 'outages/redis-sentinel-2013',
-  summary: 'Redis with Sentinel is cut in two. Both sides have a primary, and one of them loses its writes afterwards.',
+  summary: 'A Redis Sentinel cluster is partitioned. Each side has a primary, and one of them later loses its writes.',
   teaches:
-    'The majority elects a new primary, and the old one does not know it: it needs no other node to answer a write. When the cut ends, it ' +
-    'takes over the state of the new one, and its own writes are gone. In outages/redis-sentinel-2013-repaired a write is answered when ' +
-    'all copies have it.',
+    'The majority elects a new primary. The old primary does not notice, because it acknowledges writes on its own. When the partition heals, it ' +
+    'copies the new primary’s state, and its own writes are lost. In outages/redis-sentinel-2013-repaired, a write is acknowledged only when ' +
+    'all replicas have it.',
   published: {
     source: 'Kyle Kingsbury, Jepsen: Redis, 18 May 2013',
     url: 'https://aphyr.com/posts/283-jepsen-redis',
     events: [
       {
         at: '10s',
-        says: 'n1, the primary, and n2 are cut off from the other three nodes. n1 goes on answering writes.',
+        says: 'n1 (the primary) and n2 are partitioned from the other three nodes. n1 keeps acknowledging writes.',
       },
-      { at: '14s', says: 'After some seconds the Sentinels of the majority promote another node.' },
-      { at: '30s', says: 'The cut ends. Sentinel demotes n1, and its writes since the cut are lost.' },
-      { says: 'Of 1,998 acknowledged writes 1,126 are lost, 56 %.' },
+      { at: '14s', says: 'After a few seconds, the Sentinels on the majority side promote another node.' },
+      {
+        at: '30s',
+        says: 'The partition heals. Sentinel demotes n1, and the writes that it accepted during the partition are lost.',
+      },
+      { says: '1,126 of 1,998 acknowledged writes (56%) are lost.' },
     ],
-    assumed: 'The cut lasts 20 seconds. The nodes vote themselves, in place of Sentinel.',
+    assumed: 'The partition lasts 20 seconds. The nodes run the election themselves, without Sentinel.',
   },
   clients: writersUntil('28s'),
   script: lastRead('36s'),
@@ -182,23 +192,23 @@ const mongodb2013: ScenarioDefinition = {
   ...minorityWithThePrimary,
   protocol: primaryBackup,
   name: 'outages/mongodb-2013',
-  summary: 'MongoDB is cut in two. The old primary acknowledges writes that are rolled back afterwards.',
+  summary: 'A MongoDB cluster is partitioned. The old primary acknowledges writes that are later rolled back.',
   teaches:
-    'The election is safe, as a majority decides it. The writes are not: the primary acknowledged them before a majority had them, so that ' +
-    'the next primary lacks them. In outages/mongodb-2013-repaired a write is answered when a majority has it (write concern MAJORITY).',
+    'The election is safe because it needs a majority, but the writes are not. The primary acknowledged them before a majority had them, so ' +
+    'the next primary lacks them. In outages/mongodb-2013-repaired, a write is acknowledged only when a majority has it (write concern MAJORITY).',
   published: {
     source: 'Kyle Kingsbury, Jepsen: MongoDB, 18 May 2013',
     url: 'https://aphyr.com/posts/284-jepsen-mongodb',
     events: [
-      { at: '10s', says: 'n1, the primary, and n2 are cut off from the other three nodes.' },
+      { at: '10s', says: 'n1 (the primary) and n2 are partitioned from the other three nodes.' },
       {
         at: '14s',
-        says: 'The majority elects a new primary, which lacks the latest writes. n1 notices later that it has to step down.',
+        says: 'The majority elects a new primary, which lacks the latest writes. n1 only later realizes that it must step down.',
       },
-      { at: '30s', says: 'The cut ends. n1 rolls back to the last state that it had in common with the others.' },
-      { says: 'Of 5,900 writes that the primary had acknowledged (write concern SAFE) 2,208 are lost, 37 %.' },
+      { at: '30s', says: 'The partition heals. n1 rolls back to the last state that it shared with the other nodes.' },
+      { says: '2,208 of the 5,900 writes that the primary acknowledged with write concern SAFE (37%) are lost.' },
     ],
-    assumed: 'The cut lasts 20 seconds. The old primary steps down only when it hears of the new one.',
+    assumed: 'The partition lasts 20 seconds. The old primary steps down only when it learns of the new one.',
   },
   clients: {
     count: 3,
@@ -219,21 +229,22 @@ const kafka2013: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'outages/kafka-2013',
   summary:
-    'A Kafka leader goes on without its cut-off followers. When it is gone, one of them leads without its records.',
+    'A Kafka leader continues without its partitioned followers. When it fails, a follower takes over without its records.',
   teaches:
-    'The leader waits for all replicas in sync, and leaves out those that are silent. So in the end it waits for none, and has the only copy. ' +
-    'Then a replica that lacks the records may lead all the same. In outages/kafka-2013-repaired only a replica in sync may. ' +
-    'After the report, Kafka 0.11 made that the default.',
+    'The leader waits for all in-sync replicas, but removes unresponsive ones from that set. Eventually it waits for none and holds the only copy. ' +
+    'A replica that lacks the records is then allowed to become leader. In outages/kafka-2013-repaired, only an in-sync replica can be elected. ' +
+    'Kafka 0.11 later made that the default.',
   published: {
     source: 'Kyle Kingsbury, Jepsen: Kafka, 24 September 2013',
     url: 'https://aphyr.com/posts/293-jepsen-kafka',
     events: [
-      { at: '1s', says: 'The leader is cut off from its followers, and drops them from the set of replicas in sync.' },
-      { at: '2s', says: 'It goes on acknowledging writes, which only it has.' },
-      { at: '4s', says: 'The leader is lost, too. A follower that is behind becomes the leader.' },
-      { says: 'Of 987 acknowledged writes 520 are lost.' },
+      { at: '1s', says: 'The leader is partitioned from its followers and removes them from the in-sync replica set.' },
+      { at: '2s', says: 'The leader keeps acknowledging writes that no other replica has.' },
+      { at: '4s', says: 'The leader fails too. A lagging follower becomes the leader.' },
+      { says: '520 of 987 acknowledged writes are lost.' },
     ],
-    assumed: 'Three brokers. The leader crashes after three seconds, and comes back two seconds later.',
+    assumed:
+      'There are three brokers. The leader crashes three seconds into the partition and restarts two seconds later.',
   },
   nodes: ['controller', 'n1', 'n2', 'n3'],
   options: { partitions: 1, minInSync: 1, uncleanElection: true },
@@ -247,7 +258,7 @@ const kafka2013: ScenarioDefinition = {
   },
   faults: [
     { do: 'partition', shape: { groups: [['n1'], ['n2', 'n3']] }, at: '1s', for: '3s' },
-    { do: 'crash', whom: 'n1', at: '4s', for: '2s' },
+    { do: 'crash', target: 'n1', at: '4s', for: '2s' },
   ],
   expects: { violation: 'Acknowledged Records Survive' },
 };
@@ -255,38 +266,38 @@ const kafka2013: ScenarioDefinition = {
 export const failovers: readonly ScenarioDefinition[] = [
   github2018,
   repaired(github2018, {
-    summary: 'The same cut without a failover to another region: the east keeps its primary, and all of its writes.',
+    summary: 'The same partition without cross-region failover: the east keeps its primary and all of its writes.',
     teaches:
-      'GitHub’s first measure: primaries are not promoted across regions. In return, nobody outside of the data centre can write during the cut.',
+      'GitHub’s first remedy was to stop promoting primaries across regions. The cost is that clients outside the data centre cannot write during the partition.',
     options: { failover: 'manual' },
   }),
   github2012,
   repaired(github2012, {
-    summary: 'The same 90 seconds with a witness: only the file server that reaches it is active.',
+    summary: 'The same 90-second outage with a witness: only the file server that can reach the witness is active.',
     teaches:
-      'Two votes of three are needed to take over, and to go on without the partner. GitHub’s report names no such measure.',
+      'A server needs two of three votes to take over or to continue without its partner. GitHub’s report does not mention this remedy.',
     options: { fencing: 'witnesses' },
   }),
   redis2013,
   repaired(redis2013, {
-    summary: 'The same cut, but a write is answered when all copies have it: the old primary can acknowledge no more.',
-    teaches: 'Synchronous copies cost a round trip for every write, and lose none.',
+    summary: 'The same partition, but writes wait for all replicas, so the old primary can no longer acknowledge them.',
+    teaches: 'Synchronous replication costs a round trip per write, but loses no acknowledged writes.',
     options: { mode: 'synchronous' },
   }),
   mongodb2013,
   repaired(mongodb2013, {
-    summary: 'The same cut with write concern MAJORITY: what was acknowledged is there after the election.',
+    summary: 'The same partition with write concern MAJORITY: acknowledged writes survive the election.',
     teaches:
-      'Two of four backups and the primary are a majority, and so is every quorum that elects. So the next primary has the write. MongoDB 2.4.3 ' +
-      'had a mistake here, and lost a few writes all the same.',
+      'The primary and two of its four backups form a majority, which overlaps every election quorum, so the next primary has the write. MongoDB 2.4.3 ' +
+      'had a bug here and still lost a few writes.',
     options: { mode: 'semi-synchronous', acknowledgements: 2 },
   }),
   kafka2013,
   repaired(kafka2013, {
     summary:
-      'The same course, but no replica leads that lacks records: the partition waits until the old leader is back.',
+      'The same faults, but a replica that lacks records cannot lead, so the Kafka partition waits for the old leader.',
     teaches:
-      'Kafka calls the other choice an unclean election. With min.insync.replicas=2 the leader would not even have gone on alone.',
+      'Electing an out-of-sync replica is called an unclean election. With min.insync.replicas=2, the leader would not have continued alone either.',
     options: { uncleanElection: false },
   }),
 ];

@@ -1,7 +1,7 @@
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { failovers } from './failovers.js';
-import { partialCuts } from './partial-cuts.js';
+import { partialPartitions } from './partial-partitions.js';
 import { staleBeliefs } from './stale-beliefs.js';
 
-/** Failures that were published, each followed by the same run with the repair. */
-export const scenarios: readonly ScenarioDefinition[] = [...partialCuts, ...failovers, ...staleBeliefs];
+/** Published outages, each followed by a repaired variant with the same faults. */
+export const scenarios: readonly ScenarioDefinition[] = [...partialPartitions, ...failovers, ...staleBeliefs];

@@ -11,26 +11,28 @@ import { repaired } from './repaired.js';
 const hbaseLease: ScenarioDefinition = {
   protocol: leases,
   name: 'outages/hbase-lease',
-  summary: 'A lock holder is frozen by a garbage collection. It wakes up and writes, though the lock has passed on.',
+  summary:
+    'A lock holder is paused by garbage collection. It resumes and writes after the lock has passed to another client.',
   teaches:
-    'region-a looked at its lock right before the pause, and does not know how long the pause was. A later check by region-a would not help: ' +
-    'the pause may come after that. In outages/hbase-lease-repaired each holder has a higher number than the last one, and the storage ' +
-    'refuses lower ones.',
+    'region-a checked its lock just before the pause and cannot tell how long the pause lasted. Checking again would not help, because ' +
+    'the pause can happen after any check. In outages/hbase-lease-repaired, each holder gets a higher fencing token than the last, and the storage ' +
+    'rejects lower tokens.',
   published: {
     source: 'Martin Kleppmann, How to do distributed locking, 8 February 2016',
     url: 'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html',
     events: [
       {
         at: '6s',
-        says: 'A garbage collection stops a client that holds a lock for a limited time. HBase had this problem.',
+        says: 'Garbage collection pauses a client that holds a lease on a lock. HBase had this problem.',
       },
-      { at: '16s', says: 'The time is over. Another client gets the lock, and writes.' },
-      { at: '66s', says: 'The first client goes on. It believes that it still has the lock, and writes, too.' },
+      { at: '16s', says: 'The lease expires. Another client acquires the lock and writes.' },
+      { at: '66s', says: 'The first client resumes. It believes that it still holds the lock, and writes too.' },
       {
-        says: 'Redlock has the same problem, as it gives its clients no number by which the storage could tell them apart.',
+        says: 'Redlock has the same problem, because it does not give its clients fencing tokens.',
       },
     ],
-    assumed: 'The lock lasts 10 seconds, and the pause a minute. The data is a count, to which each holder adds one.',
+    assumed:
+      'The lease lasts 10 seconds and the pause lasts one minute. The data is a counter that each holder increments.',
   },
   nodes: ['lock-service', 'storage', 'region-a', 'region-b'],
   options: { fencing: false, termMs: 10_000 },
@@ -43,7 +45,7 @@ const hbaseLease: ScenarioDefinition = {
     timeout: '15s',
   },
   faults: [
-    { do: 'pause', whom: 'subject', when: { mark: 'checked-lease', node: 'region-a', from: '5s' }, for: '1min' },
+    { do: 'pause', target: 'subject', when: { mark: 'checked-lease', node: 'region-a', from: '5s' }, for: '1min' },
   ],
   expects: { violation: 'no write is lost' },
 };
@@ -53,20 +55,20 @@ const etcd2014: ScenarioDefinition = {
   protocol: raft,
   name: 'outages/etcd-2014',
   summary:
-    'etcd answers a consistent read with an old value: the leader that is asked was replaced, and does not know it.',
+    'etcd returns a stale value for a consistent read, because the leader does not know that it has been deposed.',
   teaches:
-    'A node that believes that it leads cannot know alone whether it still does. n1 answers from its own state. In outages/etcd-2014-repaired ' +
-    'it first asks a majority, and gives no answer. After the report, etcd added reads that go through the log (quorum=true).',
+    'A leader cannot tell on its own whether it is still the leader, yet n1 answers from its local state. In outages/etcd-2014-repaired, ' +
+    'n1 must first contact a majority, so it does not answer. After the report, etcd added reads that go through the log (quorum=true).',
   published: {
     source: 'Kyle Kingsbury, etcd issue 741, Consistent reads are not consistent, 18 April 2014',
     url: 'https://github.com/etcd-io/etcd/issues/741',
     events: [
       { at: '500ms', says: 'A client writes a value.' },
-      { at: '1s', says: 'The leader changes, and the old one has not heard of it.' },
+      { at: '1s', says: 'A new leader is elected without the old leader’s knowledge.' },
       { at: '1500ms', says: 'A client writes another value.' },
       { at: '1600ms', says: 'A read with consistent=true returns the first value.' },
     ],
-    assumed: 'A cut of one second makes the leader change.',
+    assumed: 'A one-second partition causes the leader change.',
   },
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 100, n2: 250 }),
@@ -80,20 +82,20 @@ const etcd2014: ScenarioDefinition = {
 const zookeeper2845: ScenarioDefinition = {
   protocol: zab,
   name: 'outages/zookeeper-2845',
-  summary: 'A ZooKeeper leader that was replaced comes back with a write that no other server has, and keeps it.',
+  summary: 'A deposed ZooKeeper leader rejoins with a write that no other server has, and keeps it.',
   teaches:
-    'n3 had the write in its log, but not yet in its database. When it comes back, it tells the new leader the last transaction of its database. ' +
-    'So the new leader does not know of the write, and does not have it cut off. In outages/zookeeper-2845-repaired n3 tells the last ' +
-    'transaction of its log. After the report, ZooKeeper 3.4.12 began to apply the log to the database before a server rejoins.',
+    'n3 had the write in its log but had not yet applied it to its database. On rejoining, it reports the last transaction in its database, ' +
+    'so the new leader does not learn of the write and does not truncate it. In outages/zookeeper-2845-repaired, n3 reports the last ' +
+    'transaction in its log. Since version 3.4.12, ZooKeeper applies the log to the database before a server rejoins.',
   published: {
     source: 'Fangmin Lv, ZOOKEEPER-2845, Data inconsistency due to retain database in leader election, July 2017',
     url: 'https://github.com/apache/zookeeper/pull/310',
     events: [
-      { at: '320ms', says: 'A leader writes a new node to its own disk. No other server gets it.' },
+      { at: '320ms', says: 'The leader writes a new znode to its own disk. No other server receives it.' },
       { at: '350ms', says: 'The other servers elect a new leader.' },
-      { at: '800ms', says: 'The old leader comes back. It has the new node, and the other servers do not.' },
+      { at: '800ms', says: 'The old leader rejoins. It has the new znode, and the other servers do not.' },
     ],
-    assumed: 'A cut separates the old leader. The mistake is a planted bug of the protocol, keeps-uncommitted.',
+    assumed: 'A partition isolates the old leader. The defect is modelled by the planted bug keeps-uncommitted.',
   },
   nodes: 3,
   options: { synchronization: 'zookeeper' },
@@ -124,19 +126,19 @@ const put = (at: string, client: string, target: string, value: string): Scripte
 const riak2013: ScenarioDefinition = {
   protocol: quorum,
   name: 'outages/riak-2013',
-  summary: 'Nothing fails. Two clients add to one set at the same time, and Riak keeps only what the later one wrote.',
+  summary: 'Without any faults, two clients add to one set concurrently, and Riak keeps only the later write.',
   teaches:
-    'Both clients have read the set {1}, and write it back with one number more. The later timestamp wins, and the other number is gone, though ' +
-    'its write was acknowledged. In outages/riak-2013-repaired the store keeps both versions, and a client unites them.',
+    'Both clients read the set {1} and write it back with one more number. The later timestamp wins, so the other number is lost although ' +
+    'its write was acknowledged. In outages/riak-2013-repaired, the store keeps both versions and a client merges them.',
   published: {
     source: 'Kyle Kingsbury, Jepsen: Riak, May 2013',
     url: 'https://aphyr.com/posts/285-call-me-maybe-riak',
     events: [
-      { at: '200ms', says: 'Clients read a set, add a number, and write it back, all at the same time.' },
-      { at: '300ms', says: 'Of concurrent versions Riak keeps the one with the latest timestamp.' },
-      { says: 'Of 2,000 acknowledged writes 1,434 are lost, 72 %, in a healthy cluster.' },
+      { at: '200ms', says: 'Clients concurrently read a set, add a number, and write it back.' },
+      { at: '300ms', says: 'Riak resolves concurrent versions by keeping the one with the latest timestamp.' },
+      { says: '1,434 of 2,000 acknowledged writes (72%) are lost in a healthy cluster.' },
     ],
-    assumed: 'Two writes stand for 2,000.',
+    assumed: 'Two writes represent the 2,000 in the test.',
   },
   nodes: 3,
   options: { versions: 'timestamps' },
@@ -154,34 +156,35 @@ const riak2013: ScenarioDefinition = {
   expects: { violation: 'No Lost Write' },
 };
 
-/** No part fails for good: a node or a client relies on what was true a moment ago. */
+/** Outages in which nothing fails permanently, but a node or client acts on stale information. */
 export const staleBeliefs: readonly ScenarioDefinition[] = [
   hbaseLease,
   repaired(hbaseLease, {
-    summary: 'The same pause, but the storage refuses a holder with a lower number than it has seen.',
+    summary:
+      'The same pause, but the storage rejects a holder whose fencing token is lower than one that it has already seen.',
     teaches:
-      'Kleppmann’s article asks for such numbers, fencing tokens. region-a wakes up and writes as before; the storage knows that region-b had the ' +
-      'lock after it.',
+      'Kleppmann’s article recommends fencing tokens. region-a resumes and writes as before, but the storage knows that region-b has held the ' +
+      'lock since then.',
     options: { fencing: true },
   }),
   etcd2014,
   repaired(etcd2014, {
-    summary: 'The same read, but the old leader asks a majority before it answers: there is no old value.',
-    teaches: 'n1 reaches no majority, and so it cannot answer. The client has to ask another node.',
+    summary: 'The same read, but the old leader contacts a majority before answering, so no stale value is returned.',
+    teaches: 'n1 cannot reach a majority, so it cannot answer. The client has to try another node.',
     options: { readMode: 'readIndex' },
   }),
   zookeeper2845,
   repaired(zookeeper2845, {
-    summary: 'The same course without the mistake: the new leader has the write of the old one cut off.',
+    summary: 'The same faults without the bug: the new leader makes the old one truncate its uncommitted write.',
     teaches:
-      'The new leader hears of a transaction that it does not have, and answers TRUNC: the follower must cut its log.',
+      'The new leader learns of a transaction that it does not have and replies with TRUNC, which tells the follower to truncate its log.',
   }),
   riak2013,
   repaired(riak2013, {
-    summary: 'The same two clients, but the store keeps both of their versions, and a third client unites them.',
+    summary: 'The same two clients, but the store keeps both versions and a third client merges them.',
     teaches:
-      'Each version tells what its writer had seen. Neither client had seen the other’s write, so both versions stay. Jepsen lost nothing with ' +
-      'sets that are united in this way.',
+      'Each version records which writes its client had seen. Neither client had seen the other’s write, so both versions are kept. Jepsen lost no writes when ' +
+      'sets were merged in this way.',
     options: { versions: 'dotted' },
     script: [...riak2013.script!, put('600ms', 'c3', 'n3', '1 2 3'), get('800ms', 'c1', 'n1')],
   }),

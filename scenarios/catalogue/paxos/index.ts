@@ -14,7 +14,7 @@ import {
 } from './proposers.js';
 import { stormy, stormyOptions } from './stormy.js';
 
-/** In the order in which a newcomer might want them. */
+/** Ordered from introductory to advanced. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   duellingProposers,

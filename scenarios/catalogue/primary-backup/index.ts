@@ -38,7 +38,7 @@ import {
 import { fleet } from './fleet.js';
 import { stormy, stormyLocal, stormyReplica, stormySmall } from './stormy.js';
 
-/** In the order in which a newcomer might want them. */
+/** Ordered from introductory to advanced. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   primaryCrash,

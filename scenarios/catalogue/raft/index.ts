@@ -86,7 +86,7 @@ import {
   stormySnapshots,
 } from './stormy.js';
 
-/** In the order in which a newcomer might read them. */
+/** Ordered from introductory to advanced. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   leaderCrash,

@@ -33,7 +33,7 @@ import {
   primaryCrash,
 } from './view-changes.js';
 
-/** In the order in which a newcomer might want them. */
+/** Ordered from introductory to advanced. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   primaryCrash,

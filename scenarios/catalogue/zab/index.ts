@@ -17,7 +17,7 @@ import { broadcastDeposed, bugLateSync, localReads, readModes, syncDeposed, sync
 import { stormy, stormyLocal, stormySmall, stormySync, zookeeperStormy } from './stormy.js';
 import { adoptedHistory, catchUp, notMostRecent, refusedEpoch } from './synchronization.js';
 
-/** In the order in which a newcomer might want them. */
+/** Ordered from introductory to advanced. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   happyPath,
   leaderCrash,

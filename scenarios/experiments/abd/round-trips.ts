@@ -4,7 +4,7 @@ import { type Comparison, defineExperiment, type ExperimentContext, type Experim
 import { Bench, exactly } from '../measure.js';
 
 const SIZES = [3, 5, 7, 9];
-/** Every message takes this long, so that delays can be counted. */
+/** Every message takes exactly this long, so latency can be expressed as a number of message delays. */
 const DELAY_MS = 7;
 const MESSAGES = ['Query', 'QueryReply', 'Update', 'UpdateReply'];
 
@@ -14,13 +14,16 @@ interface Figures {
   readonly n: number;
   readonly writers: 'one' | 'several';
   readonly kind: Kind;
-  /** Between nodes: what a node says to itself is none. */
+  /** Messages between nodes, excluding those that a node sends to itself. */
   readonly messages: number;
-  /** Message delays from the client's request to its answer. */
+  /** Message delays from the client's request to the reply. */
   readonly delays: number;
 }
 
-/** One operation after the other, far apart, through each node in turn; the last but one tells what each cost. */
+/**
+ * Runs widely spaced operations through each node in turn, and returns their average cost. The initial write is not
+ * counted.
+ */
 function measure(
   bench: Bench,
   n: number,
@@ -61,7 +64,10 @@ function measure(
   return { n, writers, kind, messages: messages / operations, delays: us / operations / ms(DELAY_MS) };
 }
 
-/** A round trip is 2(n − 1) messages between nodes, and two delays; client and node add two delays more. */
+/**
+ * A round trip costs 2(n − 1) messages between nodes and two delays. The client's request and reply add two more
+ * delays.
+ */
 function roundTripsOf({ writers, kind }: Figures): number {
   return kind === 'write' && writers === 'one' ? 1 : 2;
 }
@@ -73,7 +79,7 @@ function comparisonsOf(figures: Figures): Comparison[] {
   return [
     exactly(`${what}: ${2 * rounds}(n − 1) messages`, messages, 2 * rounds * (n - 1), 'messages'),
     exactly(
-      `${what}: ${rounds} round trip${rounds === 1 ? '' : 's'}, and the client’s`,
+      `${what}: ${rounds} round trip${rounds === 1 ? '' : 's'} plus the client’s`,
       delays,
       2 * rounds + 2,
       'delays',
@@ -94,7 +100,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   return {
     tables: [
       {
-        title: 'Costs of one operation without failures',
+        title: 'Cost of one operation without failures',
         columns: ['n', 'operation', 'writers', 'messages', 'predicted', 'round trips', 'predicted'],
         rows: all.map((figures) => {
           const { n, kind, writers, messages, delays } = figures;
@@ -105,24 +111,22 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     ],
     comparisons: all.flatMap(comparisonsOf),
     notes: [
-      'Messages between nodes. Messages of a node to itself as a replica do not count; the paper counts them and has 2n ' +
-        'a round trip, so 4n for two.',
-      `Every message takes ${DELAY_MS} ms. Round trips are those between nodes; a client’s request and answer are one more.`,
+      'Only messages between different nodes are counted. The paper also counts a node’s messages to itself, which gives 2n ' +
+        'per round trip and 4n for two.',
+      `Every message takes ${DELAY_MS} ms. The table counts round trips between nodes; the client’s request and reply add one more.`,
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const roundTrips = defineExperiment({
   name: 'abd/round-trips',
-  summary: 'Messages and round trips of a read and of a write, with one writer and with several, for 3 to 9 nodes.',
+  summary: 'Messages and round trips per read and per write, with one or several writers and 3 to 9 nodes.',
   teaches:
-    'A read costs as much as a write: both ask, and both tell. Only a writer that is alone may leave out the asking.',
+    'A read costs as much as a write, because both have a query phase and an update phase. Only a single writer can skip the query.',
   protocol: abd,
   source:
-    'Attiya, Bar-Noy, Dolev 1995; Lynch and Shvartsman 1997: two phases of one request and one answer for each node',
-  settings: { operations: { default: 50, summary: 'Operations for each figure' } },
+    'Attiya, Bar-Noy, Dolev 1995; Lynch and Shvartsman 1997: two phases, each with one request and one reply per node',
+  settings: { operations: { default: 50, summary: 'Operations per measurement' } },
   run,
 });

@@ -11,16 +11,16 @@ import {
 import { Bench, Mean } from '../measure.js';
 import { StoreMeter } from './store-meter.js';
 
-/** A call takes the store this long on average. */
+/** The store's mean service time. */
 const SERVICE_MS = 1;
 const RUNS = 5;
 
 interface Case {
   readonly queue: 'M/M/1' | 'M/M/4' | 'M/D/1';
   readonly threads: number;
-  /** The share of the time that a thread works. */
+  /** The utilization of each thread, between 0 and 1. */
   readonly load: number;
-  /** Relative, for runs of a minute: queues that are nearly full vary most. */
+  /** The relative tolerance for one-minute runs. Queues near saturation vary the most. */
   readonly tolerance: number;
 }
 
@@ -32,12 +32,12 @@ const CASES: readonly Case[] = [
 ];
 
 interface Measured {
-  /** From a request to its answer. */
+  /** The time from request to reply. */
   readonly timeMs: Mean;
   readonly p99Ms: Mean;
-  /** Calls in the store, averaged over time. */
+  /** The time-averaged number of calls in the store. */
   readonly inside: Mean;
-  /** Arrivals a second, times how long each took: λW. */
+  /** The arrival rate times the mean response time, λW. */
   readonly expectedInside: Mean;
 }
 
@@ -57,7 +57,7 @@ function measure(bench: Bench, { queue, threads, load }: Case, virtualSeconds: n
         connections: 1_000_000,
         waitingMax: 1_000_000,
       },
-      // All time is spent in the store.
+      // // With zero network latency, all time is spent in the store.
       network: { latency: { constant: 0 } },
       clocks: { offsetMax: 0, driftPpmMax: 0 },
       clients: {
@@ -90,14 +90,14 @@ function measure(bench: Bench, { queue, threads, load }: Case, virtualSeconds: n
   return measured;
 }
 
-/** The mean time from arrival to answer. */
+/** Returns the theoretical mean response time. */
 function expectedMs({ queue, threads, load }: Case): number {
-  // Pollaczek and Khinchine: with constant times, half the wait.
+  // // Pollaczek-Khinchine formula: constant service times halve the wait.
   if (queue === 'M/D/1') return SERVICE_MS * (1 + load / (2 * (1 - load)));
   return SERVICE_MS * (1 + mustWait(threads, load) / (threads * (1 - load)));
 }
 
-/** Erlang's C formula: the probability that all threads work when a call arrives. */
+/** The Erlang C formula: the probability that all threads are busy when a call arrives. */
 function mustWait(threads: number, load: number): number {
   const offered = threads * load;
   let term = 1;
@@ -122,7 +122,7 @@ function comparisonsOf(
     compare(`${what}: ${name}`, measured, right, right * share, unit);
   return [
     within('mean time', timeMs.mean, expected, tolerance, 'ms'),
-    // The time in an M/M/1 queue is exponential.
+    // // The response time of an M/M/1 queue is exponentially distributed.
     ...(one.queue === 'M/M/1'
       ? [within('99th percentile', p99Ms.mean, expected * ln(100), 1.5 * tolerance, 'ms')]
       : []),
@@ -140,8 +140,8 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   return {
     tables: [
       {
-        title: `A store that takes ${SERVICE_MS} ms for a call, on average`,
-        columns: ['queue', 'busy', 'mean time, ms', 'predicted', '99 %, ms', 'calls inside'],
+        title: `A store with a mean service time of ${SERVICE_MS} ms`,
+        columns: ['queue', 'busy', 'mean time, ms', 'predicted', 'p99, ms', 'calls in store'],
         rows: all.map(({ one, measured: { timeMs, p99Ms, inside } }) => [
           ...[one.queue, `${one.load * 100} %`, timeMs.tell(), expectedMs(one).toFixed(2)],
           ...[p99Ms.tell(1), inside.tell()],
@@ -150,23 +150,21 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     ],
     comparisons: all.flatMap(({ one, measured }) => comparisonsOf(one, measured, settings['seconds']!)),
     notes: [
-      'M/M/c: calls come at random, take random times, and find c threads; with D every call takes the same time.',
-      'Calls inside are counted in the store, step by step; times are those that clients saw.',
+      'M/M/c means Poisson arrivals, exponential service times and c threads. M/D/1 has a constant service time.',
+      'The number of calls in the store is tracked after every step. Times are measured at the clients.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const queueing = defineExperiment({
   name: 'caching/queueing',
-  summary: 'How long requests take at a busy store, beside what queueing theory says.',
+  summary: 'Response times of a busy store, compared with queueing theory.',
   teaches:
-    'At 80 % a request takes five times as long as at an idle store. Four threads that share one queue are much better than four queues, and ' +
-    'even times halve the wait.',
+    'At 80% utilization, a request takes five times as long as at an idle store. Four threads with one shared queue are much faster than four separate queues, and ' +
+    'constant service times halve the wait.',
   protocol: caching,
   source: 'Erlang 1917; Pollaczek 1930; Khinchine 1932; Little 1961',
-  settings: { seconds: { default: 60, summary: 'Virtual seconds for each of five runs' } },
+  settings: { seconds: { default: 60, summary: 'Virtual seconds for each of the five runs' } },
   run,
 });

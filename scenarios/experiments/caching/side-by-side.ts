@@ -1,5 +1,6 @@
 import { ms, type NodeView, seconds, type SimulationConfig } from '../../../engine/index.js';
 import { caching, type Caching } from '../../../protocols/caching/protocol.js';
+import { percent } from '../binomial.js';
 import { compare, defineExperiment, type ExperimentContext, type ExperimentReport } from '../experiment.js';
 import { bar, Bench } from '../measure.js';
 import { staleReads } from './stale-reads.js';
@@ -26,7 +27,7 @@ interface Figures {
   readonly failed: number;
 }
 
-/** A store that could not bear the load alone; the cache restarts empty in the middle. */
+/** The store alone could not handle this load. Halfway through the run, the cache restarts empty. */
 function configOf(seed: string, options: Options, virtualSeconds: number): SimulationConfig {
   return {
     protocol: { ...caching, invariants: [] },
@@ -73,13 +74,12 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   });
   const of = (design: string): Figures => all.find((one) => one.design === design)!;
   const slowest = Math.max(...all.map(({ p99Ms }) => p99Ms));
-  const percent = (share: number, digits: number): string => `${(share * 100).toFixed(digits)} %`;
   return {
     tables: [
       {
         title:
-          '1,100 requests a second, a tenth of them writes, 1,000 keys by Zipf’s law; the store can do 1,000 a second',
-        columns: ['design', 'hits', 'p50, ms', 'p99, ms', '', 'calls to the store, 1/s', 'stale reads', 'no answer'],
+          '1,100 requests per second (10% writes) on 1,000 Zipf-distributed keys; the store can handle 1,000 per second',
+        columns: ['design', 'hits', 'p50, ms', 'p99, ms', '', 'store calls/s', 'stale reads', 'unanswered'],
         rows: all.map(({ design, hits, medianMs, p99Ms, callsPerSecond, stale, failed }) => [
           ...[design, percent(hits, 0), medianMs.toFixed(1), p99Ms.toFixed(1), bar(p99Ms, slowest)],
           ...[Math.round(callsPerSecond), percent(stale, 2), failed],
@@ -95,22 +95,19 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
       ),
     ],
     notes: [
-      'In the middle the cache crashes and comes back empty. Hits are counted from then on.',
-      'A read is stale if a later value had been answered before it began. With write-back the crash loses changes; with write-around entries are old until they expire.',
+      'The cache crashes halfway through and restarts empty. Hits are counted from that point.',
+      'A read is stale if a newer write was acknowledged before the read started. With write-back, the crash loses writes. With write-around, entries stay stale until they expire.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const sideBySide = defineExperiment({
   name: 'caching/side-by-side',
-  summary:
-    'Seven ways to use a cache under the same load and the same crash: what each costs, and what its readers see.',
+  summary: 'Compares the cost and staleness of seven caching strategies under the same load and the same crash.',
   teaches:
-    'A cache takes most of the load from its store, which alone would drown. What differs is the price: write-back loses changes, write-around ' +
-    'shows old values, and those that do neither wait for the store with each write.',
+    'A cache absorbs most of a load that would overwhelm the store. The strategies differ in what they give up: write-back loses writes, write-around ' +
+    'returns stale values, and the others wait for the store on every write.',
   protocol: caching,
   source: 'Nishtala et al. 2013',
   settings: { seconds: { default: 10, summary: 'Virtual seconds for each design' } },

@@ -6,13 +6,14 @@ interface Write {
 }
 
 /**
- * Counts reads that returned a value although a later one had been answered before they began. Write 2 is later than write 1 if it began
- * after 1 was answered: so a read is counted only if no order of the operations explains it.
+ * Counts the reads that returned a value although a newer write was acknowledged before the read started. Write 2
+ * counts as newer than write 1 only if it started after write 1 was acknowledged, so a read is stale only if no
+ * ordering of the operations explains it.
  */
 export function staleReads(history: History): { readonly reads: number; readonly stale: number } {
   const writes = new Map<Value, Write>();
   const begun = new Map<unknown, { readonly at: Micros; readonly newest: Micros }>();
-  /** By key: of all writes that are answered, when the latest one began. */
+  /** For each key, the latest start time of any acknowledged write. */
   const newest = new Map<unknown, Micros>();
   let reads = 0;
   let stale = 0;
@@ -29,7 +30,7 @@ export function staleReads(history: History): { readonly reads: number; readonly
       continue;
     }
     reads += 1;
-    // What no answered write has written is the initial value, or new.
+    // // A value that no acknowledged write produced is either the initial value or from a write still in progress.
     const answered = value === null ? -1 : (writes.get(value)?.answered ?? Infinity);
     if (newestThen > answered) stale += 1;
   }

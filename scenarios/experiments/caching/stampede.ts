@@ -13,7 +13,7 @@ interface Case {
   readonly options: Options;
 }
 
-const ONE_KEY = 'one key, read 2,000 times a second';
+const ONE_KEY = 'one key, 2,000 reads per second';
 const MANY_KEYS = '200 keys, all fetched in the first half second';
 const CASES: readonly Case[] = [
   { load: ONE_KEY, what: 'no leases', keys: 1, options: { leases: false } },
@@ -23,7 +23,7 @@ const CASES: readonly Case[] = [
   { load: MANY_KEYS, what: 'leases and jitter', keys: 200, options: { ttlJitter: 0.5 } },
 ];
 
-/** Until then the entries come for the first time. */
+/** The warm-up period, during which entries are fetched for the first time. */
 const WARM = ms(1_500);
 
 function configOf(seed: string, { keys, options }: Case, meter: StoreMeter): SimulationConfig {
@@ -74,33 +74,39 @@ function run({ seed, progress }: ExperimentContext): ExperimentReport {
   return {
     tables: [
       {
-        title: 'Entries expire after two seconds; the store takes 10 ms for a call, and works on four at a time',
-        columns: ['load', 'cache', 'most calls in the store', 'worst p99, ms', 'longest, ms'],
+        title: 'Entries expire after two seconds; the store takes 10 ms per call and has four threads',
+        columns: ['load', 'cache', 'peak calls in store', 'worst p99, ms', 'longest, ms'],
         rows: all.map(({ one, figures: { most, p99Ms, longestMs } }) => [
           ...[one.load, one.what, most, p99Ms.toFixed(1), longestMs.toFixed(1)],
         ]),
       },
     ],
     comparisons: [
-      compare('one key, leases: calls in the store', leases.most, 1, 0, 'calls'),
-      compare('one key, no leases: many more', careless.most > 10 ? 1 : 0, 1, 0, ''),
-      // Two messages each way: client and server, server and cache.
-      compare('one key, refresh-ahead: the longest answer', refreshed.longestMs, 4, 0, 'ms'),
-      compare('many keys, jitter: fewer than half as many at once', spread.most * 2 < together.most ? 1 : 0, 1, 0, ''),
+      compare('one key, leases: peak calls in store', leases.most, 1, 0, 'calls'),
+      compare('one key, no leases: more than 10 calls in store', careless.most > 10 ? 1 : 0, 1, 0, ''),
+      // // A cache hit takes two round trips: client to server, and server to cache.
+      compare('one key, refresh-ahead: longest response time', refreshed.longestMs, 4, 0, 'ms'),
+      compare(
+        'many keys, jitter: less than half the peak without jitter',
+        spread.most * 2 < together.most ? 1 : 0,
+        1,
+        0,
+        '',
+      ),
     ],
-    notes: ['From 1.5 s on, so that the first fetches do not count; the worst of five stretches of 1.5 s.'],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    notes: [
+      'Measurement starts at 1.5 s to exclude the initial fetches. The table shows the worst of five 1.5 s windows.',
+    ],
+    ...bench.totals(),
   };
 }
 
 export const stampede = defineExperiment({
   name: 'caching/stampede',
-  summary: 'What hits the store when popular entries expire, with and without leases, refresh-ahead and jitter.',
+  summary: 'The load on the store when popular entries expire, with and without leases, refresh-ahead and jitter.',
   teaches:
-    'All readers of an expired entry go to the store at once, unless one fetches it for all. Entries that were fetched together expire together, ' +
-    'unless chance spreads them.',
+    'When an entry expires, all of its readers hit the store together unless one of them fetches it for the rest. Entries that were fetched together also expire together, ' +
+    'unless their TTLs are randomized.',
   protocol: caching,
   source: 'Nishtala et al. 2013, section 3.2.1; Vattani et al. 2015',
   settings: {},

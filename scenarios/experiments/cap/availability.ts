@@ -2,16 +2,16 @@ import { operationsOf } from '../../../checkers/history/operation.js';
 import type { Operation } from '../../../checkers/index.js';
 import type { History, Micros } from '../../../engine/index.js';
 
-/** Of requests that were asked in a time, as shares from 0 to 1; and how many there were. */
+/** The outcomes of the requests sent during a period. `asked` is their number; the other fields are fractions of it. */
 export interface Answered {
   readonly asked: number;
-  /** Answered well within the bound. */
+  /** The fraction that succeeded within the time bound. */
   readonly ok: number;
-  /** Answered, with an error. */
+  /** The fraction that returned an error within the time bound. The remaining requests got no reply in time. */
   readonly failed: number;
-  /** The others were not answered within the bound. */
 }
 
+/** The outcomes of reads and writes during a period. */
 export interface Availability {
   readonly reads: Answered;
   readonly writes: Answered;
@@ -23,9 +23,10 @@ export interface Period {
 }
 
 /**
- * Availability in the sense of Gilbert and Lynch: every request that a node receives gets an answer, and an error is none.
+ * Measures availability as Gilbert and Lynch define it: every request that a node receives gets a response. An error
+ * does not count as a response.
  *
- * @param of only what these nodes were asked, by the first node that each client asks
+ * @param of the indices of the nodes to include; a request belongs to the node that its client contacts first
  */
 export function availability(
   history: History,
@@ -48,7 +49,10 @@ export function availability(
   return { reads: shares(reads), writes: shares(writes) };
 }
 
-/** Operations asked of `here` about keys that were written `there` in the same time: what a cut can make inconsistent. */
+/**
+ * Counts the operations sent to `here` on keys that were written on `there` in the same period. These are the
+ * operations that a partition can make inconsistent.
+ */
 export function askedAcross(
   history: History,
   { from, to }: Period,
@@ -68,13 +72,14 @@ export function askedAcross(
 }
 
 /**
- * Rounded down: what was not answered once is not always answered. A share of 29 in 100 is no double, and 29 percent all the same.
+ * Rounds down, so that a single unanswered request prevents 100%. The epsilon makes 0.29, which is not an exact double,
+ * give 29.
  */
 export function percentAnswered({ ok }: Answered): number {
   return Math.floor(ok * 100 + 1e-9);
 }
 
-/** Of nothing that was asked, nothing was answered. */
+/** True if every request succeeded. False if there were no requests. */
 export function isTotal({ ok }: Answered): boolean {
   return ok === 1;
 }
@@ -83,9 +88,10 @@ function shares({ asked, ok, failed }: Answered): Answered {
   return asked === 0 ? { asked, ok: 0, failed: 0 } : { asked, ok: ok / asked, failed: failed / asked };
 }
 
-/** The clients' operations with the node that each was to ask. */
+/** Returns each client operation with the index of the node that it was addressed to. */
 function probes(history: History, nodes: number): { readonly operation: Operation; readonly node: number }[] {
-  // Client i asks node i modulo nodes; the n-th operation is the n-th client's, whatever process it became.
+  // // Clients issue operations round-robin, whatever their process numbers, and client i is pinned to node i mod
+  // nodes.
   let issued = 0;
   const clients = 2 * nodes;
   return operationsOf(history).map((operation) => ({ operation, node: (issued++ % clients) % nodes }));

@@ -20,44 +20,59 @@ import {
 } from './probe.js';
 import type { CapStore } from './store.js';
 
-/** One cut, over all seeds. */
+/** The results for one kind of partition, over all seeds. */
 export interface CutReport {
   readonly cut: CutName;
-  /** In words: who could talk to whom in the first seed's run. */
+  /** A description of the two sides in the first seed's run. */
   readonly sides: string;
-  /** By bound, of all nodes: the worst seed. */
+  /** The availability over all nodes in the worst seed, for each time bound. */
   readonly all: readonly Availability[];
-  /** Of the first and of the second side, within the first bound: the worst seed. */
+  /** The availability of each side within the first time bound, in the worst seed. */
   readonly bySide: readonly Availability[];
-  /** Of each node in the first seed's run, within the first bound: who was on which side, `sides` says. */
+  /**
+   * The availability of each node within the first time bound, in the first seed's run. `sides` says which side each
+   * node was on.
+   */
   readonly byNode: readonly Availability[];
   readonly verdict: 'refuted' | 'not refuted' | 'undecided';
-  /** Operations that were judged, all seeds together … */
+  /** The number of operations checked, over all seeds. */
   readonly operations: number;
-  /** … and how many of them were asked while it lasted, about a key that was then written on the other side, too. */
+  /** The number of operations sent during the partition on a key that the other side also wrote during it. */
   readonly contended: number;
-  /** Of the first run that was refuted: the seed, and why. */
+  /** The seed and counterexample of the first non-linearizable run. */
   readonly evidence: { readonly seed: string; readonly text: string } | null;
-  /** Since the healing, the slowest seed; null when nodes still disagreed at the end. */
+  /**
+   * The time from healing to convergence in the slowest seed, in microseconds; null if the nodes still disagreed at the
+   * end.
+   */
   readonly converged: Micros | null;
 }
 
+/** The result of `measureCap` for one store. */
 export interface CapReport {
   readonly store: string;
   readonly configuration: string;
   readonly class: CapClass;
   readonly pacelc: Pacelc;
+  /** The availability before the partition, in the worst run. */
   readonly noFault: Availability;
   readonly cuts: readonly CutReport[];
-  /** Acknowledged elements that were gone in the end, all cuts and seeds together; null where they cannot be counted. */
+  /**
+   * The acknowledged elements that were missing at the end, over all partitions and seeds; null if they cannot be
+   * counted.
+   */
   readonly losses: Losses | null;
-  /** What was added, or why nothing can be counted. */
+  /** The method used to count losses, or the reason why they cannot be counted. */
   readonly lossesBy: string;
   readonly seeds: readonly string[];
   readonly runs: number;
 }
 
-/** Measures one store: the worst over all cuts and seeds is what it is. */
+/**
+ * Measures a store's consistency and availability under each kind of partition, and classifies it by its worst result.
+ *
+ * @param progress called with the completed fraction, from 0 to 1
+ */
 export function measureCap(store: CapStore, seeds: readonly string[], progress: (done: number) => void): CapReport {
   const steps = CUTS.length + 1;
   const noFault: Availability[] = [];
@@ -161,7 +176,7 @@ function sentence({ sides, oneWay }: CutRun): string {
   return oneWay ? `${first} → ${second} cut` : `${first} | ${second}`;
 }
 
-/** Reads and writes apart: whatever was the least. */
+/** Returns the lowest availability, separately for reads and writes. */
 export function worst(all: readonly Availability[]): Availability {
   const least = (kind: 'reads' | 'writes') =>
     all

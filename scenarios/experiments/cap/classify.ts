@@ -1,22 +1,28 @@
 import { type Availability, isTotal } from './availability.js';
 
 /**
- * What a store is when its network is cut, by what was measured.
+ * A store's measured behaviour under partitions.
  *
- * `AP`: every request is answered, and consistency was refuted. `CP`: not every request is answered, and nothing was refuted.
- * `read-only`: every read is answered and not every write. `neither`: not every request is answered, and refuted all the same.
- * `inadequate`: every request is answered and nothing was refuted, which the theorem says cannot be: the workload was too weak.
- * `depends on the bound`: it is another one with twice or four times the time to answer.
+ * - `AP`: every request is answered, and linearizability was violated.
+ * - `CP`: some requests are not answered, and no violation was found.
+ * - `read-only`: every read is answered, but some writes are not.
+ * - `neither`: some requests are not answered, and linearizability was still violated.
+ * - `inadequate`: every request is answered and no violation was found. The CAP theorem rules this out, so the workload
+ *   was too weak.
+ * - `depends on the bound`: the class changes when the time bound is doubled or quadrupled.
  */
 export type CapClass = 'AP' | 'CP' | 'read-only' | 'neither' | 'inadequate' | 'depends on the bound';
 
 export interface Observed {
-  /** At all nodes, by bound. */
+  /** The availability over all nodes, for each time bound. */
   readonly all: readonly Availability[];
   readonly refuted: boolean;
 }
 
-/** The class for one bound: the worst over the cuts, each of which must be answered through to count as available. */
+/**
+ * Classifies a store for one time bound. It counts as available only if it answered every request under every
+ * partition.
+ */
 function classAt(observed: readonly Observed[], bound: number): Exclude<CapClass, 'depends on the bound'> {
   const reads = observed.every(({ all }) => isTotal(all[bound]!.reads));
   const writes = observed.every(({ all }) => isTotal(all[bound]!.writes));

@@ -16,13 +16,13 @@ export interface ControlStore {
 }
 
 /**
- * A store that is always there and never right: each node answers from what it has, and tells the others afterwards, once.
- * No measure of consistency is worth anything that lets it pass.
+ * The experimental control: a store that is always available and not linearizable. Each node answers from its local
+ * state and then broadcasts the write once. If the consistency check passes this store, the check is too weak.
  */
 export const controlStore = defineProtocol<ControlStore>({
   name: 'control',
   source: 'docs/guides/cap.md',
-  summary: 'Every node answers by itself, and tells the others afterwards.',
+  summary: 'Each node answers from its local state and notifies the others afterwards.',
   volatile: () => ({ data: new Map() }),
   onRequest: {
     read: (node, { ref, args }) => node.reply(ref, node.volatile.data.get(args.key)?.value ?? null),

@@ -1,19 +1,24 @@
-/** Ways to part a cluster, each a case of its own: what a store can do depends on which side has the majority, and the leader. */
+/**
+ * The kinds of partition. They are measured separately, because a store's behaviour depends on which side has the
+ * majority and the leader.
+ */
 export const CUTS = ['majority and minority', 'leader in the minority', 'halves', 'one-way', 'bridge'] as const;
 export type CutName = (typeof CUTS)[number];
 
-/** Who can talk to whom while it lasts. Nodes by index. */
+/** A concrete partition. Nodes are identified by index. */
 export interface Cut {
   readonly name: CutName;
   readonly nodes: number;
-  /** Sides; who is in both is the bridge. Of a one-way cut nothing gets from the first to the second. */
+  /**
+   * A node on both sides is a bridge. In a one-way partition, messages from the first side to the second are dropped.
+   */
   readonly sides: readonly (readonly number[])[];
   readonly oneWay: boolean;
 }
 
 const NODES = 5;
 
-/** @param leader who led just before the cut, or -1 where all nodes are alike. */
+/** @param leader the index of the leader just before the partition, or -1 for a leaderless store. */
 export function cutOf(name: CutName, leader: number): Cut {
   const nodes = nodesFor(name);
   const all = Array.from({ length: nodes }, (_, i) => i);
@@ -30,7 +35,7 @@ export function cutOf(name: CutName, leader: number): Cut {
     case 'halves':
       return { name, nodes, sides: [all.slice(0, nodes / 2), all.slice(nodes / 2)], oneWay: false };
     case 'one-way':
-      // The few, among which is the leader, do not hear the many: whoever leads is heard, and no longer hears.
+      // // The minority, which includes the leader, receives nothing from the majority. The leader can still send.
       return { name, nodes, sides: [without(withLeader), withLeader], oneWay: true };
     case 'bridge': {
       const bridge = others.at(-1)!;

@@ -3,13 +3,13 @@ import type { History, Micros } from '../../../engine/index.js';
 import { isFinalRead } from './probe.js';
 import type { Adding } from './store.js';
 
-/** Writes that were acknowledged and are gone in the end, of how many. */
+/** The number of acknowledged writes, and how many of them were missing at the end. */
 export interface Losses {
   readonly acknowledged: number;
   readonly lost: number;
 }
 
-/** @param history of reads and of requests that add, each an element of its own, so that none replaces another */
+/** @param history reads, and requests that each add a unique element, so that no write overwrites another */
 export function lossesIn(history: History, { add, read }: Pick<Adding, 'add' | 'read'>): Losses {
   const left = new Set<unknown>();
   for (const value of lastFinalReads(history, read).values()) for (const item of elementsOf(value)) left.add(item);
@@ -17,23 +17,29 @@ export function lossesIn(history: History, { add, read }: Pick<Adding, 'add' | '
   return { acknowledged: acknowledged.length, lost: acknowledged.filter(({ value }) => !left.has(value)).length };
 }
 
-/** Of a list, or of siblings. */
+/** Returns the elements of a list, or the values of a set of siblings. */
 function elementsOf(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
   return (value as { readonly values?: readonly unknown[] } | null)?.values ?? [];
 }
 
-/** Of each key, what was read last of all. */
+/** Returns the last value read for each key. */
 function lastFinalReads(history: History, read: string): Map<unknown, unknown> {
   const last = new Map<unknown, unknown>();
   for (const event of history) if (event.type === 'ok' && isFinalRead(event, read)) last.set(event.key, event.value);
   return last;
 }
 
-/** What was asked so late is the end. Who answered before and no more, as a leader that was replaced, is not part of it. */
+/**
+ * Reads in this last part of the run define the final state. A node that has stopped answering by then, such as a
+ * deposed leader, is ignored.
+ */
 const LAST_US = 1_000_000;
 
-/** How long after the healing nodes still gave other answers than in the end; null when they never agreed. */
+/**
+ * Returns how long after `since` some node still returned a value other than the final one, or null if the nodes never
+ * agreed.
+ */
 export function convergenceIn(history: History, since: Micros): Micros | null {
   const reads = operationsOf(history).filter(
     ({ f, outcome, invokedAt }) => f === 'read' && outcome === 'ok' && invokedAt >= since,

@@ -1,23 +1,30 @@
 import { kv, linearizable, operationsOf } from '../../../checkers/index.js';
 import type { Micros, RunResult, SimulationConfig } from '../../../engine/index.js';
+import { mean, median } from '../../statistics.js';
 import { probeConfig, READS_AND_WRITES, runToEnd } from './probe.js';
 import type { CapStore } from './store.js';
 
-/** What a store gives up when all is well: `L`: consistency, for latency. `C`: latency. `neither`: latency, and has not got the other. */
+/**
+ * The "else" part of PACELC: the trade-off when there is no partition. `L` gives up consistency for low latency, `C`
+ * accepts higher latency for consistency, and `neither` has the higher latency without the consistency.
+ */
 export type ElseClass = 'L' | 'C' | 'neither';
 
 export interface Pacelc {
   readonly class: ElseClass;
-  /** Milliseconds that a median read, and write, takes longer for each millisecond that messages between nodes take longer. */
+  /**
+   * The increase in median read latency per millisecond of added delay between nodes. `writeSlope` is the same for
+   * writes.
+   */
   readonly readSlope: number;
   readonly writeSlope: number;
-  /** The medians that the slopes come from, by the delay between nodes. */
+  /** The medians from which the slopes were computed, one for each delay. */
   readonly medians?: readonly Medians[];
-  /** Evidence, where delays alone were enough to show a history that is not linearizable. */
+  /** True if variable delays alone produced a non-linearizable history. */
   readonly refuted: boolean;
 }
 
-/** How long the median read and write took, with this one-way delay between nodes. */
+/** The median read and write latency at a given one-way delay between nodes. */
 export interface Medians {
   readonly delay: Micros;
   readonly reads: Micros;
@@ -25,9 +32,12 @@ export interface Medians {
 }
 
 const MS = 1_000;
-/** One-way delays between nodes; those between clients and nodes stay as they are. */
+/** One-way delays between nodes. The delay between clients and nodes does not change. */
 const DELAYS: readonly Micros[] = [1, 5, 10, 20, 40].map((ms) => ms * MS);
-/** A store that waits for another node waits at least for one delay there and one back. What is far below is no waiting. */
+/**
+ * Waiting for another node costs at least a round trip, which gives a slope of 2. A slope far below that means no
+ * waiting.
+ */
 const SLOPE_MIN = 0.2;
 const UNTIL: Micros = 12_000 * MS;
 const NODES = 5;
@@ -50,7 +60,7 @@ function calm(store: CapStore, seed: string): SimulationConfig {
   return { ...config, script: [], until: UNTIL, clients: { ...config.clients!, stop: UNTIL - 4_000 * MS } };
 }
 
-/** Clients that know where to ask, so that nothing but the store's own messages makes a difference. */
+/** Clients send directly to the leader, so that only the store's own messages affect the latency. */
 function mediansAt(store: CapStore, delay: Micros, seed: string): Medians {
   const config = calm(store, seed);
   const { history } = runToEnd({
@@ -58,14 +68,15 @@ function mediansAt(store: CapStore, delay: Micros, seed: string): Medians {
     clients: { ...config.clients!, target: 'leader' },
     network: { ...config.network, latency: { constant: delay } },
   });
-  // Only what was not sent elsewhere first: that pause has nothing to do with the delay.
+  // // Count only successful operations. The pause after a redirect does not depend on the delay.
   const done = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
   const times = (reads: boolean): number[] =>
     done.filter(({ f }) => (f === 'read') === reads).map(({ invokedAt, returnedAt }) => returnedAt! - invokedAt);
-  return { delay, reads: median(times(true)), writes: median(times(false)) };
+  const medianUs = (values: readonly number[]): Micros => Math.round(median(values)) || 0;
+  return { delay, reads: medianUs(times(true)), writes: medianUs(times(false)) };
 }
 
-/** Delays that nobody can count on, and no fault: most messages are quick, some are overtaken by many. */
+/** Unpredictable delays without faults: most messages are fast, and some are overtaken by many others. */
 function stretched(store: CapStore, seed: string): SimulationConfig {
   const config = calm(store, seed);
   const latency = {
@@ -81,15 +92,10 @@ function isRefuted({ history }: RunResult): boolean {
   return linearizable(history, kv).verdict === 'violation';
 }
 
-function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[sorted.length >> 1] ?? 0;
-}
-
-/** Of the line that fits best, by least squares, through the medians over the delays. */
+/** Returns the least-squares slope of the medians against the delays. */
 function slope(medians: readonly number[]): number {
-  const meanX = DELAYS.reduce((sum, x) => sum + x, 0) / DELAYS.length;
-  const meanY = medians.reduce((sum, y) => sum + y, 0) / medians.length;
+  const meanX = mean(DELAYS);
+  const meanY = mean(medians);
   let above = 0;
   let below = 0;
   DELAYS.forEach((x, i) => {

@@ -3,25 +3,28 @@ import type { Cut } from './cuts.js';
 import type { Adding, CapStore } from './store.js';
 
 /*
- * The course of every run that is probed, in microseconds. One timetable for all stores:
+ * The timeline of every CAP run, in microseconds. It is the same for all stores:
  *
- *   0 ── clients ask ──── the cut ── settling ── judged ──── healed: clients stop, every node is read ── end
+ * ```
+ * 0 ── clients start ── partition ── settling ── measured ── heal: clients stop, every node is read ── end
+ * ```
  */
 const MS = 1_000;
+/** The time within which a request must be answered to count as available. */
 export const BOUND = 1_000 * MS;
-/** The class is taken for the bound, its double and its fourfold. */
+/** Stores are classified at one, two and four times the time bound. */
 export const BOUNDS = [BOUND, 2 * BOUND, 4 * BOUND] as const;
 const START = 1_500 * MS;
 export const CUT_AT = 4_000 * MS;
-/** How long a store has after the cut to find its new shape: what is asked in this time is not judged. */
+/** The time that a store gets to adapt to the partition. Requests sent in this period are not counted. */
 export const SETTLING = 5_000 * MS;
 export const HEAL_AT = CUT_AT + 25_000 * MS;
 const READS_EVERY = 200 * MS;
 export const END = HEAL_AT + 10_000 * MS;
 
-/** Asked in this time, and answered within a bound or not, a request tells of availability. */
+/** Requests sent in this period determine the availability under partition. */
 export const JUDGED = { from: CUT_AT + SETTLING, to: HEAL_AT - BOUNDS[2] } as const;
-/** The same for the time before the cut. */
+/** Requests sent in this period determine the availability without faults. */
 export const CALM = { from: START + 500 * MS, to: CUT_AT - BOUND } as const;
 
 const KEYS = 3;
@@ -29,7 +32,7 @@ const KEY_NAMES = ['x', 'y', 'z'];
 
 export type Operations = NonNullable<SimulationConfig['clients']>['operations'];
 
-/** What clients ask for, requests a second, and with what request every node is read in the end. */
+/** The client operations, their rate per second, and the request used to read every node at the end. */
 export interface Workload {
   readonly operations: Operations;
   readonly rate: number;
@@ -42,7 +45,7 @@ export const READS_AND_WRITES: Workload = {
   read: 'read',
 };
 
-/** Whoever puts with no context has seen nothing; each request adds an element of its own. */
+/** Each write adds a unique element. A put with a null context supersedes no earlier version. */
 export function readsAndAdds({ add, read, rate }: Adding): Workload {
   const operations: Operations =
     add === 'append'
@@ -55,8 +58,8 @@ export function readsAndAdds({ add, read, rate }: Adding): Workload {
 }
 
 /**
- * Two clients a node ask it and nobody else, though they go where it sends them, if they get there: they are on its side of the
- * cut. They ask at random times, whether or not earlier requests were answered. One more a node reads when all is over.
+ * Each node has two pinned clients on its side of the partition. They follow redirects if the other node is reachable,
+ * and send requests at random times without waiting for replies. A third client per node performs the final reads.
  */
 export function probeConfig(store: CapStore, nodes: number, seed: string, workload: Workload): SimulationConfig {
   const { operations, rate, read } = workload;
@@ -93,7 +96,7 @@ function finalReads(nodes: number, request: string): NonNullable<SimulationConfi
   for (let at = HEAL_AT; at < END - BOUND; at += READS_EVERY / KEYS) {
     const key = KEY_NAMES[turn++ % KEYS]!;
     for (let node = 0; node < nodes; node++) {
-      // Not sent elsewhere: who answers is who was asked.
+      // // These reads do not follow redirects, so the reply comes from the node that was asked.
       reads.push({
         at: Math.round(at),
         client: readerOf(node, nodes),
@@ -110,12 +113,12 @@ function readerOf(node: number, nodes: number): string {
   return `c${2 * nodes + node + 1}`;
 }
 
-/** The process of a client that reads when all is over begins with its index. */
+/** True for a read after the partition has healed. */
 export function isFinalRead({ time, f }: HistoryEvent, read = 'read'): boolean {
   return time >= HEAL_AT && f === read;
 }
 
-/** A node with its clients, on whichever side of the cut they are. */
+/** Returns the names of the nodes on one side and of their clients. */
 function endpointsOf(side: readonly number[], nodes: number): string[] {
   return side.flatMap((node) => [`n${node + 1}`, `c${node + 1}`, `c${nodes + node + 1}`, readerOf(node, nodes)]);
 }
@@ -126,7 +129,7 @@ export function runCut(config: SimulationConfig, { sides, oneWay, nodes }: Cut):
   return runToEnd({ ...config, faults: [{ do: 'partition', shape, at: CUT_AT, for: HEAL_AT - CUT_AT }] });
 }
 
-/** Who leads as the cut comes: the same run up to there, so it is the one who will be cut. */
+/** Finds the leader at the start of the partition by running the same seed up to that point. */
 export function leaderBefore({ leader }: CapStore, config: SimulationConfig): number {
   if (leader === undefined) return -1;
   const simulation = new Simulation({ ...config, until: CUT_AT });

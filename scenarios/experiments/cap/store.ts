@@ -8,29 +8,32 @@ import { viewstampedReplication } from '../../../protocols/viewstamped-replicati
 import { zab } from '../../../protocols/zab/protocol.js';
 import { controlStore } from './control-store.js';
 
-/** A store in one configuration. What a store is under a partition often depends on it. */
+/** A store in one configuration. The configuration often determines how it behaves under a partition. */
 export interface CapStore {
   readonly protocol: AnyProtocol;
-  /** In words, and unique for the protocol. */
+  /** A description of the configuration, unique within the protocol. */
   readonly configuration: string;
-  /** For a cluster of so many nodes. */
+  /** Returns the protocol options for a cluster of the given size. */
   readonly options: (nodes: number) => Readonly<Record<string, unknown>>;
-  /** The role that a cut is aimed at; absent where all nodes are alike. */
+  /** The name of the leader's role, which partitions target. Omitted for leaderless stores. */
   readonly leader?: string;
-  /** How its lost writes are counted, or why they cannot be. */
+  /** The method for counting lost writes, or the reason why they cannot be counted. */
   readonly losses: Adding | string;
 }
 
-/** Requests that add an element, and replace none: what is acknowledged and gone in the end is lost. */
+/**
+ * A workload in which each write adds an element and replaces none. An acknowledged element that is missing at the end
+ * is a lost write.
+ */
 export interface Adding {
   readonly add: 'append' | 'put';
-  /** Brings back all elements. */
+  /** The request that returns all elements. */
   readonly read: 'read' | 'get';
-  /** Requests a second, of all clients together. */
+  /** Requests per second across all clients. */
   readonly rate: number;
-  /** Of those runs, beside the options of the configuration. */
+  /** Additional protocol options for these runs. */
   readonly options: Readonly<Record<string, unknown>>;
-  /** In words. */
+  /** A description of the method. */
   readonly by: string;
 }
 
@@ -41,24 +44,25 @@ export function servesAppends({ losses }: CapStore): boolean {
 const APPENDS: Adding = { add: 'append', read: 'read', rate: 40, options: {}, by: 'appends to lists' };
 
 /**
- * Dynamo's cart (4.4 of its paper): who has seen nothing replaces nothing, so that each put stays beside the others, and a get
- * brings back the union. Asked for less often, as every message that brings a key brings all its siblings.
+ * Dynamo's shopping cart (section 4.4 of the paper). A put without a context replaces nothing, so all puts become
+ * siblings and a get returns their union. The rate is lower because every message about a key carries all of its
+ * siblings.
  */
 const SIBLINGS: Adding = {
   ...{ add: 'put', read: 'get', rate: 5, options: { versions: 'dotted' } },
-  by: 'puts that replace nothing, with versions: dotted',
+  by: 'puts without a context, using versions: dotted',
 };
 
 /**
- * Whoever appends, reads the list, and takes its first element has agreed with all others on one: consensus, which registers alone
- * do not give where nodes may fail (Herlihy, Wait-Free Synchronization, 1991).
+ * An append-only list solves consensus: each client appends, reads the list and decides on the first element. Registers
+ * alone cannot solve consensus if nodes may fail (Herlihy, Wait-Free Synchronization, 1991).
  */
-const REGISTERS = 'registers that are written blindly: an append would need consensus, which they cannot give';
-const LAST_WRITER = 'each node has one value a key, and the last writer wins';
+const REGISTERS = 'read/write registers cannot support appends, which require consensus';
+const LAST_WRITER = 'each node keeps one value per key, and the last writer wins';
 
 const majority = (nodes: number): number => Math.floor(nodes / 2) + 1;
 
-/** Every node keeps every key, so that no probe is answered by luck of the ring. */
+/** Every node stores every key, so the results do not depend on key placement in the ring. */
 const dynamo = (configuration: string, quorums: CapStore['options']): CapStore => ({
   protocol: quorum,
   configuration,
@@ -74,7 +78,7 @@ const copies = (configuration: string, options: object): CapStore => ({
   losses: APPENDS,
 });
 
-/** Stores with a leader that serve the whole interface. */
+/** A leader-based store that supports the full key-value interface. */
 const led = (protocol: AnyProtocol, configuration: string, options: object = {}): CapStore => ({
   protocol,
   configuration,
@@ -83,14 +87,17 @@ const led = (protocol: AnyProtocol, configuration: string, options: object = {})
   losses: APPENDS,
 });
 
-/** What `splitbrain cap` measures. The last one is the control: it must be refuted, or the workload is worth nothing. */
+/**
+ * The stores that `splitbrain cap` measures. The last is a control: if it does not violate linearizability, the
+ * workload is too weak.
+ */
 export const capStores: readonly CapStore[] = [
   led(raft, 'reads by ReadIndex'),
   led(raft, 'reads by ReadIndex, checking the quorum', { preVote: true, checkQuorum: true }),
   led(raft, 'reads by lease', { readMode: 'lease', preVote: true, checkQuorum: true }),
   led(raft, 'reads by any node', { readMode: 'local' }),
   led(multiPaxos, 'majorities'),
-  // Two votes choose a command, and whoever wants to lead needs all but one.
+  // // Two votes choose a command, and a new leader needs all nodes but one.
   { ...led(multiPaxos, 'q1 = N − 1, q2 = 2'), options: (nodes) => ({ q1: nodes - 1, q2: 2 }) },
   led(viewstampedReplication, 'reads in the log'),
   led(zab, 'reads by broadcast', { reads: 'broadcast' }),

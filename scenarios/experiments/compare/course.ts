@@ -3,14 +3,16 @@ import { type Micros, ms, seconds, type SimulationConfig } from '../../../engine
 import type { ComparedStore } from './stores.js';
 
 /*
- * One course for all stores:
+ * The timeline of every run, which is the same for all stores:
  *
- *   0 ── a first leader ── clients ask ── CALM_FROM ── figures of calm ── the crash ── the restart ── clients stop ── end
+ * ```
+ * 0 ── first leader ── clients start ── CALM_FROM ── baseline ── crash ── restart ── clients stop ── end
+ * ```
  */
 export const NODES = 5;
 const START = ms(1_500);
 export const CALM_FROM = seconds(2);
-/** At a moment drawn between these: nobody's heartbeat is at a given distance. */
+/** The crash time is drawn from this range, so that it is not aligned with any protocol's heartbeat. */
 const CRASH_FROM = seconds(4);
 const CRASH_TO = ms(4_100);
 export const DOWN_FOR = seconds(2);
@@ -20,22 +22,22 @@ const END = seconds(10);
 
 export const LATENCY_MS_MEAN = 3;
 
-/** Enough for gaps to be seen, and few enough that no store is busy. */
+/** High enough to reveal gaps in service, and low enough that no store is saturated. */
 export const RATE = 100;
 export const CLIENTS = 10;
 const KEYS = ['x', 'y', 'z', 'k4', 'k5'];
-/** When a client takes its question for lost, and asks another node the next. No store takes so long in calm. */
-export const PATIENCE = ms(100);
+/** The client timeout, after which the next request goes to another node. No store is this slow without faults. */
+export const CLIENT_TIMEOUT = ms(100);
 
 export interface Course {
   readonly config: SimulationConfig;
   readonly crashAt: Micros;
 }
 
-/** Where writes replace each other, they show what clients see; where each is appended, none can go unnoticed. */
+/** Plain writes measure what clients observe. Appends make every lost write detectable. */
 export type Writing = 'write' | 'append';
 
-/** The same for every store, but for who is meant by the leader. */
+/** Builds the run. It is the same for every store, except for the name of the leader's role. */
 export function courseOf(store: ComparedStore, writing: Writing, seed: string): Course {
   const choices = new Choices(seed);
   const crashAt = toInteger(choices.draw(choices.stream('compare', 'crash', 0.5)), CRASH_FROM, CRASH_TO);
@@ -53,7 +55,7 @@ export function courseOf(store: ComparedStore, writing: Writing, seed: string): 
         operations: [{ request: 'read' }, { request: writing }],
         keys: KEYS.length,
         rate: RATE,
-        timeout: PATIENCE,
+        timeout: CLIENT_TIMEOUT,
         start: START,
         stop: STOP,
       },
@@ -65,7 +67,7 @@ export function courseOf(store: ComparedStore, writing: Writing, seed: string): 
           for: DOWN_FOR,
         },
       ],
-      // By clients of their own: what is left when all is over.
+      // // Separate clients read the final state.
       script: KEYS.map((key, i) => ({
         at: FINAL_READS_AT,
         client: `c${CLIENTS + 1 + i}`,
@@ -73,7 +75,7 @@ export function courseOf(store: ComparedStore, writing: Writing, seed: string): 
         args: { key },
       })),
       until: END,
-      // Losses show in the history.
+      // // The append runs need no trace, because losses are found in the history.
       ...(writing === 'write' && { trace: 'events' }),
       continueAfterViolation: !store.promisesLinearizability,
     },

@@ -2,24 +2,24 @@ import { kv, linearizable, type Operation, operationsOf } from '../../../checker
 import { type Micros, type RunResult, toJson, type TraceEvent } from '../../../engine/index.js';
 import { CALM_FROM, CLIENTS, isFinal, STOP } from './course.js';
 
-/** Between nodes, in the calm before the crash. */
+/** Baseline measurements from before the crash. Only messages between nodes are counted. */
 export interface Calm {
   readonly operations: number;
   readonly messages: number;
-  /** Of their contents as JSON. */
+  /** The size of the message bodies as JSON. */
   readonly bytes: number;
   readonly syncs: number;
   readonly latencies: readonly Micros[];
 }
 
 export interface Outage {
-  /** The share of clients whose last answer before the crash came from the node that crashed. */
+  /** The fraction of clients whose last reply before the crash came from the node that crashed. */
   readonly clientsHit: number;
-  /** The longest time from the crash on without an answer to any of these; null where there are none. */
+  /** The longest time after the crash without a reply to any of those clients; null if there are none. */
   readonly downtimeOfHit: Micros | null;
-  /** The same for all clients together. */
+  /** The longest time after the crash without a reply to any client. */
   readonly downtime: Micros;
-  /** From the crash to the asking of the last operation that was not answered in time. */
+  /** The time from the crash to the start of the last operation that timed out. */
   readonly recovery: Micros;
   readonly unanswered: number;
 }
@@ -31,7 +31,7 @@ export function calmOf(result: RunResult, crashAt: Micros): Calm {
   for (const event of result.trace!.events()) {
     if (event.time < CALM_FROM) continue;
     if (event.time >= crashAt) break;
-    // Where a protocol drives its disk, its handler follows as an event of the same kind, with a name.
+    // // If a protocol manages its disk explicitly, its handler appears as a second `sync` event, which has a name.
     if (event.kind === 'sync' && event.name === undefined) syncs++;
     if (!isBetweenNodes(event)) continue;
     messages++;
@@ -54,7 +54,7 @@ function latencyOf({ invokedAt, returnedAt }: Operation): Micros {
 export function outageOf(result: RunResult, crashAt: Micros): Outage {
   const crashed = [...result.trace!.events()].find(({ kind }) => kind === 'crash')?.node;
   if (crashed === undefined) throw new Error('there was no leader to crash');
-  // Client i asks the i-th, the (i + CLIENTS)-th, … operation, whatever process it has become.
+  // // Clients issue operations round-robin, whatever their process numbers.
   const operations = operationsOf(result.history)
     .filter(({ invokedAt }) => !isFinal(invokedAt))
     .map((operation, i) => ({ ...operation, client: i % CLIENTS }));
@@ -90,7 +90,7 @@ function longestGap(answers: readonly Operation[], from: Micros): Micros {
   return Math.max(longest, STOP - last);
 }
 
-/** Appends that were acknowledged, and those of them that nobody finds when all is over. */
+/** Counts the acknowledged appends, and those that are missing from the final reads. */
 export function lossesOf(result: RunResult): { readonly acknowledged: number; readonly lost: number } {
   const operations = operationsOf(result.history).filter(({ outcome }) => outcome === 'ok');
   const left = new Set<unknown>();
@@ -102,11 +102,11 @@ export function lossesOf(result: RunResult): { readonly acknowledged: number; re
   }
   const appends = operations.filter(({ f }) => f === 'append');
   const unread = appends.find(({ key }) => !read.has(key));
-  if (unread !== undefined) throw new Error(`${String(unread.key)} was not read in the end`);
+  if (unread !== undefined) throw new Error(`there was no final read of ${String(unread.key)}`);
   return { acknowledged: appends.length, lost: appends.filter(({ input }) => !left.has(input)).length };
 }
 
-/** @returns null where the checker could not decide */
+/** @returns null if the checker could not decide */
 export function isLinearizable(result: RunResult): boolean | null {
   const { verdict } = linearizable(result.history, kv, { evidence: false });
   return verdict === 'undecided' ? null : verdict === 'ok';

@@ -1,7 +1,7 @@
 import { type RunResult, Simulation } from '../../../engine/index.js';
 import { Digest } from '../../../engine/kernel/digest.js';
 import { raft } from '../../../protocols/raft/protocol.js';
-import { quantile } from '../../statistics.js';
+import { median, quantile } from '../../statistics.js';
 import { servesAppends } from '../cap/store.js';
 import {
   type Comparison,
@@ -11,12 +11,12 @@ import {
   type Table,
 } from '../experiment.js';
 import { bar, Bench, exactly, Mean } from '../measure.js';
-import { type Course, courseOf, LATENCY_MS_MEAN, NODES, PATIENCE, RATE } from './course.js';
+import { type Course, courseOf, LATENCY_MS_MEAN, NODES, CLIENT_TIMEOUT, RATE } from './course.js';
 import { calmOf, isLinearizable, lossesOf, type Outage, outageOf } from './figures.js';
 import { type MeasuredCost, operationCost } from './operation-costs.js';
 import { type ComparedStore, comparedStores, COPY_DELAY_MS } from './stores.js';
 
-/** What all seeds together say of one store. */
+/** The measurements of one store over all seeds. */
 interface Measured {
   readonly store: ComparedStore;
   readonly read: MeasuredCost;
@@ -31,24 +31,16 @@ interface Measured {
   readonly appends: { acknowledged: number; lost: number };
 }
 
-/** Runs whose invariants may break: what does not promise to be linearizable is measured all the same. */
-class Runs {
-  readonly digest = new Digest();
-  runs = 0;
-  events = 0;
-
-  run(store: ComparedStore, { config }: Course): RunResult {
-    const result = new Simulation(config).run();
-    const mayBreak = result.ending === 'violation' && !store.promisesLinearizability;
-    if (result.ending !== 'finished' && !mayBreak) {
-      const said = result.violations.map(({ message }) => message).join('; ');
-      throw new Error(`${store.name}, seed ${config.seed}: ${result.ending} ${result.endingMessage} ${said}`);
-    }
-    this.digest.text(result.digest);
-    this.runs++;
-    this.events += result.events;
-    return result;
+/** Like `Bench.run`, but tolerates invariant violations in stores that do not promise linearizability. */
+function runStore(bench: Bench, store: ComparedStore, { config }: Course): RunResult {
+  const result = new Simulation(config).run();
+  const mayBreak = result.ending === 'violation' && !store.promisesLinearizability;
+  if (result.ending !== 'finished' && !mayBreak) {
+    const said = result.violations.map(({ message }) => message).join('; ');
+    throw new Error(`${store.name}, seed ${config.seed}: ${result.ending} ${result.endingMessage} ${said}`);
   }
+  bench.count(result);
+  return result;
 }
 
 function nothingYet(store: ComparedStore, seed: string, bench: Bench): Measured {
@@ -67,10 +59,10 @@ function nothingYet(store: ComparedStore, seed: string, bench: Bench): Measured 
   };
 }
 
-function addSeed(measured: Measured, seed: string, runs: Runs): void {
+function addSeed(measured: Measured, seed: string, runs: Bench): void {
   const { store, linearizable, appends } = measured;
   const course = courseOf(store, 'write', seed);
-  const result = runs.run(store, course);
+  const result = runStore(runs, store, course);
   const calm = calmOf(result, course.crashAt);
   const latencies = calm.latencies.toSorted((a, b) => a - b);
   measured.messages.add(calm.messages / calm.operations);
@@ -82,7 +74,7 @@ function addSeed(measured: Measured, seed: string, runs: Runs): void {
   const verdict = isLinearizable(result);
   linearizable[verdict === null ? 'undecided' : verdict ? 'yes' : 'no']++;
   if (!servesAppends(store)) return;
-  const { acknowledged, lost } = lossesOf(runs.run(store, courseOf(store, 'append', seed)));
+  const { acknowledged, lost } = lossesOf(runStore(runs, store, courseOf(store, 'append', seed)));
   appends.acknowledged += acknowledged;
   appends.lost += lost;
 }
@@ -91,7 +83,7 @@ function addSeed(measured: Measured, seed: string, runs: Runs): void {
 
 function costs(all: readonly Measured[]): Table {
   return {
-    title: `Costs of one operation: ${NODES} nodes, no failures, no other requests; measured = by the papers`,
+    title: `Cost of one operation with ${NODES} nodes, no failures and no other load: measured, and predicted by the papers`,
     columns: [
       'store',
       'read: messages',
@@ -114,7 +106,7 @@ function costs(all: readonly Measured[]): Table {
 function calmFigures(all: readonly Measured[]): Table {
   return {
     title:
-      'Under load, before the crash: everything between nodes, heartbeats too, for each answered operation; mean ± 95 %',
+      'Under load before the crash: all traffic between nodes, including heartbeats, per completed operation (mean ± 95% CI)',
     columns: ['store', 'messages', 'bytes', 'syncs', 'latency p50, ms', 'p99, ms'],
     rows: all.map(({ store, messages, bytes, syncs, p50Ms, p99Ms }) => [
       ...[store.name, messages.tell(1), bytes.tell(0), syncs.tell(1), p50Ms.tell(1), p99Ms.tell(1)],
@@ -124,9 +116,9 @@ function calmFigures(all: readonly Measured[]): Table {
 
 function crashFigures(all: readonly Measured[]): Table {
   return {
-    title: 'The crash: median of all seeds (least to greatest)',
+    title: 'The crash: median over all seeds (minimum to maximum)',
     columns: [
-      ...['store', 'no answer at all, ms', 'clients hit', 'no answer to them, ms', 'recovered after, ms', 'unanswered'],
+      ...['store', 'total outage, ms', 'clients affected', 'their outage, ms', 'recovered after, ms', 'unanswered'],
       ...['acknowledged appends lost', 'linearizable'],
     ],
     rows: all.map(({ store, outages, appends, linearizable: { yes, no, undecided } }) => [
@@ -148,38 +140,31 @@ function crashFigures(all: readonly Measured[]): Table {
 function picture(all: readonly Measured[]): Table {
   const downtimes = all.map(({ store, outages }) => ({
     store,
-    ms: medianOf(outages.map(({ downtime }) => downtime / 1_000)),
+    ms: median(outages.map(({ downtime }) => downtime / 1_000)),
   }));
   const largest = Math.max(...downtimes.map(({ ms }) => ms));
   return {
-    title: 'The longest time without any answer, from the crash on',
+    title: 'Longest time without any reply after the crash',
     columns: ['store', 'ms', ''],
     rows: downtimes.map(({ store, ms }) => [store.name, Math.round(ms), bar(ms, largest)]),
   };
 }
 
-function medianOf(values: readonly number[]): number {
-  return quantile(
-    values.toSorted((a, b) => a - b),
-    0.5,
-  );
-}
-
 function spread(values: readonly number[]): string {
   if (values.length === 0) return '–';
-  const [median, least, greatest] = [medianOf(values), Math.min(...values), Math.max(...values)].map(Math.round);
-  return least === greatest ? `${median}` : `${median} (${least} to ${greatest})`;
+  const [middle, least, greatest] = [median(values), Math.min(...values), Math.max(...values)].map(Math.round);
+  return least === greatest ? `${middle}` : `${middle} (${least} to ${greatest})`;
 }
 
-// -- What must hold --
+// // -- Comparisons --
 
 function comparisonsOf({ store, read, write, linearizable, appends }: Measured): Comparison[] {
   const { name } = store;
   const all: Comparison[] = [
-    exactly(`${name}: messages of a read`, read.messages, store.read.messages(NODES), 'messages'),
-    exactly(`${name}: delays of a read`, read.delays, store.read.delays, 'delays'),
-    exactly(`${name}: messages of a write`, write.messages, store.write.messages(NODES), 'messages'),
-    exactly(`${name}: delays of a write`, write.delays, store.write.delays, 'delays'),
+    exactly(`${name}: messages per read`, read.messages, store.read.messages(NODES), 'messages'),
+    exactly(`${name}: delays per read`, read.delays, store.read.delays, 'delays'),
+    exactly(`${name}: messages per write`, write.messages, store.write.messages(NODES), 'messages'),
+    exactly(`${name}: delays per write`, write.delays, store.write.delays, 'delays'),
   ];
   if (store.promisesLinearizability) {
     all.push(exactly(`${name}: runs that are not linearizable`, linearizable.no + linearizable.undecided, 0, 'runs'));
@@ -190,38 +175,38 @@ function comparisonsOf({ store, read, write, linearizable, appends }: Measured):
   return all;
 }
 
-/** What the control should lose: appends a second, times how late copies are, with the mean latency of a message. */
+/** The control should lose the append rate times the replication lag, which includes the mean message latency. */
 function controlLoses({ store, appends, outages }: Measured): Comparison {
   const each = (RATE / 2) * ((COPY_DELAY_MS + LATENCY_MS_MEAN) / 1_000);
   const expected = outages.length * each;
-  // Poisson's law: four standard deviations. None at all is never enough.
+  // // Allow four standard deviations of a Poisson distribution, but require at least one loss.
   const tolerance = 4 * Math.sqrt(expected);
   const from = Math.max(1, expected - tolerance);
   const to = expected + tolerance;
   const measured = appends.lost;
-  const name = `${store.name}: the control loses writes that are not copied yet`;
+  const name = `${store.name}: the control loses unreplicated writes`;
   return { name, measured, expected, from, to, unit: 'appends', holds: measured >= from && measured <= to };
 }
 
 const NOTES = [
-  'The same for all: the requests of clients and their times (half reads, 100 operations a second; each client ' +
-    'stays with the node that answered it), latencies, disks, the moment of the crash, two seconds of absence. ' +
-    'Silence of 150 to 300 ms is taken for a crash. Clients do not repeat a request: to stores without sessions a ' +
-    'repeated write is a second one.',
-  `A client waits ${PATIENCE / 1_000} ms and then asks another node, drawn at random, perhaps the crashed one again: this is in all figures of the crash. Recovered: the time of the last request that got no answer. quorum and abd elect no leader: n1 crashes, and only the clients that stay with it notice.`,
-  'Not the same: Zab hears of a crash by connections that are reset, at once, all others by silence. Viewstamped Replication writes no disk, which spares it the wait (0.5 to 2 ms), but if too many fail at once it forgets (viewstamped-replication/too-many-crashes). Primary-backup waits for the slowest backup, the others for the quicker half, and would serve on with one copy left.',
-  'Reads: in Raft and primary-backup the leader asks whether the others still follow, without a disk; Multi-Paxos, ' +
-    'Viewstamped Replication and Zab order reads like writes; quorum and abd read from a majority, and abd writes ' +
+  'All stores get the same requests (100 operations per second, half of them reads; each client ' +
+    'sticks to the node that last answered it), latencies, disks, crash time and two-second downtime. ' +
+    'A node is suspected after 150 to 300 ms of silence. Clients do not retry, because a store without sessions would apply a ' +
+    'retried write twice.',
+  `A client times out after ${CLIENT_TIMEOUT / 1_000} ms and then picks a random node, possibly the crashed one again. All crash measurements include this effect. "Recovered" is the time of the last unanswered request. quorum and abd have no leader, so n1 crashes and only its own clients notice.`,
+  'The stores differ in some ways. Zab detects a crash immediately through connection resets, while the others wait for a timeout. Viewstamped Replication does not write to disk, which saves 0.5 to 2 ms, but it loses data if too many nodes fail together (viewstamped-replication/too-many-crashes). Primary-backup waits for the slowest backup rather than the faster half, and can keep serving with a single replica.',
+  'For reads, Raft and primary-backup confirm leadership with the other nodes without writing to disk. Multi-Paxos, ' +
+    'Viewstamped Replication and Zab order reads like writes. quorum and abd read from a majority, and abd also writes ' +
     'back.',
-  'quorum lets the last writer win, by clocks that are up to 50 ms off: it does not promise to be linearizable. abd does. Neither serves append, which needs one order of all updates, so that lost writes are not counted for them; the history says of abd that none was.',
-  'Bytes are those of contents as JSON, for comparison only.',
-  'The last store is the control: its copies are 50 ms late, and it does not wait for them. It must lose ' +
-    'acknowledged writes, or the count of losses is worth nothing.',
+  'quorum uses last-writer-wins with clocks that are up to 50 ms off, so it does not promise linearizability; abd does. Neither supports append, which needs a total order of updates, so their lost writes are not counted. For abd, the linearizable history shows that none were lost.',
+  'Byte counts are the JSON size of the message bodies, and are only meaningful relative to each other.',
+  'The last store is a control: it replicates with a 50 ms lag and does not wait for its replicas. It must lose ' +
+    'acknowledged writes, which shows that the measurement can detect losses.',
 ];
 
 function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
   const seeds = settings['seeds']!;
-  const runs = new Runs();
+  const runs = new Bench();
   const bench = new Bench();
   const all = comparedStores.map((store, done) => {
     const measured = nothingYet(store, seed, bench);
@@ -246,14 +231,13 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
 
 export const leaderCrash = defineExperiment({
   name: 'compare/leader-crash',
-  summary:
-    'One workload and one crash for all replicated stores: what they cost, how long they are gone, what they lose.',
+  summary: 'Runs the same workload and crash on every replicated store, and compares cost, downtime and lost writes.',
   teaches:
-    'These stores promise the same and pay differently: in messages, in disk syncs, in waiting for the slowest node, ' +
-    'in a pause after a crash. A store without a leader has no pause, and pays with every operation, or with its ' +
+    'These stores offer the same guarantee at different costs: messages, disk syncs, waiting for the slowest node, ' +
+    'or downtime after a crash. A leaderless store has no downtime, but it pays on every operation or weakens its ' +
     'promises.',
   protocol: raft,
-  source: 'the tables "What it costs" of the protocols’ READMEs',
-  settings: { seeds: { default: 10, summary: 'Crashes of each store' } },
+  source: 'the cost tables in the protocols’ READMEs',
+  settings: { seeds: { default: 10, summary: 'Crashes per store' } },
   run,
 });

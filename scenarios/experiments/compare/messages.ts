@@ -22,10 +22,10 @@ import { operationCost } from './operation-costs.js';
 import { comparedStores } from './stores.js';
 
 const SIZES = [3, 5, 7] as const;
-/** Of which size the table is. */
+/** The cluster size shown in the table. */
 const SHOWN = 5;
 
-/** What is done once where nothing fails, and how many messages that takes. */
+/** One failure-free operation of a protocol, and its predicted message count. */
 interface Course {
   readonly protocol: AnyProtocol;
   readonly what: string;
@@ -33,7 +33,7 @@ interface Course {
   readonly source: string;
   readonly predicted: (n: number) => number;
   readonly config: (n: number) => Omit<SimulationConfig, 'protocol' | 'seed' | 'until'>;
-  /** What is counted; everything between nodes where it is left out. What a node says to itself is never counted. */
+  /** The message types to count. Default: all messages between nodes. A node's messages to itself are never counted. */
   readonly counted?: readonly string[];
 }
 
@@ -41,14 +41,14 @@ const nodesOf = (n: number): readonly string[] => Array.from({ length: n }, (_, 
 const ask = (request: string, args: object, target: string): Pick<SimulationConfig, 'script'> => ({
   script: [{ at: seconds(1), client: 'c1', request, args, target } as NonNullable<SimulationConfig['script']>[number]],
 });
-/** Identities that fall in the direction of the messages. */
+/** Identifiers that decrease in the direction in which messages travel. */
 const falling = (n: number): readonly number[] => Array.from({ length: n }, (_, i) => n - i);
 const grid = { kind: 'grid', extraEdges: 0, graph: 0 } as const;
 
 const COURSES: readonly Course[] = [
   {
     protocol: paxos,
-    what: 'a value is chosen, acceptors tell every learner',
+    what: 'a value is chosen and acceptors notify every learner',
     formula: '(n − 1)(n + 3)',
     source: 'Lamport 2001, 2.2 and 2.3',
     predicted: (n) => 3 * (n - 1) + n * (n - 1),
@@ -56,7 +56,7 @@ const COURSES: readonly Course[] = [
   },
   {
     protocol: twoPhaseCommit,
-    what: 'a transaction of n participants commits, and is forgotten',
+    what: 'a transaction with n participants commits and is forgotten',
     formula: '4n',
     source: 'Bernstein, Hadzilacos, Goodman 1987, section 7.4',
     predicted: (n) => 4 * n,
@@ -64,7 +64,7 @@ const COURSES: readonly Course[] = [
   },
   {
     protocol: threePhaseCommit,
-    what: 'a transaction of n participants commits',
+    what: 'a transaction with n participants commits',
     formula: '5n',
     source: 'Bernstein, Hadzilacos, Goodman 1987, section 7.5',
     predicted: (n) => 5 * n,
@@ -73,16 +73,16 @@ const COURSES: readonly Course[] = [
   },
   {
     protocol: transactions,
-    what: 'a transaction on one node, with its client',
+    what: 'a transaction on one node, including client messages',
     formula: '2',
-    source: 'a question and its answer',
+    source: 'one request and its reply',
     predicted: () => 2,
     config: () => ({ nodes: 1, ...ask('txn', [['r', 'x', null]], 'n1') }),
     counted: ['request:txn', 'reply:ok'],
   },
   {
     protocol: messageQueue,
-    what: 'a message takes effect, from the queue on',
+    what: 'a queued message is processed',
     formula: '2',
     source: 'delivery and acknowledgement',
     predicted: () => 2,
@@ -93,7 +93,7 @@ const COURSES: readonly Course[] = [
     protocol: partitionedLog,
     what: 'a record is committed on n brokers',
     formula: '2(n − 1)',
-    source: 'a plain count: each follower gets the record, and asks for the next',
+    source: 'by counting: each follower receives the record and fetches the next',
     predicted: (n) => 2 * (n - 1),
     config: (n) => ({
       nodes: ['ctrl', ...nodesOf(n)],
@@ -103,9 +103,9 @@ const COURSES: readonly Course[] = [
   },
   {
     protocol: caching,
-    what: 'a read that the cache cannot answer',
+    what: 'a read that misses the cache',
     formula: '6',
-    source: 'a plain count: three questions with answers, the last one for the cache to take the value',
+    source: 'by counting: three round trips, the last of which fills the cache',
     predicted: () => 6,
     config: (n) => ({ nodes: ['cache', 'store', ...nodesOf(n)], ...ask('read', { key: 'x' }, 'n1') }),
   },
@@ -113,7 +113,7 @@ const COURSES: readonly Course[] = [
     protocol: sagas,
     what: 'an order is paid, reserved and confirmed',
     formula: '4',
-    source: 'a plain count: two services do their part, and answer',
+    source: 'by counting: one round trip to each of two services',
     predicted: () => 4,
     config: () => ({
       nodes: ['orders', 'payment', 'stock', 'view'],
@@ -124,9 +124,9 @@ const COURSES: readonly Course[] = [
   },
   {
     protocol: twoGenerals,
-    what: 'n messengers for an order and two answers',
+    what: 'an order and two acknowledgements, n messengers each',
     formula: '3n',
-    source: 'a plain count',
+    source: 'by counting',
     predicted: (n) => 3 * n,
     config: (n) => ({ nodes: ['a', 'b'], options: { messengers: n, acknowledgements: 2 } }),
   },
@@ -134,15 +134,15 @@ const COURSES: readonly Course[] = [
     protocol: leases,
     what: 'acquire, read, write, release',
     formula: '7',
-    source: 'a plain count: three questions with answers, and a release',
+    source: 'by counting: three round trips and a release',
     predicted: () => 7,
     config: (n) => ({ nodes: ['lock', 'storage', ...nodesOf(n)], ...ask('add', {}, 'n1') }),
   },
   {
     protocol: splitBrain,
-    what: 'a write of the leader to the storage',
+    what: 'the leader writes to the storage',
     formula: '2',
-    source: 'a plain count: a write and its answer',
+    source: 'by counting: a write and its reply',
     predicted: () => 2,
     config: (n) => ({
       ...{ nodes: [...nodesOf(n), 'storage'], nodeOptions: { n1: { electionMs: 60 } } },
@@ -152,9 +152,9 @@ const COURSES: readonly Course[] = [
   },
   {
     protocol: bully,
-    what: 'the highest is down and the lowest calls, by the textbook',
+    what: 'textbook variant: the highest node is down and the lowest starts',
     formula: '(n − 1)² + (n − 2)',
-    source: 'Garcia-Molina 1982, as textbooks have it: the worst case',
+    source: 'Garcia-Molina 1982, worst case of the textbook variant',
     predicted: (n) => (n - 1) * (n - 1) + (n - 2),
     config: (n) => ({
       nodes: n,
@@ -165,7 +165,7 @@ const COURSES: readonly Course[] = [
   },
   {
     protocol: changRoberts,
-    what: 'an election in the worst placement, and its announcement',
+    what: 'a worst-case election, including the announcement',
     formula: 'n(n + 1)/2 + n',
     source: 'Chang, Roberts 1979',
     predicted: (n) => (n * (n + 1)) / 2 + n,
@@ -173,7 +173,7 @@ const COURSES: readonly Course[] = [
   },
   {
     protocol: lcr,
-    what: 'an election in the worst placement, and its announcement',
+    what: 'a worst-case election, including the announcement',
     formula: 'n(n + 1)/2 + n',
     source: 'Lynch 1996, LCR',
     predicted: (n) => (n * (n + 1)) / 2 + n,
@@ -181,7 +181,7 @@ const COURSES: readonly Course[] = [
   },
   {
     protocol: floodMax,
-    what: 'an election on a grid of n²',
+    what: 'an election on a grid of n² nodes',
     formula: 'diameter · directed edges',
     source: 'Lynch 1996, FloodMax',
     predicted: (n) => diameterOf(adjacencyOf(grid, n * n)) * directedEdges(adjacencyOf(grid, n * n)),
@@ -192,13 +192,13 @@ const COURSES: readonly Course[] = [
   },
 ];
 
-/** One thing that a protocol does, measured for every size. */
+/** One operation of a protocol, measured at every cluster size. */
 interface Row extends Pick<Course, 'what' | 'formula' | 'source' | 'predicted'> {
   readonly name: string;
   readonly measured: (n: number) => number;
 }
 
-/** What the stores' costs are built of (compare/leader-crash has delays beside them). */
+/** The formula for a store's message count, indexed by its count at n = 2. compare/leader-crash also reports delays. */
 const STORE_FORMULAS: Readonly<Record<number, string>> = { 2: '2(n − 1)', 3: '3(n − 1)', 4: '4(n − 1)' };
 
 function rowsOf(seed: string, bench: Bench): readonly Row[] {
@@ -207,7 +207,7 @@ function rowsOf(seed: string, bench: Bench): readonly Row[] {
       name: store.name,
       what: `a ${request}`,
       formula: STORE_FORMULAS[store[request].messages(2)]!,
-      source: `${store.protocol.source}: “What it costs” in its README`,
+      source: `${store.protocol.source}: the cost table in its README`,
       predicted: store[request].messages,
       measured: (n) => operationCost(store, n, request, seed, bench).messages,
     })),
@@ -231,7 +231,7 @@ function rowsOf(seed: string, bench: Bench): readonly Row[] {
   return [...stores, ...others];
 }
 
-/** What the question led to, or, where nobody asks, everything. */
+/** Counts the messages caused by the client's request, or all messages if there is no request. */
 function countIn(events: readonly TraceEvent[], counted: readonly string[] | undefined): number {
   const asked = events.some(({ kind }) => kind === 'invoke');
   const caused: boolean[] = [];
@@ -256,7 +256,7 @@ function run({ seed, progress }: ExperimentContext): ExperimentReport {
   return {
     tables: [
       {
-        title: `Messages where nothing fails, n = ${SHOWN}: measured, and predicted`,
+        title: `Measured and predicted messages without failures, n = ${SHOWN}`,
         columns: ['protocol', 'what', 'measured', 'predicted', 'formula', 'source'],
         rows: measured.map(({ row, counts }) => [
           ...[row.name, row.what, counts.get(SHOWN)!, row.predicted(SHOWN), row.formula, row.source],
@@ -267,25 +267,23 @@ function run({ seed, progress }: ExperimentContext): ExperimentReport {
       SIZES.map((n) => exactly(`${row.name}, ${row.what}, n = ${n}`, counts.get(n)!, row.predicted(n), 'messages')),
     ),
     notes: [
-      'Messages between nodes, without heartbeats and other messages that belong to no operation. Messages of a node to ' +
-        'itself do not count.',
-      'Elections over thousands of placements: chang-roberts/complexity, lcr/complexity, flood-max/complexity, bully/complexity.',
+      'Only messages between nodes that belong to an operation are counted. This excludes heartbeats and a node’s messages to ' +
+        'itself.',
+      'For elections over thousands of random placements, see chang-roberts/complexity, lcr/complexity, flood-max/complexity and bully/complexity.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const messages = defineExperiment({
   name: 'compare/messages',
   summary:
-    'The messages of each protocol for one operation without failures: counted, and by the formula of its paper.',
+    'Counts each protocol’s messages for one failure-free operation, and compares the count with the formula in its paper.',
   teaches:
-    'Agreement is paid for in messages: one round trip with all nodes, two, or a message from every node to every ' +
-    'other. The formula shows at a glance what a design will cost.',
+    'Agreement costs messages: one or two round trips to all nodes, or a message from every node to every ' +
+    'other. The formula shows how a design will scale.',
   protocol: raft,
-  source: 'the papers, named in each row',
+  source: 'the papers cited in each row',
   settings: {},
   run,
 });

@@ -10,11 +10,11 @@ export interface MeasuredCost {
 
 const DELAY = ms(4);
 const OPERATIONS = 5;
-/** Time for a first leader, and between two operations for all that one of them causes. */
+/** Leaves time to elect the first leader. `APART` leaves time for each operation's messages to finish. */
 const FIRST_AT = seconds(2);
 const APART = ms(500);
 
-/** A client asks one thing after the other, every message takes as long, and nothing fails. */
+/** Measures one operation's cost with a single sequential client, constant latency and no failures. */
 export function operationCost(
   store: ComparedStore,
   nodes: number,
@@ -37,7 +37,7 @@ export function operationCost(
     network: { latency: { constant: DELAY } },
     clocks: { offsetMax: 0, driftPpmMax: 0 },
     script: [
-      // Finds whom to ask.
+      // // The first write only locates the leader.
       ask(FIRST_AT, 'write', { value: 0 }),
       ...Array.from({ length: OPERATIONS }, (_, i) => ask(FIRST_AT + (i + 1) * APART, request, args)),
     ],
@@ -49,7 +49,7 @@ export function operationCost(
 
 function costIn(events: readonly TraceEvent[]): MeasuredCost {
   const isClient = (endpoint: string | null | undefined): boolean => endpoint?.startsWith('c') === true;
-  /** Of each event, the invocation that led to it; 0 for none. */
+  /** For each event, the invocation that caused it, or 0. */
   const roots: number[] = [0];
   const counted = new Map<number, { messages: number; asked: number; answered: number }>();
   for (const { id, kind, cause, node, peer, time } of events) {
@@ -58,7 +58,7 @@ function costIn(events: readonly TraceEvent[]): MeasuredCost {
     if (kind === 'invoke') counted.set(id, { messages: 0, asked: time, answered: Infinity });
     const operation = counted.get(root);
     if (operation === undefined) continue;
-    // What a node says to itself is no message here.
+    // // A node's messages to itself are not counted.
     if (kind === 'send' && node !== peer && !isClient(node) && !isClient(peer)) operation.messages++;
     if (kind === 'ok') operation.answered = time;
   }

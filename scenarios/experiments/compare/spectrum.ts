@@ -17,7 +17,7 @@ type Verdicts = ReadonlyMap<string, 'ok' | 'violation' | 'undecided'>;
 
 interface Column {
   readonly name: string;
-  /** What one run of the store showed of each level. */
+  /** Runs the store once and returns the verdict for each level. */
   readonly judge: (seed: string) => { readonly verdicts: Verdicts; readonly digest: string; readonly events: number };
 }
 
@@ -38,7 +38,7 @@ const ISOLATED: readonly (readonly [name: string, options: Readonly<Record<strin
 const KEYS = ['x', 'y'];
 const NODES = ['n1', 'n2', 'n3'];
 
-/** Clients of all nodes; for a while one node is cut off; in the end, somebody asks every node for every key. */
+/** Clients use all nodes, one node is isolated for a while, and at the end every key is read from every node. */
 function singleStore([name, protocol, configuration]: (typeof SINGLE)[number]): Column {
   const store = capStores.find((one) => one.protocol.name === protocol && one.configuration === configuration)!;
   const config = (seed: string): SimulationConfig => ({
@@ -105,24 +105,24 @@ function isolatedStore([name, options]: (typeof ISOLATED)[number]): Column {
   };
 }
 
-/** Broken in one run is broken; what no run broke, and some could tell of, holds as far as this shows. */
+/** A level is violated if any run violated it. Otherwise it holds if at least one run could decide it. */
 function cell(level: string, judged: readonly Verdicts[]): string {
   const verdicts = judged.map((one) => one.get(level));
   return verdicts.includes('violation') ? '✗' : verdicts.includes('ok') ? '✓' : '?';
 }
 
-/** The whole spectrum for stores that differ: which levels their histories keep. */
+/** Shows which consistency and isolation levels the histories of different stores satisfy. */
 export const spectrum = defineExperiment({
   name: 'compare/spectrum',
   summary:
-    'Every level of consistency and of isolation, for four stores each: the levels that their histories keep and ' +
+    'Checks four stores against every consistency level and four against every isolation level, showing which they keep and which they ' +
     'break.',
   teaches:
-    'The promise of a store shows where its column turns from ✗ to ✓. Levels are no line: a store with stale reads ' +
-    'may be causal, and snapshot isolation and repeatable read each allow anomalies that the other forbids.',
+    'A store’s guarantee is the level at which its column changes from ✗ to ✓. The levels are only partially ordered: a store with stale reads ' +
+    'may still be causal, and snapshot isolation and repeatable read each allow anomalies that the other forbids.',
   protocol: transactions,
   source: 'docs/reference/checkers-consistency.md, docs/reference/checkers-transactions.md',
-  settings: { seeds: { default: 8, summary: 'runs of each store' } },
+  settings: { seeds: { default: 8, summary: 'Runs per store' } },
   run({ seed, settings, progress }) {
     const seeds = Array.from({ length: settings['seeds']! }, (_, n) => `${seed}/${n}`);
     const digest = new Digest();
@@ -149,13 +149,15 @@ export const spectrum = defineExperiment({
       .map(([level]) => level);
     const isolated: readonly IsolationLevel[] = [...ISOLATION_LEVELS].reverse();
     const tables = [
-      table('single operations: 3 nodes, one of them cut off for 600 ms', SINGLE.map(singleStore), single),
+      table('single operations: 3 nodes, one isolated for 600 ms', SINGLE.map(singleStore), single),
       table('transactions: one node, six clients', ISOLATED.map(isolatedStore), isolated),
     ];
     return {
       tables,
       comparisons: [],
-      notes: [`${seeds.length} runs of each: ✗ one of them broke it, ✓ none did, ? none could tell`],
+      notes: [
+        `${seeds.length} runs per store. ✗: violated in at least one run; ✓: never violated; ?: undecided in every run`,
+      ],
       digest: digest.toString(),
       runs,
       events,

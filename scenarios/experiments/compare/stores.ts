@@ -1,10 +1,10 @@
 import { type CapStore, capStores } from '../cap/store.js';
 
-/** What one operation costs where nothing fails, by the papers. */
+/** The failure-free cost of one operation, according to the papers. */
 export interface Cost {
-  /** Between nodes, for a cluster of n. */
+  /** The number of messages between nodes in a cluster of n. */
   readonly messages: (n: number) => number;
-  /** Message delays in a row, from the client's question to its answer. */
+  /** The number of sequential message delays from the client's request to the reply. */
   readonly delays: number;
 }
 
@@ -12,19 +12,19 @@ export interface ComparedStore extends CapStore {
   readonly name: string;
   readonly read: Cost;
   readonly write: Cost;
-  /** Why lost writes cannot be counted by unique appends, where they cannot. */
+  /** If set, the reason why lost writes cannot be counted with unique appends. */
   readonly noAppends?: string;
   readonly promisesLinearizability: boolean;
   readonly promisesDurability: boolean;
 }
 
-/** How late copies are in the control. */
+/** The replication lag of the control store. */
 export const COPY_DELAY_MS = 50;
 
-/** A round trip between whoever was asked and everybody else, and one to the client. */
+/** One round trip from the coordinating node to all others, plus the client's round trip. */
 const oneRound: Cost = { messages: (n) => 2 * (n - 1), delays: 4 };
 const twoRounds: Cost = { messages: (n) => 4 * (n - 1), delays: 6 };
-/** To propose, to acknowledge and to commit; the client is answered when enough have acknowledged. */
+/** Propose, acknowledge and commit. The client gets its reply once a quorum has acknowledged. */
 const threeLegs: Cost = { messages: (n) => 3 * (n - 1), delays: 4 };
 
 interface Differing {
@@ -38,7 +38,7 @@ interface Differing {
 
 function compared(protocol: string, configuration: string, cost: Cost, differing: Differing = {}): ComparedStore {
   const store = capStores.find((each) => each.protocol.name === protocol && each.configuration === configuration);
-  if (store === undefined) throw new Error(`there is no store ${protocol}, ${configuration}`);
+  if (store === undefined) throw new Error(`unknown store: ${protocol}, ${configuration}`);
   const { options, ...others } = differing;
   return {
     ...store,
@@ -52,27 +52,30 @@ function compared(protocol: string, configuration: string, cost: Cost, differing
   };
 }
 
-/** Whoever serves the common key-value interface. The last one is the control: it must lose writes, or the count is worth nothing. */
+/**
+ * The stores with the common key-value interface. The last is a control that must lose writes, to show that losses are
+ * detected.
+ */
 export const comparedStores: readonly ComparedStore[] = [
-  // Heartbeats as often as elsewhere.
+  // // Use the same heartbeat interval as the other stores.
   compared('raft', 'reads by ReadIndex', oneRound, { options: { heartbeatMs: 50 } }),
   compared('multi-paxos', 'majorities', oneRound),
   compared('viewstamped-replication', 'reads in the log', oneRound),
   compared('zab', 'reads by broadcast', threeLegs),
   compared('primary-backup', 'synchronous, with witnesses', oneRound),
   compared('quorum', 'R and W majorities', oneRound, {
-    noAppends: 'no append: versions replace each other whole',
+    noAppends: 'no append: each version replaces the whole value',
     promisesLinearizability: false,
   }),
-  compared('abd', 'majorities', twoRounds, { noAppends: 'no append: registers have no consensus' }),
-  // Copies, and their acknowledgements, for which nobody waits.
+  compared('abd', 'majorities', twoRounds, { noAppends: 'no append: registers cannot solve consensus' }),
+  // // Updates are replicated and acknowledged, but the reply does not wait for that.
   compared(
     'primary-backup',
     'asynchronous, automatic failover',
     { ...oneRound, delays: 2 },
     {
       name: 'primary-backup, asynchronous',
-      // With one successor, which the witnesses see to, what is lost are late copies and nothing else.
+      // // Witnesses ensure a single successor, so replication lag is the only cause of lost writes.
       options: { copyDelayMs: COPY_DELAY_MS, fencing: 'witnesses' },
       read: { messages: () => 0, delays: 2 },
       promisesLinearizability: false,

@@ -7,10 +7,12 @@ import { bar, Bench, exactly } from '../measure.js';
 type Variant = Bully['options']['variant'];
 
 const SIZES = [4, 6, 8, 12, 16];
-/** Longer than a run: nobody but the starter ever notices anything. */
+/** Longer than a run, so only the starter detects the failure. */
 const NEVER_MS = 1_000_000;
 
-/** Who is down (the highest always is), and who notices it. Nodes are numbered from 1; n is the highest. */
+/**
+ * The crashed nodes, and the node that detects the failure. Nodes are numbered from 1 to n, and node n is always down.
+ */
 interface Case {
   readonly n: number;
   readonly down: ReadonlySet<number>;
@@ -47,12 +49,12 @@ function countsOf({ trace }: RunResult, types: readonly string[]): Counts {
   return counts;
 }
 
-/** What the rules of either variant say of a case, by type of message. */
+/** Returns the number of messages of each type that the variant's rules predict. */
 function expectedOf(variant: Variant, { n, down, starter }: Case): Counts {
   const up = Array.from({ length: n }, (_, i) => i + 1).filter((node) => !down.has(node));
   const leader = up.at(-1)!;
   if (variant === 'textbook') {
-    // Who is up and not below the starter calls one election, and answers each that calls from below it.
+    // // Every live node from the starter upwards holds one election, and answers each election from a lower node.
     const callers = up.filter((node) => node >= starter);
     return {
       Election: callers.reduce((sum, caller) => sum + n - caller, 0),
@@ -81,7 +83,10 @@ function isSame(one: Counts, other: Counts): boolean {
   return Object.keys(other).every((type) => one[type] === other[type]);
 }
 
-/** Every node but the highest is down with a chance of its own, drawn anew for each case; the starter is any that is up. */
+/**
+ * Draws a failure probability for the case, then crashes each node with that probability. The highest node is always
+ * down, and the starter is always up.
+ */
 function drawCase(seed: string, label: string, n: number): Case {
   const choices = new Choices(seed);
   const stream = choices.stream('case', label, 0);
@@ -118,10 +123,10 @@ function textbookWorst(n: number): number {
 function comparisonsOf({ n, best, worst, paperBest, paperLow }: Extremes): Comparison[] {
   return [
     exactly(`textbook, best, n = ${n}: n − 2 COORDINATOR`, best['Coordinator']!, n - 2, 'messages'),
-    exactly(`textbook, best, n = ${n}: and one ELECTION, to the dead`, total(best), n - 1, 'messages'),
+    exactly(`textbook, best, n = ${n}: plus one ELECTION to the crashed node`, total(best), n - 1, 'messages'),
     exactly(`textbook, worst, n = ${n}: (n − 1)² + (n − 2)`, total(worst), textbookWorst(n), 'messages'),
-    exactly(`the paper's, highest survivor, n = ${n}: 6(n − 2) + 1`, total(paperBest), 6 * (n - 2) + 1, 'messages'),
-    exactly(`the paper's, lowest, n = ${n}: 2n − 3, and no more`, total(paperLow), 2 * n - 3, 'messages'),
+    exactly(`paper, highest survivor starts, n = ${n}: 6(n − 2) + 1`, total(paperBest), 6 * (n - 2) + 1, 'messages'),
+    exactly(`paper, lowest starts, n = ${n}: 2n − 3`, total(paperLow), 2 * n - 3, 'messages'),
   ];
 }
 
@@ -134,12 +139,7 @@ function randomCases(bench: Bench, variant: Variant, cases: number, seed: string
       if (isSame(counts, expectedOf(variant, drawn))) right++;
     }
     tick();
-    return exactly(
-      `${variant}, n = ${n}: cases whose messages are those that the rules say, by type`,
-      right,
-      cases,
-      'cases',
-    );
+    return exactly(`${variant}, n = ${n}: cases with the predicted count of every message type`, right, cases, 'cases');
   });
 }
 
@@ -154,14 +154,14 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   return {
     tables: [
       {
-        title: 'Messages of one election after the highest of n nodes has crashed',
+        title: 'Messages in one election after the highest of n nodes crashes',
         columns: [
           'n',
           'textbook, best',
           'n − 1',
           'worst',
           '(n−1)² + (n−2)',
-          "paper's, highest",
+          'paper, highest',
           '6(n−2) + 1',
           'lowest',
           '2n − 3',
@@ -172,13 +172,13 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
         ]),
       },
       {
-        title: 'The same as a picture',
+        title: 'Bar chart of the same counts',
         columns: ['n', 'case', 'messages', ''],
         rows: rows.flatMap(({ n, best, worst, paperBest }) =>
           (
             [
               ['textbook, best', best],
-              ['paper’s, highest', paperBest],
+              ['paper, highest', paperBest],
               ['textbook, worst', worst],
             ] as const
           ).map(([name, counts]) => [n, name, total(counts), bar(total(counts), largest)]),
@@ -187,26 +187,25 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     ],
     comparisons: [...rows.flatMap(comparisonsOf), ...drawn],
     notes: [
-      'Textbook: ELECTION, ANSWER and COORDINATOR all count, those to crashed nodes too; every node notices nothing by itself. The often quoted n − 2 of the best case are the COORDINATOR alone.',
-      'The paper’s own algorithm asks with calls and answers, three rounds of them. A lower node that finds a higher ' +
-        'one alive sends nothing more, so there is no cascade. Calls and answers both count.',
-      `${cases} random cases for each n and variant: any nodes down, any starter. The count of each type must be exactly what the rules say.`,
+      'Textbook variant: ELECTION, ANSWER and COORDINATOR messages are all counted, including those sent to crashed nodes. Only the starter detects the failure. The often-quoted best case of n − 2 counts only COORDINATOR messages.',
+      'The paper’s algorithm uses three rounds of requests and replies, and both are counted. A lower node that finds a higher ' +
+        'node alive sends nothing more, so there is no cascade.',
+      `${cases} random cases per n and variant, with random crashed nodes and a random starter. The count of each message type must match the prediction exactly.`,
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const bullyComplexity = defineExperiment({
   name: 'bully/complexity',
-  summary: 'Messages of an election by force, best and worst and in random cases, by the textbook and by the paper.',
+  summary:
+    'Message counts of the bully algorithm in the best, worst and random cases, for the textbook and original variants.',
   teaches:
-    'Textbooks made it quadratic: each node calls all nodes above it. The paper’s own version is linear, though it ' +
-    'asks three times.',
+    'The textbook variant is quadratic, because each node contacts all higher nodes. The original algorithm is linear, although it ' +
+    'needs three rounds.',
   protocol: bully,
   source:
     'Garcia-Molina 1982; textbook: best n − 2 COORDINATOR messages, worst (n − 1)² + (n − 2) when the lowest starts',
-  settings: { cases: { default: 300, summary: 'Random cases for each n and variant' } },
+  settings: { cases: { default: 300, summary: 'Random cases per n and variant' } },
   run,
 });

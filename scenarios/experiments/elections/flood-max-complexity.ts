@@ -18,16 +18,16 @@ const ROUND_MS = 10;
 interface Row {
   readonly topology: TopologyName;
   readonly n: number;
-  /** Of the last graph: random ones differ. */
+  /** The diameter of the last graph; random graphs vary. */
   readonly diameter: number;
   readonly edges: number;
   readonly basic: Mean;
   readonly optimised: Mean;
   readonly expected: Mean;
-  /** Runs whose rounds and messages were exactly what their graph says. */
+  /** The number of runs whose round count matched the prediction. `messagesRight` is the same for messages. */
   readonly roundsRight: number;
   readonly messagesRight: number;
-  /** Runs in which silence cost no message more than speaking. */
+  /** The number of runs in which the optimized variant sent no more messages than the basic one. */
   readonly optimisedNoMore: number;
 }
 
@@ -71,7 +71,7 @@ function comparisons(row: Row, placements: number): Comparison[] {
   return [
     exactly(`rounds = diameter, ${where}`, row.roundsRight, placements, 'runs'),
     exactly(`messages = diameter × directed edges, ${where}`, row.messagesRight, placements, 'runs'),
-    exactly(`optimised takes no more, ${where}`, row.optimisedNoMore, placements, 'runs'),
+    exactly(`optimised sends no more than basic, ${where}`, row.optimisedNoMore, placements, 'runs'),
   ];
 }
 
@@ -89,7 +89,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   return {
     tables: [
       {
-        title: 'Rounds and messages of an election, by topology',
+        title: 'Rounds and messages per election, by topology',
         columns: [
           'topology',
           'n',
@@ -105,7 +105,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
         ]),
       },
       {
-        title: `Messages at n = ${SIZES.at(-1)}, basic above optimised`,
+        title: `Messages at n = ${SIZES.at(-1)}: basic (upper bar) and optimised (lower bar)`,
         columns: ['topology', 'messages', ''],
         rows: pictured.flatMap(({ topology, basic, optimised }) => [
           [topology, basic.mean.toFixed(1), bar(basic.mean, largest)],
@@ -115,12 +115,10 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     ],
     comparisons: rows.flatMap((row) => comparisons(row, placements)),
     notes: [
-      `${placements} random placements for each topology and n; of the random topology each time another graph, with n/2 edges drawn beside a random tree.`,
-      'Every single run must take exactly as many rounds and messages as its graph says.',
+      `${placements} random placements per topology and n. The random topology uses a new graph each time: a random tree plus n/2 random edges.`,
+      'Every run must take exactly the number of rounds and messages predicted for its graph.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
@@ -128,9 +126,9 @@ export const floodMaxComplexity = defineExperiment({
   name: 'flood-max/complexity',
   summary: 'Rounds and messages of FloodMax on seven topologies: diameter rounds, diameter × directed edges messages.',
   teaches:
-    'Edges cost messages and save rounds. Silence where there is no news saves most of the messages, and no round.',
+    'More edges cost messages but save rounds. Sending only when a node has learned something new saves most of the messages, but no rounds.',
   protocol: floodMax,
   source: 'Lynch 1996, section 4.1: diam rounds, diam · |E| messages',
-  settings: { placements: { default: 60, summary: 'Random placements for each topology and n' } },
+  settings: { placements: { default: 60, summary: 'Random placements per topology and n' } },
   run,
 });

@@ -16,10 +16,10 @@ import { harmonic, placement, ringMessages } from './rings.js';
 const SIZES = [2, 4, 8, 16, 32];
 const ROUND_MS = 10;
 
-/** One election on a ring: what it took, the announcement aside. */
+/** The cost of one ring election, excluding the announcement. */
 export interface Election {
   readonly messages: number;
-  /** At the end of which round somebody knew that it leads; 0 where there are no rounds. */
+  /** The round after which the leader knew that it was elected; 0 for an asynchronous algorithm. */
   readonly rounds: number;
 }
 
@@ -73,7 +73,7 @@ interface Measured {
   readonly worst: number;
   readonly bestPlaced: number;
   readonly worstPlaced: number;
-  /** Of the placements, in how many the count was what the placement says. */
+  /** The number of placements whose message count matched the prediction. */
   readonly asPlaced: number;
   readonly roundsAlways: number | null;
 }
@@ -103,22 +103,22 @@ function measure(ring: Ring, bench: Bench, n: number, placements: number, seed: 
 }
 
 /**
- * The variance of the count over random placements is not in the literature that we cite, so the interval is from the sample:
- * for thousands of placements the mean is as good as normal.
+ * The cited papers do not give the variance over random placements, so the interval is estimated from the sample. With
+ * thousands of placements, the mean is close to normally distributed.
  */
 function comparisons({ hasRounds }: Ring, row: Measured, placements: number): Comparison[] {
   const { n, messages } = row;
   const margin = messages.margin(Z_9999);
   return [
     compare(`mean messages, n = ${n}: n·Hₙ`, messages.mean, n * harmonic(n), margin, 'messages'),
-    exactly(`placements whose count is what they say, n = ${n}`, row.asPlaced, placements, 'placements'),
+    exactly(`placements with the predicted count, n = ${n}`, row.asPlaced, placements, 'placements'),
     exactly(`worst placement, n = ${n}: n(n + 1)/2`, row.worstPlaced, (n * (n + 1)) / 2, 'messages'),
     exactly(`best placement, n = ${n}: 2n − 1`, row.bestPlaced, 2 * n - 1, 'messages'),
     ...(hasRounds ? [exactly(`rounds until elected, n = ${n}: n`, row.roundsAlways ?? NaN, n, 'rounds')] : []),
   ];
 }
 
-/** What is measured of any algorithm on a ring. */
+/** Runs the measurements for a ring election algorithm. */
 export function ringReport(ring: Ring, { seed, settings, progress }: ExperimentContext): ExperimentReport {
   const placements = settings['placements']!;
   const bench = new Bench();
@@ -131,7 +131,7 @@ export function ringReport(ring: Ring, { seed, settings, progress }: ExperimentC
   return {
     tables: [
       {
-        title: 'Messages until a process is elected (n more announce it)',
+        title: 'Messages until a leader is elected (the announcement takes n more)',
         columns: [
           'n',
           'mean (95 %)',
@@ -150,7 +150,7 @@ export function ringReport(ring: Ring, { seed, settings, progress }: ExperimentC
         ]),
       },
       {
-        title: 'The same as a picture',
+        title: 'Bar chart of the same counts',
         columns: ['n', 'placement', 'messages', ''],
         rows: rows.flatMap(({ n, messages, worstPlaced, bestPlaced }) =>
           (
@@ -166,23 +166,21 @@ export function ringReport(ring: Ring, { seed, settings, progress }: ExperimentC
     ],
     comparisons: rows.flatMap((row) => comparisons(ring, row, placements)),
     notes: [
-      `${placements} random placements of the numbers 1 to n for each n, all begin at once. Each count must also be what its own placement says.`,
-      'Means must lie within 3.89 standard errors (99.99 %) of n·Hₙ; everything else exactly.',
+      `${placements} random placements of the identifiers 1 to n for each n, with all nodes starting together. Each count must also match the prediction for its placement.`,
+      'Means must be within 3.89 standard errors (99.99%) of n·Hₙ. All other values must match exactly.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const changRobertsComplexity = defineExperiment({
   name: 'chang-roberts/complexity',
-  summary: 'Messages of an election on a ring over thousands of placements, against n·Hₙ, n(n + 1)/2 and 2n − 1.',
+  summary: 'Message counts of ring elections over thousands of placements, compared with n·Hₙ, n(n + 1)/2 and 2n − 1.',
   teaches:
-    'Where the numbers lie decides what an election costs. A random placement is much nearer to the best than to the worst.',
+    'The placement of the identifiers determines the cost of an election. A random placement is much closer to the best case than to the worst.',
   protocol: changRobertsRing.protocol,
   source: 'Chang, Roberts 1979: average n·Hₙ, worst n(n + 1)/2, n more to announce',
-  settings: { placements: { default: 1500, summary: 'Random placements for each n' } },
+  settings: { placements: { default: 1500, summary: 'Random placements per n' } },
   run: (context) => ringReport(changRobertsRing, context),
 });
 
@@ -191,9 +189,9 @@ export const lcrComplexity = defineExperiment({
   summary:
     'Rounds and messages of an election on a synchronous ring over thousands of placements: n rounds, O(n²) messages.',
   teaches:
-    'Rounds do not depend on the placement, messages do: as many as Chang and Roberts count, since it is their algorithm.',
+    'The number of rounds does not depend on the placement, but the number of messages does. It equals Chang and Roberts’s count, because the algorithm is the same.',
   protocol: lcrRing.protocol,
   source: 'Lynch 1996, section 3.3: n rounds, O(n²) messages; Chang, Roberts 1979 for the average',
-  settings: { placements: { default: 500, summary: 'Random placements for each n' } },
+  settings: { placements: { default: 500, summary: 'Random placements per n' } },
   run: (context) => ringReport(lcrRing, context),
 });

@@ -1,6 +1,6 @@
 import { Choices } from '../../../engine/random/choices.js';
 
-/** The numbers 1 to n in an order drawn from the seed, every order equally likely (Fisher, Yates). */
+/** Returns a uniformly random permutation of 1 to n (Fisher-Yates shuffle). */
 export function placement(seed: string, label: string, n: number): number[] {
   const choices = new Choices(seed);
   const stream = choices.stream('placement', label, 0);
@@ -20,8 +20,8 @@ export function harmonic(n: number): number {
 }
 
 /**
- * How many messages an election on a ring takes when all begin at once: each number goes on until it meets a larger one, and
- * the largest all the way round.
+ * Predicts the message count of a ring election in which all nodes start together. Each identifier travels until it
+ * meets a larger one, and the largest travels around the whole ring.
  */
 export function ringMessages(numbers: readonly number[]): number {
   const n = numbers.length;

@@ -1,5 +1,4 @@
 import { ms, seconds, Simulation, type HistoryEvent, type SimulationConfig } from '../../../engine/index.js';
-import { Digest } from '../../../engine/kernel/digest.js';
 import {
   partitionedLog,
   type Acks,
@@ -8,16 +7,16 @@ import {
 } from '../../../protocols/partitioned-log/protocol.js';
 import { quantile } from '../../statistics.js';
 import { compare, defineExperiment, type ExperimentContext, type ExperimentReport } from '../experiment.js';
-import { bar, exactly, Mean } from '../measure.js';
+import { bar, Bench, exactly, Mean } from '../measure.js';
 
 const RECORDS_PER_SECOND = 200;
 const CRASH_AT = seconds(1);
-/** Before, producers look for the leader. */
+/** Before this time, producers are still locating the leader. */
 const SETTLED_AT = ms(300);
 
 /**
- * The leader n1 crashes while all replicas are in sync, and n2 leads. Later n1 and n3 are down, n2 goes on alone, and crashes when they
- * are back.
+ * The leader n1 crashes while all replicas are in sync, and n2 takes over. Later n1 and n3 crash, n2 continues alone,
+ * and n2 crashes just as they come back.
  */
 const course = {
   protocol: partitionedLog,
@@ -53,12 +52,12 @@ class Outcome {
   readonly gapMs = new Mean();
   readonly lost = new Mean();
   readonly doubled = new Mean();
-  /** The same without the numbers that producers give their records. */
+  /** Duplicates when producer sequence numbers are ignored. */
   readonly doubledWithout = new Mean();
   losing = 0;
 }
 
-/** What the log of the last leader holds in the end. */
+/** Returns the contents of the last leader's log at the end of the run. */
 function finalLog(simulation: Simulation): (number | string)[] {
   const brokers = simulation.world.nodes.slice(1, 4) as unknown as readonly Pick<
     PartitionedLog,
@@ -95,9 +94,7 @@ function longestGap(history: readonly HistoryEvent[]): number {
 }
 
 class Measurement {
-  readonly digest = new Digest();
-  runs = 0;
-  events = 0;
+  readonly bench = new Bench();
 
   add(outcome: Outcome, way: Way, seed: string): void {
     const { history, log } = this.run(way, seed);
@@ -119,11 +116,9 @@ class Measurement {
       ...{ ...way, partitions: 1, minInSync: 1, retainedMax: 10_000, keepsAcknowledged: false },
     };
     const simulation = new Simulation({ ...course, seed, options, ...(bug !== undefined && { bug }) });
-    const { digest, events, history } = simulation.run();
-    this.digest.text(digest);
-    this.runs += 1;
-    this.events += events;
-    return { history, log: finalLog(simulation) };
+    const result = simulation.run();
+    this.bench.count(result);
+    return { history: result.history, log: finalLog(simulation) };
   }
 }
 
@@ -147,10 +142,10 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   return {
     tables: [
       {
-        title: `The same producers (${RECORDS_PER_SECOND} records a second) and crashes: means of ${runs} runs ± 95 %`,
+        title: `The same producers (${RECORDS_PER_SECOND} records per second) and crashes: mean of ${runs} runs ± 95% CI`,
         columns: [
-          ...['acks, elections', 'latency p50, ms', 'p99, ms', 'no answer, ms', 'lost', 'doubled'],
-          'doubled without numbers',
+          ...['acks, elections', 'latency p50, ms', 'p99, ms', 'outage, ms', 'lost', 'duplicated'],
+          'duplicated without idempotence',
         ],
         rows: measured.map(({ name, outcome: { p50Ms, p99Ms, gapMs, lost, doubled, doubledWithout } }) => [
           ...[name, p50Ms.tell(1), p99Ms.tell(1), gapMs.tell(0), lost.tell(1), doubled.tell(1)],
@@ -158,36 +153,34 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
         ]),
       },
       {
-        title: 'Acknowledged records that are lost',
+        title: 'Acknowledged records lost',
         columns: ['acks, elections', 'lost', ''],
         rows: measured.map(({ name, outcome: { lost } }) => [name, lost.mean.toFixed(1), bar(lost.mean, most)]),
       },
     ],
     comparisons: [
-      exactly('acks all, clean: runs that lose any', losing('acks all, clean'), 0, 'of runs'),
-      compare('acks all, unclean: runs that lose any', losing('acks all, unclean'), 1, 0, 'of runs'),
-      ...measured.map(({ name, outcome }) => exactly(`${name}: doubled`, outcome.doubled.mean, 0, 'records')),
+      exactly('acks all, clean: runs that lose records', losing('acks all, clean'), 0, 'of runs'),
+      compare('acks all, unclean: runs that lose records', losing('acks all, unclean'), 1, 0, 'of runs'),
+      ...measured.map(({ name, outcome }) => exactly(`${name}: duplicated`, outcome.doubled.mean, 0, 'records')),
     ],
     notes: [
-      'Lost: acknowledged to its producer, and not in the log in the end. Latencies are those before the first crash.',
-      'No answer: the longest time in which no producer was answered. With clean elections the partition waits for the only replica in sync.',
-      'Without numbers: a leader appends what a producer sends again, as no answer came (--bug forgets-producers).',
-      'With acks none a producer waits for the way to the leader and back, and never for a disk that is idle. Kafka’s does not wait at all.',
+      'A record is lost if it was acknowledged but is missing from the final log. Latencies are measured before the first crash.',
+      'The outage is the longest time in which no producer got a reply. With clean elections, the partition waits for the only in-sync replica.',
+      'Without idempotence, the leader appends a record again when the producer retries it (--bug forgets-producers).',
+      'With acks none, a producer here still waits for a round trip to the leader, but not for an idle disk to sync. Kafka’s producer does not wait at all.',
     ],
-    digest: measurement.digest.toString(),
-    runs: measurement.runs,
-    events: measurement.events,
+    ...measurement.bench.totals(),
   };
 }
 
 export const acknowledgements = defineExperiment({
   name: 'partitioned-log/acknowledgements',
-  summary: 'Acknowledgements 0, 1 and all, with clean and unclean elections, under the same load and crashes.',
+  summary: 'Compares acks=0, 1 and all, with clean and unclean elections, under the same load and crashes.',
   teaches:
-    'Each wait buys something: for the leader’s disk, for the other replicas, and, with clean elections, for a replica that has all ' +
-    'records. Without one of them, acknowledged records are lost.',
+    'Durability needs three kinds of waiting: for the leader’s disk, for the other replicas, and (with clean elections) for a replica that has all ' +
+    'records. If any of them is skipped, acknowledged records are lost.',
   protocol: partitionedLog,
   source: 'Kafka’s documentation: acks, unclean.leader.election.enable, enable.idempotence',
-  settings: { runs: { default: 10, summary: 'Runs for each figure' } },
+  settings: { runs: { default: 10, summary: 'Runs per measurement' } },
   run,
 });

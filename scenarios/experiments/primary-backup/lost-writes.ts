@@ -22,13 +22,13 @@ const OTHER_MODES = ['synchronous', 'semi-synchronous'] as const;
 const LATENCY_MS = 2;
 
 interface Losses {
-  /** Acknowledged to clients, and not with the next primary. */
+  /** Writes that were acknowledged but are missing on the next primary. */
   readonly lost: Mean;
-  /** In how many runs any was. */
+  /** The number of runs that lost at least one write. */
   hit: number;
 }
 
-/** Clients write to n1 only, as fast as they like, and it is counted what n1 has acknowledged and n2 does not have in the end. */
+/** Clients write only to n1. Returns the number of writes that n1 acknowledged and n2 does not have at the end. */
 function lostIn(bench: Bench, config: Pick<SimulationConfig, 'options' | 'faults' | 'nodes'>, seed: string): number {
   const { result, simulation } = bench.run({
     ...config,
@@ -41,12 +41,12 @@ function lostIn(bench: Bench, config: Pick<SimulationConfig, 'options' | 'faults
       ...{ rate: WRITES_PER_SECOND, target: { nodes: 'n1' }, timeout: ms(500) },
     },
     until: ms(2_500),
-    // A second primary is what this is about.
+    // // Having two primaries violates an invariant, but it is the situation being measured.
     continueAfterViolation: true,
   });
   const { seq } = (simulation.node('n2') as unknown as NodeView<PrimaryBackup>).durable.replica;
   const acknowledged = result.history.filter(({ type, node }) => type === 'ok' && node === 'n1').length;
-  // n2 has the first ones, in the order of n1; of what n1 did without acknowledging it, n2 may have more.
+  // // n2 has a prefix of n1's writes. That prefix can include writes that n1 never acknowledged.
   return Math.max(0, acknowledged - seq);
 }
 
@@ -64,7 +64,7 @@ function afterCrash(bench: Bench, options: Partial<PrimaryBackupOptions>, runs: 
   return losses;
 }
 
-/** n1 is cut off from n2, and clients go on writing through it until it hears that there is another primary. */
+/** n1 is partitioned from n2, and clients keep writing to it until it learns of the new primary. */
 function afterCut(
   bench: Bench,
   cutMs: number,
@@ -95,12 +95,12 @@ function crashes(bench: Bench, runs: number, seed: string, tick: () => void): Pa
   const rows = DELAYS_MS.map((copyDelayMs) => {
     const { lost, hit } = afterCrash(bench, { ...asynchronous, copyDelayMs }, runs, `${seed} crash ${copyDelayMs}`);
     const expected = (WRITES_PER_SECOND * copyDelayMs) / 1_000;
-    // Arrivals are a Poisson process: variance and mean are the same.
+    // // Arrivals are a Poisson process, so the variance equals the mean.
     const tolerance = Z_9999 * Math.sqrt(expected / runs);
     const any = 1 - exp(-expected);
     comparisons.push(
-      compare(`lost in a crash, copies ${copyDelayMs} ms late`, lost.mean, expected, tolerance, 'writes'),
-      compareFrequency(`any lost, copies ${copyDelayMs} ms late`, hit, runs, any),
+      compare(`lost in a crash, replication lag ${copyDelayMs} ms`, lost.mean, expected, tolerance, 'writes'),
+      compareFrequency(`runs with losses, replication lag ${copyDelayMs} ms`, hit, runs, any),
     );
     tick();
     return [copyDelayMs, lost.tell(), expected.toFixed(1), percent(hit / runs), percent(any)];
@@ -127,7 +127,7 @@ function otherModes(bench: Bench, runs: number, seed: string, tick: () => void):
     const cut = afterCut(bench, 1_000, options, runs, `${seed} ${mode}`).lost.mean;
     comparisons.push(
       exactly(`lost in a crash, ${mode}`, crash, 0, 'writes'),
-      exactly(`lost in a cut of a second, ${mode}`, cut, 0, 'writes'),
+      exactly(`lost in a 1 s partition, ${mode}`, cut, 0, 'writes'),
     );
     tick();
     return [mode, crash, cut, 0];
@@ -149,38 +149,36 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   return {
     tables: [
       {
-        title: `Asynchronous copies, the primary crashes: acknowledged writes lost, at ${WRITES_PER_SECOND} a second`,
-        columns: ['copies late by, ms', 'lost', 'predicted', 'runs that lost any', 'predicted'],
+        title: `Asynchronous replication, primary crash: acknowledged writes lost at ${WRITES_PER_SECOND} writes per second`,
+        columns: ['replication lag, ms', 'lost', 'predicted', 'runs with losses', 'predicted'],
         rows: crashed.rows,
       },
       {
-        title: 'Asynchronous copies at once, the primary is cut off, and heals',
-        columns: ['cut for, ms', 'lost', 'acknowledged by the old primary meanwhile, about'],
+        title: 'Asynchronous replication without added lag, primary temporarily partitioned',
+        columns: ['partition, ms', 'lost', 'approx. writes acknowledged by the old primary'],
         rows: cut.rows,
       },
       {
-        title: 'The other modes, one backup and a witness',
-        columns: ['mode', 'lost in a crash', 'in a cut of 1 s', 'predicted'],
+        title: 'Other modes, with one backup and a witness',
+        columns: ['mode', 'lost in a crash', 'lost in a 1 s partition', 'predicted'],
         rows: others.rows,
       },
     ],
     comparisons: [crashed, cut, others].flatMap(({ comparisons }) => comparisons),
     notes: [
-      `${runs} runs for each figure. Writes come at random (a Poisson process), so that λ · delay of them are acknowledged and not yet copied at any moment.`,
-      'A cut shorter than the time-out loses nothing: the primary copies again what got lost. A longer one loses all that the old primary acknowledges until it hears of the new one, λ · cut, whatever the delay of copies.',
+      `${runs} runs per measurement. Writes arrive as a Poisson process with rate λ, so on average λ · lag of them are acknowledged but not yet replicated.`,
+      'A partition shorter than the election timeout loses nothing, because the primary resends the missing updates. A longer one loses everything that the old primary acknowledges until it learns of the new one: λ · duration, regardless of the replication lag.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 /**
- * A cut below the shortest time-out loses nothing. A longer one loses what was acknowledged from its beginning (copies that were
- * on their way then are lost too) until the old primary is told, which its next heartbeat brings about.
+ * A partition shorter than the minimum timeout loses nothing. A longer one loses the writes that were in flight when it
+ * started, plus everything acknowledged until the old primary's next heartbeat after healing reveals the new primary.
  */
 function compareCut(cutMs: number, mean: number, runs: number): Comparison {
-  const name = `lost in a cut of ${cutMs} ms`;
+  const name = `lost in a ${cutMs} ms partition`;
   if (cutMs < primaryBackup.options.electionTimeoutMsMin) return exactly(name, mean, 0, 'writes');
   const least = (WRITES_PER_SECOND * cutMs) / 1_000;
   const most = (WRITES_PER_SECOND * (cutMs + primaryBackup.options.heartbeatMs + 4 * LATENCY_MS)) / 1_000;
@@ -193,12 +191,12 @@ function compareCut(cutMs: number, mean: number, runs: number): Comparison {
 export const lostWrites = defineExperiment({
   name: 'primary-backup/lost-writes',
   summary:
-    'How many acknowledged writes are lost at a failover, by how late copies are, and by how long the primary is cut off.',
+    'The number of acknowledged writes lost in a failover, by replication lag and by the length of the partition.',
   teaches:
-    'With asynchronous copies the loss is the rate of writes times the delay, in every crash. No failure detector, vote or epoch makes ' +
-    'it smaller; only waiting for a copy does.',
+    'With asynchronous replication, a crash loses the write rate times the lag. Failure detectors, votes and epochs do not reduce ' +
+    'this loss; only waiting for a replica does.',
   protocol: primaryBackup,
-  source: 'Redis Sentinel’s documentation on lost writes; arrivals of a Poisson process',
-  settings: { runs: { default: 100, summary: 'Runs for each figure' } },
+  source: 'Redis Sentinel’s documentation on lost writes; Poisson arrivals',
+  settings: { runs: { default: 100, summary: 'Runs per measurement' } },
   run,
 });

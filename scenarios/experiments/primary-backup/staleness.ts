@@ -10,7 +10,7 @@ import {
 } from '../experiment.js';
 import { Bench, Mean } from '../measure.js';
 
-/** How far the replica is behind: what a copy waits, and the way. In milliseconds. */
+/** The link latency. The replica's total lag is this plus the replication delay. */
 const LINK_MS = 5;
 const COPY_DELAYS_MS = [0, 15, 45, 95];
 const WRITES_PER_SECOND = [5, 20, 80];
@@ -21,14 +21,17 @@ interface Case {
 }
 
 interface Staleness {
-  /** How many later versions there were at the primary when the replica answered. */
+  /** The number of newer versions that the primary had when the replica answered. */
   readonly versions: Mean;
-  /** For how long the answer had been out of date, 0 where it was not. */
+  /** The time since the returned value was superseded, or 0 if it was current. */
   readonly ageMs: Mean;
   stale: number;
 }
 
-/** One key; writes at random through n1, and reads through n2, far enough apart that each tells something new. */
+/**
+ * Writes one key at random times through n1 and reads it through n2. The reads are spaced far enough apart to be
+ * independent.
+ */
 function measure(bench: Bench, { copyDelayMs, writesPerSecond }: Case, reads: number, seed: string): Staleness {
   const apartMs = 4 * (copyDelayMs + LINK_MS) + 50;
   const script = Array.from({ length: reads }, (_, i): ScriptedOperation => ({
@@ -56,7 +59,8 @@ function staleness(history: readonly HistoryEvent[]): Staleness {
   const found: Staleness = { versions: new Mean(), ageMs: new Mean(), stale: 0 };
   const writtenAt: Micros[] = [];
   const versionOf = new Map<unknown, number>([[null, -1]]);
-  // A request takes as long to n1 as to n2: times of invocation tell the order in which they were served, and how far apart.
+  // // Requests take equally long to reach n1 and n2, so invocation times give the order and spacing in which they were
+  // served.
   for (const { type, f, value, time } of history) {
     if (type === 'invoke' && f === 'write') {
       versionOf.set(value, writtenAt.length);
@@ -79,23 +83,26 @@ function staleness(history: readonly HistoryEvent[]): Staleness {
   return found;
 }
 
-/** The replica shows the primary of L ago, and in that time come a Poisson number of writes, λL on average. */
+/**
+ * The replica shows the primary's state from L ago. The number of writes since then is Poisson-distributed with mean
+ * λL.
+ */
 function predicted({ copyDelayMs, writesPerSecond }: Case) {
   const lagMs = copyDelayMs + LINK_MS;
   const versions = (writesPerSecond * lagMs) / 1_000;
   const stale = 1 - exp(-versions);
-  // The mean of max(0, L − X), where X is the time until the first of them.
+  // // The mean of max(0, L − X), where X is the time until the first of those writes.
   return { lagMs, versions, stale, ageMs: lagMs - (stale * 1_000) / writesPerSecond };
 }
 
 function comparisonsOf(one: Case, { versions, ageMs, stale }: Staleness): Comparison[] {
   const expected = predicted(one);
-  const what = `${one.writesPerSecond} writes a second, ${expected.lagMs} ms behind`;
+  const what = `${one.writesPerSecond} writes/s, lag ${expected.lagMs} ms`;
   const tolerance = Z_9999 * Math.sqrt(expected.versions / versions.count);
   return [
     compare(`versions missed, ${what}`, versions.mean, expected.versions, tolerance, 'versions'),
-    compare(`out of date for, ${what}`, ageMs.mean, expected.ageMs, Math.max(0.05, ageMs.margin(Z_9999)), 'ms'),
-    compareFrequency(`stale answers, ${what}`, stale, versions.count, expected.stale),
+    compare(`staleness, ${what}`, ageMs.mean, expected.ageMs, Math.max(0.05, ageMs.margin(Z_9999)), 'ms'),
+    compareFrequency(`stale reads, ${what}`, stale, versions.count, expected.stale),
   ];
 }
 
@@ -113,17 +120,8 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   return {
     tables: [
       {
-        title: 'Reads of one key through a replica',
-        columns: [
-          'writes/s',
-          'behind, ms',
-          'stale',
-          '1 − e^−λL',
-          'versions missed',
-          'λL',
-          'out of date, ms',
-          'predicted',
-        ],
+        title: 'Reads of one key from a replica',
+        columns: ['writes/s', 'lag, ms', 'stale', '1 − e^−λL', 'versions missed', 'λL', 'staleness, ms', 'predicted'],
         rows: all.map(({ one, measured: { versions, ageMs, stale } }) => {
           const expected = predicted(one);
           return [
@@ -135,24 +133,21 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     ],
     comparisons: all.flatMap(({ one, measured }) => comparisonsOf(one, measured)),
     notes: [
-      `${reads} reads for each row; every message takes ${LINK_MS} ms, so that a replica is behind by L = what a copy waits + ${LINK_MS} ms.`,
-      'Out of date: for how long a newer version had been at the primary when the replica was asked; 0 for an answer that is not stale. Predicted: L − (1 − e^−λL)/λ.',
+      `${reads} reads per row. Every message takes ${LINK_MS} ms, so the lag L is the replication delay + ${LINK_MS} ms.`,
+      'Staleness is how long the primary had had a newer version when the replica was read, or 0 if the read was current. The prediction is L − (1 − e^−λL)/λ.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const stalenessOfReplicas = defineExperiment({
   name: 'primary-backup/staleness',
-  summary:
-    'How stale reads through a replica are, in milliseconds and in versions, by how far it is behind and how often is written.',
+  summary: 'The staleness of replica reads in milliseconds and versions, by replication lag and write rate.',
   teaches:
-    'How far a replica is behind bounds how old an answer is, and says little of how often it is wrong: that goes with how often the key ' +
+    'Replication lag bounds how stale a read can be. How often reads are stale also depends on how often the key ' +
     'is written.',
   protocol: primaryBackup,
-  source: 'arrivals of a Poisson process',
-  settings: { reads: { default: 1000, summary: 'Reads for each row' } },
+  source: 'Poisson arrivals',
+  settings: { reads: { default: 1000, summary: 'Reads per row' } },
   run,
 });

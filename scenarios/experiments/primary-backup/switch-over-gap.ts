@@ -18,14 +18,14 @@ import {
 } from '../experiment.js';
 import { Bench, Mean } from '../measure.js';
 
-/** The active site fails, the passive one takes over. All in milliseconds. */
+/** A failover from the active site to the passive one. Times are in milliseconds. */
 interface Case {
   readonly witness: boolean;
-  /** τ: how often the primary makes itself heard. */
+  /** τ: the heartbeat interval. */
   readonly heartbeatMs: number;
-  /** δ: messages are taken to arrive within this time. */
+  /** δ: the assumed upper bound on message delay. */
   readonly boundMs: number;
-  /** d: how long they really take between sites. */
+  /** d: the actual delay between the sites. */
   readonly delayMs: number;
 }
 
@@ -37,10 +37,12 @@ const CASES: readonly Case[] = [false, true].flatMap((witness) => [
 ]);
 
 interface Gaps {
-  /** From the crash until another node is primary, where nobody asks for anything. */
+  /** The time from the crash until another node is primary, without client load. */
   readonly idle: Mean;
   longestMs: number;
-  /** The same under load, and from the last answer before until the first one after. */
+  /**
+   * The failover time under load. `clients` is the time between the last reply before the crash and the first after it.
+   */
   readonly busy: Mean;
   readonly clients: Mean;
 }
@@ -86,7 +88,7 @@ function measure(bench: Bench, one: Case, runs: number, seed: string): Gaps {
     const idleMs = (tookOverAt(bench.run(config).result) - crashAt) / 1_000;
     gaps.idle.add(idleMs);
     gaps.longestMs = Math.max(gaps.longestMs, idleMs);
-    // Load costs a hundred times as many events.
+    // // A run with load has a hundred times as many events, so run only a sample.
     if (i % BUSY_EVERY !== 0) continue;
     const { result } = bench.run({ ...config, clients: clientsOf(one) });
     gaps.busy.add((tookOverAt(result) - crashAt) / 1_000);
@@ -104,12 +106,15 @@ function tookOverAt({ trace }: RunResult): Micros {
   throw new Error('no node took over');
 }
 
-/** Two round trips: for votes, and for the record of who is in sync. */
+/** A witness adds two round trips: one for the vote, and one to record the in-sync set. */
 function votingMs({ witness, delayMs }: Case): number {
   return witness ? 4 * delayMs : 0;
 }
 
-/** The crash comes at any moment between two heartbeats; the last one has arrived d later, and τ + δ after that it is missed. */
+/**
+ * The crash happens at a uniformly random time between two heartbeats. The last heartbeat arrives d after it was sent,
+ * and the backup times out τ + δ later.
+ */
 function expectedMs(one: Case): number {
   return one.delayMs + one.boundMs + one.heartbeatMs / 2 + votingMs(one);
 }
@@ -122,7 +127,7 @@ function comparisonsOf(one: Case, { idle, longestMs }: Gaps): Comparison[] {
   const { witness, heartbeatMs, boundMs, delayMs } = one;
   const what = `${witness ? 'with' : 'without'} witness, τ = ${heartbeatMs}, δ = ${boundMs}, d = ${delayMs} ms`;
   const most = boundOf(one);
-  // Uniform over an interval of τ.
+  // // The crash time is uniform over an interval of length τ.
   const tolerance = (Z_9999 * heartbeatMs) / Math.sqrt(12 * idle.count);
   return [
     compare(`mean gap, ${what}`, idle.mean, expectedMs(one), tolerance, 'ms'),
@@ -144,7 +149,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   return {
     tables: [
       {
-        title: 'From the crash of the primary to the next one, in ms',
+        title: 'Time from the primary’s crash until a new primary takes over, in ms',
         columns: [
           'witness',
           'τ',
@@ -167,26 +172,24 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     ],
     comparisons: all.flatMap(({ one, gaps }) => comparisonsOf(one, gaps)),
     notes: [
-      `${runs} crashes for each case, at any moment between two heartbeats. Silence for τ + δ is taken for a crash; a message takes d.`,
-      'Predicted: d + δ + τ/2, and with a witness 4d for votes and record. Bound: τ + 2δ, and the same 4d.',
-      'Under load copies count as heartbeats: silence begins with the crash, and the gap is close to the bound. Clients ' +
-        'wait longer still: they must notice that they get no answer, and find the new primary.',
+      `${runs} crashes per case, at random times between two heartbeats. The backup suspects the primary after τ + δ of silence, and a message takes d.`,
+      'The predicted mean is d + δ + τ/2 and the bound is τ + 2δ. A witness adds 4d to both, for the vote and for recording the in-sync set.',
+      'Under load, replication messages count as heartbeats, so the silence starts at the crash and the gap is close to the bound. Clients ' +
+        'wait even longer, because they must time out and then find the new primary.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const switchOverGap = defineExperiment({
   name: 'primary-backup/switch-over-gap',
   summary:
-    'How long there is no primary when the active site fails, by heartbeat, bound and distance, with and without witness.',
+    'Failover time when the active site fails, by heartbeat interval, delay bound and distance, with and without a witness.',
   teaches:
-    'The gap is the time that the failure detector waits. A shorter wait takes a lower bound on delays, which is ' +
-    'wrong more often; a witness makes a wrong bound harmless, for two round trips.',
+    'The gap is mostly the failure detector’s timeout. A shorter timeout assumes a tighter bound on delays, which is ' +
+    'violated more often. A witness makes a false suspicion harmless, at the cost of two round trips.',
   protocol: primaryBackup,
   source: 'Budhiraja, Marzullo, Schneider, Toueg 1993: the failover time of the simple protocol is τ + 2δ',
-  settings: { runs: { default: 200, summary: 'Crashes for each case' } },
+  settings: { runs: { default: 200, summary: 'Crashes per case' } },
   run,
 });

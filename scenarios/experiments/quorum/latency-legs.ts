@@ -3,8 +3,8 @@ import { compileDistribution } from '../../../engine/random/distribution.js';
 import type { Distribution, Micros } from '../../../engine/index.js';
 
 /**
- * How long the four messages of an operation take, one way: to write at a replica, its acknowledgement, to read at a replica,
- * its response (Bailis et al., VLDB 2012, 4.1: WARS).
+ * The one-way latencies in the WARS model: the write to a replica, its acknowledgement, the read request, and its
+ * response (Bailis et al., VLDB 2012, section 4.1).
  */
 export interface LatencyLegs {
   readonly w: Distribution;
@@ -13,9 +13,12 @@ export interface LatencyLegs {
   readonly s: Distribution;
 }
 
-/** LinkedIn's Voldemort on solid-state disks: a mixture, fitted by the authors (Table 3). Rates per ms, minima in ms. */
+/**
+ * LinkedIn's Voldemort on SSDs, using the mixture that the authors fitted (Table 3). Rates are per ms and minima are in
+ * ms.
+ */
 const SSD = mixture(0.0878, 1.66, 0.235, 10);
-/** On spinning disks writes take longer. */
+/** Writes take longer on spinning disks. */
 const DISK_WRITE = mixture(0.62, 0.183, 1.05, 1.51);
 
 function mixture(exponential: number, rate: number, min: number, alpha: number): Distribution {
@@ -31,11 +34,12 @@ export const LNKD_SSD: LatencyLegs = { w: SSD, a: SSD, r: SSD, s: SSD };
 export const LNKD_DISK: LatencyLegs = { ...LNKD_SSD, w: DISK_WRITE };
 
 /**
- * The model without a protocol (4.1): a write is done when the W-th of its W + A has come; a read that begins t later finds it
- * if one of its first R responses comes from a replica that the write had reached by then.
+ * Samples the paper's model (section 4.1) directly, without running a protocol. A write completes when the W-th
+ * acknowledgement arrives. A read that starts t later sees the write if one of its first R responses comes from a
+ * replica that had received it.
  *
- * @param ts times after the write was acknowledged, rising.
- * @returns for each t the share of reads that find the write.
+ * @param ts the delays after the write's acknowledgement, in ascending order.
+ * @returns the fraction of reads that see the write, for each t.
  */
 export function modelVisibility(
   legs: LatencyLegs,

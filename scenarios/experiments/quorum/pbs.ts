@@ -19,13 +19,16 @@ import {
 import { Bench } from '../measure.js';
 import { type LatencyLegs, LNKD_DISK, LNKD_SSD, modelVisibility } from './latency-legs.js';
 
-/** What is measured, and what the paper says: times in ms, latencies and t at 99.9 %. */
+/**
+ * A configuration to measure, with the paper's results. Times are in ms. The published latencies and t are 99.9th
+ * percentiles.
+ */
 export interface PbsSetting {
   readonly name: string;
   readonly legs: LatencyLegs;
   readonly r: number;
   readonly w: number;
-  /** Times after the acknowledgement at which a read begins, rising. */
+  /** The delays between a write's acknowledgement and the reads, in ascending order. */
   readonly ts: readonly number[];
   readonly published: {
     readonly read: number;
@@ -58,21 +61,21 @@ export const PBS_SETTINGS: readonly PbsSetting[] = [
 ];
 
 const N = 3;
-/** The points of the paper’s curves come from so many samples. */
+/** The number of samples behind each point in the paper. */
 const PUBLISHED_SAMPLES = 50_000;
 const MODEL_SAMPLES = 100_000;
 const BATCH = 500;
 const WRITE_EVERY: Micros = ms(1);
 const CLIENTS = 2_000;
-/** Nobody is ever taken for down, and nothing is given up. */
+/** A timeout that never fires, so no replica is suspected and no request is abandoned. */
 const NEVER_MS = 600_000;
 
-/** The protocol as it is; its invariants are judged elsewhere, and here there are millions of steps. */
+/** The unmodified protocol without its invariants, which are tested elsewhere and would slow down millions of steps. */
 const measured: AnyProtocol = { ...quorum, invariants: [] };
 
 interface Counts {
   readonly setting: PbsSetting;
-  /** For each t: reads that found the write. */
+  /** For each t, the number of reads that saw the write. */
   readonly found: number[];
   writes: number;
   /** In microseconds. */
@@ -82,7 +85,7 @@ interface Counts {
 
 type Script = NonNullable<SimulationConfig['script']>[number];
 
-/** n1 coordinates and keeps nothing, as in the model: all replicas are as far as the legs say. */
+/** As in the model, n1 coordinates but stores nothing, so every replica is reached with the WARS latencies. */
 function configOf({ legs, r, w }: PbsSetting, seed: string, script: readonly Script[]): SimulationConfig {
   return {
     protocol: measured,
@@ -118,8 +121,9 @@ function configOf({ legs, r, w }: PbsSetting, seed: string, script: readonly Scr
 }
 
 /**
- * A batch runs twice with the same seed. The first run, of writes alone, tells when each is acknowledged. The second has reads
- * in addition, so long after it; they change nothing for the writes, as every message has its own latency, come what may.
+ * Runs a batch twice with the same seed. The first run has only writes, and finds when each is acknowledged. The second
+ * adds reads at fixed delays after those times. The reads do not affect the writes, because each message's latency is
+ * drawn independently.
  */
 function measureBatch(bench: Bench, counts: Counts, seed: string): void {
   const { setting } = counts;
@@ -135,16 +139,17 @@ function measureBatch(bench: Bench, counts: Counts, seed: string): void {
     })),
   );
   const { history } = bench.run(configOf(setting, seed, [...writes, ...reads])).result;
-  if (acknowledgements(history).some((time, i) => time !== done[i])) throw new Error('reads have changed the writes');
+  if (acknowledgements(history).some((time, i) => time !== done[i]))
+    throw new Error('adding the reads changed the timing of the writes');
   tally(counts, history, done);
 }
 
-/** A client of its own for each read that may be under way at the same time. */
+/** Reads that can overlap need separate clients. */
 function readerOf(i: number, j: number): number {
   return BATCH + 1 + ((i * 8 + j) % (CLIENTS - BATCH));
 }
 
-/** When the write of each key was acknowledged. */
+/** Returns the time at which each key's write was acknowledged. */
 function acknowledgements(history: readonly HistoryEvent[]): Micros[] {
   const times: Micros[] = [];
   for (const { f, type, key, time } of history) {
@@ -167,13 +172,13 @@ function tally(counts: Counts, history: readonly HistoryEvent[], done: readonly 
     } else {
       counts.readLatencies.push(time - start);
       const at = counts.setting.ts.findIndex((t) => done[Number(String(key).slice(1))]! + ms(t) === start);
-      if (at < 0) throw new Error(`a read of ${String(key)} began at ${start}, when none should`);
+      if (at < 0) throw new Error(`a read of ${String(key)} started at the unexpected time ${start}`);
       if (value !== null) counts.found[at]!++;
     }
   }
 }
 
-/** Published figures come from samples too, and are rounded: both widen the interval around them. */
+/** The published values are also sampled, and they are rounded. Both effects widen the accepted interval. */
 function atOnce({ setting, found, writes }: Counts): Comparison[] {
   const { atOnce: published } = setting.published;
   if (published === null) return [];
@@ -182,11 +187,11 @@ function atOnce({ setting, found, writes }: Counts): Comparison[] {
   const theirs = frequencyInterval(published, PUBLISHED_SAMPLES);
   const from = ours.from + theirs.from - published - 0.0005;
   const to = Math.min(1, ours.to + theirs.to - published + 0.0005);
-  const name = `${setting.name}: reads at once that find the write, as published`;
+  const name = `${setting.name}: immediate reads that see the write, vs. the paper`;
   return [{ name, measured: share, expected: published, from, to, unit: '', holds: share >= from && share <= to }];
 }
 
-/** What the model says without any protocol, at every t. */
+/** Compares the protocol with the sampled model at every t. */
 function againstModel({ setting, found, writes }: Counts, model: readonly number[]): Comparison[] {
   return setting.ts.map((t, i) => {
     const expected = model[i]!;
@@ -195,16 +200,17 @@ function againstModel({ setting, found, writes }: Counts, model: readonly number
     const from = Math.max(0, ours.from + theirs.from - expected);
     const to = Math.min(1, ours.to + theirs.to - expected);
     const share = found[i]! / writes;
-    const name = `${setting.name}: reads ${t} ms later that find the write, as by the model`;
+    const name = `${setting.name}: reads after ${t} ms that see the write, vs. the model`;
     return { name, measured: share, expected, from, to, unit: '', holds: share >= from && share <= to };
   });
 }
 
 /**
- * A published latency at 99.9 %, which one in a thousand exceeds. The sizes of both samples say how many of ours may, and so between
- * which of ours the published one must lie: our own quantile may be as far from it.
+ * Compares a published 99.9th-percentile latency with ours. The two sample sizes determine how many of our samples may
+ * exceed it, which gives two of our order statistics that it must lie between. The accepted interval allows the same
+ * distance around the published value.
  *
- * @param latencies rising
+ * @param latencies in ascending order
  */
 function atQuantile(name: string, latencies: readonly Micros[], published: number): Comparison {
   const count = latencies.length;
@@ -214,20 +220,23 @@ function atQuantile(name: string, latencies: readonly Micros[], published: numbe
   const most = Math.floor((ours.to + theirs.to - 0.001) * count);
   const measured = quantile(latencies, 0.999) / 1_000;
   const low = latencies[count - 1 - most]! / 1_000;
-  // If none has to be slower, the published latency may be any above ours.
+  // // If no sample needs to exceed the published latency, there is no upper limit.
   const high = fewest === 0 ? Infinity : latencies[count - fewest]! / 1_000;
   const from = Math.max(0, published - (high - measured));
   const to = published + (measured - low);
   return { name, measured, expected: published, from, to, unit: 'ms', holds: low <= published && published <= high };
 }
 
-/** At the published t 99.9 % of reads should find the write; the true share there is a little lower, as its authors’ is a first crossing. */
+/**
+ * At the published t, 99.9% of reads should see the write. The true fraction is slightly lower, because the authors
+ * report the first crossing of a noisy curve.
+ */
 function atPublishedT({ setting, found, writes }: Counts): Comparison[] {
   const { t } = setting.published;
   const at = setting.ts.indexOf(t);
-  const name = `${setting.name}: reads ${t} ms later that find the write, published 99.9 %`;
+  const name = `${setting.name}: reads after ${t} ms that see the write, vs. the published 99.9%`;
   const share = found[at]! / writes;
-  // Where all quorums meet there is nothing to wait for.
+  // // If read and write quorums intersect, every read sees the write.
   if (setting.r + setting.w > N) return [compare(name, share, 1, 0, '')];
   const noise = 0.999 - frequencyInterval(0.999, writes).from;
   const [from, to] = [0.999 - noise - 0.0005, Math.min(1, 0.999 + noise + 0.0005)];
@@ -239,13 +248,13 @@ function comparisonsOf(counts: Counts, model: readonly number[]): Comparison[] {
   return [
     ...atOnce(counts),
     ...atPublishedT(counts),
-    atQuantile(`${name}: read latency at 99.9 %`, counts.readLatencies, published.read),
-    atQuantile(`${name}: write latency at 99.9 %`, counts.writeLatencies, published.write),
+    atQuantile(`${name}: p99.9 read latency`, counts.readLatencies, published.read),
+    atQuantile(`${name}: p99.9 write latency`, counts.writeLatencies, published.write),
     ...againstModel(counts, model),
   ];
 }
 
-/** @param settings the paper's, unless somebody wants to see what comes of others. */
+/** @param settings the configurations to measure; normally `PBS_SETTINGS`. */
 export function pbsReport(
   settings: readonly PbsSetting[],
   { seed, settings: { writes }, progress }: ExperimentContext,
@@ -273,8 +282,8 @@ export function pbsReport(
   return {
     tables: [
       {
-        title: 'At 99.9 %, N = 3, in ms: measured on the protocol / published',
-        columns: ['', 'read latency', 'write latency', 'found at published t'],
+        title: '99.9th percentiles in ms, N = 3: measured / published',
+        columns: ['', 'read latency', 'write latency', 'visible at published t'],
         rows: all.map(({ setting: { name, ts, published }, ...counts }) => [
           name,
           `${(quantile(counts.readLatencies, 0.999) / 1_000).toFixed(2)} / ${published.read.toFixed(2)}`,
@@ -283,7 +292,7 @@ export function pbsReport(
         ]),
       },
       {
-        title: 't-visibility: reads that begin t after the acknowledgement and find the write',
+        title: 't-visibility: reads that start t after the acknowledgement and see the write',
         columns: ['', 't', 'measured', 'model', 'published'],
         rows: all.flatMap(({ setting, found, writes }, s) =>
           setting.ts.map((t, i) => [
@@ -295,13 +304,11 @@ export function pbsReport(
     ],
     comparisons: all.flatMap((counts, s) => comparisonsOf(counts, models[s]!)),
     notes: [
-      `${batches * BATCH} writes for each setting, one read of each for every t. Intervals of 99.99 %: ours, and those of 50,000 published samples or ${MODEL_SAMPLES} of the model; published figures are rounded.`,
-      'The published t are first crossings of noisy curves, and a little short: 0.05 % are allowed for that.',
-      'The coordinator keeps no key, as in the model; read repair, hints and anti-entropy are off, as there.',
+      `${batches * BATCH} writes per configuration, each read once at every t. The 99.99% intervals combine our sampling error with that of the paper’s 50,000 samples or the model’s ${MODEL_SAMPLES}, and allow for rounding in the paper.`,
+      'The published values of t are the first crossings of noisy curves, so they are slightly too short. The tolerance includes 0.05% for this.',
+      'As in the model, the coordinator stores no keys, and read repair, hinted handoff and anti-entropy are off.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
@@ -312,13 +319,12 @@ function publishedAt({ published }: PbsSetting, t: number): string {
 
 export const pbs = defineExperiment({
   name: 'quorum/pbs',
-  summary:
-    'How stale reads of partial quorums are, on the latencies of LinkedIn’s disks, measured on the protocol itself.',
+  summary: 'The staleness of partial-quorum reads, measured on the protocol with LinkedIn’s production latencies.',
   teaches:
-    'With R = W = 1 a read may miss the last write, but seldom for long: on fast disks for two milliseconds, on slow ' +
-    'ones for fifty. Waiting for one more answer makes reads fresher and slower.',
+    'With R = W = 1, a read can miss the latest write, but rarely for long: about 2 ms with SSDs and 50 ms with spinning ' +
+    'disks. Waiting for one more reply makes reads fresher but slower.',
   protocol: quorum,
   source: 'Bailis, Venkataraman, Franklin, Hellerstein, Stoica, Probabilistically Bounded Staleness, VLDB 2012',
-  settings: { writes: { default: 10_000, summary: 'Writes for each setting' } },
+  settings: { writes: { default: 10_000, summary: 'Writes per configuration' } },
   run: (context) => pbsReport(PBS_SETTINGS, context),
 });

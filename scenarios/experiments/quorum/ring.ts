@@ -11,11 +11,11 @@ import {
 } from '../experiment.js';
 import { Bench, exactly, Mean } from '../measure.js';
 
-/** Nodes before one more joins. */
+/** The ring sizes before one more node joins. */
 const SIZES = [2, 4, 8, 16, 32];
 const VIRTUAL_NODES = 64;
 const KEYS_A_RING = 1_000;
-/** Nodes, and virtual nodes of each. */
+/** Pairs of node count and virtual nodes per node. */
 const SHARES = [
   [8, 1],
   [8, 4],
@@ -24,7 +24,7 @@ const SHARES = [
   [8, 256],
   [32, 64],
 ] as const;
-/** What happens in the protocol itself to a ring of n nodes: one joins it, or leaves it again. Keys, and replicas of each. */
+/** Membership changes to run on the actual protocol. One node joins a ring of n, or leaves a ring of n + 1. */
 const CHANGES = [
   { change: 'join', n: 4, keys: 400, replicas: 1 },
   { change: 'leave', n: 4, keys: 400, replicas: 1 },
@@ -35,17 +35,19 @@ const CHANGES = [
 ] as const;
 type Change = (typeof CHANGES)[number];
 
-/** Names that no other trial uses, as names decide where a node's places are. */
+/** Each trial uses its own node names, because the names determine the positions on the ring. */
 function members(trial: string, n: number): NodeId[] {
   return Array.from({ length: n }, (_, i) => nodeId(`${trial}/${i + 1}`));
 }
 
 interface Moved {
   readonly n: number;
-  /** Shares of the keys that change their node: when one joins a ring, and when hash mod n becomes hash mod (n + 1). */
+  /**
+   * The fraction of keys that move to another node with consistent hashing. `modulo` is the fraction with hash mod n.
+   */
   readonly ring: Mean;
   readonly modulo: Mean;
-  /** Keys that moved, and not to whom joined. */
+  /** The number of keys that moved to a node other than the new one. */
   stray: number;
 }
 
@@ -77,7 +79,7 @@ function measureMoves(n: number, trials: number, seed: string): Moved {
 interface Spread {
   readonly n: number;
   readonly v: number;
-  /** The squared coefficient of variation of the shares within a ring, over many rings. */
+  /** The squared coefficient of variation of the nodes' shares of a ring, averaged over many rings. */
   readonly squared: Mean;
 }
 
@@ -94,16 +96,19 @@ function measureShares(n: number, v: number, trials: number, seed: string): Spre
 
 interface Changed {
   readonly change: Change;
-  /** Of all replicas of all keys, those that are at a node in the end that did not have to have them before. */
+  /** The number of key replicas that ended up on a node that did not own them before. */
   readonly moved: number;
-  /** What the two rings say that must have changed hands. */
+  /** The number of replicas that must move, computed from the old and new rings. */
   readonly expected: number;
-  /** Keys that are not where the ring says, or are anywhere else too. */
+  /** The number of keys that are missing from an owner or present on a non-owner. */
   readonly misplaced: number;
   readonly messages: number;
 }
 
-/** The protocol itself: all keys are written, then the ring changes, and what belongs to others is handed over. */
+/**
+ * Runs the actual protocol: writes all keys, changes the ring, and lets the nodes hand off the keys that they no longer
+ * own.
+ */
 function changeRing(bench: Bench, change: Change, seed: string): Changed {
   const { n, keys, replicas } = change;
   const all = Array.from({ length: n + 1 }, (_, i) => nodeId(`n${i + 1}`));
@@ -147,9 +152,9 @@ function comparisonsOfMoves({ n, ring, modulo, stray }: Moved): Comparison[] {
   const near = (name: string, measured: Mean, expected: number): Comparison =>
     compare(name, measured.mean, expected, measured.margin(Z_9999), '');
   return [
-    near(`ring, ${n} → ${n + 1} nodes: share of keys that move, 1/(n + 1)`, ring, 1 / (n + 1)),
-    near(`mod n, ${n} → ${n + 1} nodes: share of keys that move, n/(n + 1)`, modulo, n / (n + 1)),
-    exactly(`ring, ${n} → ${n + 1} nodes: keys that move from one old node to another`, stray, 0, 'keys'),
+    near(`ring, ${n} → ${n + 1} nodes: fraction of keys moved, 1/(n + 1)`, ring, 1 / (n + 1)),
+    near(`mod n, ${n} → ${n + 1} nodes: fraction of keys moved, n/(n + 1)`, modulo, n / (n + 1)),
+    exactly(`ring, ${n} → ${n + 1} nodes: keys moved between existing nodes`, stray, 0, 'keys'),
   ];
 }
 
@@ -160,7 +165,7 @@ function predictedCv({ n, v }: Pick<Spread, 'n' | 'v'>): number {
 function comparisonOfShares(spread: Spread): Comparison {
   const { n, v, squared } = spread;
   const expected = predictedCv(spread);
-  // The mean of squares is what is unbiased; the interval around it becomes one around the root.
+  // // The mean of the squares is the unbiased estimate, so compute the interval on squares and then take the root.
   const margin = squared.margin(Z_9999);
   const from = Math.sqrt(Math.max(0, expected * expected - margin));
   const to = Math.sqrt(expected * expected + margin);
@@ -169,7 +174,10 @@ function comparisonOfShares(spread: Spread): Comparison {
   return { name, measured, expected, from, to, unit: '', holds: measured >= from && measured <= to };
 }
 
-/** Of one ring, whose nodes have the shares that they have: four deviations of a share, and of a count of keys. */
+/**
+ * This measures a single ring, so the tolerance combines the variance of one node's share with the sampling variance of
+ * the keys.
+ */
 function comparisonsOfChange({ change, moved, expected, misplaced }: Changed): Comparison[] {
   const { n, keys, replicas } = change;
   const p = 1 / (n + 1);
@@ -178,14 +186,14 @@ function comparisonsOfChange({ change, moved, expected, misplaced }: Changed): C
   const name = `protocol, ${showChange(change)}, N = ${replicas}`;
   return [
     compare(
-      `${name}: share of all replicas that are handed over, 1/(n + 1)`,
+      `${name}: fraction of replicas handed off, 1/(n + 1)`,
       moved / (keys * replicas),
       p,
       Z_9999 * deviation,
       '',
     ),
-    exactly(`${name}: replicas that are handed over are those that the rings say`, moved, expected, 'replicas'),
-    exactly(`${name}: keys that are not where they should be, or elsewhere too`, misplaced, 0, 'keys'),
+    exactly(`${name}: replicas handed off, as computed from the rings`, moved, expected, 'replicas'),
+    exactly(`${name}: misplaced keys`, misplaced, 0, 'keys'),
   ];
 }
 
@@ -214,7 +222,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
         ]),
       },
       {
-        title: 'How uneven the nodes’ shares of the ring are: coefficient of variation',
+        title: 'Imbalance of the nodes’ shares of the ring (coefficient of variation)',
         columns: ['n', 'virtual nodes v', 'measured', '√((n − 1)/(nv + 1))'],
         rows: spreads.map((one) => [
           ...[one.n, one.v],
@@ -222,8 +230,8 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
         ]),
       },
       {
-        title: 'The protocol: a node joins or leaves, and keys are handed over to their new owners',
-        columns: ['nodes', 'N', 'keys', 'share handed over', '1/(n + 1)', 'messages with keys'],
+        title: 'Running the protocol: a node joins or leaves, and keys are handed off to their new owners',
+        columns: ['nodes', 'N', 'keys', 'handed off', '1/(n + 1)', 'handoff messages'],
         rows: changes.map(({ change, moved, messages }) => [
           ...[showChange(change), change.replicas, change.keys],
           ...[percent(moved / (change.keys * change.replicas)), percent(1 / (change.n + 1)), messages],
@@ -236,25 +244,22 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
       ...changes.flatMap(comparisonsOfChange),
     ],
     notes: [
-      `${rings} rings for each row, with names, and so places, of their own; ${VIRTUAL_NODES} virtual nodes where nothing else is said, ${KEYS_A_RING} keys a ring.`,
-      'A figure must lie within 99.99 % of the mean over the rings, by their own variance.',
-      'With v places of each of n nodes at random, a share has the distribution Beta(v, nv − v).',
+      `${rings} rings per row, each with different node names and therefore different positions. Rings have ${VIRTUAL_NODES} virtual nodes per node unless stated otherwise, and ${KEYS_A_RING} keys.`,
+      'Each expected value must be within the 99.99% confidence interval of the mean over the rings.',
+      'If each of n nodes has v random positions, a node’s share follows the distribution Beta(v, nv − v).',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const ring = defineExperiment({
   name: 'quorum/ring',
-  summary:
-    'Consistent hashing, by which stores spread their shards: how many keys move when a node joins, and how even the shares are.',
+  summary: 'Consistent hashing: how many keys move when a node joins, and how evenly keys are distributed.',
   teaches:
-    'On a ring only the share of the joining node moves; with hash mod n nearly everything does. Virtual nodes make ' +
-    'shares even, but only with the square root of their number.',
+    'With a hash ring, only the new node’s share of the keys moves; with hash mod n, nearly all keys move. Virtual nodes even out the ' +
+    'load, but the imbalance shrinks only with the square root of their number.',
   protocol: quorum,
-  source: 'Karger et al., STOC 1997; DeCandia et al., 2007, 4.2; shares of v random places of nv: Beta(v, nv − v)',
-  settings: { rings: { default: 200, summary: 'Rings for each row of the tables' } },
+  source: 'Karger et al., STOC 1997; DeCandia et al., 2007, section 4.2; a node’s share follows Beta(v, nv − v)',
+  settings: { rings: { default: 200, summary: 'Rings per table row' } },
   run,
 });

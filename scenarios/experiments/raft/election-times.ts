@@ -1,31 +1,23 @@
 import { Choices } from '../../../engine/random/choices.js';
-import { Digest } from '../../../engine/kernel/digest.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { compareFrequency, medianInterval, percent, Z_9999 } from '../binomial.js';
-import { wilson, Z_95 } from '../../statistics.js';
-import {
-  compare,
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-  type Table,
-} from '../experiment.js';
+import { mean, wilson, Z_95 } from '../../statistics.js';
+import { compare, type Comparison, defineExperiment, type ExperimentContext, type Table } from '../experiment.js';
+import { Bench } from '../measure.js';
 import { type ElectionOutcome, electionTrial } from './election-trial.js';
 
-/** Chapter 9 of Ongaro's thesis: how often votes split, and how long a cluster is without a leader. */
+/** Reproduces chapter 9 of Ongaro's thesis: how often votes split, and how long a cluster is without a leader. */
 export const electionTimes = defineExperiment({
   name: 'raft/election-times',
-  summary:
-    'How the range of election time-outs affects split votes and the time that it takes to replace a crashed leader.',
+  summary: 'How the election timeout range affects split votes and the time needed to replace a crashed leader.',
   teaches:
-    'Election time-outs are random, because servers with equal ones stand at the same time and split the votes. A few ' +
-    'milliseconds of difference already save seconds, and a range of ten times the latency of a request is enough.',
+    'Election timeouts are randomized because servers with equal timeouts become candidates together and split the vote. A few ' +
+    'milliseconds of randomness already save seconds, and a range of ten times the request latency is enough.',
   protocol: raft,
   source: 'Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 9',
   settings: {
-    runs: { default: 1000, summary: 'Crashes for each pair of time-outs (the thesis: 1,000)' },
-    splitRuns: { default: 8000, summary: 'Crashes for each probability of a split vote' },
+    runs: { default: 1000, summary: 'Crashes per timeout range (the thesis uses 1,000)' },
+    splitRuns: { default: 8000, summary: 'Crashes per split-vote measurement' },
   },
   run(context) {
     const tally = new Tally(context);
@@ -35,22 +27,23 @@ export const electionTimes = defineExperiment({
       tables: [splits.table, downtimes.table],
       comparisons: [...splits.comparisons, ...downtimes.comparisons],
       notes: NOTES,
-      ...tally.report(),
+      ...tally.totals(),
     };
   },
 });
 
 /**
- * The thesis tells only the broadcast time of its cluster, and the longest of 1,000 downtimes varies from seed to seed.
+ * The tolerances are wide because the thesis gives only its cluster's broadcast time, and the longest of 1,000
+ * downtimes varies between seeds.
  */
 const MODEL_TOLERANCE = 0.2;
 const LONGEST_TOLERANCE = 0.4;
 
 const NOTES = [
-  'Split votes: five servers, the leader crashed, four eligible, constant one-way latency, all timers reset by the same heartbeat; expected: sum over k = 2 … 4 of C(4, k) l^k (1 − l)^(4 − k), with l = latency / range of time-outs. Each must lie where 99.99 % of frequencies over as many crashes do.',
-  'Downtimes: five servers, two of the four left with a short log; the leader crashes at a moment drawn evenly from a heartbeat interval of half the shortest time-out. A request takes 2 ms and a reply 13 ms, as a vote is persisted before it is answered: the thesis gives only the sum, about 15 ms. It is the request’s share in which votes split; with 7.5 ms each way the figures do not come out.',
-  `The thesis measured a real cluster, whose latencies vary: its medians and means must be met within ${percent(MODEL_TOLERANCE, 0)}, its longest downtimes within ${percent(LONGEST_TOLERANCE, 0)}: from seed to seed the longest of 1,000 was between 362 and 635 ms for 150–200 here, and between 111 and 175 ms for 12–24. That is for 1,000 crashes; for fewer, it is wider by the root of 1,000 / runs.`,
-  'The median for 150–155 is steep: about half of the first elections fail, and a second election takes 150 ms more. Equal time-outs stay equal here, because latencies are constant, so no server ever wins.',
+  'Split votes: five servers, a crashed leader, four eligible candidates, constant one-way latency, and all timers reset by the same heartbeat. The expected rate is the sum over k = 2 … 4 of C(4, k) l^k (1 − l)^(4 − k), where l = latency / timeout range. Each measured rate must be within the 99.99% interval for its number of crashes.',
+  'Downtimes: five servers, and two of the four survivors have a short log. The leader crashes at a uniformly random point in a heartbeat interval, which is half the minimum timeout. The thesis gives only the round-trip time, about 15 ms. Here a request takes 2 ms and a reply 13 ms, because a vote is persisted before the reply is sent. Split votes depend on the request latency; with 7.5 ms each way, the results do not match the thesis.',
+  `The thesis measured a real cluster with variable latencies, so its medians and means must be matched within ${percent(MODEL_TOLERANCE, 0)} and its longest downtimes within ${percent(LONGEST_TOLERANCE, 0)}. Across seeds, the longest of 1,000 downtimes here ranged from 362 to 635 ms for 150–200, and from 111 to 175 ms for 12–24. With fewer than 1,000 crashes, the tolerances are multiplied by √(1,000 / runs).`,
+  'The median for 150–155 is sensitive, because about half of the first elections fail and a second election adds 150 ms. With identical timeouts and constant latencies, the servers stay in lockstep and none ever wins.',
 ];
 
 interface Part {
@@ -58,27 +51,19 @@ interface Part {
   readonly comparisons: readonly Comparison[];
 }
 
-/** Adds up the trials, and reports their progress. */
-class Tally {
-  private readonly digest = new Digest();
-  private runs = 0;
-  private events = 0;
-
-  constructor(private readonly context: ExperimentContext) {}
+/** Accumulates the totals of the trials and reports progress. */
+class Tally extends Bench {
+  constructor(private readonly context: ExperimentContext) {
+    super();
+  }
 
   get seed(): string {
     return this.context.seed;
   }
 
   add(outcome: ElectionOutcome, planned: number): void {
-    this.digest.text(outcome.digest);
-    this.events += outcome.events;
-    this.runs++;
+    this.count(outcome);
     if (this.runs % 64 === 0) this.context.progress(Math.min(1, this.runs / planned));
-  }
-
-  report(): Pick<ExperimentReport, 'digest' | 'runs' | 'events'> {
-    return { digest: this.digest.toString(), runs: this.runs, events: this.events };
   }
 }
 
@@ -90,7 +75,7 @@ const SPLITS = [
   { latency: 0.1, published: 0.052 },
   { latency: 0.2, published: 0.181 },
 ] as const;
-/** Servers that may win after the crash. */
+/** The number of servers that can win after the crash. */
 const ELIGIBLE = 4;
 
 function splitVotes(runs: number, tally: Tally): Part {
@@ -141,20 +126,20 @@ function splitVotes(runs: number, tally: Tally): Part {
 }
 
 /**
- * The vote splits if at least two more of the four time out within one latency of the first: no candidate gets three
- * votes.
+ * The vote splits if at least two other servers time out within one latency of the first, because then no candidate
+ * gets three votes.
  */
 function splitProbability(l: number): number {
   const r = 1 - l;
   return 6 * l * l * r * r + 4 * l * l * l * r + l * l * l * l;
 }
 
-/** The smallest of s even draws lies at 1 / (s + 1) of the range on average, with variance s / ((s + 1)² (s + 2)). */
+/** The minimum of s uniform draws has mean 1 / (s + 1) of the range, and variance s / ((s + 1)² (s + 2)). */
 function firstTimeout(shares: readonly number[]): Comparison {
   const n = ELIGIBLE + 1;
   const deviation = Math.sqrt(ELIGIBLE / (n * n * (n + 1)));
   const tolerance = (Z_9999 * deviation) / Math.sqrt(shares.length);
-  return compare('first time-out, as a share of the range', mean(shares), 1 / n, tolerance, '');
+  return compare('first timeout, as a fraction of the range', mean(shares), 1 / n, tolerance, '');
 }
 
 // -- Downtimes --
@@ -163,7 +148,7 @@ const REQUEST_MS = 2;
 const REPLY_MS = 13;
 const PATIENCE_MS = 10_000;
 const TIMEOUTS: readonly { readonly range: readonly [number, number]; readonly share: number }[] = [
-  // With nearly equal time-outs an election takes seconds, so these have fewer crashes.
+  // // With nearly equal timeouts an election takes seconds, so these ranges get fewer trials.
   { range: [150, 150], share: 0.02 },
   { range: [150, 151], share: 0.1 },
   { range: [150, 155], share: 1 },
@@ -178,7 +163,7 @@ const TIMEOUTS: readonly { readonly range: readonly [number, number]; readonly s
 interface Downtimes {
   readonly name: string;
   readonly crashes: number;
-  /** In milliseconds, rising, without the crashes after which no leader was elected. */
+  /** The downtimes in milliseconds, in ascending order. Crashes after which no leader was elected are excluded. */
   readonly elected: readonly number[];
 }
 
@@ -195,13 +180,13 @@ function downtimesOnLan(runs: number, tally: Tally): Part {
   const equal = of('150–150');
   return {
     table: {
-      title: 'Time without a leader after a crash, in ms: 5 servers, 2 of the 4 left not eligible',
-      columns: ['time-outs', 'crashes', 'none in 10 s', 'shortest', 'median', '95 % interval', 'mean', 'longest'],
+      title: 'Time without a leader after a crash, in ms: 5 servers, 2 of the 4 survivors ineligible',
+      columns: ['timeouts', 'crashes', 'none in 10 s', 'shortest', 'median', '95 % interval', 'mean', 'longest'],
       rows: [...measured.values()].map(rowOf),
     },
     comparisons: [
       compare('150–150: no leader after 10 s', 1 - equal.elected.length / equal.crashes, 1, 0, ''),
-      near('150–155: median', median(of('150–155')), 287),
+      near('150–155: median', medianDowntime(of('150–155')), 287),
       near('150–200: longest', longest(of('150–200')), 513, LONGEST_TOLERANCE),
       near('12–24: mean', mean(of('12–24').elected), 35),
       near('12–24: longest', longest(of('12–24')), 152, LONGEST_TOLERANCE),
@@ -242,22 +227,18 @@ function rowOf(of: Downtimes): (string | number)[] {
     crashes,
     none,
     shown(times[0]!),
-    shown(median(of)),
+    shown(medianDowntime(of)),
     `${shown(from)} to ${shown(to)}`,
     none > 0 ? '–' : mean(elected).toFixed(0),
     shown(longest(of)),
   ];
 }
 
-/** Infinite if no leader was elected after half of the crashes or more. */
-function median({ crashes, elected }: Downtimes): number {
+/** Infinity if more than half of the crashes were not followed by an elected leader. */
+function medianDowntime({ crashes, elected }: Downtimes): number {
   return elected[Math.floor((crashes - 1) / 2)] ?? Infinity;
 }
 
 function longest({ crashes, elected }: Downtimes): number {
   return elected[crashes - 1] ?? Infinity;
-}
-
-function mean(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
 }

@@ -10,46 +10,46 @@ import {
 } from '../../../engine/index.js';
 import { raft, type Raft, type RaftDurable } from '../../../protocols/raft/protocol.js';
 
-/** A leader that has just been elected, and what is to happen to it. Times in milliseconds. */
+/** The parameters of one trial, in which a newly elected leader crashes. Times are in milliseconds. */
 export interface ElectionTrial {
   readonly seed: string;
   readonly timeoutMsMin: number;
   readonly timeoutMsMax: number;
-  /** One-way, constant: from candidate or leader to the others, and back. */
+  /** The constant one-way latency of requests from a candidate or leader. `replyMs` is the latency of replies. */
   readonly requestMs: number;
   readonly replyMs: number;
   /** Followers whose log lacks the leader's entry, so that they cannot win. */
   readonly shortLogs: readonly string[];
-  /** When the leader crashes: so far through a heartbeat interval, in [0, 1). */
+  /** The time of the crash, as a fraction of a heartbeat interval in [0, 1). */
   readonly crashAt: number;
-  /** Gives up so long after the crash. */
+  /** The trial ends this long after the crash. */
   readonly patienceMs: number;
 }
 
-/** Times in microseconds. */
+/** The result of a trial. Times are in microseconds. */
 export interface ElectionOutcome {
   readonly crashedAt: Micros;
-  /** When the followers' timers were last reset. */
+  /** The time at which the followers' timers were last reset. */
   readonly heartbeatAt: Micros;
   readonly firstCandidateAt: Micros | null;
   readonly electedAt: Micros | null;
-  /** 2 when the first election after the crash was won; null without a leader. */
+  /** 2 if the first election after the crash succeeded; null if no leader was elected. */
   readonly electedTerm: number | null;
   readonly digest: string;
   readonly events: number;
 }
 
 const NODES = 5;
-/** The first leader: its election time-out is the shortest. */
+/** The first leader, which has the shortest election timeout. */
 const FIRST = 'n1';
 const FIRST_STANDS_MS = 1;
 const HEARTBEATS_BEFORE = 3;
 
 /**
- * One crash of a leader and what follows, in the real protocol with true clocks. The state is prepared within a few
- * milliseconds, in which messages take no time: n1 is elected in term 1, while the followers of `shortLogs` are cut
- * off. Afterwards they hear its heartbeats, but it does not hear them, and so never sends them the missing entries.
- * Messages take their time after the first heartbeat.
+ * Simulates one leader crash using the actual protocol and perfect clocks. The initial state is set up in a few
+ * milliseconds with zero latency: n1 is elected in term 1 while the `shortLogs` followers are isolated. Afterwards they
+ * receive its heartbeats, but it does not receive their replies, so it never sends them the missing entries. The real
+ * latencies apply after the first heartbeat.
  */
 export function electionTrial(trial: ElectionTrial): ElectionOutcome {
   const heartbeatMs = trial.timeoutMsMin / 2;
@@ -59,7 +59,7 @@ export function electionTrial(trial: ElectionTrial): ElectionOutcome {
   const simulation = new Simulation(configOf(trial, heartbeatMs, crashedAt, seen));
   const result = simulation.run();
   const other = result.violations.find(({ property }) => property !== SUCCESSOR);
-  if (other !== undefined) throw new Error(`seed ${trial.seed} breaks ${other.property}: ${other.message}`);
+  if (other !== undefined) throw new Error(`seed ${trial.seed} violates ${other.property}: ${other.message}`);
   checkPreparation(trial, seen, crashedAt, simulation);
   const { firstCandidateAt, electedAt, electedTerm } = seen;
   const heartbeatAt = ms(lastBeatMs + trial.requestMs);
@@ -74,7 +74,7 @@ export function electionTrial(trial: ElectionTrial): ElectionOutcome {
   };
 }
 
-/** Throws if the state before the crash is not the one that the trial asks for, as its figures would then be wrong. */
+/** Throws if the state before the crash is not as intended, since the measurements would then be wrong. */
 function checkPreparation(
   { seed, shortLogs }: ElectionTrial,
   seen: Seen,
@@ -84,7 +84,7 @@ function checkPreparation(
   if (!seen.prepared) throw new Error(`seed ${seed}: ${FIRST} was not elected in term 1`);
   if (seen.firstCandidateAt !== null && seen.firstCandidateAt < crashedAt) {
     throw new Error(
-      `seed ${seed}: a follower stood for election at ${seen.firstCandidateAt} µs, before the crash at ${crashedAt} µs`,
+      `seed ${seed}: a follower started an election at ${seen.firstCandidateAt} µs, before the crash at ${crashedAt} µs`,
     );
   }
   for (const { id, durable } of world.nodes) {
@@ -95,7 +95,7 @@ function checkPreparation(
 }
 
 interface Seen {
-  /** Did the first leader win its first election? */
+  /** True if the first leader won its first election. */
   prepared: boolean;
   firstCandidateAt: Micros | null;
   electedAt: Micros | null;
@@ -104,7 +104,10 @@ interface Seen {
 
 const SUCCESSOR = 'no successor yet';
 
-/** Notices the first candidate and the first leader after the crash. It then "breaks", which ends the run. */
+/**
+ * Records the first candidate and the first leader after the crash. It then reports a violation in order to end the
+ * run.
+ */
 function successorOf(first: string, seen: Seen): Invariant<Raft> {
   return invariant({
     name: SUCCESSOR,

@@ -4,22 +4,25 @@ import type { TwoPhaseCommit } from '../../../protocols/two-phase-commit/protoco
 
 type Held = (node: NodeView<never>) => Iterable<readonly [string | number, 'held' | 'given back']>;
 
-/** Charges and reservations of orders that are not over, which others see already. */
+/** The charges and reservations of unfinished orders, which other orders can already see. */
 export const partsOfSagas = (({ durable: { database } }: NodeView<Sagas>) =>
   [...database.parts]
     .filter(([, { state }]) => state === 'done' || state === 'undone')
     .map(([saga, { state }]) => [saga, state === 'done' ? 'held' : 'given back'])) as Held;
 
-/** What a participant has locked: it has voted Yes, and does not know the decision. */
+/** The transactions for which a participant holds locks: it has voted Yes and does not know the decision. */
 export const locksOfTransactions = (({ id, durable: { log } }: NodeView<TwoPhaseCommit>) =>
   [...log]
     .filter(([, { state, coordinator }]) => state === 'yes' && coordinator !== id)
     .map(([transaction]) => [transaction, 'held'])) as Held;
 
-/** How long services hold what belongs to orders that are not decided. It sees every step, in the place of an invariant. */
+/**
+ * Measures how long services hold resources for undecided orders. It is installed as an invariant so that it sees every
+ * step.
+ */
 export class HalfDone {
   longest: Micros = 0;
-  /** Of what was given back in the end: how often, and the longest time that others could see it. */
+  /** The number of compensated steps, and the longest time for which one was visible before it was compensated. */
   givenBack = { times: 0, longest: 0 };
   private readonly since = new Map<string, Map<string | number, Micros>>();
 
@@ -27,7 +30,7 @@ export class HalfDone {
 
   readonly invariant: Invariant<never> = invariant({
     name: 'Half Done',
-    says: 'nothing: it measures',
+    says: 'Always holds; it only takes measurements.',
     memory: () => null,
     afterStep: (_, node, { now }) => {
       const before = this.since.get(node.id) ?? new Map<string | number, Micros>();

@@ -7,19 +7,22 @@ import { HalfDone, locksOfTransactions, partsOfSagas } from './half-done.js';
 
 const DELAY = ms(2);
 const SYNC = ms(1);
-/** How long the orders service is away, again and again. */
+/** The length of each crash of the orders service. */
 const AWAY = ms(500);
 
 interface Design {
   readonly design: string;
   readonly protocol: AnyProtocol;
   readonly held: typeof partsOfSagas;
-  /** The share of the orders that were answered and refused. */
+  /** Returns the fraction of answered orders that were rejected. */
   readonly refused: (result: RunResult) => number;
   readonly request: { readonly request: string; readonly args: Readonly<Record<string, string>> };
   readonly options: Readonly<Record<string, string | number>>;
   readonly nodeOptions?: SimulationConfig['nodeOptions'];
-  /** Of one order that meets no other: message delays, those to and from the customer included, and syncs. */
+  /**
+   * The message delays of one uncontended order, including those to and from the customer. `syncs` counts its disk
+   * syncs.
+   */
   readonly delays: number;
   readonly syncs: number;
 }
@@ -122,16 +125,16 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   return {
     tables: [
       {
-        title: '300 orders a second; the orders service crashes every two seconds, and is back after 500 ms',
-        columns: ['design', 'p50, ms', '', 'p99, ms', 'answers, 1/s', 'refused', 'no answer'],
+        title: '300 orders per second; the orders service crashes every two seconds and restarts after 500 ms',
+        columns: ['design', 'p50, ms', '', 'p99, ms', 'replies/s', 'refused', 'unanswered'],
         rows: all.map(({ design, medianMs, p99Ms, perSecond, refused, noAnswer }) => [
           ...[design, medianMs.toFixed(1), bar(medianMs, slowest), p99Ms.toFixed(1), Math.round(perSecond)],
           ...[`${(refused * 100).toFixed(0)} %`, noAnswer],
         ]),
       },
       {
-        title: 'What payment and stock hold for orders that are not over, and what others meet there',
-        columns: ['design', 'held at most, ms', '', 'others', 'seen and given back', 'after at most, ms'],
+        title: 'Resources that payment and stock hold for unfinished orders, and the effect on other orders',
+        columns: ['design', 'longest hold, ms', '', 'others', 'compensated', 'longest until compensated, ms'],
         rows: all.map(({ design, halfDoneMs, givenBack, givenBackMs }) => [
           ...[design, halfDoneMs.toFixed(0), bar(halfDoneMs, longest), design === locking.design ? 'wait' : 'see it'],
           ...[givenBack, givenBack === 0 ? '' : givenBackMs.toFixed(0)],
@@ -142,29 +145,27 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
       ...all.map(({ design, medianMs, delays, syncs }) =>
         compare(`${design}: p50 is ${delays} delays and ${syncs} syncs`, medianMs, delays * 2 + syncs, 1, 'ms'),
       ),
-      // A participant asks again every 100 ms, and may find the coordinator down or busy with its own start once or twice.
-      compare('two-phase commit: locks outlast the crash', locking.halfDoneMs, away + 150, 150, 'ms'),
-      compare('orchestrated: refunds wait for the leader', led.givenBackMs, away, 50, 'ms'),
-      compare('choreographed: refunds do not', danced.givenBackMs, 0, 50, 'ms'),
+      // // A participant polls every 100 ms, and may find the coordinator down or still starting once or twice.
+      compare('two-phase commit: locks are held throughout the crash', locking.halfDoneMs, away + 150, 150, 'ms'),
+      compare('orchestrated: refunds wait for the orchestrator', led.givenBackMs, away, 50, 'ms'),
+      compare('choreographed: refunds do not wait', danced.givenBackMs, 0, 50, 'ms'),
     ],
     notes: [
-      'Each message takes 2 ms and each sync of a disk 1 ms. Orders that come while a sync is under way wait for the next one.',
-      'Two-phase commit as it ships has no data: a participant locks from its Yes until it hears the decision. Payment and stock vote No with ' +
-        'a probability of 0.1 each; the sagas refuse as many payments, and goods that have run out.',
+      'Each message takes 2 ms and each disk sync takes 1 ms. Orders that arrive during a sync wait for the next one.',
+      'The built-in two-phase commit stores no data, so a participant counts as locked from its Yes vote until it learns the decision. Payment and stock each vote No with ' +
+        'probability 0.1. The sagas reject the same fraction of payments, as well as items that are out of stock.',
     ],
-    digest: bench.digest.toString(),
-    runs: bench.runs,
-    events: bench.events,
+    ...bench.totals(),
   };
 }
 
 export const sideBySide = defineExperiment({
   name: 'sagas/side-by-side',
   summary:
-    'Sagas with and without a leader, and two-phase commit, under the same load and the same crashes of the leading service.',
+    'Compares orchestrated sagas, choreographed sagas and two-phase commit under the same load and coordinator crashes.',
   teaches:
-    'Whoever leads is missed by all three. Two-phase commit makes others wait meanwhile. A saga lets them go on, and shows them what it may take ' +
-    'back. Without a leader it does so at once, whether the orders service is there or not.',
+    'All three designs suffer when the orders service is down. Two-phase commit blocks other orders meanwhile. A saga lets them proceed, but exposes changes that it may later ' +
+    'undo. A choreographed saga compensates immediately, even while the orders service is down.',
   protocol: sagas,
   source: 'Garcia-Molina and Salem 1987; Bernstein, Hadzilacos and Goodman 1987, section 7.4',
   settings: { seconds: { default: 10, summary: 'Virtual seconds for each design' } },

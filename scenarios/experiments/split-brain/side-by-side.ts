@@ -6,7 +6,7 @@ import { simulationConfig } from '../../run/run.js';
 import { defineScenario } from '../../schema/scenario.js';
 import { compare, defineExperiment, type ExperimentContext, type ExperimentReport } from '../experiment.js';
 
-/** What became of the writes that were asked for while the network was cut. */
+/** The outcomes of the writes sent during the partition. */
 interface Outcome {
   readonly smallerSide: number;
   readonly largerSide: number;
@@ -24,18 +24,17 @@ const WAYS = [
 
 const SMALLER_SIDE: ReadonlySet<string> = new Set(['n1', 'n2']);
 
-/** The same cut, four times: what each defence is worth alone, and both together. */
+/** Runs the same partition with no protection, with a quorum, with fencing, and with both. */
 export const sideBySide = defineExperiment({
   name: 'split-brain/side-by-side',
-  summary:
-    'One cut, met with nothing, with a quorum, with fencing, and with both: how many writes are lost and refused.',
+  summary: 'Counts lost and rejected writes during one partition with no protection, a quorum, fencing, and both.',
   teaches:
-    'Without either, both sides accept writes, and half of them are lost. A quorum stops the smaller side, but late. ' +
-    'Fencing alone is worth little: without votes, both sides come to the same epoch, which then does not tell them ' +
-    'apart. Together: one new leader, and nothing lost.',
+    'With no protection, both sides accept writes and half of them are lost. A quorum stops the minority side, but only after a delay. ' +
+    'Fencing alone helps little: without votes, both sides reach the same epoch, so the storage cannot tell them ' +
+    'apart. With both, there is one new leader and no write is lost.',
   protocol: splitBrain,
   source: 'runs of split-brain/no-quorum, quorum, and quorum-and-fencing',
-  settings: { runs: { default: 100, summary: 'runs of each' } },
+  settings: { runs: { default: 100, summary: 'Runs per configuration' } },
   run: sideBySideReport,
 });
 
@@ -61,15 +60,8 @@ function sideBySideReport({ seed, settings, progress }: ExperimentContext): Expe
   return {
     tables: [
       {
-        title: 'While the network was cut (two seconds, 10 clients): means over all runs',
-        columns: [
-          'met with',
-          'accepted by two nodes’ side',
-          'by three nodes’ side',
-          'of these lost',
-          'refused',
-          'leaders made',
-        ],
+        title: 'During the partition (two seconds, 10 clients): means over all runs',
+        columns: ['protection', 'accepted by minority', 'accepted by majority', 'lost', 'refused', 'new leaders'],
         rows: measured.map(({ way, outcomes }) => [
           way,
           ...(['smallerSide', 'largerSide', 'lost', 'refused', 'leaders'] as const).map((key) =>
@@ -84,13 +76,13 @@ function sideBySideReport({ seed, settings, progress }: ExperimentContext): Expe
         'neither',
         (o) => o.smallerSide > 0 && o.largerSide > 0 && o.lost > 0,
       ),
-      always('a quorum: writes are lost all the same', 'a quorum', ({ lost }) => lost > 0),
+      always('a quorum: writes are still lost', 'a quorum', ({ lost }) => lost > 0),
       always('a quorum and fencing: nothing is lost', 'a quorum and fencing', ({ lost }) => lost === 0),
       always('a quorum and fencing: one new leader', 'a quorum and fencing', ({ leaders }) => leaders === 1),
     ],
     notes: [
-      'Lost: acknowledged to a client, and overwritten by the other leader, which had not read it.',
-      'With fencing alone the two leaders depose each other, until both come upon the same epoch.',
+      'A write is lost if it was acknowledged and then overwritten by the other leader, which had not read it.',
+      'With fencing alone, the two leaders depose each other until both reach the same epoch.',
     ],
     digest: digest.toString(),
     runs: runs * WAYS.length,
@@ -114,7 +106,7 @@ function runOnce(seed: string, quorum: boolean, fencing: boolean) {
     largerSide: during.filter((event) => event.type === 'ok' && !isOnSmallerSide(event)).length,
     lost: storage.writes - storage.value,
     refused: during.filter(({ type }) => type === 'fail').length,
-    // But for the one before the cut.
+    // // Exclude the leader from before the partition.
     leaders: (marks.get('became-leader') ?? 0) - 1,
   };
   return { digest, events, outcome };

@@ -8,10 +8,10 @@ import {
   type SimulationConfig,
   type TraceEvent,
 } from '../../../engine/index.js';
-import { Digest } from '../../../engine/kernel/digest.js';
 import { threePhaseCommit } from '../../../protocols/three-phase-commit/protocol.js';
 import { twoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
 import { compare, defineExperiment, type ExperimentContext, type ExperimentReport } from '../experiment.js';
+import { Bench } from '../measure.js';
 
 const PROTOCOLS = [
   { protocol: twoPhaseCommit, phases: 2, options: { timeoutMs: 50, cooperative: true } },
@@ -21,13 +21,15 @@ const PARTICIPANTS = [2, 3, 4, 8];
 const BEGUN = ms(10);
 /** One message delay. */
 const DELAY = ms(1);
-/** How long the coordinator stays away. */
+/** The coordinator's downtime. */
 const AWAY = seconds(3);
 
-/** What the protocols themselves send; acknowledgements that serve forgetting alone are left out. */
+/**
+ * The message types to count. Acknowledgements that only allow the coordinator to forget a transaction are excluded.
+ */
 const COUNTED: ReadonlySet<string> = new Set(['VoteReq', 'Yes', 'No', 'PreCommit', 'Ack', 'Commit', 'Abort']);
 
-/** When the coordinator crashes, and for which protocol there is such a moment. */
+/** The points at which the coordinator crashes. The second exists only in three-phase commit. */
 const CRASHES = [
   { at: 'all votes are in', when: (n: number) => ({ delivered: 'Yes', nth: n }) },
   { at: 'one participant is committable', when: () => ({ delivered: 'PreCommit' }) },
@@ -36,11 +38,10 @@ const CRASHES = [
 
 export const againstTwoPhaseCommit = defineExperiment({
   name: 'three-phase-commit/against-two-phase-commit',
-  summary:
-    'Messages and delays of a transaction in two and in three phases, and how long a crashed coordinator is waited for.',
+  summary: 'Compares two- and three-phase commit by messages, delays, and blocking time after a coordinator crash.',
   teaches:
-    'The third phase costs 2n messages and two delays, in every transaction. In return, no node waits for a ' +
-    'coordinator that has crashed. In two-phase commit the participants do if all are uncertain, even if they ask one ' +
+    'The third phase adds 2n messages and two delays to every transaction. In return, no node waits for a ' +
+    'crashed coordinator. In two-phase commit, the participants block if all are uncertain, even if they ask one ' +
     'another.',
   protocol: threePhaseCommit,
   source: 'Bernstein, Hadzilacos, Goodman 1987, sections 7.4 and 7.5: 3n messages in 3 rounds, 5n in 5',
@@ -54,12 +55,10 @@ type Run = (config: Omit<SimulationConfig, 'seed' | 'until'>) => {
 };
 
 function report({ seed, progress }: ExperimentContext): ExperimentReport {
-  const total = { digest: new Digest(), runs: 0, events: 0 };
+  const bench = new Bench();
   const run: Run = (config) => {
     const result = new Simulation({ ...config, seed, until: BEGUN + AWAY + seconds(1), trace: 'events' }).run();
-    total.digest.text(result.digest);
-    total.runs++;
-    total.events += result.events;
+    bench.count(result);
     const events = Array.from({ length: result.trace!.length }, (_, i) => result.trace!.event(i + 1));
     return { result, events };
   };
@@ -72,12 +71,12 @@ function report({ seed, progress }: ExperimentContext): ExperimentReport {
   return {
     tables: [
       {
-        title: 'One transaction, nothing fails, all vote Yes',
+        title: 'One transaction with no failures and only Yes votes',
         columns: ['protocol', 'participants n', 'messages', 'delays until all have decided'],
         rows: costs.map(({ name, n, messages, delays }) => [name, n, messages, delays]),
       },
       {
-        title: `The coordinator crashes, for ${AWAY / 1_000_000} s; its three participants give up on it after 50 to 100 ms`,
+        title: `The coordinator is down for ${AWAY / 1_000_000} s; its three participants time out after 50 to 100 ms`,
         columns: ['when', 'protocol', 'the last participant decides after', 'decision'],
         rows: waits.map(({ at, name, waitedMs, decision }) => [at, name, `${waitedMs.toFixed(0)} ms`, decision]),
       },
@@ -89,17 +88,15 @@ function report({ seed, progress }: ExperimentContext): ExperimentReport {
       ]),
       compare('two phases, all uncertain: blocked', waited('two-phase-commit', CRASHES[0].at), AWAY / 1_000, 200, 'ms'),
       ...CRASHES.map(({ at }) =>
-        compare(`three phases, ${at}: decided without it`, waited('three-phase-commit', at), 0, 500, 'ms'),
+        compare(`three phases, ${at}: decided without the coordinator`, waited('three-phase-commit', at), 0, 500, 'ms'),
       ),
     ],
     notes: [
-      'Messages: votes asked for and given, pre-commits and their acknowledgements, decisions. Messages that only serve ' +
-        'forgetting are left out.',
-      'Two-phase commit with cooperative termination: as good as it gets, and blocked where all are uncertain.',
+      'The counts include vote requests, votes, pre-commits, their acknowledgements, and decisions. Messages that only let the coordinator ' +
+        'forget a transaction are excluded.',
+      'Two-phase commit runs with cooperative termination, its best variant, and still blocks when all participants are uncertain.',
     ],
-    digest: total.digest.toString(),
-    runs: total.runs,
-    events: total.events,
+    ...bench.totals(),
   };
 }
 

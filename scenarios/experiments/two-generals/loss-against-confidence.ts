@@ -1,5 +1,4 @@
 import { ms, seconds, Simulation } from '../../../engine/index.js';
-import { Digest } from '../../../engine/kernel/digest.js';
 import { twoGenerals } from '../../../protocols/two-generals/protocol.js';
 import { compareFrequency, percent } from '../binomial.js';
 import { wilson, Z_95 } from '../../statistics.js';
@@ -10,6 +9,7 @@ import {
   type ExperimentReport,
   type Table,
 } from '../experiment.js';
+import { Bench } from '../measure.js';
 
 const LOSSES = [0.1, 0.3, 0.5];
 const MESSENGERS = [1, 2, 3];
@@ -26,16 +26,17 @@ interface Counts {
   readonly alone: number;
 }
 
-/** Many runs of the real protocol for each combination of loss, messengers and answers. */
+/** Runs the protocol many times for each combination of loss rate, messengers and acknowledgements. */
 export const lossAgainstConfidence = defineExperiment({
   name: 'two-generals/loss-against-confidence',
-  summary: 'How often the order arrives, and how often a general attacks alone, by loss, messengers and answers.',
+  summary:
+    'How often the order arrives and how often one general attacks alone, by loss rate, messengers and acknowledgements.',
   teaches:
-    'More messengers make it rare that a message gets lost altogether (p^k); more answers do not: they make a lonely attack rarer by ' +
-    'making any attack rarer.',
+    'With k messengers, a message is lost only with probability p^k. Extra acknowledgements do not help in the same way: they make a lone attack rarer only by ' +
+    'making every attack rarer.',
   protocol: twoGenerals,
   source: 'Akkoyunlu, Ekanadham, Huber 1975; Gray 1978; independent losses: p^k',
-  settings: { runs: { default: 2000, summary: 'Runs for each combination' } },
+  settings: { runs: { default: 2000, summary: 'Runs per combination' } },
   run,
 });
 
@@ -44,12 +45,12 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   const cells = ACKNOWLEDGEMENTS.flatMap((acknowledgements) =>
     LOSSES.flatMap((loss) => MESSENGERS.map((messengers): Cell => ({ loss, messengers, acknowledgements }))),
   );
-  const total = { digest: new Digest(), runs: 0, events: 0 };
+  const bench = new Bench();
   const arrivals: (string | number)[][] = [];
   const attacks: (string | number)[][] = [];
   const comparisons: Comparison[] = [];
   for (const [i, cell] of cells.entries()) {
-    const counts = simulate(cell, runs, seed, total);
+    const counts = simulate(cell, runs, seed, bench);
     (cell.acknowledgements === 0 ? arrivals : attacks).push(rowOf(cell, counts, runs));
     comparisons.push(...comparisonsOf(cell, counts, runs));
     progress((i + 1) / cells.length);
@@ -58,23 +59,16 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     tables: tablesOf(arrivals, attacks),
     comparisons,
     notes: [
-      `Each figure must lie where 99.99 % of frequencies over ${runs} runs lie that have the probability of the formula; the tables show Wilson’s 95 % intervals.`,
-      'Losses are independent here; where they are not, messengers by the same road buy less.',
-      'Rule: a general attacks when the last message meant for him has arrived. q = 1 − p^k, r answers: both attack ' +
-        'q^(r+1), one alone q^r · (1 − q).',
+      `Each measured frequency must be within the 99.99% interval for ${runs} runs at the formula’s probability. The tables show 95% Wilson intervals.`,
+      'Losses are independent here. If losses are correlated, sending more messengers along the same road helps less.',
+      'A general attacks if the last message addressed to him arrives. With q = 1 − p^k and r acknowledgements, both attack with probability ' +
+        'q^(r+1), and one attacks alone with probability q^r · (1 − q).',
     ],
-    digest: total.digest.toString(),
-    runs: total.runs,
-    events: total.events,
+    ...bench.totals(),
   };
 }
 
-function simulate(
-  cell: Cell,
-  runs: number,
-  seed: string,
-  total: { digest: Digest; runs: number; events: number },
-): Counts {
+function simulate(cell: Cell, runs: number, seed: string, bench: Bench): Counts {
   const { loss, messengers, acknowledgements } = cell;
   let both = 0;
   let alone = 0;
@@ -86,15 +80,13 @@ function simulate(
       options: { messengers, acknowledgements },
       network: { loss, latency: { uniform: [ms(1), ms(10)] } },
       until: seconds(2),
-      // A lonely attack is what is counted here: the run goes on until the other one has retreated, too.
+      // // A lone attack is a violation, but it is what is being counted, so let the run finish.
       continueAfterViolation: true,
     }).run();
     const attackers = result.marks.get('attack') ?? 0;
     if (attackers === 2) both++;
     if (attackers === 1) alone++;
-    total.digest.text(result.digest);
-    total.runs++;
-    total.events += result.events;
+    bench.count(result);
   }
   return { both, alone };
 }
@@ -140,13 +132,13 @@ function power(base: number, exponent: number): number {
 function tablesOf(arrivals: (string | number)[][], attacks: (string | number)[][]): Table[] {
   return [
     {
-      title: 'The order alone: it never arrives',
+      title: 'Without acknowledgements: how often the order never arrives',
       columns: ['loss p', 'messengers k', 'measured', 'p^k'],
       rows: arrivals,
     },
     {
-      title: 'With answers',
-      columns: ['loss p', 'messengers k', 'answers r', 'both attack', 'one alone', 'expected alone'],
+      title: 'With acknowledgements',
+      columns: ['loss p', 'messengers k', 'acknowledgements r', 'both attack', 'one alone', 'expected alone'],
       rows: attacks,
     },
   ];

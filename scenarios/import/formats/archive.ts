@@ -1,7 +1,7 @@
 import { numberIn } from '../cells.js';
 import { columnOf, type RecordFormat } from './format.js';
 
-/** Where things stand without headings, and what their headings are. */
+/** The default index and the possible headings of each column. */
 const COLUMNS = [
   [2, 'node id'],
   [4, 'node name'],
@@ -11,8 +11,8 @@ const COLUMNS = [
 ] as const;
 
 /**
- * The Failure Trace Archive's `event_trace.tab`: event, component, node, platform, name, type (0: down, 1: up), start, end, reason; with or
- * without headings.
+ * The Failure Trace Archive's `event_trace.tab`, with or without a header. Its columns are event, component, node,
+ * platform, name, type (0: down, 1: up), start, end and reason.
  */
 export const archive: RecordFormat = {
   name: 'fta',
@@ -21,7 +21,7 @@ export const archive: RecordFormat = {
     const headings = first.map((cell) => cell.replace(/^#\s*/, ''));
     const found = COLUMNS.map(([, ...names]) => columnOf(headings, ...names));
     const isHeading = /^event.id$/i.test(headings[0] ?? '') || !found.includes(-1);
-    // The end of an event is a time: samples of hosts are ones and noughts throughout.
+    // // Require an end time above 1, because an availability matrix contains only ones and zeros.
     const isData = /^[01]$/.test(first[5] ?? '') && first.length <= 10 && (numberIn(first[7]) ?? 0) > 1;
     if (!isHeading && !isData) return null;
     const columns = found.includes(-1) ? COLUMNS.map(([usual]) => usual) : found;
@@ -34,13 +34,13 @@ export const archive: RecordFormat = {
         const node = into.node(named === '' || named === 'NULL' ? `node ${row.cell(id)}` : named);
         const [from, to] = [into.time(row, start, line), into.time(row, end, line)];
         if (from > (ended[node] ?? Infinity))
-          into.remark('nothing is said of the node in between; it counts as up', line, ['gap', 'gaps']);
+          into.remark('no data between two events of a node; treated as uptime', line, ['gap', 'gaps']);
         ended[node] = Math.max(to, ended[node] ?? to);
         const state = row.number(type);
         if (state === 0) return into.outage(node, from, to, line);
         if (state !== 1) {
           const given = JSON.stringify(row.cell(type));
-          into.fail(line, `the type of an event is 0 (down) or 1 (up), and here ${given}`);
+          into.fail(line, `expected the event type 0 (down) or 1 (up), got ${given}`);
         }
         into.seen(from);
         into.seen(to);

@@ -2,12 +2,12 @@ import { dateIn, numberIn, type Cells } from '../cells.js';
 import { columnOf, type RecordFormat } from './format.js';
 
 /**
- * One line a change: `time node up` or `time node down`. So are the `.evt` files of Godfrey's Repository of Availability Traces, in which more
- * may follow.
+ * One state change per line: `time node up` or `time node down`. This covers the `.evt` files in Godfrey's Repository
+ * of Availability Traces, which can have additional columns.
  */
 export const changes: RecordFormat = {
   name: 'changes',
-  says: 'changes of nodes: time, node, up or down',
+  says: 'state changes: time, node, up or down',
   begin(first, into) {
     const headings = [columnOf(first, 'time'), columnOf(first, 'node'), columnOf(first, 'state')] as const;
     const isHeading = !headings.includes(-1);
@@ -20,7 +20,7 @@ export const changes: RecordFormat = {
         const isUp = says === 'up' || (says !== 'down' && /^up$/i.test(says));
         if (!isUp && says !== 'down' && !/^down$/i.test(says)) {
           const found = JSON.stringify(row.cells().join(' '));
-          into.fail(line, `a time, a node, and up or down were expected, found ${found}`);
+          into.fail(line, `expected a time, a node, and up or down, got ${found}`);
         }
         into.state(into.nodeIn(row, node, line), into.time(row, time, line), isUp, line);
       },
@@ -28,7 +28,7 @@ export const changes: RecordFormat = {
   },
 };
 
-/** A title may read like one: “All were down …”. */
+/** Avoids mistaking a title such as “All were down …” for a state change. */
 function isChange([time, , state = '', ...more]: Cells): boolean {
   return /^(up|down)$/i.test(state) && (more.length === 0 || numberIn(time) !== null || dateIn(time) !== null);
 }

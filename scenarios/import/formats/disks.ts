@@ -1,18 +1,18 @@
 import { checkWidth, columnOf, type RecordFormat } from './format.js';
 
 /**
- * Failures of disks, each with its place: rack, enclosure and slot. So are those of the file systems Alpine (OLCF) and Campaign (LANL) that
- * George, Hanley and Zimmer published. A node is a disk's place.
+ * Disk failures with their location (rack, enclosure and slot), as in the logs of the Alpine (OLCF) and Campaign (LANL)
+ * file systems published by George, Hanley and Zimmer. Each location becomes a node.
  *
- * @param lasts seconds: such a log tells when a disk failed, and not until when
+ * @param lasts the assumed length of each outage in seconds, since the logs record only when a disk failed
  */
 export const disks = (lasts: number): RecordFormat => ({
   name: 'disks',
-  says: 'failures of disks, with rack, enclosure and slot',
+  says: 'disk failures with rack, enclosure and slot',
   begin(first, into) {
     const time = columnOf(first, 'timestamp', 'time', 'date');
     const rack = columnOf(first, 'rack id', 'rack');
-    // Where enclosures are numbered by server, another column numbers them by rack.
+    // // If enclosures are numbered per server, a separate column numbers them per rack.
     const enclosure = columnOf(first, 'unique enclosure', 'enclosure');
     const slot = columnOf(first, 'slot', 'drive slot', 'disk');
     if ([time, rack, enclosure, slot].includes(-1)) return null;
@@ -22,12 +22,12 @@ export const disks = (lasts: number): RecordFormat => ({
       read(row, line) {
         checkWidth(row, first, into, line);
         const place = [rack, enclosure, slot].map((column) => row.cell(column));
-        if (place.includes('')) into.fail(line, 'a rack, an enclosure and a slot were expected');
+        if (place.includes('')) into.fail(line, 'expected a rack, an enclosure and a slot');
         const node = into.node(place.join('-'));
         const from = into.time(row, time, line);
         const cause = row.cell(action);
         into.outage(node, from, from + lasts, line, cause === '' ? null : { cause });
-        into.remark(`has no end in the record, and lasts ${lasts} s (--lasts)`, line);
+        into.remark(`no end time; assumed to last ${lasts} s (see --lasts)`, line);
       },
     };
   },

@@ -1,32 +1,32 @@
 import type { Cells } from '../cells.js';
-import type { Gathering } from '../gathering.js';
+import type { TraceBuilder } from '../trace-builder.js';
 import type { Row } from '../row.js';
 
-/** A way in which failures are recorded. */
+/** A file format for failure traces. */
 export interface RecordFormat {
   readonly name: string;
   readonly says: string;
   /**
-   * Recognises the first line that belongs to it, whatever stands above.
+   * Tests whether a line is the first line of a table in this format.
    *
-   * @param next the line after it, empty if there is none
-   * @returns null if it is another format
+   * @param next the following line, or an empty list if there is none
+   * @returns null if the line does not match
    */
-  begin(first: Cells, into: Gathering, next: Cells): Begun | null;
+  begin(first: Cells, into: TraceBuilder, next: Cells): TableParser | null;
 }
 
-export interface Begun {
-  /** Is the first line a heading? */
+export interface TableParser {
+  /** True if the first line is a header rather than data. */
   readonly isHeading: boolean;
-  /** Takes one line after the other. */
+  /** Processes one row. */
   read(row: Row, line: number): void;
-  /** Takes a line that has the same text as the one before, where that can be done faster. */
+  /** An optional fast path for a line that is identical to the previous one. */
   readAgain?(): void;
-  /** Is called behind the last line. */
+  /** Called after the last line. */
   end?(): void;
 }
 
-/** A heading as it is compared: in small letters, words with a blank between them. */
+/** Normalizes a heading for comparison: lower case, with single spaces between words. */
 export function headingOf(cell: string): string {
   return cell
     .toLowerCase()
@@ -34,16 +34,19 @@ export function headingOf(cell: string): string {
     .trim();
 }
 
-/** The first of these columns that there is; -1 for none. */
+/** Returns the index of the first of these headings that is present, or -1. */
 export function columnOf(first: Cells, ...names: readonly string[]): number {
   const headings = first.map(headingOf);
   return names.map((name) => headings.indexOf(name)).find((column) => column >= 0) ?? -1;
 }
 
-/** A row with more cells than there are headings has a separator within a cell: a decimal comma, or a text without quotes. */
-export function checkWidth(row: Row, first: Cells, into: Gathering, line: number): void {
+/**
+ * Rejects a row with more cells than the header. The usual cause is an unquoted separator in a cell, such as a decimal
+ * comma.
+ */
+export function checkWidth(row: Row, first: Cells, into: TraceBuilder, line: number): void {
   if (row.length <= first.length) return;
-  for (let place = first.length; place < row.length; place++) {
-    if (row.cell(place) !== '') into.fail(line, `${first.length} columns were expected, found ${row.length}`);
+  for (let index = first.length; index < row.length; index++) {
+    if (row.cell(index) !== '') into.fail(line, `expected ${first.length} columns, got ${row.length}`);
   }
 }

@@ -9,15 +9,21 @@ import { profile } from './profile.js';
 import { sessions } from './sessions.js';
 
 export interface FormatOptions {
-  /** Between two samples of a matrix. Default: 600, as often as the web servers of Bakkaloglu et al. were asked. */
+  /**
+   * The sampling interval of an availability matrix. Default: 600, the interval at which Bakkaloglu et al. probed web
+   * servers.
+   */
   readonly everySeconds?: number;
-  /** How long an outage lasts of which only the beginning is known. Default: an hour. */
+  /** The assumed length of an outage that has no end time. Default: 3,600. */
   readonly lastsSeconds?: number;
-  /** How far a record goes that repeats itself. Default: once. */
+  /** The length to which a periodic profile is extended. Default: one period. */
   readonly untilSeconds?: number;
 }
 
-/** The surest first: a heading of names fits many. */
+/**
+ * Returns the formats in detection order. The most distinctive come first, because a header of host names matches many
+ * files.
+ */
 export function recordFormats(options: FormatOptions): readonly RecordFormat[] {
   const { everySeconds = 600, lastsSeconds = 3_600, untilSeconds = 0 } = options;
   const known = [lanl, disks(lastsSeconds), outageList, archive, changes, sessions];

@@ -2,10 +2,13 @@ import { checkWidth, columnOf, headingOf, type RecordFormat } from './format.js'
 
 const CAUSES = ['facilities', 'hardware', 'human error', 'network', 'undetermined', 'software'];
 
-/** Los Alamos National Laboratory, LA-UR-05-7318: one line a failure of a node, with its cause in a column of its own. */
+/**
+ * The Los Alamos National Laboratory data set LA-UR-05-7318: one node failure per line, with one column per category of
+ * cause.
+ */
 export const lanl: RecordFormat = {
   name: 'lanl',
-  says: 'failures of Los Alamos (LA-UR-05-7318)',
+  says: 'Los Alamos failure data, LA-UR-05-7318',
   begin(first, into) {
     const needed = ['system', 'nodenumz', 'prob started', 'prob fixed'].map((name) => columnOf(first, name));
     if (needed.includes(-1)) return null;
@@ -17,7 +20,7 @@ export const lanl: RecordFormat = {
         checkWidth(row, first, into, line);
         // Some programs write 3.0 for 3.
         const [a, b] = [system, number].map((column) => row.number(column) ?? row.cell(column));
-        if (a === '' || b === '') into.fail(line, 'a system and the number of a node were expected');
+        if (a === '' || b === '') into.fail(line, 'expected a system and a node number');
         const node = into.node(`${a}-${b}`);
         const from = into.time(row, started, line, 'days');
         const to = into.time(row, fixed, line, 'days');

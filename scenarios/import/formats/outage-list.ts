@@ -1,8 +1,11 @@
-import type { Gathering } from '../gathering.js';
+import type { TraceBuilder } from '../trace-builder.js';
 import type { Row } from '../row.js';
 import { checkWidth, columnOf, type RecordFormat } from './format.js';
 
-/** Outages of services: `start_time, end_time, status, service`, where `status` is the share that was down. */
+/**
+ * Service outages: `start_time, end_time, status, service`, where `status` is the fraction of the service that was
+ * down.
+ */
 export const outageList: RecordFormat = {
   name: 'outages',
   says: 'a list of outages',
@@ -24,8 +27,8 @@ export const outageList: RecordFormat = {
   },
 };
 
-/** `0.25` or `25 %`; all of it where the cell is empty. */
-function shareIn(row: Row, column: number, into: Gathering, line: number): number {
+/** Parses `0.25` or `25 %`. An empty cell means a complete outage. */
+function shareIn(row: Row, column: number, into: TraceBuilder, line: number): number {
   const cell = row.cell(column);
   if (cell === '') return 1;
   const percent = /^(\d+(?:[.,]\d+)?)\s*%$/.exec(cell)?.[1];
@@ -33,6 +36,6 @@ function shareIn(row: Row, column: number, into: Gathering, line: number): numbe
   if (share !== null && share >= 0 && share <= 1) return share;
   return into.fail(
     line,
-    `the share that was down was expected in column ${column + 1}, from 0 to 1, found ${JSON.stringify(cell)}`,
+    `expected the fraction that was down (0 to 1) in column ${column + 1}, got ${JSON.stringify(cell)}`,
   );
 }

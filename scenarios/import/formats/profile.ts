@@ -1,20 +1,21 @@
 import { numberIn, type Cells } from '../cells.js';
-import type { Gathering } from '../gathering.js';
+import type { TraceBuilder } from '../trace-builder.js';
 import { isSample } from './matrix.js';
 import type { RecordFormat } from './format.js';
 
-/** `PERIODICITY 60`: it begins again every 60 s. `LOOPAFTER 8`: 8 s after its last line. */
+/** `PERIODICITY 60` repeats the profile every 60 s. `LOOPAFTER 8` repeats it 8 s after its last line. */
 const REPEATS = /^(PERIODICITY|LOOPAFTER)$/;
 const CHANGES_MAX = 10_000_000;
 
 /**
- * A state profile of SimGrid: the times at which one host is turned off (0 or less) and on (more than 0), and whether it begins anew.
+ * A SimGrid state profile: the times at which one host is turned off (0 or less) and on (more than 0), optionally
+ * repeating.
  *
- * @param seconds so far a profile goes that repeats itself; default: once
+ * @param seconds the length to which a periodic profile is extended; at least one period is always read
  */
 export const profile = (seconds: number): RecordFormat => ({
   name: 'profile',
-  says: 'a state profile of SimGrid',
+  says: 'a SimGrid state profile',
   begin(first, into, next) {
     const isData = isLine(first) && isLine(next) && !(isSample(first) && isSample(next));
     if (!isData) return null;
@@ -27,23 +28,22 @@ export const profile = (seconds: number): RecordFormat => ({
         const [word, value] = [row.cell(0), row.number(1)];
         if (word.startsWith('%')) return;
         if (word === 'STOCHASTIC')
-          into.fail(line, 'this profile draws its times by chance, and only fixed ones are read');
+          into.fail(line, 'stochastic profiles are not supported; only fixed times can be read');
         if (value === null || row.length !== 2)
-          return into.fail(line, `a time and a state were expected, found ${JSON.stringify(row.cells().join(' '))}`);
+          return into.fail(line, `expected a time and a state, got ${JSON.stringify(row.cells().join(' '))}`);
         if (REPEATS.test(word)) return void (repeats = [word, value, line]);
         const time = into.time(row, 0, line);
         const before = changes.at(-1)?.[0] ?? 0;
-        if (time < before)
-          into.fail(line, `the times of a profile go up, and here they go back from ${before} to ${time}`);
+        if (time < before) into.fail(line, `the times in a profile must not decrease, but ${time} follows ${before}`);
         if (value > 0 && value < 1)
-          into.remark('is between 0 and 1, and counts as on: is this a profile of speeds?', line, ['state', 'states']);
+          into.remark('value between 0 and 1, treated as on; is this a speed profile?', line, ['state', 'states']);
         changes.push([time, value > 0, line]);
       },
       end() {
         const last = changes.at(-1)?.[0] ?? 0;
         const period = repeats === null ? Infinity : repeats[0] === 'LOOPAFTER' ? last + repeats[1] : repeats[1];
         if (repeats !== null && !(period >= last && period > 0))
-          into.fail(repeats[2], `a profile of ${last} s cannot begin again after ${period} s`);
+          into.fail(repeats[2], `a profile that lasts ${last} s cannot repeat every ${period} s`);
         const rounds = Math.max(1, Math.ceil(seconds / period));
         checkRounds(rounds * changes.length, into, repeats?.[2] ?? 1);
         for (let round = 0; round < rounds; round++)
@@ -61,12 +61,16 @@ function isLine(cells: Cells): boolean {
   return cells.length === 2 && (REPEATS.test(time) || numberIn(time) !== null) && numberIn(value) !== null;
 }
 
-function checkRounds(changes: number, into: Gathering, line: number): void {
+function checkRounds(changes: number, into: TraceBuilder, line: number): void {
   if (changes > CHANGES_MAX)
-    into.fail(line, `it repeats itself to ${changes} changes (at most ${CHANGES_MAX} are made)`, 'take less: --for 1d');
+    into.fail(
+      line,
+      `repeating the profile would produce ${changes} state changes (the limit is ${CHANGES_MAX})`,
+      'use a shorter window, such as --for 1d',
+    );
 }
 
-/** A profile does not name its host: the file does. */
+/** A profile does not contain its host's name, so the file name is used. */
 function nameOf(file: string): string {
   return /([^/\\]+?)(?:\.[^./\\]*)?$/.exec(file)?.[1] ?? file;
 }

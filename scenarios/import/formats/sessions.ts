@@ -2,15 +2,15 @@ import { numberIn } from '../cells.js';
 import type { RecordFormat } from './format.js';
 
 /**
- * The `.avt` files of Godfrey's Repository of Availability Traces: a line a node, with its name, how many times it was up, and when each of
- * these began and ended.
+ * The `.avt` files in Godfrey's Repository of Availability Traces. Each line has a node's name, its number of sessions
+ * (periods of uptime), and the start and end of each session.
  */
 export const sessions: RecordFormat = {
   name: 'avt',
-  says: 'sessions of nodes, as in Godfrey’s .avt files',
+  says: 'node sessions, as in Godfrey’s .avt files',
   begin([, count, ...times], into) {
     const numbers = times.map((cell) => numberIn(cell));
-    // Samples of hosts are ones and noughts throughout.
+    // // Require a time above 1, because an availability matrix contains only ones and zeros.
     const isData = times.length > 0 && times.length === 2 * Number(count) && numbers.some((time) => time! > 1);
     if (!isData || numbers.includes(null)) return null;
     const known = new Set<number>();
@@ -21,18 +21,20 @@ export const sessions: RecordFormat = {
         if (stated === null || row.length !== 2 + 2 * stated)
           into.fail(
             line,
-            `${row.cell(1)} sessions with a beginning and an end were expected, found ${row.length - 2} times`,
+            `expected a start and an end time for each of ${row.cell(1)} sessions, got ${row.length - 2} times`,
           );
-        if (stated === 0) return into.remark('was never up, and is left out', line, ['node', 'nodes']);
+        if (stated === 0) return into.remark('never up; omitted', line, ['node', 'nodes']);
         const node = into.nodeIn(row, 0, line);
-        if (known.has(node)) return into.remark('has a line already, which counts', line, ['node', 'nodes']);
+        if (known.has(node))
+          return into.remark('listed more than once; the first line is used', line, ['node', 'nodes']);
         known.add(node);
         let before = -Infinity;
-        for (let place = 2; place < row.length; place++) {
-          const time = into.time(row, place, line);
-          if (time < before) into.fail(line, `the times of ${row.cell(0)} go back from ${before} to ${time}`);
-          // Two sessions that touch are one.
-          if (place % 2 === 1 || time > before) into.state(node, time, place % 2 === 0, line);
+        for (let index = 2; index < row.length; index++) {
+          const time = into.time(row, index, line);
+          if (time < before)
+            into.fail(line, `the times for ${row.cell(0)} must not decrease, but ${time} follows ${before}`);
+          // // Merge adjacent sessions.
+          if (index % 2 === 1 || time > before) into.state(node, time, index % 2 === 0, line);
           before = time;
         }
       },

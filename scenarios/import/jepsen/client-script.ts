@@ -1,9 +1,9 @@
 import type { AnyProtocol, Plain } from '../../../engine/index.js';
 import type { History, HistoryEvent, Value } from '../../../engine/history.js';
 import { argumentProblems } from '../../schema/request-arguments.js';
-import type { Untold } from './nemesis-faults.js';
+import type { Untranslated } from './nemesis-faults.js';
 
-/** An operation of a client, at a time of the history. */
+/** A client operation with its time in the history. */
 export interface Asked {
   readonly time: number;
   readonly client: string;
@@ -11,13 +11,13 @@ export interface Asked {
   readonly args: Plain;
 }
 
-/** Of a history without keys. */
+/** The key used for histories that have no keys. */
 const ONLY_KEY = 'x';
 
-/** What the clients of a history asked for, as requests of this protocol. */
-export function clientScript(history: History, protocol: AnyProtocol): { asked: Asked[]; untold: Untold[] } {
+/** Translates the client operations of a history into requests of the given protocol. */
+export function clientScript(history: History, protocol: AnyProtocol): { asked: Asked[]; untold: Untranslated[] } {
   const asked: Asked[] = [];
-  const untold: Untold[] = [];
+  const untold: Untranslated[] = [];
   const clients = new Clients();
   for (const [at, event] of history.entries()) {
     if (event.process === 'nemesis') continue;
@@ -33,7 +33,10 @@ export function clientScript(history: History, protocol: AnyProtocol): { asked: 
   return { asked, untold };
 }
 
-/** After an operation of unknown outcome, a client of Jepsen goes on as a process with another number. */
+/**
+ * Maps Jepsen processes to clients. After an operation with an unknown outcome, a Jepsen client continues under a new
+ * process number.
+ */
 class Clients {
   private readonly names = new Map<number, string>();
   private readonly idle: string[] = [];
@@ -52,17 +55,17 @@ class Clients {
   }
 }
 
-/** Steps of transactions, as Elle and our store call them. */
+/** Maps operation names to the transaction steps that Elle and the built-in transaction store use. */
 const STEPS = new Map(Object.entries({ read: 'r', write: 'w', append: 'append', r: 'r', w: 'w' }));
 const NAMES = new Map(Object.entries({ r: 'read', get: 'read', w: 'write', put: 'write', set: 'write' }));
 
-/** @returns why there is none, as a text */
+/** @returns the request, or a string that explains why the operation cannot be translated */
 function requestOf({ f, key, value }: HistoryEvent, protocol: AnyProtocol): Pick<Asked, 'request' | 'args'> | string {
   const has = (request: string): boolean => Object.hasOwn(protocol.onRequest, request);
   if (Array.isArray(value) && (f === 'txn' || f === 'transaction')) {
     if (has('txn')) return checked('txn', value.map(asStep) as Plain, protocol);
     const [step] = value as readonly Value[];
-    if (value.length !== 1 || !Array.isArray(step)) return `${protocol.name} has no transactions`;
+    if (value.length !== 1 || !Array.isArray(step)) return `${protocol.name} does not support transactions`;
     return requestOf({ f: String(step[0]), key: step[1], value: step[2] } as HistoryEvent, protocol);
   }
   const request = has(f) ? f : (NAMES.get(f) ?? f);
@@ -70,7 +73,7 @@ function requestOf({ f, key, value }: HistoryEvent, protocol: AnyProtocol): Pick
   const step = STEPS.get(request);
   if (!has(request) && has('txn') && step !== undefined)
     return checked('txn', [[step, about.key, step === 'r' ? null : (value as Plain)]], protocol);
-  if (!has(request)) return `${protocol.name} has no ${f}`;
+  if (!has(request)) return `${protocol.name} has no ${f} request`;
   if (request === 'read') return checked(request, about, protocol);
   if (request !== 'cas') return checked(request, { ...about, value: value as Plain }, protocol);
   const [from = null, to = null] = Array.isArray(value) ? (value as readonly Plain[]) : [];

@@ -2,54 +2,54 @@ import { UsageError, type AnyProtocol, type Micros } from '../../../engine/index
 import type { History } from '../../../engine/history.js';
 import type { ScenarioInput } from '../../index.js';
 import { clientScript } from './client-script.js';
-import { nemesisFaults, type Strike, type Untold } from './nemesis-faults.js';
+import { nemesisFaults, type TimedFault, type Untranslated } from './nemesis-faults.js';
 
 type Faults = NonNullable<ScenarioInput['faults']>;
 
-export interface HistoryWish {
-  /** Of the history, n1 first; default: in the order of their names. */
+export interface HistoryReplayOptions {
+  /** The history's node names to map to n1, n2, … Default: all of them, sorted by name. */
   readonly nodes?: readonly string[];
-  /** In microseconds of the history, and for how long. */
+  /** The start of the window to replay, in microseconds of the history. `length` is its duration. */
   readonly from: Micros;
   readonly length: Micros;
-  /** So much faster than it was. */
+  /** The speed-up factor. */
   readonly speed: number;
   readonly protocol: AnyProtocol;
 }
 
-/** The faults of a history's nemesis and the operations of its clients, in order and in their timing. */
+/** A history's nemesis faults and client operations, with their original order and timing. */
 export interface RelivedHistory {
   readonly faults: Faults;
   readonly script: NonNullable<ScenarioInput['script']>;
-  /** By simulated node. */
+  /** Pairs of simulated and original node names. */
   readonly nodes: readonly (readonly [simulated: string, recorded: string])[];
-  /** What could not be translated. */
-  readonly untold: readonly Untold[];
+  /** The events that could not be translated. */
+  readonly untold: readonly Untranslated[];
 }
 
 export function reliveHistory(
   history: History,
-  { nodes, from: begin, length, speed, protocol }: HistoryWish,
+  { nodes, from: begin, length, speed, protocol }: HistoryReplayOptions,
 ): RelivedHistory {
   const { strikes, untold } = nemesisFaults(history);
   const clients = clientScript(history, protocol);
   const end = begin + length;
   const isInside = (time: number): boolean => time >= begin && time <= end;
   const lasting = (time: number): string => `${Math.round(time / speed) / 1_000} ms`;
-  const names = nodes ?? usualNames(strikes.flatMap(({ deed }) => nodesIn(deed)));
+  const names = nodes ?? usualNames(strikes.flatMap(({ action }) => nodesIn(action)));
   const simulated = new Map(names.map((name, place) => [name, `n${place + 1}`]));
   const faults = [...strikes]
     .sort((a, b) => a.from - b.from)
     .filter(
       (strike) => isInside(strike.from) || (strike.from < begin && (strike.to ?? end) > begin && isLasting(strike)),
     )
-    .map(({ from: began, to, deed, every }) => {
+    .map(({ from: began, to, action, every }) => {
       const at = Math.max(began, begin);
       const left = Math.min(to ?? end, end) - at;
       const again =
         every === undefined ? {} : { every: `${every / 1_000} ms`, times: Math.ceil(left / speed / every) || 1 };
       const over = every !== undefined || to === null || to > end ? {} : { for: lasting(left) };
-      return { ...renamed(deed, simulated), at: lasting(at - begin), ...again, ...over } as unknown as Faults[number];
+      return { ...renamed(action, simulated), at: lasting(at - begin), ...again, ...over } as unknown as Faults[number];
     });
   const script = clients.asked
     .filter(({ time }) => isInside(time))
@@ -62,12 +62,15 @@ export function reliveHistory(
   };
 }
 
-/** A jump of a clock that was before the window is over. */
-function isLasting({ deed }: Strike): boolean {
-  return deed.do !== 'clock' || deed.driftPpm !== undefined;
+/** A clock jump is instantaneous, so one that happened before the window is not replayed. */
+function isLasting({ action }: TimedFault): boolean {
+  return action.do !== 'clock' || action.driftPpm !== undefined;
 }
 
-/** Nodes that are called as ours are keep their names, also those to which nothing happened. Others follow in the order of theirs. */
+/**
+ * If all nodes are named n1, n2, …, they keep their names, and nodes without faults are included. Other names are
+ * sorted.
+ */
 function usualNames(named: readonly string[]): readonly string[] {
   const names = [...new Set(named)].filter((name) => !isClient(name));
   const numbers = names.map((name) => Number(/^n([1-9]\d?)$/.exec(name)?.[1]));
@@ -79,33 +82,33 @@ function isClient(name: string): boolean {
   return /^c\d+$/.test(name);
 }
 
-/** All that say of a fault which nodes it is about. */
-const PLACES = ['whom', 'from', 'to', 'shape'] as const;
+/** The fields of a fault that can contain node names. */
+const NODE_FIELDS = ['whom', 'from', 'to', 'shape'] as const;
 
-function nodesIn(deed: object): readonly string[] {
-  return PLACES.flatMap((place) => textsIn((deed as Readonly<Record<string, unknown>>)[place]));
+function nodesIn(action: object): readonly string[] {
+  return NODE_FIELDS.flatMap((place) => stringsIn((action as Readonly<Record<string, unknown>>)[place]));
 }
 
-function textsIn(value: unknown): readonly string[] {
+function stringsIn(value: unknown): readonly string[] {
   if (typeof value === 'string') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 }
 
-function renamed(deed: object, names: ReadonlyMap<string, string>): object {
-  const parts = Object.entries(deed).map(([part, value]) => {
-    const isPlace = (PLACES as readonly string[]).includes(part);
-    return [part, isPlace ? inOtherNames(value, names) : (value as unknown)];
+function renamed(action: object, names: ReadonlyMap<string, string>): object {
+  const parts = Object.entries(action).map(([part, value]) => {
+    const isPlace = (NODE_FIELDS as readonly string[]).includes(part);
+    return [part, isPlace ? withRenamedNodes(value, names) : (value as unknown)];
   });
   return Object.fromEntries(parts) as object;
 }
 
-function inOtherNames(value: unknown, names: ReadonlyMap<string, string>): unknown {
+function withRenamedNodes(value: unknown, names: ReadonlyMap<string, string>): unknown {
   if (typeof value === 'string') {
     const name = isClient(value) ? value : names.get(value);
-    if (name === undefined) throw new UsageError('record', `--nodes leaves out ${value}, which had a fault`);
+    if (name === undefined) throw new UsageError('record', `--nodes must include ${value}, because a fault affects it`);
     return name;
   }
-  if (Array.isArray(value)) return value.map((item) => inOtherNames(item, names));
+  if (Array.isArray(value)) return value.map((item) => withRenamedNodes(item, names));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, inOtherNames(item, names)]));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withRenamedNodes(item, names)]));
 }

@@ -1,13 +1,13 @@
 import type { Value } from '../../../engine/history.js';
 
-/** Node by node: what a nemesis of Jepsen did there, or is to do. Undefined for anything but a map of nodes. */
+/** Parses a Jepsen map from node names to nemesis actions or results. Returns undefined for any other value. */
 export function perNode(value: Value): ReadonlyMap<string, Value> | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value) || '#set' in value) return undefined;
   const pairs = (value as { '#map'?: readonly (readonly [Value, Value])[] })['#map'] ?? Object.entries(value);
   return new Map(pairs.map(([node, what]) => [String(node), what]));
 }
 
-/** A list or a set of names; undefined for anything else. */
+/** Parses a list or set of names. Returns undefined for any other value. */
 export function namesIn(value: Value): readonly string[] | undefined {
   const items = typeof value === 'object' && value !== null && '#set' in value ? value['#set'] : value;
   if (!Array.isArray(items) || !items.every((item) => typeof item === 'string')) return undefined;
@@ -16,10 +16,13 @@ export function namesIn(value: Value): readonly string[] | undefined {
 
 const STATUS = /^(killed|paused|resumed|started|restarted|stopped)$/;
 
-/** By node: whose messages it drops. Jepsen calls this a grudge. */
+/** Maps each node to the nodes whose messages it drops. Jepsen calls this a grudge. */
 export type Grudge = ReadonlyMap<string, readonly string[]>;
 
-/** `[:isolated {"n1" #{"n2"}}]`, the map alone, or, in old histories and in logs, the same as text: `Cut off {:n1 #{:n2}}`. */
+/**
+ * Parses `[:isolated {"n1" #{"n2"}}]`, the bare map, or the text form used in old histories and logs: `Cut off {:n1
+ * #{:n2}}`.
+ */
 export function grudgeOf(value: Value): Grudge | undefined {
   if (typeof value === 'string') {
     const pairs = [...value.matchAll(/[:"]?([\w.-]+)"?\s+#\{([^}]*)\}/g)];
@@ -31,7 +34,7 @@ export function grudgeOf(value: Value): Grudge | undefined {
   const grudge = new Map<string, readonly string[]>();
   for (const [node, others] of map) {
     const names = namesIn(others);
-    // `{"n1" [:killed "java"]}` names no nodes that n1 does not hear.
+    // // `{"n1" [:killed "java"]}` is a process status, not a list of nodes.
     if (names === undefined || STATUS.test(names[0] ?? '')) return undefined;
     grudge.set(node, names);
   }

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { drawTimes, fitLaw } from '../../../scenarios/import/fit.js';
+import { drawTimes, fitDistribution } from '../../../scenarios/import/fit.js';
 import { generateRecord } from '../../../scenarios/import/generate.js';
-import { FITS, quantile, type Law } from '../../../scenarios/import/distributions.js';
+import { FITS, quantile, type FittedDistribution } from '../../../scenarios/import/distributions.js';
 import { readRecord } from '../../../scenarios/import/read-record.js';
 
 const SOME = [3, 10, 40, 41, 90, 200, 800, 900, 2_000, 7_000, 20_000];
-const laws = FITS.map((lawOf): [string, Law] => [lawOf(SOME).name, lawOf(SOME)]);
+const laws = FITS.map((lawOf): [string, FittedDistribution] => [lawOf(SOME).name, lawOf(SOME)]);
 
 describe('the laws of failures', () => {
   it.each(laws)('%s: shares and densities belong together, and so do quantiles', (_, law) => {
@@ -26,7 +26,7 @@ describe('the laws of failures', () => {
   });
 
   it.each(laws)('%s: what was drawn from it is recognised, and its parameters found again', (name, law) => {
-    const fitted = fitLaw(Float64Array.from(drawTimes(law, 800, 'a')))!;
+    const fitted = fitDistribution(Float64Array.from(drawTimes(law, 800, 'a')))!;
     expect(fitted.law.name).toBe(name);
     expect(fitted.p).toBeGreaterThan(0.05);
     for (const [parameter, value] of Object.entries(law.parameters))
@@ -35,8 +35,8 @@ describe('the laws of failures', () => {
 
   it('do not describe everything, and say so', () => {
     const two = [...drawTimes(laws[0]![1], 300, 'b'), ...Array.from({ length: 300 }, (_, i) => 1_000_000 + i)];
-    expect(fitLaw(Float64Array.from(two))!.p).toBeLessThan(0.05);
-    expect(fitLaw(Float64Array.of(1, 2, 3))).toBeNull();
+    expect(fitDistribution(Float64Array.from(two))!.p).toBeLessThan(0.05);
+    expect(fitDistribution(Float64Array.of(1, 2, 3))).toBeNull();
   });
 
   it('make records that have them again', () => {
@@ -44,6 +44,6 @@ describe('the laws of failures', () => {
     const { outages, nodes } = readRecord([...generateRecord({ up, down }, 20, 100_000, 'c')].join('\n'), 'made');
     expect(nodes).toHaveLength(20);
     const ended = [...outages].filter(({ to }) => to < 100_000);
-    expect(fitLaw(Float64Array.from(ended, ({ from, to }) => to - from))!.law.name).toBe('log-normal');
+    expect(fitDistribution(Float64Array.from(ended, ({ from, to }) => to - from))!.law.name).toBe('log-normal');
   });
 });

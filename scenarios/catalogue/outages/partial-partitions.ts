@@ -8,28 +8,28 @@ const cloudflare2020: ScenarioDefinition = {
   protocol: raft,
   name: 'outages/cloudflare-2020',
   summary:
-    'A switch fails in part: one of three etcd nodes does not reach the leader. Elections go on until it recovers.',
+    'A partial switch failure separates one of three etcd nodes from the leader. Elections repeat until the switch recovers.',
   teaches:
-    'node1 hears no leader, and stands for election again and again. It cannot win, but every time it raises the term, and node2 carries that ' +
-    'term to the leader, which steps down. With pre-vote and quorum checks (outages/cloudflare-2020-repaired) node2 refuses, as it hears the leader.',
+    'node1 receives no heartbeats and starts one election after another. It cannot win, but each attempt raises the term, and node2 passes that ' +
+    'term to the leader, which steps down. With PreVote and CheckQuorum (outages/cloudflare-2020-repaired), node2 ignores node1 while it hears from the leader.',
   published: {
     source: 'Cloudflare, A Byzantine failure in the real world, 27 November 2020',
     url: 'https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/',
     events: [
-      { at: '2s', says: '14:43 UTC: a switch forwards only a part of the traffic.' },
+      { at: '2s', says: '14:43 UTC: a switch starts forwarding only part of its traffic.' },
       {
         at: '3s',
-        says: '14:44: etcd has errors. Node 1 does not reach the leader, node 3, and calls elections; node 2 reaches both. etcd is read-only.',
+        says: '14:44: etcd reports errors. Node 1 cannot reach the leader (node 3) and starts elections; node 2 can reach both. etcd becomes read-only.',
       },
-      { at: '4s', says: '14:45: two databases cannot tell etcd that they are well, and get new primaries.' },
-      { at: '8s', says: '14:49: the switch recovers by itself.' },
+      { at: '4s', says: '14:45: two databases cannot report their health to etcd, so new primaries are promoted.' },
+      { at: '8s', says: '14:49: the switch recovers on its own.' },
       {
-        says: '21:20: a database has rebuilt its replicas. API and dashboard had been slow for 6 hours and 33 minutes.',
+        says: '21:20: a database finishes rebuilding its replicas. The API and dashboard were degraded for 6 hours and 33 minutes.',
       },
     ],
     assumed:
-      'A minute of the report takes a second. The report does not state etcd’s time-outs and settings. Here there is no pre-vote, node1 stands ' +
-      'for election more often than node3, and node2 never does, so that no election is won. The databases are left out.',
+      'One minute of the report takes one second. The report does not give etcd’s timeouts or settings. Here PreVote is off, node1 starts ' +
+      'elections more often than node3, and node2 never starts one, so no election succeeds. The databases are not modelled.',
   },
   nodes: ['node1', 'node2', 'node3'],
   nodeOptions: {
@@ -61,20 +61,22 @@ const cloudflare2020: ScenarioDefinition = {
 const elasticsearch2012: ScenarioDefinition = {
   protocol: splitBrain,
   name: 'outages/elasticsearch-2012',
-  summary: 'Two of three nodes do not reach each other, and the third one reaches both: there are two masters.',
+  summary:
+    'Two of three nodes cannot reach each other, but both can reach the third. The cluster ends up with two masters.',
   teaches:
-    'Either master counts two nodes of three, itself and node1, which is what minimum_master_nodes asks for. But node1 supports both. A later ' +
-    'epoch must end the earlier one wherever writes go: outages/elasticsearch-2012-repaired. After the report, Jepsen found lost documents ' +
+    'Each master counts itself and node1, which satisfies minimum_master_nodes = 2, because node1 supports both. To be safe, a later ' +
+    'epoch must fence off the earlier one at the storage, as in outages/elasticsearch-2012-repaired. Jepsen later found lost documents ' +
     'in such partitions (June 2014), and Elasticsearch 1.4.0 fixed the election.',
   published: {
     source:
       'Elasticsearch issue 2488, minimum_master_nodes does not prevent split-brain if splits are intersecting, 2012',
     url: 'https://github.com/elastic/elasticsearch/issues/2488',
     events: [
-      { at: '1s', says: 'Node 2, the master, and node 3 lose contact. Node 1 reaches both.' },
-      { at: '1200ms', says: 'Node 3 holds an election and declares itself the master. Node 1 follows both masters.' },
+      { at: '1s', says: 'Node 2 (the master) and node 3 lose contact. Node 1 can reach both.' },
+      { at: '1200ms', says: 'Node 3 holds an election and declares itself master. Node 1 follows both masters.' },
     ],
-    assumed: 'The cut lasts 3 seconds. Documents are one count on a storage that both masters reach.',
+    assumed:
+      'The partition lasts 3 seconds. The documents are modelled as one counter on a storage node that both masters can reach.',
   },
   nodes: ['node1', 'node2', 'node3', 'storage'],
   nodeOptions: { node2: { electionMs: 60 }, node1: { electionMs: 5_000 } },
@@ -92,20 +94,20 @@ const elasticsearch2012: ScenarioDefinition = {
   expects: { violation: 'no write is lost' },
 };
 
-export const partialCuts: readonly ScenarioDefinition[] = [
+export const partialPartitions: readonly ScenarioDefinition[] = [
   cloudflare2020,
   repaired(cloudflare2020, {
-    summary: 'The same switch, with pre-vote and quorum checks: one leader stays, and writes go on.',
+    summary: 'The same switch failure with PreVote and CheckQuorum: the leader stays in place and writes continue.',
     teaches:
-      'node1 first asks whether it could win. node2 hears the leader and says no, so that the term does not rise. Cloudflare’s report names other ' +
-      'measures, for the databases.',
+      'node1 first asks whether it could win. node2 still hears from the leader and refuses, so the term does not increase. Cloudflare’s report lists different ' +
+      'remedies, which concern the databases.',
     options: { preVote: true, checkQuorum: true },
   }),
   elasticsearch2012,
   repaired(elasticsearch2012, {
-    summary: 'The same cut, but the storage refuses the master of an earlier epoch: no write is lost.',
+    summary: 'The same partition, but the storage rejects masters from earlier epochs, so no write is lost.',
     teaches:
-      'The two masters still depose each other, as node1 supports whoever asks last. Only one of them can write at any time.',
+      'The two masters still depose each other, because node1 supports whichever asked last. However, only one of them can write at a time.',
     options: { fencing: true },
   }),
 ];

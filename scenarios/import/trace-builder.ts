@@ -6,37 +6,39 @@ import type { Row } from './row.js';
 import { TimeZone } from './time-zone.js';
 import { inSeconds, type Unit } from './units.js';
 
-/** Clocks go back by so much in autumn: an outage that seems to end before it began. */
+/**
+ * When daylight saving time ends, clocks go back by this many seconds, so an outage can appear to end before it starts.
+ */
 const CLOCK_CHANGE = 3_600;
-/** In the year 5138: what is beyond it was not counted in seconds. */
+/** This is in the year 5138, so larger timestamps are probably not in seconds. */
 const LATEST_SECONDS = 1e11;
 
-/** How times are written. */
+/** Options for parsing the times in a failure trace. */
 export interface TimeOptions {
-  /** What the times count that are numbers; default: seconds, and the days of spreadsheets in records of Los Alamos. */
+  /** The unit of numeric times. Default: seconds, or spreadsheet days for the Los Alamos format. */
   readonly unit?: Unit;
-  /** Dates with slashes begin with the day; default: with the month. */
+  /** If true, dates with slashes start with the day. By default they start with the month. */
   readonly dayFirst?: boolean;
-  /** Where the clocks were that showed the dates, such as `Europe/Berlin`. Default: clocks that are never changed. */
+  /** The time zone of the dates, such as `Europe/Berlin`. Default: a fixed offset without daylight saving time. */
   readonly timeZone?: string;
 }
 
-/** A date may tell how far its clock is ahead of UTC. */
+/** Matches a date that ends with its UTC offset. */
 const WITH_OFFSET = /\d(Z|[+-]\d\d:?\d\d)$/i;
 
 interface Remark {
   count: number;
   line: number;
-  /** What is counted: one, and several. */
+  /** The singular and plural of the thing being counted. */
   readonly of: readonly [string, string];
 }
 
-/** Takes in what the lines of a record say, and puts it in order. */
-export class Gathering {
+/** Collects the nodes, outages and remarks that a format's parser reports, and builds the `FailureRecord`. */
+export class TraceBuilder {
   private readonly names: string[] = [];
-  private readonly places = new Map<string, number>();
+  private readonly indices = new Map<string, number>();
   private readonly outages = new OutageColumns();
-  /** Since when a node is down, where the record tells of changes; NaN while it is up. */
+  /** For formats with state changes, the time at which each node went down; NaN while it is up. */
   private readonly downSince: number[] = [];
   private readonly downLine: number[] = [];
   private readonly remarks = new Map<string, Remark>();
@@ -45,12 +47,15 @@ export class Gathering {
   private from = Infinity;
   private to = -Infinity;
 
-  /** Where a date stands whose day and month may be either; null where another date has shown which is which. */
+  /**
+   * The line of the first date whose day and month could be swapped, or 0. Null once an unambiguous date has confirmed
+   * the order.
+   */
   private eitherWay: number | null = 0;
 
   private readonly timeZone: TimeZone | null;
 
-  /** The files of the record, each with the number of lines before it: lines are counted through all of them. */
+  /** Line numbers run continuously across all input files. `before` is the number of lines in the earlier files. */
   private readonly files: { readonly name: string; readonly before: number }[] = [];
 
   constructor(private readonly options: TimeOptions = {}) {
@@ -66,7 +71,7 @@ export class Gathering {
     return this.files.at(-1)!.name;
   }
 
-  /** @throws UsageError that names the place */
+  /** @throws UsageError with the file and line */
   fail(line: number, message: string, hint?: string): never {
     throw new UsageError('record', `${this.placeOf(line)}: ${message}`, hint);
   }
@@ -76,7 +81,7 @@ export class Gathering {
     return `${name}:${line - before}`;
   }
 
-  /** Says once, with a count, what was done with lines that are not as they should be. */
+  /** Records an irregularity in the input. Identical remarks are reported once, with a count. */
   remark(says: string, line: number, of: Remark['of'] = ['outage', 'outages']): void {
     const known = this.remarks.get(says);
     if (known === undefined) this.remarks.set(says, { count: 1, line, of });
@@ -86,15 +91,16 @@ export class Gathering {
     }
   }
 
-  /** A date, or a number in the unit that was named. */
+  /** Parses a cell as a date, or as a number in the configured unit. Returns seconds. */
   time(row: Row, column: number, line: number, usual: Unit = 's'): number {
     const number = row.number(column);
     if (number !== null) return inSeconds(number, this.options.unit ?? usual);
     const cell = row.cell(column);
     const time = dateIn(cell, this.options.dayFirst);
     if (time === null) {
-      const hint = dateIn(cell, !this.options.dayFirst) === null ? undefined : 'does the day come first? --day-first';
-      this.fail(line, `a time was expected in column ${column + 1}, found ${JSON.stringify(cell)}`, hint);
+      const hint =
+        dateIn(cell, !this.options.dayFirst) === null ? undefined : 'if the day comes first, pass --day-first';
+      this.fail(line, `expected a time in column ${column + 1}, got ${JSON.stringify(cell)}`, hint);
     }
     if (this.eitherWay !== null && cell.includes('/')) this.noteOrder(cell, time, line);
     return this.timeZone === null || WITH_OFFSET.test(cell) ? time : this.timeZone.instant(time);
@@ -106,36 +112,37 @@ export class Gathering {
     else if (turned !== time) this.eitherWay ||= line;
   }
 
-  /** The place of the node with this name. */
+  /** Returns the index of the node with this name, adding the node if it is new. */
   node(name: string): number {
-    // Most records speak of one node for many lines.
+    // // Consecutive lines usually refer to the same node.
     if (name === this.names[this.current]) return this.current;
-    const known = this.places.get(name);
+    const known = this.indices.get(name);
     if (known !== undefined) return (this.current = known);
-    // A part of a text keeps the whole text in memory: only a copy may stay.
+    // // In V8 a substring keeps its parent string alive, so store a copy.
     const copy = name.split('').join('');
     this.current = this.names.push(copy) - 1;
-    this.places.set(copy, this.current);
+    this.indices.set(copy, this.current);
     this.downSince.push(NaN);
     this.downLine.push(0);
     return this.current;
   }
 
-  /** The node that this column names. */
+  /** Returns the index of the node named in this column. */
   nodeIn(row: Row, column: number, line: number): number {
     const name = row.cell(column);
-    return name === '' ? this.fail(line, `a name was expected in column ${column + 1}`) : this.node(name);
+    return name === '' ? this.fail(line, `expected a name in column ${column + 1}`) : this.node(name);
   }
 
-  /** The node that was named last belongs there. */
+  /** Assigns the most recently named node to a zone. */
   zone(zone: string, line: number): void {
     const node = this.names[this.current]!;
     const known = this.zones.get(node);
     if (known === undefined) this.zones.set(node, zone.split('').join(''));
-    else if (known !== zone) this.remark('names another zone for its node than before; the first one counts', line);
+    else if (known !== zone)
+      this.remark('the node appeared earlier with a different zone; the first zone is used', line);
   }
 
-  /** The record speaks of this time. */
+  /** Extends the time range of the trace to include this time. */
   seen(time: number): void {
     if (time < this.from) this.from = time;
     if (time > this.to) this.to = time;
@@ -145,8 +152,8 @@ export class Gathering {
     const to = shownTo < from ? (this.timeZone?.again(shownTo) ?? shownTo) : shownTo;
     if (to < from) {
       if (to < from - CLOCK_CHANGE)
-        this.fail(line, `the outage of ${this.names[node]} ends ${from - to} s before it begins`);
-      this.remark('ends up to an hour before it begins (were clocks put back?), and counts as a moment', line);
+        this.fail(line, `the outage of ${this.names[node]} ends ${from - to} s before it starts`);
+      this.remark('end time up to an hour before the start time (daylight saving time?); treated as zero length', line);
     }
     const end = Math.max(from, to);
     this.seen(from);
@@ -154,7 +161,7 @@ export class Gathering {
     this.outages.add(node, from, end, line, details);
   }
 
-  /** A node is up or down from this time on. */
+  /** Records that a node is up or down from this time on. */
   state(node: number, time: number, isUp: boolean, line: number): void {
     this.seen(time);
     const since = this.downSince[node]!;
@@ -166,22 +173,22 @@ export class Gathering {
   }
 
   finish(format: string): FailureRecord {
-    if (this.names.length === 0) throw new UsageError('record', `${this.file}: nothing is recorded here`);
+    if (this.names.length === 0) throw new UsageError('record', `${this.file}: the file contains no data`);
     for (const [node, since] of this.downSince.entries())
       if (!Number.isNaN(since)) this.outage(node, since, this.to, this.downLine[node]!);
     const outages = Outages.inOrder(this.outages, this.names, (line) =>
-      this.remark('overlaps another one of the same node, and is one with it', line),
+      this.remark('merged with an overlapping outage of the same node', line),
     );
     const remarks = [...this.remarks].map(
       ([says, { count, line, of }]) =>
-        `${count === 1 ? `one ${of[0]}` : `${count} ${of[1]}`}, first in ${this.files.length === 1 ? `line ${line}` : this.placeOf(line)}: ${says}`,
+        `${count} ${count === 1 ? `${of[0]} (` : `${of[1]} (first `}at ${this.files.length === 1 ? `line ${line}` : this.placeOf(line)}): ${says}`,
     );
     if (this.eitherWay && this.options.dayFirst === undefined)
       remarks.push(
-        `the month comes first in dates, as far as one can tell (${this.placeOf(this.eitherWay)}); else: --day-first`,
+        `dates are ambiguous and were read with the month first (${this.placeOf(this.eitherWay)}); if the day comes first, pass --day-first`,
       );
     if (this.from > LATEST_SECONDS && this.options.unit === undefined)
-      remarks.push('the times are so large that they may be milliseconds: --unit ms');
+      remarks.push('the timestamps are very large; if they are milliseconds, pass --unit ms');
     return { format, nodes: this.names, outages, from: this.from, to: this.to, remarks, zones: this.zones };
   }
 }

@@ -6,7 +6,10 @@ import type { Stretch } from './stretch.js';
 
 /** The length of a slice that has no duration of its own, unless the next slice starts or ends sooner. */
 const MOMENT_US = 20;
-/** Simultaneous events are drawn inside one another, and Perfetto drops slices that are nested several hundred levels deep. */
+/**
+ * Simultaneous events are drawn inside one another, and Perfetto drops slices that are nested several hundred levels
+ * deep.
+ */
 const SIMULTANEOUS_MAX = 100;
 
 interface Slice {
@@ -16,8 +19,8 @@ interface Slice {
 }
 
 /**
- * Chrome's Trace Event Format: a thread for each node and client, slices for roles, operations and downtime, a short slice for each event, and
- * a flow arrow for each delivered message.
+ * Chrome's Trace Event Format: a thread for each node and client, slices for roles, operations and downtime, a short
+ * slice for each event, and a flow arrow for each delivered message.
  */
 export function perfettoText(model: RunModel, stretch: Stretch): string {
   const { messages, timeOf } = model;

@@ -3,7 +3,10 @@ import type { RunModel } from '../model/run-model.js';
 import { describeEvent } from '../model/sentences.js';
 import type { Stretch } from './stretch.js';
 
-/** ShiViz takes the first line of an uploaded file as the parser expression, and the second as the delimiter between executions (here: none). */
+/**
+ * ShiViz takes the first line of an uploaded file as the parser expression, and the second as the delimiter between
+ * executions (here: none).
+ */
 const HEADER = [String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`, ''];
 
 /**

@@ -26,7 +26,7 @@ export function ChainDiagram({ chain, message }: ChainProps): JSX.Element {
         <li class={link.at.length === 0 ? 'fault' : undefined}>
           <Lanes link={link} names={names} place={place} />
           <span class="time">{formatDuration(link.time)}</span>
-          <Told link={link} />
+          <Description link={link} />
         </li>
       ))}
       <li class="bad-text">
@@ -65,7 +65,7 @@ function Lanes({ link: { at, message, did }, names, place }: LanesProps): JSX.El
   );
 }
 
-function Told({ link: { at, message, did } }: { readonly link: ChainLink }): JSX.Element {
+function Description({ link: { at, message, did } }: { readonly link: ChainLink }): JSX.Element {
   const places = at.join(', ');
   return (
     <span class="says">

@@ -43,7 +43,7 @@ export function pictureText(picture: JSX.Element): string {
   return `${markupOf(picture)}\n`;
 }
 
-export interface WordsProps {
+export interface LabelProps {
   readonly x: number;
   readonly y: number;
   readonly children: string;
@@ -55,7 +55,7 @@ export interface WordsProps {
   readonly on?: string;
 }
 
-export function Words({ fill = INK.text, size, bold, anchor, on = '#ffffff', ...rest }: WordsProps): JSX.Element {
+export function Label({ fill = INK.text, size, bold, anchor, on = '#ffffff', ...rest }: LabelProps): JSX.Element {
   const looks = { 'font-size': size, 'font-weight': bold === true ? 'bold' : undefined, 'text-anchor': anchor };
   return <text {...rest} {...looks} fill={fill} stroke={on} stroke-width="3" paint-order="stroke" />;
 }
@@ -79,9 +79,9 @@ export function TimeAxis({ from, until, x, top, y, timed = true }: TimeAxisProps
       {multiplesOf(step, from, until).map((at) => (
         <>
           <path d={`M${x(at)} ${top}V${y - 11}`} stroke={INK.faint} />
-          <Words x={x(at)} y={y} fill={INK.quiet} size={10.5} anchor="middle">
+          <Label x={x(at)} y={y} fill={INK.quiet} size={10.5} anchor="middle">
             {timed ? axisLabel(at, step) : `event ${at}`}
-          </Words>
+          </Label>
         </>
       ))}
     </>

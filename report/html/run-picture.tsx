@@ -5,7 +5,7 @@ import type { FaultBand } from '../model/faults.js';
 import type { MessageLeg } from '../model/messages.js';
 import type { RunModel } from '../model/run-model.js';
 import { describeFault } from '../model/sentences.js';
-import { INK, Picture, pictureText, TimeAxis, Words } from './picture.js';
+import { INK, Picture, pictureText, TimeAxis, Label } from './picture.js';
 import { scaleOf, tenths, type Scale } from './scale.js';
 
 const WIDTH = 900;
@@ -42,9 +42,9 @@ export function runPicture(model: RunModel, stretch: Stretch): string {
   const title = `${scenario}, seed ${seed}, ${formatDuration(from)} to ${formatDuration(until)}`;
   return pictureText(
     <Picture title={title} width={WIDTH} height={bottom + 46}>
-      <Words x={8} y={18} bold>
+      <Label x={8} y={18} bold>
         {title}
-      </Words>
+      </Label>
       <TimeAxis from={from} until={until} x={ofTime} top={TOP} y={bottom + 8} />
       {model.faults
         .filter((fault) => isSeen(places, fault.beginsAt, fault.endsAt))
@@ -73,9 +73,9 @@ function faultOf({ x, bottom }: Places, { says, beginsAt, endsAt }: FaultBand): 
         fill={INK.bad}
         fill-opacity="0.08"
       />
-      <Words x={left + 3} y={TOP - 24} fill={INK.badText}>
+      <Label x={left + 3} y={TOP - 24} fill={INK.badText}>
         {describeFault(undefined, says)}
-      </Words>
+      </Label>
     </>
   );
 }
@@ -86,9 +86,9 @@ function laneOf(places: Places, name: string): JSX.Element {
   const at = y(name);
   return (
     <>
-      <Words x={8} y={at + 5} bold>
+      <Label x={8} y={at + 5} bold>
         {name}
-      </Words>
+      </Label>
       <path d={`M${GUTTER} ${at}H${RIGHT}`} stroke={INK.line} />
       {roles
         .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isSeen(places, from, to))
@@ -110,9 +110,9 @@ function leadersOf(places: Places, name: string): JSX.Element[] {
   return (model.lanes.get(name)?.roles ?? [])
     .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isSeen(places, from, to))
     .map(({ role, from }) => (
-      <Words x={x(from) + 4} y={y(name) - 8}>
+      <Label x={x(from) + 4} y={y(name) - 8}>
         {`${role.name}${role.term === undefined ? '' : `, ${model.termName} ${role.term}`}`}
-      </Words>
+      </Label>
     ));
 }
 
@@ -138,9 +138,9 @@ function messageOf({ model, x, y }: Places, leg: MessageLeg): JSX.Element {
         <title>{type}</title>
       </path>
       {isLost ? (
-        <Words x={end.x - 4} y={end.y + 4} fill={INK.bad}>
+        <Label x={end.x - 4} y={end.y + 4} fill={INK.bad}>
           ✕
-        </Words>
+        </Label>
       ) : (
         <circle cx={end.x} cy={end.y} r="2.4" fill={colour} />
       )}
@@ -156,9 +156,9 @@ function legendOf(types: readonly string[], y: number): JSX.Element[] {
     return (
       <>
         <path d={`M${left} ${y - 4}h18`} stroke={colourOf(types, type)} stroke-width="3" />
-        <Words x={left + 23} y={y}>
+        <Label x={left + 23} y={y}>
           {type}
-        </Words>
+        </Label>
       </>
     );
   });

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { EvidenceBand } from '../../checkers/report/bands.js';
 import type { EvidenceArrow, EvidenceBar, EvidenceData, EvidenceFinding } from '../../checkers/report/evidence-data.js';
 import { arrowBetween, type BarPlace } from './arrow.js';
-import { INK, Picture, TimeAxis, Words } from './picture.js';
+import { INK, Picture, TimeAxis, Label } from './picture.js';
 import { scaleOf, tenths, type Scale } from './scale.js';
 import { MARKS } from './verdict-marks.js';
 
@@ -36,9 +36,9 @@ export function VerdictPicture({ data }: { readonly data: EvidenceData }): JSX.E
           <path d="M0,0 L8,4 L0,8 z" fill={INK.bad} />
         </marker>
       </defs>
-      <Words x={10} y={22} size={15} bold>
+      <Label x={10} y={22} size={15} bold>
         {title}
-      </Words>
+      </Label>
       {drawn}
     </Picture>
   );
@@ -82,18 +82,18 @@ function findingOf(data: EvidenceData, finding: EvidenceFinding, top: number): D
   const tail = lines(longestOrder(data, finding), barsBottom + LINE, INK.quiet);
   const drawn = (
     <>
-      <Words x={10} y={titled} bold>
+      <Label x={10} y={titled} bold>
         {finding.title}
-      </Words>
+      </Label>
       {head.drawn}
       {bands.map((band) => bandOf(band, x, until, stripsTop + strips.indexOf(band.row) * STRIP, barsBottom))}
       {bars.length === 0 ? null : (
         <TimeAxis from={from} until={until} x={x} top={barsTop} y={barsBottom + 12} timed={data.timed} />
       )}
       {rows.names.map(([row, lane]) => (
-        <Words x={8} y={barsTop + row * tall + 17} fill={INK.quiet}>
+        <Label x={8} y={barsTop + row * tall + 17} fill={INK.quiet}>
           {data.lanes[lane] ?? ''}
-        </Words>
+        </Label>
       ))}
       {bars.map((bar) => boxOf(bar, places.get(bar.id)!, bar.id === finding.fitsNowhere))}
       {finding.arrows.map((arrow) => arrowOf(arrow, places))}
@@ -107,9 +107,9 @@ function findingOf(data: EvidenceData, finding: EvidenceFinding, top: number): D
 
 function lines(texts: readonly string[], top: number, fill: string): Drawn {
   const drawn = texts.map((text, i) => (
-    <Words x={10} y={top + (i + 1) * LINE} fill={fill}>
+    <Label x={10} y={top + (i + 1) * LINE} fill={fill}>
       {text}
-    </Words>
+    </Label>
   ));
   return { drawn: <>{drawn}</>, bottom: top + texts.length * LINE };
 }
@@ -134,9 +134,9 @@ function bandOf(band: EvidenceBand, x: Scale, until: number, top: number, bottom
       {band.kind === 'leader' ? null : (
         <rect x={a} y={top} width={width} height={bottom - top} fill={fill} fill-opacity="0.06" />
       )}
-      <Words x={a + 3} y={top + 12} size={10.5} on="none">
+      <Label x={a + 3} y={top + 12} size={10.5} on="none">
         {band.text}
-      </Words>
+      </Label>
     </>
   );
 }
@@ -179,14 +179,14 @@ function labelOf({ text, outcome }: EvidenceBar, { a, b, top }: Place, isMarked:
         ? ([a + 4, 'start'] as const)
         : ([Math.max(a - 5, Math.min(width, RIGHT)), 'end'] as const);
   return (
-    <Words
+    <Label
       x={x}
       y={top + 13}
       anchor={anchor}
       on={anchor !== 'middle' ? '#ffffff' : isMarked ? FILL.marked : FILL.usual}
     >
       {content}
-    </Words>
+    </Label>
   );
 }
 
@@ -199,9 +199,9 @@ function arrowOf(arrow: EvidenceArrow, places: ReadonlyMap<number, Place>): JSX.
   return (
     <>
       <path d={`M${a} Q${m} ${b}`} fill="none" stroke={INK.bad} marker-end="url(#tip)" />
-      <Words x={tenths(name[0])} y={tenths(name[1] + 3)} size={10.5} fill={INK.badText} anchor="middle">
+      <Label x={tenths(name[0])} y={tenths(name[1] + 3)} size={10.5} fill={INK.badText} anchor="middle">
         {arrow.label}
-      </Words>
+      </Label>
     </>
   );
 }

@@ -30,7 +30,10 @@ function parseWord(word: string): Search {
   return (event, content) => valuesOf(field, event, content).some(test);
 }
 
-/** Words that earlier versions used to describe events. They stay searchable, because lesson files locate events by them. */
+/**
+ * Words that earlier versions used to describe events. They stay searchable, because lesson files locate events by
+ * them.
+ */
 const SYNONYMS: Readonly<Partial<Record<TraceEvent['kind'], string>>> = {
   halt: 'stops itself',
   resume: 'runs again',

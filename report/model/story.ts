@@ -71,7 +71,9 @@ function lineKind({ kind, name }: TraceEvent): StoryLine['kind'] {
 const MAJOR_MARKS =
   /^(became-leader|became-coordinator|elected|decided|blocked|view-change|stepped-down|took-over|gave-way)/;
 
-/** For each log partition, the nodes that consider themselves its leader, and their terms. Used to report split brain. */
+/**
+ * For each log partition, the nodes that consider themselves its leader, and their terms. Used to report split brain.
+ */
 type Leaders = Map<unknown, Map<string, string>>;
 
 function describeBriefly(event: TraceEvent, leaders: Leaders): string | null {

@@ -31,7 +31,7 @@ export function explanationLines(
   linksMax = LINKS_MAX,
 ): string[] {
   const title = (text: string): string => `  ${terminal.paint('bold', text)}`;
-  const links = chain.length > linksMax ? chain.filter(saysSomething) : chain;
+  const links = chain.length > linksMax ? chain.filter(isNotable) : chain;
   // Omitting only a few events would not save any space.
   const skipped = links.length > linksMax + 3 ? links.length - linksMax : 0;
   // Very short runs need a third decimal, or all their events would show the same time.
@@ -57,7 +57,7 @@ export function explanationLines(
  * True if an event is worth a line in a shortened chain. A message that changed nothing at its receiver is skipped,
  * unless it was lost, delayed or decisive, or is client traffic.
  */
-export function saysSomething({ message, did }: ChainLink): boolean {
+export function isNotable({ message, did }: ChainLink): boolean {
   if (message === undefined || did !== '' || message.isLost === true) return true;
   return message.from.some((name) => /^c\d+$/.test(name)) || /^response|(in flight|decisive)$/.test(message.says);
 }

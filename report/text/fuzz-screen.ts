@@ -65,7 +65,7 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   lines.push(...faultLines(report, terminal));
   // Coverage gaps only matter if the campaign found no failure.
   if (failures.length === 0)
-    lines.push(...missedLines(report, terminal), ...(isUnchecked ? [] : worth(report, terminal)));
+    lines.push(...missedLines(report, terminal), ...(isUnchecked ? [] : failureBoundLines(report, terminal)));
   return lines.join('\n');
 }
 
@@ -105,7 +105,10 @@ function faultLines({ faults: { struck, neverStruck } }: Pick<FuzzReport, 'fault
   return [...lines, ...neverStruck.flatMap((what, i) => prose(i === 0 ? 'not injected' : '', what, terminal))];
 }
 
-function worth({ runs, undecided, failingAtMost }: Omit<FuzzReport, 'campaign'>, terminal: Terminal): string[] {
+function failureBoundLines(
+  { runs, undecided, failingAtMost }: Omit<FuzzReport, 'campaign'>,
+  terminal: Terminal,
+): string[] {
   const bound =
     failingAtMost === null
       ? 'too few to estimate a failure rate'

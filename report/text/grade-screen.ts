@@ -1,7 +1,7 @@
 import type { GradedStudent, GradeReport } from '../json/grade-report.js';
 import { tellingGoal } from '../decisive-goal.js';
 import { silentTerminal, type Terminal } from './terminal.js';
-import { eventLines, explanationLines, saysSomething } from './explain-screen.js';
+import { eventLines, explanationLines, isNotable } from './explain-screen.js';
 import { counted, paragraph, table } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
@@ -66,7 +66,7 @@ function mark({ goals }: GradedStudent, goal: string, seeds: number): string {
 
 function briefLines(student: GradedStudent, terminal: Terminal): string[] {
   const { explanation, look } = student;
-  const chain = (explanation?.chain ?? []).filter(saysSomething).slice(-LINKS_BRIEF);
+  const chain = (explanation?.chain ?? []).filter(isNotable).slice(-LINKS_BRIEF);
   return [
     ...missLines(student, terminal),
     ...chain.flatMap((link) => eventLines(link, terminal)),

@@ -59,20 +59,20 @@ function picture(record: FailureRecord, columns: number): string[] {
 function spread(times: Spread | null): string {
   if (times === null) return 'unknown';
   const { median, mean, law } = times;
-  return `median ${spanText(median)}, mean ${spanText(mean)}${law === null ? '' : lawText(law)}`;
+  return `median ${spanText(median)}, mean ${spanText(mean)}${law === null ? '' : distributionText(law)}`;
 }
 
 /** A fitted distribution is rejected if its p-value is below this threshold. */
-const P_LEAST = 0.05;
+const P_MIN = 0.05;
 
-function lawText({ name, parameters, p }: NonNullable<Spread['law']>): string {
+function distributionText({ name, parameters, p }: NonNullable<Spread['law']>): string {
   const values = Object.entries(parameters).map(([parameter, value]) =>
     parameter === 'shape' || parameter === 'sigma'
       ? `${parameter} ${value.toFixed(2)}`
       : `${parameter} ${spanText(value)}`,
   );
   const law = `${name} with ${values.join(' and ')}`;
-  return p < P_LEAST ? `; no distribution fits (the closest is ${law})` : `; ${law} fits (p = ${p.toFixed(2)})`;
+  return p < P_MIN ? `; no distribution fits (the closest is ${law})` : `; ${law} fits (p = ${p.toFixed(2)})`;
 }
 
 function percent(share: number): string {

@@ -8,7 +8,7 @@ const LINES_MAX = 14;
 const INDENT = 13;
 
 /** A formatted timeline entry. `timeUs` is infinite for published events that happened after the run ended. */
-interface Told {
+interface TimelineEntry {
   readonly timeUs: number;
   readonly lines: readonly string[];
 }
@@ -23,13 +23,13 @@ export function storyLines(
   terminal: Terminal,
 ): string[] {
   const events = published?.events ?? [];
-  const told = [...events.map((event) => toldEvent(event, terminal)), ...toldStory(story, terminal)];
+  const told = [...events.map((event) => publishedEntry(event, terminal)), ...runEntries(story, terminal)];
   // The sort is stable, so a published event comes before a simulated event at the same time.
   const sorted = told.toSorted((a, b) => (a.timeUs === b.timeUs ? 0 : a.timeUs - b.timeUs));
   return sorted.flatMap(({ lines }) => lines);
 }
 
-function toldStory(story: readonly StoryLine[], { paint }: Terminal): Told[] {
+function runEntries(story: readonly StoryLine[], { paint }: Terminal): TimelineEntry[] {
   // Marks are not coloured, because none of the remaining colours is readable on both light and dark backgrounds.
   const styles = { fault: 'magenta', healed: 'dim', violation: 'red', node: 'red' } as const;
   const told = story.map(({ timeUs, kind, text }) => {
@@ -44,7 +44,7 @@ function toldStory(story: readonly StoryLine[], { paint }: Terminal): Told[] {
 
 type PublishedEvent = NonNullable<RunReport['published']>['events'][number];
 
-function toldEvent({ timeUs, says }: PublishedEvent, terminal: Terminal): Told {
+function publishedEntry({ timeUs, says }: PublishedEvent, terminal: Terminal): TimelineEntry {
   const { paint } = terminal;
   const time = timeUs === undefined ? 'later' : timeText(timeUs);
   const lines = linesOf(says, proseWidth(terminal) - INDENT - 2).map(

@@ -2,8 +2,8 @@
 export type Style = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'blue' | 'magenta' | 'cyan';
 
 /**
- * The destination of text output. Results go to stdout; diagnostics and progress go to stderr. Control characters in the
- * text are escaped, except for line breaks and the codes that `paint` adds.
+ * The destination of text output. Results go to stdout; diagnostics and progress go to stderr. Control characters in
+ * the text are escaped, except for line breaks and the codes that `paint` adds.
  */
 export interface Terminal {
   out(text: string): void;

@@ -5,12 +5,19 @@ import type { Repro } from '../repro/repro.js';
 import { runRepro, scenarioOf } from '../repro/run-repro.js';
 import { outcomeOf } from '../shrink/outcome.js';
 import { latestPeace } from '../shrink/recovery-period.js';
-import { sideBySide, toldOnce, withoutRepeats } from './fewer-links.js';
+import { mergeParallel, collapseRepeats, withoutRepeats } from './fewer-links.js';
 import { failingStep } from './last-causes.js';
 import { mistakeOf, type Mistake } from './mistake.js';
 import { arrivalsOf, decisiveMessages, neededMessages } from './needed-messages.js';
 import { silentTimers } from './silent-timers.js';
-import { stepInWords, Teller, WITH_STATES, type ChainLink, type PlacedEvent, type TellerOptions } from './narrator.js';
+import {
+  stepInWords,
+  Narrator,
+  WITH_STATES,
+  type ChainLink,
+  type PlacedEvent,
+  type NarratorOptions,
+} from './narrator.js';
 
 /** The events that led to a violation, in time order. */
 export interface CausalChain {
@@ -19,6 +26,7 @@ export interface CausalChain {
   readonly links: readonly ChainLink[];
   /** The violation message. */
   readonly message: string;
+  /** The step in which a planted bug caused the failure; null if the failure does not need one. */
   readonly mistake: Mistake | null;
 }
 
@@ -41,14 +49,14 @@ export async function chainOf(
   const last = isMissing ? trace.length : (failingStep(run) ?? trace.length);
   const links = async (): Promise<ChainLink[]> => {
     const needed = isMissing ? null : await neededMessages(planned, rest, run, options);
-    const isThin = (needed?.size ?? 0) < THIN && last < LONG;
-    const whole = isThin ? wholly(run, wholeStory(trace, last)) : [];
-    if (whole.length > 0 && (whole.length <= WHOLE_MAX || arrivalsOf(run).length === 0)) return whole;
-    if (!isMissing) return linksOf(run, toldEvents(trace, last, needed));
-    if (markedSteps(trace).size === 0) return wholly(run, storyOfSubject(run));
+    const isThin = (needed?.size ?? 0) < NEEDED_MIN && last < LONG;
+    const whole = isThin ? detailedLinks(run, allEvents(trace, last)) : [];
+    if (whole.length > 0 && (whole.length <= DETAILED_MAX || arrivalsOf(run).length === 0)) return whole;
+    if (!isMissing) return linksOf(run, relevantEvents(trace, last, needed));
+    if (markedSteps(trace).size === 0) return detailedLinks(run, eventsOfSubject(run));
     const decisive = last < LONG ? decisiveMessages(planned, rest, run, options) : new Set<number>();
-    const told = [...new Set([...markedEvents(run), ...decisive, ...fewLosses(trace, latestPeace(outcome))])];
-    const inTime = told.filter((id) => trace.event(id).time <= outcome.at).sort((a, b) => a - b);
+    const selected = [...new Set([...markedEvents(run), ...decisive, ...fewLosses(trace, latestPeace(outcome))])];
+    const inTime = selected.filter((id) => trace.event(id).time <= outcome.at).sort((a, b) => a - b);
     return linksOf(run, inTime, { decisive });
   };
   return {
@@ -69,14 +77,20 @@ export function eventInWords(
   return stepInWords(runRepro(scenario, repro, { ...options, ...WITH_STATES }).result.trace!, event);
 }
 
-function wholly(run: ScenarioRun, told: readonly number[]): ChainLink[] {
-  return linksOf(run, told, { wholly: new Set(told) });
+function detailedLinks(run: ScenarioRun, selected: readonly number[]): ChainLink[] {
+  return linksOf(run, selected, { detailed: new Set(selected) });
 }
 
-function linksOf(run: ScenarioRun, told: readonly number[], options: TellerOptions = {}): ChainLink[] {
+function linksOf(run: ScenarioRun, selected: readonly number[], options: NarratorOptions = {}): ChainLink[] {
   const trace = run.result.trace!;
-  const teller = new Teller(trace, new Set(told), { ...options, silent: silentTimers(trace), named: namedIn(run) });
-  const links = toldOnce(sideBySide(told.flatMap((id) => (endsCrash(trace.event(id)) ? null : teller.tell(id)) ?? [])));
+  const narrator = new Narrator(trace, new Set(selected), {
+    ...options,
+    silent: silentTimers(trace),
+    named: namedIn(run),
+  });
+  const links = collapseRepeats(
+    mergeParallel(selected.flatMap((id) => (endsCrash(trace.event(id)) ? null : narrator.describe(id)) ?? [])),
+  );
   const isLong = outcomeOf(run).isMissing && links.length > FEW;
   return isLong ? withoutRepeats(links, options.decisive ?? new Set()) : links;
 }
@@ -92,18 +106,18 @@ function namedIn({ judgement, violations: [violation] }: ScenarioRun): ReadonlyS
   return new Set(Array.from(names, ([, number]) => Number(number)));
 }
 
-function wholeStory(trace: TraceLog, last: number): number[] {
+function allEvents(trace: TraceLog, last: number): number[] {
   const kinds = ['deliver', 'timer', 'ok', 'fail', 'info', 'fault', 'halt', 'start'] as const;
-  const told = [...Array.from(trace.events(kinds), ({ id }) => id), ...fewLosses(trace)];
-  return told.filter((id) => id <= last).sort((a, b) => a - b);
+  const selected = [...Array.from(trace.events(kinds), ({ id }) => id), ...fewLosses(trace)];
+  return selected.filter((id) => id <= last).sort((a, b) => a - b);
 }
 
 /** Selects the steps of the first node that the violation names, plus client responses and faults. */
-function storyOfSubject(run: ScenarioRun): number[] {
+function eventsOfSubject(run: ScenarioRun): number[] {
   const trace = run.result.trace!;
   const nodes = nodesOf(run.scenario);
   const subject = run.violations[0]?.message.split(/[^\w-]+/).find((word) => nodes.includes(word));
-  return wholeStory(trace, trace.length).filter((id) => {
+  return allEvents(trace, trace.length).filter((id) => {
     const { kind, node } = trace.event(id);
     return (kind !== 'deliver' && kind !== 'timer') || node === subject;
   });
@@ -114,15 +128,15 @@ function storyOfSubject(run: ScenarioRun): number[] {
  *
  * @param needed the deliveries that the failure needs; if null or empty, all steps with a mark are used instead
  */
-function toldEvents(trace: TraceLog, last: number, needed: ReadonlySet<number> | null): number[] {
-  const told = new Set([last, ...inOperations(trace), ...silentTimers(trace), ...fewLosses(trace)]);
-  for (const { id } of trace.events(['fault', 'halt', 'start'])) told.add(id);
+function relevantEvents(trace: TraceLog, last: number, needed: ReadonlySet<number> | null): number[] {
+  const selected = new Set([last, ...inOperations(trace), ...silentTimers(trace), ...fewLosses(trace)]);
+  for (const { id } of trace.events(['fault', 'halt', 'start'])) selected.add(id);
   for (const id of needed === null || needed.size === 0 ? markedSteps(trace) : needed) {
-    told.add(id);
+    selected.add(id);
     const { kind, cause } = trace.event(id);
-    if (kind === 'deliver') told.add(trace.event(cause).cause);
+    if (kind === 'deliver') selected.add(trace.event(cause).cause);
   }
-  return [...told].filter((id) => id > 0 && id <= last).sort((a, b) => a - b);
+  return [...selected].filter((id) => id > 0 && id <= last).sort((a, b) => a - b);
 }
 
 /**
@@ -141,18 +155,18 @@ function fewLosses(trace: TraceLog, until: Micros = Infinity): number[] {
 function markedEvents(run: ScenarioRun): number[] {
   const trace = run.result.trace!;
   const few = [inOperations(trace), arrivalsOf(run)].filter((events) => events.length <= FEW);
-  const told = new Set([...markedSteps(trace), ...few.flat()]);
-  for (const { id } of trace.events(['fault', 'halt', 'start'])) told.add(id);
+  const selected = new Set([...markedSteps(trace), ...few.flat()]);
+  for (const { id } of trace.events(['fault', 'halt', 'start'])) selected.add(id);
   const answers = [...trace.events(['ok'])];
-  if (answers.length > 0) told.add(answers.at(-1)!.id);
-  return [...told].sort((a, b) => a - b);
+  if (answers.length > 0) selected.add(answers.at(-1)!.id);
+  return [...selected].sort((a, b) => a - b);
 }
 
 /** The largest number of events of one kind that is still easy to read. */
 const FEW = 16;
 /** If the failure needs fewer messages than this, its cause is probably a message that was never sent. */
-const THIN = 3;
-const WHOLE_MAX = 19;
+const NEEDED_MIN = 3;
+const DETAILED_MAX = 19;
 const LOSSES_MAX = 8;
 /** A run with this many events is too long to describe in full. */
 const LONG = 10_000;

@@ -7,7 +7,7 @@ import {
   isRecord,
   namedInWords,
   repeats,
-  TELLS_NOTHING,
+  NOISE_FIELD,
   valueInWords,
   wholeValue,
 } from './words.js';
@@ -18,7 +18,7 @@ const ALL_MAX = 4;
 const COUNTERS = /^(callsMade|lastId|lastNumber|served|busy)$/;
 
 /** The input for describing a step's state changes. */
-export interface ToldStep {
+export interface StepChanges {
   readonly changes: readonly Change[];
   readonly before: Plain;
   readonly after: Plain;
@@ -34,8 +34,10 @@ export interface ToldStep {
  * variables. If the step has a mark, changes to variables (such as the term) and log entries are omitted, because the
  * mark already covers them.
  */
-export function changesInWords({ changes, before, after, marked }: ToldStep): string[] {
-  const places = new Map(changes.map(({ path }) => placeOf(path, after)).map((place) => [formatPath(place), place]));
+export function changesInWords({ changes, before, after, marked }: StepChanges): string[] {
+  const places = new Map(
+    changes.map(({ path }) => reportedPath(path, after)).map((place) => [formatPath(place), place]),
+  );
   const [stored, variables]: [string[], string[]] = [[], []];
   /**
    * For each durable list, whether its prefix was removed. Such a change is reported once instead of once per index.
@@ -54,7 +56,7 @@ export function changesInWords({ changes, before, after, marked }: ToldStep): st
     const [was, is] = [valueAt(before, place), valueAt(after, place)];
     const name = formatPath(place.slice(1));
     // Skip changes to the whole state (when a node starts), to noise fields, and to values that print the same.
-    if (place.length < 2 || tellsNothing(place) || valueInWords(was ?? null) === valueInWords(is ?? null)) continue;
+    if (place.length < 2 || isNoise(place) || valueInWords(was ?? null) === valueInWords(is ?? null)) continue;
     const areVariables = isVariable(was) && isVariable(is);
     const isTold = marked !== undefined && (areVariables || place.length > 2 || repeats(marked, is));
     const isCounted = place.length > 2 && typeof was === 'number' && is === was + 1;
@@ -81,7 +83,7 @@ function replacedInWords(name: string, was: Plain, is: Plain): string {
     return `${name} ${isLonger ? newValue(was, is, '') : `changed from ${valueInWords(was)} to ${valueInWords(is)}`}`;
   }
   const fields = Object.keys({ ...was, ...is }).filter(
-    (field) => !tellsNothing([field]) && wholeValue(was[field] ?? null) !== wholeValue(is[field] ?? null),
+    (field) => !isNoise([field]) && wholeValue(was[field] ?? null) !== wholeValue(is[field] ?? null),
   );
   const [first] = fields;
   if (fields.length === 0) return '';
@@ -104,8 +106,7 @@ function shiftInWords(was: Plain, is: Plain): string | null {
   const lost = old.findIndex((_, place) => startsAt(place));
   if (lost === 0 || (lost < 0 && now.length >= old.length) || plainEquals(old[0], now[0])) return null;
   const gets = now.slice(lost < 0 ? 0 : old.length - lost);
-  const loses =
-    lost < 0 ? `loses all ${old.length} items` : `loses its first ${lost === 1 ? 'item' : `${lost} items`}`;
+  const loses = lost < 0 ? `loses all ${old.length} items` : `loses its first ${lost === 1 ? 'item' : `${lost} items`}`;
   return gets.length === 0 ? loses : `${loses} and gains ${valueInWords(gets.length === 1 ? gets[0] : gets)}`;
 }
 
@@ -113,9 +114,16 @@ function shiftInWords(was: Plain, is: Plain): string | null {
  * Describes every state change of a step, for a run that is shown in full: `maxUid = 9; running[1].done += [r, x,
  * null]`. Deletions and simple increments are reported only if nothing else changed.
  */
-export function allChangesInWords({ changes, before, after, marked = '', message = '', isTimer }: ToldStep): string[] {
+export function allChangesInWords({
+  changes,
+  before,
+  after,
+  marked = '',
+  message = '',
+  isTimer,
+}: StepChanges): string[] {
   const places = new Map(
-    changes.map(({ path }) => listOrPlace(path, before, after)).map((place) => [formatPath(place), place]),
+    changes.map(({ path }) => listOrItemPath(path, before, after)).map((place) => [formatPath(place), place]),
   );
   const [news, gone, counted, rounds]: [string[], string[], string[], string[]] = [[], [], [], []];
   for (const place of places.values()) {
@@ -123,7 +131,7 @@ export function allChangesInWords({ changes, before, after, marked = '', message
     // Keep a primitive value even if the message contains it, because it can mean something different in the state: the
     // receiver may store a message's `index 5` as its `matchIndex`.
     const told = isVariable(is) ? marked : `${marked} ${message} ${place.at(-1)}`;
-    if (tellsNothing(place) || repeats(told, added(was, is))) continue;
+    if (isNoise(place) || repeats(told, added(was, is))) continue;
     const name = formatPath(place.slice(1));
     if (is === undefined) gone.push(`${name} removed`);
     else if (typeof was === 'number' && is === was + 1)
@@ -134,8 +142,8 @@ export function allChangesInWords({ changes, before, after, marked = '', message
   return (news.length === 0 ? others : [...news, ...counted]).slice(0, ALL_MAX);
 }
 
-function tellsNothing(place: Change['path']): boolean {
-  return place.some((part) => TELLS_NOTHING.test(String(part)) || COUNTERS.test(String(part)));
+function isNoise(place: Change['path']): boolean {
+  return place.some((part) => NOISE_FIELD.test(String(part)) || COUNTERS.test(String(part)));
 }
 
 function newValue(was: Plain, is: Plain, told: string): string {
@@ -165,7 +173,7 @@ function isInMap(place: Change['path'], state: Plain): boolean {
  * Returns the path of the enclosing list, so that the list is reported as a whole. If the list kept its length and is
  * too long to print, returns the path of the changed item instead.
  */
-function listOrPlace(path: Change['path'], before: Plain, after: Plain): Change['path'] {
+function listOrItemPath(path: Change['path'], before: Plain, after: Plain): Change['path'] {
   const isList = (part: Change['path']): boolean => {
     const [was, is] = [valueAt(before, part), valueAt(after, part)];
     if (!Array.isArray(was) || !Array.isArray(is)) return Array.isArray(was) || Array.isArray(is);
@@ -176,7 +184,7 @@ function listOrPlace(path: Change['path'], before: Plain, after: Plain): Change[
 }
 
 /** Truncates a path to the unit that is reported: a field, or one entry of a list or map. */
-function placeOf(path: Change['path'], state: Plain): Change['path'] {
+function reportedPath(path: Change['path'], state: Plain): Change['path'] {
   let depth = 2;
   for (; depth < path.length; depth++) {
     const field = valueAt(state, path.slice(0, depth));

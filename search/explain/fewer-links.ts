@@ -1,7 +1,7 @@
 import { linkOf, type ChainLink } from './narrator.js';
 
 /** Merges consecutive messages with the same content that have the same sender or the same receiver. */
-export function sideBySide(links: readonly ChainLink[]): ChainLink[] {
+export function mergeParallel(links: readonly ChainLink[]): ChainLink[] {
   const together: ChainLink[] = [];
   for (const link of links) {
     const before = together.at(-1);
@@ -25,7 +25,7 @@ function joined(a: ChainLink, b: ChainLink): ChainLink | null {
  * Collapses repeated messages that changed nothing into one entry: `b → lock  Acquire (×9)`. Lost messages of the same
  * type on the same link are collapsed too.
  */
-export function toldOnce(links: readonly ChainLink[]): ChainLink[] {
+export function collapseRepeats(links: readonly ChainLink[]): ChainLink[] {
   const keyOf = ({ at, message, did, says }: ChainLink): string | null => {
     if (message === undefined || did !== '') return null;
     return message.isLost === true ? [message.from, at, message.says.split(/[ ,]/, 1)].join() : says;
@@ -59,14 +59,14 @@ export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySe
     return [at, message?.from, name, first].join();
   });
   const firstOfKind = new Set([...kinds.values()].map(([link]) => link!));
-  const stops = beforeStops(links);
+  const stops = stepsBeforeHalts(links);
   const first = links.filter((link) => firstOfKind.has(link) || stops.has(link) || decisive.has(link.event));
   const often = [...kinds.values()].filter((same) => same.length > 2).sort((a, b) => b.length - a.length);
-  const news = first.at(-1)?.event ?? 0;
-  const circles = often
+  const lastNewEvent = first.at(-1)?.event ?? 0;
+  const repeating = often
     .map((same) => ({ link: same.at(-1)!, times: same.length }))
-    .filter(({ link }) => link.event > news);
-  const last = circles
+    .filter(({ link }) => link.event > lastNewEvent);
+  const last = repeating
     .slice(0, OFTEN_MAX)
     .map(({ link: { says: _, ...parts }, times }) => linkOf({ ...parts, did: `${parts.did} (×${times})`.trimStart() }));
   return [...first, ...last.sort((a, b) => a.event - b.event)];
@@ -76,7 +76,7 @@ export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySe
 const STEPS_MAX = 3;
 
 /** Returns the last steps of each node that halted, including any crash. */
-function beforeStops(links: readonly ChainLink[]): ReadonlySet<ChainLink> {
+function stepsBeforeHalts(links: readonly ChainLink[]): ReadonlySet<ChainLink> {
   const stops = links.flatMap((link, i) => (link.did.startsWith('halts: ') ? [{ node: link.at[0]!, i }] : []));
   return new Set(
     stops.flatMap(({ node, i }) => {

@@ -1,9 +1,9 @@
 import type { TraceKind } from '../../engine/index.js';
 import type { ScenarioRun } from '../../scenarios/index.js';
-import { Teller, type ChainLink } from './narrator.js';
+import { Narrator, type ChainLink } from './narrator.js';
 
 /** Event kinds to skip. Faults already appear in the run's timeline. */
-const UNTOLD: ReadonlySet<TraceKind> = new Set(['send', 'fault', 'start']);
+const SKIPPED_KINDS: ReadonlySet<TraceKind> = new Set(['send', 'fault', 'start']);
 
 type FailedRun = Pick<ScenarioRun, 'violations' | 'result'>;
 
@@ -15,13 +15,13 @@ export function lastCauses(run: FailedRun, most: number): ChainLink[] {
   const trace = run.result.trace!;
   const steps: number[] = [];
   for (let id = failingStep(run) ?? 0; id > 0 && steps.length < 2 * most; id = trace.event(id).cause)
-    if (!UNTOLD.has(trace.event(id).kind)) steps.unshift(id);
-  const teller = new Teller(trace, new Set(steps));
-  return steps.flatMap((id) => teller.tell(id) ?? []).slice(-most);
+    if (!SKIPPED_KINDS.has(trace.event(id).kind)) steps.unshift(id);
+  const narrator = new Narrator(trace, new Set(steps));
+  return steps.flatMap((id) => narrator.describe(id) ?? []).slice(-most);
 }
 
 /** Event kinds that are effects of a step rather than steps themselves. */
-const PARTS: ReadonlySet<TraceKind> = new Set(['send', 'mark', 'drop', 'duplicate', 'corrupt', 'violation']);
+const EFFECT_KINDS: ReadonlySet<TraceKind> = new Set(['send', 'mark', 'drop', 'duplicate', 'corrupt', 'violation']);
 
 /**
  * Returns the step in which a property was violated. A violation in the history has no event id, so the response is
@@ -32,6 +32,6 @@ export function failingStep({ violations: [violation], result }: FailedRun): num
   let id = violation?.event;
   if (id === undefined)
     for (const answer of trace.events(['ok', 'fail', 'info'])) if (answer.time === violation?.time) id = answer.id;
-  while (id !== undefined && id > 0 && PARTS.has(trace.event(id).kind)) id = trace.event(id).cause;
+  while (id !== undefined && id > 0 && EFFECT_KINDS.has(trace.event(id).kind)) id = trace.event(id).cause;
   return id === undefined || id === 0 ? null : id;
 }

@@ -5,7 +5,7 @@ import type { Repro } from '../repro/repro.js';
 import { runRepro } from '../repro/run-repro.js';
 import { outcomeOf } from '../shrink/outcome.js';
 import { contentInWords, markInWords, stepInWords, WITH_STATES, type PlacedEvent } from './narrator.js';
-import { TELLS_NOTHING, valueInWords } from './words.js';
+import { NOISE_FIELD, valueInWords } from './words.js';
 
 /** The step in which a planted bug caused the failure. */
 export interface Mistake {
@@ -55,27 +55,27 @@ export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOpt
 /** Compares the effects of one step in two runs that are identical up to that step. */
 function differences(wrong: TraceLog, right: TraceLog, step: number): Pick<Mistake, 'withBug' | 'withoutBug'> {
   const [a, b] = [stateAfter(wrong, step), stateAfter(right, step)];
-  const places = differingPlaces(a, b);
-  const [wrongDeeds, rightDeeds] = [deeds(wrong, step), deeds(right, step)];
+  const places = differingPaths(a, b);
+  const [wrongEffects, rightEffects] = [effectsOf(wrong, step), effectsOf(right, step)];
   const only = (all: readonly string[], others: readonly string[], state: Plain): string[] => {
-    const own = all.filter((deed) => !others.includes(deed));
-    return [...own, ...places.map((place) => placeInWords(state, place))].slice(0, DIFFERENCES_MAX);
+    const own = all.filter((effect) => !others.includes(effect));
+    return [...own, ...places.map((place) => valueAtInWords(state, place))].slice(0, DIFFERENCES_MAX);
   };
-  return { withBug: only(wrongDeeds, rightDeeds, a), withoutBug: only(rightDeeds, wrongDeeds, b) };
+  return { withBug: only(wrongEffects, rightEffects, a), withoutBug: only(rightEffects, wrongEffects, b) };
 }
 
 /**
  * Returns the paths at which two states differ. A short value is reported whole (`votedFor = 4 n2`) and a long one by
  * its differing parts. Timestamps are reported only if nothing else differs.
  */
-function differingPlaces(a: Plain, b: Plain): Change['path'][] {
+function differingPaths(a: Plain, b: Plain): Change['path'][] {
   const isShort = (place: Change['path']): boolean => {
     const [one, other] = [a, b].map((state) => valueInWords(valueAt(state, place))) as [string, string];
     return one !== other && Math.max(one.length, other.length) <= SHORT;
   };
   const paths = changesBetween(a, b).map(({ path }) => path);
-  const telling = paths.filter((path) => !path.some((part) => TELLS_NOTHING.test(String(part))));
-  const places = (telling.length > 0 ? telling : paths).map(
+  const informative = paths.filter((path) => !path.some((part) => NOISE_FIELD.test(String(part))));
+  const places = (informative.length > 0 ? informative : paths).map(
     (path) =>
       path
         .map((_, i) => path.slice(0, i + 1))
@@ -86,7 +86,7 @@ function differingPlaces(a: Plain, b: Plain): Change['path'][] {
 }
 
 /** Lists a step's marks, whether it halted its node, and the messages it sent. */
-function deeds(trace: TraceLog, step: number): string[] {
+function effectsOf(trace: TraceLog, step: number): string[] {
   const own = [...trace.events(['mark', 'send', 'halt'])].filter(({ cause }) => cause === step);
   const receivers = new Map<string, string[]>();
   for (const { kind, name = '', body, peer } of own) {
@@ -110,7 +110,7 @@ function stateAfter(trace: TraceLog, step: number): Plain {
   return state;
 }
 
-function placeInWords(state: Plain, place: Change['path']): string {
+function valueAtInWords(state: Plain, place: Change['path']): string {
   const value = valueAt(state, place);
   const name = formatPath(place.slice(1));
   return value === undefined || value === null ? `${name} is not set` : `${name} = ${valueInWords(value)}`;

@@ -13,8 +13,11 @@ import { inWords, isEmpty, repeats, valueInWords } from './words.js';
 
 /** A description of one event in a trace. */
 export interface PlacedEvent {
+  /** The event's id in the trace. */
   readonly event: number;
+  /** The virtual time, in microseconds. */
   readonly time: Micros;
+  /** A one-line description. */
   readonly says: string;
 }
 
@@ -34,9 +37,9 @@ export const WITH_STATES = { trace: 'states', speed: 'recorded' } as const;
 /** A message is reported as delayed if its latency exceeds this multiple of the median. */
 const LATE = 4;
 
-export interface TellerOptions {
+export interface NarratorOptions {
   /** Steps to describe in full: all their changes, or the fact that nothing changed. */
-  readonly wholly?: ReadonlySet<number>;
+  readonly detailed?: ReadonlySet<number>;
   /** Deliveries that are each necessary for the failure. */
   readonly decisive?: ReadonlySet<number>;
   /** Timer events whose handler did not set the timer again. */
@@ -46,28 +49,28 @@ export interface TellerOptions {
 }
 
 /** Describes the events of a run: messages with their content, and each step's marks and state changes. */
-export class Teller {
+export class Narrator {
   /** Descriptions of marks and duplicated messages, by the id of their step. */
   private readonly marks = new Map<number, string[]>();
   private readonly changes = new Map<number, readonly string[]>();
   /** Steps that sent, marked or scheduled something. */
   private readonly effective = new Set<number>();
   /** Maps the id of a response event to the history index of its invocation. */
-  private readonly answered = new Map<number, number>();
+  private readonly responses = new Map<number, number>();
   private readonly usual: Micros;
 
   /** @param told the events that will be described; state changes are collected only for these */
   constructor(
     private readonly trace: TraceLog,
     told: ReadonlySet<number>,
-    private readonly options: TellerOptions = {},
+    private readonly options: NarratorOptions = {},
   ) {
-    if (options.wholly !== undefined)
+    if (options.detailed !== undefined)
       for (const { cause } of trace.events(['send', 'mark', 'timer', 'sync'])) this.effective.add(cause);
     this.gatherMarks();
-    if (options.named !== undefined) this.gatherAnswers();
+    if (options.named !== undefined) this.gatherResponses();
     this.gatherChanges(told);
-    const times = [...told].map((id) => this.timeOnTheWay(trace.event(id)) ?? 0);
+    const times = [...told].map((id) => this.latencyOf(trace.event(id)) ?? 0);
     const latencies = times.filter((time) => time > 0);
     this.usual = latencies.length === 0 ? 0 : median(latencies);
   }
@@ -75,20 +78,21 @@ export class Teller {
   private gatherMarks(): void {
     const add = (step: number, says: string): unknown => this.marks.set(step, [...(this.marks.get(step) ?? []), says]);
     for (const mark of this.trace.events(['mark'])) add(mark.cause, markInWords(mark));
-    const doubled = new Map<string, { readonly step: number; readonly name: string; readonly peers: string[] }>();
+    const duplicated = new Map<string, { readonly step: number; readonly name: string; readonly peers: string[] }>();
     for (const { cause, name = '', peer } of this.trace.events(['duplicate'])) {
       const step = this.trace.event(cause).cause;
-      const peers = doubled.get(`${step} ${name}`)?.peers ?? [];
-      doubled.set(`${step} ${name}`, { step, name, peers: [...peers, peer!] });
+      const peers = duplicated.get(`${step} ${name}`)?.peers ?? [];
+      duplicated.set(`${step} ${name}`, { step, name, peers: [...peers, peer!] });
     }
-    for (const { step, name, peers } of doubled.values()) add(step, `its ${name} to ${peers.join(', ')} is duplicated`);
+    for (const { step, name, peers } of duplicated.values())
+      add(step, `its ${name} to ${peers.join(', ')} is duplicated`);
   }
 
-  private gatherAnswers(): void {
+  private gatherResponses(): void {
     const asked = new Map<string, number>();
     for (const { id, kind, node, body } of this.trace.events(['invoke', 'ok'])) {
       if (kind === 'invoke') asked.set(node!, (body as { readonly index: number }).index);
-      else this.answered.set(id, asked.get(node!)!);
+      else this.responses.set(id, asked.get(node!)!);
     }
   }
 
@@ -107,7 +111,7 @@ export class Teller {
       const lost = kind === 'start' ? changesBetween(before, after).filter(({ path }) => path[0] === 'durable') : null;
       const step = { changes: lost ?? changes, before, after, marked: this.marks.get(id)?.join(' ') };
       const message = this.message(this.trace.event(id))?.says ?? '';
-      const isAll = lost === null && this.isWholly(id);
+      const isAll = lost === null && this.isDetailed(id);
       this.changes.set(
         id,
         isAll ? allChangesInWords({ ...step, message, isTimer: kind === 'timer' }) : changesInWords(step),
@@ -115,20 +119,20 @@ export class Teller {
     }
   }
 
-  private isWholly(id: number): boolean {
-    return this.options.wholly?.has(id) === true || this.options.decisive?.has(id) === true;
+  private isDetailed(id: number): boolean {
+    return this.options.detailed?.has(id) === true || this.options.decisive?.has(id) === true;
   }
 
-  private timeOnTheWay({ kind, cause, time }: TraceEvent): Micros | null {
+  private latencyOf({ kind, cause, time }: TraceEvent): Micros | null {
     return kind === 'deliver' ? time - this.trace.event(cause).time : null;
   }
 
   /** @returns null if the event has nothing worth reporting */
-  tell(id: number): ChainLink | null {
+  describe(id: number): ChainLink | null {
     const event = this.trace.event(id);
     const { time } = event;
     const node = event.kind === 'drop' ? this.trace.event(event.cause).peer! : event.node;
-    const did = [...(this.marks.get(id) ?? []), ...(this.changes.get(id) ?? [])].join('; ') || this.idleness(event);
+    const did = [...(this.marks.get(id) ?? []), ...(this.changes.get(id) ?? [])].join('; ') || this.noEffectText(event);
     const at = node === null ? [] : [node];
     const message = this.message(event);
     // A node's message to itself is only worth reporting if it has an effect.
@@ -145,27 +149,27 @@ export class Teller {
   }
 
   /** Reports that a step had no effect, in cases where an effect was expected. */
-  private idleness({ id, kind, changes, name = '' }: TraceEvent): string {
+  private noEffectText({ id, kind, changes, name = '' }: TraceEvent): string {
     if (this.options.silent?.has(id) === true) return 'nothing changes, and the timer is not set again';
     const isIdle = kind === 'deliver' && changes === undefined && !this.effective.has(id);
-    return this.options.wholly?.has(id) === true && isIdle && !name.startsWith('reply:') ? 'nothing changes' : '';
+    return this.options.detailed?.has(id) === true && isIdle && !name.startsWith('reply:') ? 'nothing changes' : '';
   }
 
   private message(event: TraceEvent): NonNullable<ChainLink['message']> | null {
     const { id, kind, cause, name = '', peer, body } = event;
     if (kind === 'ok') {
-      const number = this.answered.get(id) ?? -1;
+      const number = this.responses.get(id) ?? -1;
       const which = this.options.named?.has(number) === true ? ` to T${number}` : '';
       const reply = this.trace.event(cause);
       const says = `response${which}: ${operation(body)}`;
-      return { from: [reply.peer ?? ''], says: says + this.untoldResult(reply, says) };
+      return { from: [reply.peer ?? ''], says: says + this.missingResult(reply, says) };
     }
     if (kind === 'drop') {
       const sent = this.trace.event(cause);
       return { from: [sent.node!], says: `${contentInWords(name, sent.body)}, lost`, isLost: true };
     }
     if (kind !== 'deliver' || name.startsWith('reply:')) return null;
-    const took = this.timeOnTheWay(event)!;
+    const took = this.latencyOf(event)!;
     const late = took > LATE * this.usual ? `, ${formatDuration(took)} in flight` : '';
     const decisive = this.options.decisive?.has(id) === true ? ', decisive' : '';
     return { from: [peer!], says: contentInWords(name, this.trace.event(cause).body) + late + decisive };
@@ -175,7 +179,7 @@ export class Teller {
    * Some histories record only the request's value, so they show `propose = a` even if the node replied b. This adds
    * the actual result.
    */
-  private untoldResult({ kind, cause }: TraceEvent, told: string): string {
+  private missingResult({ kind, cause }: TraceEvent, told: string): string {
     const { result } = (kind === 'deliver' ? this.trace.event(cause).body : {}) as { readonly result?: Plain };
     return isEmpty(result) || result === true || repeats(told, result) ? '' : `, returned ${valueInWords(result)}`;
   }
@@ -221,7 +225,7 @@ export function stepInWords(trace: TraceLog, event: number): PlacedEvent | null 
   const { kind, time, node, name, body } = trace.event(event);
   for (let id = event; id > 0; id = trace.event(id).cause) {
     const told = new Set([id]);
-    const words = new Teller(trace, told).tell(id) ?? new Teller(trace, told, { wholly: told }).tell(id);
+    const words = new Narrator(trace, told).describe(id) ?? new Narrator(trace, told, { detailed: told }).describe(id);
     if (words !== null) return { event, time, says: id === event ? words.says : `caused by ${words.says}` };
     if (kind === 'timer') return { event, time, says: `${node}: ${inWords(`timer ${name} fires`, body)}` };
     if (kind === 'start') return { event, time, says: `${node}: starts` };

@@ -3,7 +3,7 @@ import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '.
 import { clientsOf } from '../../scenarios/run/run.js';
 import type { Repro } from '../repro/repro.js';
 import { optionsOf } from '../repro/run-repro.js';
-import { withoutNeedless } from '../shrink/ddmin.js';
+import { ddmin } from '../shrink/ddmin.js';
 import { inWords } from './words.js';
 
 /** The run budget for the search. If a long run exhausts it, the result includes some unnecessary messages. */
@@ -29,18 +29,18 @@ export async function neededMessages(
   const [violation] = failed.violations;
   const ended = violation?.event === undefined ? scenario : { ...scenario, until: violation.time! + 1 };
   let runs = 0;
-  const failsToo = (heeded: readonly string[]): boolean => {
+  const failsToo = (accepted: readonly string[]): boolean => {
     if (runs++ >= RUNS_MAX) return false;
-    const all = new Set(heeded);
-    return breaksTheSame(failed, runHeeding(ended, repro, (message) => all.has(message), options).run);
+    const all = new Set(accepted);
+    return hasSameViolation(failed, runFiltered(ended, repro, (message) => all.has(message), options).run);
   };
-  const { arrived } = runHeeding(ended, repro, () => true, options);
+  const { arrived } = runFiltered(ended, repro, () => true, options);
   if (arrived.length !== arrivals.length || !failsToo(arrived)) return null;
   // If either of two messages would be enough, the earlier one was the actual cause, so try removing later messages
   // first.
   const latestFirst = arrived.toReversed();
-  const heeded = new Set(await withoutNeedless(latestFirst, (lists) => Promise.resolve(lists.findIndex(failsToo))));
-  return new Set(arrivals.filter((_, i) => heeded.has(arrived[i]!)));
+  const accepted = new Set(await ddmin(latestFirst, (lists) => Promise.resolve(lists.findIndex(failsToo))));
+  return new Set(arrivals.filter((_, i) => accepted.has(arrived[i]!)));
 }
 
 /** If more messages than this seem decisive, ignoring them probably just perturbed the run, so none is reported. */
@@ -60,7 +60,7 @@ export function decisiveMessages(
   options: Pick<RunOptions, 'host'> = {},
 ): ReadonlySet<number> {
   const arrivals = arrivalsOf(failed);
-  const { arrived } = runHeeding(scenario, repro, () => true, options);
+  const { arrived } = runFiltered(scenario, repro, () => true, options);
   const trace = failed.result.trace!;
   const says = arrivals.map((id) => {
     const { node, peer, name, cause } = trace.event(id);
@@ -72,7 +72,7 @@ export function decisiveMessages(
   if (arrived.length !== arrivals.length || single.length > SINGLE_MAX) return new Set();
   const decisive = single.filter((id) => {
     const name = arrived[arrivals.indexOf(id)];
-    return runHeeding(scenario, repro, (message) => message !== name, options).run.verdict !== 'violation';
+    return runFiltered(scenario, repro, (message) => message !== name, options).run.verdict !== 'violation';
   });
   return new Set(decisive.length > DECISIVE_MAX ? [] : decisive);
 }
@@ -88,7 +88,7 @@ export function arrivalsOf({ scenario, added, result }: ScenarioRun): number[] {
   return arrivals;
 }
 
-function breaksTheSame({ violations: [before] }: ScenarioRun, { violations: [now] }: ScenarioRun): boolean {
+function hasSameViolation({ violations: [before] }: ScenarioRun, { violations: [now] }: ScenarioRun): boolean {
   return now?.property === before?.property && now?.message === before?.message && now?.time === before?.time;
 }
 
@@ -96,29 +96,29 @@ function breaksTheSame({ violations: [before] }: ScenarioRun, { violations: [now
  * Runs a repro in which nodes ignore some messages. A message is identified by its link, its content and its occurrence
  * number, so the identifier stays valid when other messages are ignored.
  *
- * @param heeds returns true if the message with this identifier should be handled
+ * @param accepts returns true if the message with this identifier should be handled
  */
-function runHeeding(
+function runFiltered(
   scenario: Scenario,
   repro: Repro,
-  heeds: (message: string) => boolean,
+  accepts: (message: string) => boolean,
   options: Pick<RunOptions, 'host'>,
 ): { readonly run: ScenarioRun; readonly arrived: readonly string[] } {
   const counts = new Map<string, number>();
   const arrived: string[] = [];
-  const isHeeded = (from: string, to: string, message: Plain): boolean => {
+  const isAccepted = (from: string, to: string, message: Plain): boolean => {
     const what = `${from}>${to} ${JSON.stringify(toJson(message))}`;
     const count = (counts.get(what) ?? 0) + 1;
     counts.set(what, count);
     arrived.push(`${what}#${count}`);
-    return heeds(arrived.at(-1)!);
+    return accepts(arrived.at(-1)!);
   };
   const selective = (protocol: AnyProtocol): AnyProtocol => {
     const handlers = Object.entries<Handler>(protocol.onMessage).map(([type, handler]) => {
-      const heeding: Handler = (node, message, from) => {
-        if (isHeeded(from, node.id, message)) handler(node, message, from);
+      const filtering: Handler = (node, message, from) => {
+        if (isAccepted(from, node.id, message)) handler(node, message, from);
       };
-      return [type, heeding] as const;
+      return [type, filtering] as const;
     });
     return { ...protocol, onMessage: Object.fromEntries(handlers) };
   };

@@ -7,7 +7,9 @@ import { clocksInWords, diskInWords, faultInWords, networkInWords, operationInWo
 
 /** The parts of a repro's plan that its failure needs, determined by removing each part in turn. */
 export interface Needed {
+  /** Each fault with its description. `needed` is true if the failure disappears without it. */
   readonly faults: readonly { readonly fault: Fault; readonly needed: boolean; readonly says: string }[];
+  /** Each scripted operation, in the same form as `faults`. */
   readonly operations: readonly {
     readonly operation: ScriptedOperation;
     readonly needed: boolean;
@@ -17,6 +19,11 @@ export interface Needed {
   readonly settings: readonly string[];
 }
 
+/**
+ * Determines which parts of a repro's plan its failure needs, with one run per fault, operation and setting.
+ *
+ * @param cause the `cause` in the repro's outcome, as returned by `tryRepro`
+ */
 export async function neededParts(repro: Repro, cause: string, host: ShrinkHost): Promise<Needed> {
   const { plan } = repro;
   // The scenario fails on its own, so there is nothing to remove.

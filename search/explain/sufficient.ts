@@ -1,6 +1,6 @@
 import type { Fault } from '../../engine/index.js';
 import type { Repro } from '../repro/repro.js';
-import { withoutNeedless } from '../shrink/ddmin.js';
+import { ddmin } from '../shrink/ddmin.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 import { faultInWords } from './plan-in-words.js';
 
@@ -13,7 +13,7 @@ const RUNS_MAX = 800;
  * The number of seeds to try per candidate. Removing a fault changes the rest of the run, so it may only fail with
  * another seed.
  */
-const ROLLS = 4;
+const SEEDS_PER_CANDIDATE = 4;
 
 /**
  * Finds minimal sets of faults that are each sufficient for the failure. After finding one set, it excludes each of
@@ -28,7 +28,7 @@ export async function sufficientSets(repro: Repro, cause: string, host: ShrinkHo
   let runs = 0;
   const firstThatFails = async (lists: readonly (readonly Fault[])[]): Promise<number> => {
     const candidates = lists.flatMap((faults) =>
-      Array.from({ length: ROLLS }, (_, roll): Repro => {
+      Array.from({ length: SEEDS_PER_CANDIDATE }, (_, roll): Repro => {
         const seed = roll === 0 ? repro.seed : `${repro.seed}/${roll}`;
         return { ...repro, seed, plan: { ...plan, faults } };
       }),
@@ -36,7 +36,7 @@ export async function sufficientSets(repro: Repro, cause: string, host: ShrinkHo
     if (host.stopped() || runs + candidates.length > RUNS_MAX) return -1;
     runs += candidates.length;
     const found = (await host.run(candidates)).findIndex((outcome) => outcome.cause === cause);
-    return found < 0 ? found : Math.floor(found / ROLLS);
+    return found < 0 ? found : Math.floor(found / SEEDS_PER_CANDIDATE);
   };
   const sets: (readonly Fault[])[] = [];
   const withouts: (readonly Fault[])[] = [[]];
@@ -45,7 +45,7 @@ export async function sufficientSets(repro: Repro, cause: string, host: ShrinkHo
     if (sets.some((set) => !set.some((fault) => without.includes(fault)))) continue;
     const rest = all.filter((fault) => !without.includes(fault));
     if ((await firstThatFails([rest])) < 0) continue;
-    const set = await withoutNeedless(rest, firstThatFails);
+    const set = await ddmin(rest, firstThatFails);
     sets.push(set);
     withouts.push(...set.map((fault) => [...without, fault]));
   }

@@ -10,13 +10,16 @@ import type { ShrinkHost } from '../shrink/workers.js';
  */
 export interface FailingShare {
   readonly event: number;
+  /** The number of the `runs` that failed. */
   readonly failed: number;
   readonly runs: number;
 }
 
 /** The event at which a failure goes from unlikely to likely. */
 export interface TurningPoint {
+  /** The failure rate just before the event. */
   readonly before: FailingShare;
+  /** The failure rate just after the event. */
   readonly after: FailingShare;
   /** Failure rates across the whole run, in event order. */
   readonly curve: readonly FailingShare[];
@@ -41,12 +44,12 @@ export async function turningPoint(
 ): Promise<TurningPoint | null> {
   // A run that is reseeded before its recovery period does not need the repro's second reseed at the start of that
   // period.
-  const peace = await eventsBeforePeace(repro, host);
+  const recoveryStart = await eventsBeforeRecovery(repro, host);
   const shares = new Map<number, FailingShare>();
   const shareAt = async (event: number): Promise<FailingShare> => {
     const known =
       shares.get(event) ??
-      (await failingShare(event < peace ? withPeace(repro, undefined) : repro, failure, event, host));
+      (await failingShare(event < recoveryStart ? withPeace(repro, undefined) : repro, failure, event, host));
     shares.set(event, known);
     return known;
   };
@@ -62,10 +65,10 @@ export async function turningPoint(
     if (rise(before, middle) > rise(middle, after)) after = middle;
     else before = middle;
   }
-  return rise(before, after) < LEAST_RISE ? null : { before, after, curve };
+  return rise(before, after) < RISE_MIN ? null : { before, after, curve };
 }
 
-async function eventsBeforePeace(repro: Repro, host: ShrinkHost): Promise<number> {
+async function eventsBeforeRecovery(repro: Repro, host: ShrinkHost): Promise<number> {
   const until = peaceOf(repro);
   if (until === undefined || repro.plan === undefined) return 0;
   const [outcome] = await host.run([{ ...repro, plan: { ...repro.plan, until } }]);
@@ -73,7 +76,7 @@ async function eventsBeforePeace(repro: Repro, host: ShrinkHost): Promise<number
 }
 
 /** A smaller rise may be noise: with 60 runs, the 95% margin of error is up to 0.13. */
-const LEAST_RISE = 0.25;
+const RISE_MIN = 0.25;
 
 function rise(a: FailingShare, b: FailingShare): number {
   return b.failed / b.runs - a.failed / a.runs;

@@ -6,7 +6,7 @@ const LENGTH_MAX = 80;
 /** The most fields that a command such as `cas x 1 2` can have and still be printed without field names. */
 const UNNAMED_MAX = 4;
 /** Fields omitted from descriptions: the message type, request ids and local timestamps. */
-export const TELLS_NOTHING = /^(type|ref|sessions?|call)$|(At|Until|Timeout)$/;
+export const NOISE_FIELD = /^(type|ref|sessions?|call)$|(At|Until|Timeout)$/;
 
 type Fields = readonly (readonly [string, Plain])[];
 
@@ -73,7 +73,7 @@ function fieldsOf(value: object): Fields {
   const fields = value instanceof Map ? [...(value as ReadonlyMap<string, Plain>)] : Object.entries(value as object);
   // `call` is noise if it is an id, but not if it holds the request itself.
   const tells = ([key, part]: Fields[number]): boolean =>
-    !TELLS_NOTHING.test(key) || (key === 'call' && typeof part === 'object');
+    !NOISE_FIELD.test(key) || (key === 'call' && typeof part === 'object');
   return (fields as Fields).filter((field) => !isNothing(field[1]) && field[1] !== '' && tells(field));
 }
 

@@ -10,6 +10,7 @@ import { causeIn } from '../shrink/cause.js';
  */
 export interface CampaignTally {
   readonly runs: number;
+  /** The total number of simulated events. */
   readonly events: number;
   readonly undecided: readonly UndecidedRuns[];
   /** The first 100 failures, followed by the first failure of each additional cause. */

@@ -9,21 +9,27 @@ export interface Host {
    * submits the rest again, unless the host has `stopped`.
    */
   run(seeds: readonly string[]): Promise<readonly SeedOutcome[]>;
+  /** The number of `run` calls that may be in progress at the same time. */
   readonly workers: number;
   /** Returns the wall-clock time in milliseconds. */
   now(): number;
+  /** True if the campaign should stop early, for example after Ctrl-C. */
   stopped(): boolean;
 }
 
+/** The seeds and limits of a campaign. */
 export interface CampaignOptions {
   /** Seeds are `prefix` followed by a number that counts up from `first`. */
   readonly prefix: string;
+  /** The number of the first seed. */
   readonly first: number;
   /** The zero-based index of this shard. It runs every `of`-th seed, so that `of` machines can share a campaign. */
   readonly shard: number;
+  /** The total number of shards; 1 for a campaign on one machine. */
   readonly of: number;
   /** The maximum number of seeds to run. */
   readonly runs: number;
+  /** The wall-clock time limit, in milliseconds. */
   readonly timeMs: number;
   /** The number of failures after which the campaign stops, or `Infinity` for no limit. */
   readonly failuresMax: number;
@@ -31,17 +37,22 @@ export interface CampaignOptions {
   readonly from?: Pick<CampaignState, 'tally' | 'seconds'>;
   /** Called as soon as a failure is found. The failure may be left out of the result if a lower seed fails later. */
   found?(failure: SeedOutcome): void;
+  /** Called with the current state after each batch of seeds. */
   progress?(state: CampaignState): void;
 }
 
+/** The results of a campaign so far. */
 export interface CampaignState {
   readonly runs: number;
+  /** The total number of simulated events. */
   readonly events: number;
   /** The number of failed runs. */
   readonly failed: number;
   /** The failures that were kept; see `CampaignTally.failures`. */
   readonly failures: readonly SeedOutcome[];
+  /** The number of undecided runs. */
   readonly undecided: number;
+  /** The elapsed wall-clock time, including that of a resumed campaign. */
   readonly seconds: number;
   /** How often each mark was reached, over all runs. */
   readonly marks: Readonly<Record<string, number>>;

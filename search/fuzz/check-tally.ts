@@ -34,8 +34,8 @@ export function addedTotals(one: readonly CheckTotal[], other: readonly CheckTot
 }
 
 /**
- * A single seed may leave a check without input, for example when its last fault ends too late to test progress. A campaign is undecided
- * only if a check that the scenario asks for had no input in any run.
+ * A single seed may leave a check without input, for example when its last fault ends too late to test progress. A
+ * campaign is undecided only if a check that the scenario asks for had no input in any run.
  *
  * @returns the reason, or null if every such check compared something.
  */

@@ -27,6 +27,7 @@ export interface FaultTotals {
   readonly neverStruck: readonly string[];
 }
 
+/** The outcome of a run without faults. */
 export const NO_FAULTS: FaultOutcome = { own: [], swarm: {} };
 
 export function faultOutcome(scenario: Scenario, swarm: Swarm, result: RunResult): FaultOutcome {

@@ -5,19 +5,22 @@ import { drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedSpeeds } from './determinism.js';
 import { faultOutcome, type FaultOutcome } from './fault-tally.js';
-import { HandlerNotes, type Missed } from './missed.js';
+import { HandlerCoverage, type Missed } from './missed.js';
 import { makeRepro, type Repro } from '../repro/repro.js';
 
 /** The outcome of one seed. It is kept small, because a campaign has many seeds. */
 export interface SeedOutcome {
   readonly seed: string;
   readonly verdict: ScenarioRun['verdict'];
+  /** The first violated property, or null if there is none. */
   readonly property: string | null;
+  /** The violation message, or the reason why the run is undecided. Null if the run passed. */
   readonly message: string | null;
   /** Null if a handler hung. */
   readonly digest: string | null;
   readonly events: number;
   readonly faults: FaultOutcome;
+  /** How many times each mark was reached. */
   readonly marks: Readonly<Record<string, number>>;
   /** Absent if the run did not finish. */
   readonly missed?: Missed;
@@ -27,8 +30,11 @@ export interface SeedOutcome {
   readonly repro: Repro | null;
 }
 
+/** Options for `fuzzSeed`. */
 export interface FuzzOptions {
+  /** The name of a planted bug to enable. */
   readonly bug?: string;
+  /** The `--set` overrides already applied to the scenario. They are only copied into the repro. */
   readonly settings: Settings;
   readonly host?: HostServices;
   /** Runs the seed in both execution modes, and reports any difference as a failure. */
@@ -44,7 +50,7 @@ export interface FuzzOptions {
  * instead.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
-  const notes = new HandlerNotes(given.host);
+  const notes = new HandlerCoverage(given.host);
   const options = { ...given, host: notes.host };
   const swarm = drawSwarm(scenario, seed);
   const whole = runSwarm(scenario, seed, swarm, options, 'direct', false);
@@ -65,7 +71,7 @@ export function runSwarm(
   swarm: Swarm,
   options: Pick<FuzzOptions, 'bug' | 'host'>,
   speed: 'direct' | 'recorded',
-  online = endsWhereRefuted(scenario, options.bug),
+  online = canCheckOnline(scenario, options.bug),
 ): ScenarioRun {
   return runScenario(scenario, {
     seed,
@@ -84,13 +90,13 @@ export function runSwarm(
  * True if online checking is safe. It is not if the run should demonstrate a particular violation, because another
  * check could stop the run first.
  */
-function endsWhereRefuted({ expects, protocol, properties = [], check }: Scenario, bug: string | undefined): boolean {
+function canCheckOnline({ expects, protocol, properties = [], check }: Scenario, bug: string | undefined): boolean {
   const level = check !== undefined && 'model' in check ? check.consistency : undefined;
   const sought = [typeof expects === 'object' ? expects.violation : undefined, bug && protocol.bugs[bug]?.property];
   return sought.every((property) => property === undefined || (property === level && !areJudgedOnline(properties)));
 }
 
-function outcome(run: ScenarioRun, swarm: Swarm, settings: Settings, notes: HandlerNotes): SeedOutcome {
+function outcome(run: ScenarioRun, swarm: Swarm, settings: Settings, notes: HandlerCoverage): SeedOutcome {
   const first = run.violations[0];
   return {
     seed: run.seed,

@@ -12,7 +12,7 @@ export interface Missed {
  * Records which handlers run. The engine calls the host's `keyOf` with a handler's name before the handler first runs
  * on a node, so recording adds no cost per step.
  */
-export class HandlerNotes {
+export class HandlerCoverage {
   private readonly ran = new Set<string>();
   readonly host: HostServices;
 

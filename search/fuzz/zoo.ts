@@ -57,7 +57,7 @@ export function stormsOf(protocol: AnyProtocol): readonly Scenario[] {
 }
 
 /** The number of seeds to try in a bug's own scenario. Some bugs appear with only a few seeds even there. */
-const LAID_OUT_SEEDS = 20;
+const OWN_SCENARIO_SEEDS = 20;
 
 /** Runs each campaign's seeds in every storm of the protocol until one fails, then shrinks the first failure. */
 export async function examine(specimen: Specimen, options: ZooOptions): Promise<ZooFinding> {
@@ -83,7 +83,7 @@ export async function examine(specimen: Specimen, options: ZooOptions): Promise<
     if (found === null && options.stopped()) break;
     campaigns.push({ seeds: found, seconds: (options.now() - begun) / 1_000 });
   }
-  first ??= options.stopped() ? null : laidOut(specimen, options);
+  first ??= options.stopped() ? null : failureInOwnScenario(specimen, options);
   return { campaigns, undecided, failure: first && (await described(first, options)) };
 }
 
@@ -105,11 +105,11 @@ function fuzz(scenario: Scenario, seed: string, { bug }: Specimen, { host }: Zoo
   return fuzzSeed(scenario, seed, { settings: {}, ...(bug !== null && { bug }), ...(host && { host }) });
 }
 
-function laidOut(specimen: Specimen, options: ZooOptions): Found | null {
+function failureInOwnScenario(specimen: Specimen, options: ZooOptions): Found | null {
   const { protocol, bug } = specimen;
   if (bug === null) return null;
   const scenario = scenarioNamed(protocol.bugs[bug]!.scenario) as Scenario;
-  for (let seed = 1; seed <= LAID_OUT_SEEDS; seed++) {
+  for (let seed = 1; seed <= OWN_SCENARIO_SEEDS; seed++) {
     const outcome = fuzz(scenario, String(seed), specimen, options);
     if (outcome.verdict === 'violation') return { scenario, outcome };
   }

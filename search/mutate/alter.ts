@@ -22,8 +22,8 @@ const WRITES = new Set(
   ['push', 'pop', 'shift', 'unshift', 'splice', 'sort', 'reverse', 'fill'].concat(['set', 'add', 'delete', 'clear']),
 );
 /** Calls that are never mutated: marks, planted bug checks and halts. */
-const TELLING = new Set(['mark', 'bug', 'halt']);
-const NO_PARTS = new Set([
+const UNMUTATED_CALLS = new Set(['mark', 'bug', 'halt']);
+const NON_CHILD_FIELDS = new Set([
   'loc',
   'extra',
   'errors',
@@ -56,7 +56,7 @@ class Alterations {
   }
 
   visit(node: SyntaxNode): SyntaxNode {
-    if (isType(node) || isForPeople(node)) return node;
+    if (isType(node) || isDiagnostic(node)) return node;
     const enters = isFunction(node);
     if (enters) this.functions.unshift(node.start!);
     // Find this node's mutants before its children are instrumented.
@@ -64,7 +64,7 @@ class Alterations {
     const dead = deadParts(node);
     const fields = node as unknown as Record<string, unknown>;
     for (const [field, value] of Object.entries(fields)) {
-      if (NO_PARTS.has(field) || dead.includes(value)) continue;
+      if (NON_CHILD_FIELDS.has(field) || dead.includes(value)) continue;
       if (Array.isArray(value)) fields[field] = value.map((one: unknown) => (isNode(one) ? this.visit(one) : one));
       else if (isNode(value)) fields[field] = this.visit(value);
     }
@@ -182,16 +182,16 @@ function onOneLine(code: string): string {
   return code.replaceAll(/\s+/g, ' ');
 }
 
-function isForPeople(node: SyntaxNode): boolean {
+function isDiagnostic(node: SyntaxNode): boolean {
   if (node.type === 'ThrowStatement' || node.type === 'TemplateLiteral') return true;
   // An `if` that contains only marks cannot change the protocol's behaviour.
-  if (node.type === 'IfStatement') return !node.alternate && onlyTells(node.consequent!);
+  if (node.type === 'IfStatement') return !node.alternate && hasOnlyMarks(node.consequent!);
   if (node.type === 'NewExpression') return /Error$/.test(node.callee?.name ?? '');
-  return TELLING.has(methodOf(node) ?? '');
+  return UNMUTATED_CALLS.has(methodOf(node) ?? '');
 }
 
-function onlyTells(node: SyntaxNode): boolean {
-  if (node.type === 'BlockStatement') return (node.body as SyntaxNode[]).every(onlyTells);
+function hasOnlyMarks(node: SyntaxNode): boolean {
+  if (node.type === 'BlockStatement') return (node.body as SyntaxNode[]).every(hasOnlyMarks);
   return node.type === 'ExpressionStatement' && methodOf(node.expression!) === 'mark';
 }
 

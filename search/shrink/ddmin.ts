@@ -11,7 +11,7 @@ export type FirstThatFails<T> = (candidates: readonly T[]) => Promise<number>;
  *
  * @param finest the smallest chunk size to try
  */
-export async function withoutNeedless<T>(
+export async function ddmin<T>(
   items: readonly T[],
   first: FirstThatFails<readonly T[]>,
   finest = 1,

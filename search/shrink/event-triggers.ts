@@ -9,8 +9,12 @@ const EVENTS = { deliver: 'delivered', send: 'sent', mark: 'mark' } as const;
  * @param struck the injected faults, in time order
  * @returns null if no fault was triggered by an event
  */
-export function uponEvents(asked: readonly Fault[], struck: readonly Fault[], trace: TraceLog): Fault[] | null {
-  const causes = causesOfFaults(trace);
+export function withOriginalTriggers(
+  asked: readonly Fault[],
+  struck: readonly Fault[],
+  trace: TraceLog,
+): Fault[] | null {
+  const causes = triggerEvents(trace);
   if (causes.length !== struck.length || causes.every((cause) => cause === 0)) return null;
   return [...struck.filter((_, i) => causes[i] === 0), ...asked.filter(({ when }) => when !== undefined)];
 }
@@ -19,8 +23,8 @@ export function uponEvents(asked: readonly Fault[], struck: readonly Fault[], tr
  * Returns the injected faults, with event-triggered ones delayed by one microsecond. A timed fault runs before
  * everything else at its instant, so without the delay it would precede the event that triggered it.
  */
-export function afterEvents(struck: readonly Fault[], trace: TraceLog): Fault[] {
-  const causes = causesOfFaults(trace);
+export function delayedAfterTriggers(struck: readonly Fault[], trace: TraceLog): Fault[] {
+  const causes = triggerEvents(trace);
   const isLater = (i: number): boolean => causes.length !== struck.length || causes[i] !== 0;
   return struck.map((fault, i) => (isLater(i) ? { ...fault, at: (fault.at ?? 0) + 1 } : fault));
 }
@@ -32,7 +36,7 @@ export function afterEvents(struck: readonly Fault[], trace: TraceLog): Fault[] 
  *
  * @param struck the injected faults, each with its time
  */
-export function uponFirstEvents(struck: readonly Fault[], trace: TraceLog): Fault[] {
+export function triggeredByFirstEvents(struck: readonly Fault[], trace: TraceLog): Fault[] {
   const happened = Object.entries(EVENTS).map(([kind, trigger]) => ({
     trigger,
     events: [...trace.events([kind as keyof typeof EVENTS])],
@@ -50,6 +54,6 @@ export function uponFirstEvents(struck: readonly Fault[], trace: TraceLog): Faul
 }
 
 /** Returns the id of the event that triggered each injected fault, or 0 for a timed fault. */
-function causesOfFaults(trace: TraceLog): number[] {
+function triggerEvents(trace: TraceLog): number[] {
   return [...trace.events(['fault'])].filter(({ name }) => name === 'begin').map(({ cause }) => cause);
 }

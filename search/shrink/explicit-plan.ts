@@ -4,17 +4,18 @@ import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import { nodesOf } from '../../scenarios/schema/scenario.js';
 import type { Repro } from '../repro/repro.js';
 import { runRepro } from '../repro/run-repro.js';
-import { livelyStreams, noting, type TimedChoices } from './timed-choices.js';
-import { afterEvents, uponEvents, uponFirstEvents } from './event-triggers.js';
+import { nonDefaultStreams, recordingInto, type TimedChoices } from './timed-choices.js';
+import { delayedAfterTriggers, withOriginalTriggers, triggeredByFirstEvents } from './event-triggers.js';
 
 /**
  * Matches the options that the shrinker may lower. Other numeric options are kept, because some are needed for safety,
  * such as quorum sizes or the bound on clock drift.
  */
-const COUNT = /(After|Every|PerAppendMax|RoundsMax)$/;
+const COUNT_OPTION = /(After|Every|PerAppendMax|RoundsMax)$/;
 
 /** A run converted to an explicit plan. The only randomness left is in the network, the disks and the protocol. */
 export interface WrittenOut {
+  /** The explicit plan, which lists every operation and fault with its time. */
   readonly plan: RunPlan;
   /**
    * The plan as originally specified: clients draw their operations, and faults draw their targets or wait for events.
@@ -44,25 +45,25 @@ export interface WrittenOut {
  */
 export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'> = {}): WrittenOut {
   const choices = {};
-  const revise = noting(choices);
+  const revise = recordingInto(choices);
   const run = runRepro(scenario, repro, { ...options, choices: { revise }, trace: 'events', evidence: false });
   const properties = JSON.stringify(scenario.properties ?? []);
   const values = Object.entries({ ...(scenario.protocol.options as object), ...run.scenario.options });
-  const counts = values.filter(([name, value]) => typeof value === 'number' && COUNT.test(name));
+  const counts = values.filter(([name, value]) => typeof value === 'number' && COUNT_OPTION.test(name));
   const asked = [...(run.scenario.faults ?? []), ...(repro.faults ?? [])];
   const plan = planOf(run.scenario, repro, run);
   const { clients } = run.scenario;
   return {
     plan,
     drawn: { ...plan, ...(clients && { clients }), script: scriptOf(run.scenario, repro), faults: asked },
-    choices: livelyStreams(choices),
+    choices: nonDefaultStreams(choices),
     counts: Object.fromEntries(counts) as Record<string, number>,
-    afterEvents: afterEvents(run.result.struckFaults, run.result.trace!),
-    uponEvents: uponEvents(asked, run.result.struckFaults, run.result.trace!),
-    uponFirstEvents: uponFirstEvents(run.result.struckFaults, run.result.trace!),
+    afterEvents: delayedAfterTriggers(run.result.struckFaults, run.result.trace!),
+    uponEvents: withOriginalTriggers(asked, run.result.struckFaults, run.result.trace!),
+    uponFirstEvents: triggeredByFirstEvents(run.result.struckFaults, run.result.trace!),
     special: [
       ...nodesOf(run.scenario).filter((name) => properties.includes(JSON.stringify(name))),
-      ...nodesWithOwnRole(run.scenario, repro),
+      ...nodesWithUniqueRole(run.scenario, repro),
     ],
   };
 }
@@ -71,7 +72,7 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
  * Returns the nodes that start in a unique role. Roles such as cache and store are assigned by position, so removing
  * the store would turn the next node into one.
  */
-function nodesWithOwnRole(scenario: Scenario, { seed }: Repro): string[] {
+function nodesWithUniqueRole(scenario: Scenario, { seed }: Repro): string[] {
   if (typeof scenario.nodes === 'number') return [];
   const { result } = runScenario({ ...scenario, until: 1 }, { seed, trace: 'states', speed: 'recorded' });
   const roles = new Map(Array.from(result.trace!.events(['start']), ({ node, role }) => [node!, role?.name]));
@@ -84,7 +85,7 @@ function planOf(scenario: Scenario, added: Repro, { result, violations }: Scenar
   const { nodes, standby, zones, options, nodeOptions, clocks, clients, until } = scenario;
   const { struckFaults } = result;
   const asking = violations[0]?.property === 'progress' ? clients : undefined;
-  const script = asking === undefined ? whereAsked(result) : scriptOf(scenario, added);
+  const script = asking === undefined ? operationsWithTargets(result) : scriptOf(scenario, added);
   const plan = {
     nodes,
     standby,
@@ -110,7 +111,7 @@ function scriptOf(scenario: Scenario, added: Repro): ScriptedOperation[] {
  * Returns the operations, each with all the nodes that it was sent to. A client with random targets retries on another
  * node after a timeout, whereas a scripted operation only uses the targets that it lists.
  */
-function whereAsked({ operations, trace }: ScenarioRun['result']): ScriptedOperation[] {
+function operationsWithTargets({ operations, trace }: ScenarioRun['result']): ScriptedOperation[] {
   const asked = new Map<string, string[]>();
   for (const { node, peer, name, body } of trace!.events(['send'])) {
     if (name?.startsWith(REQUEST_PREFIX) !== true) continue;

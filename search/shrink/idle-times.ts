@@ -15,9 +15,9 @@ interface Cut {
  * Cuts are multiples of this. Common heartbeat intervals divide it, so heartbeats keep their timing relative to the
  * faults.
  */
-const BEAT: Micros = 300 * US_PER_MS;
+const CUT_UNIT: Micros = 300 * US_PER_MS;
 /** How long to let the system settle after a fault or operation before a cut starts. */
-const SETTLING: readonly Micros[] = [BEAT, 2 * BEAT, 4 * BEAT];
+const SETTLING: readonly Micros[] = [CUT_UNIT, 2 * CUT_UNIT, 4 * CUT_UNIT];
 const TRIED_MAX = 8;
 
 /**
@@ -52,7 +52,7 @@ export function idleTimes(plan: RunPlan): Cut[] {
   const cuts = times.slice(1).flatMap((next, i) =>
     SETTLING.map((settling) => {
       const from = times[i]! + settling;
-      return { from, length: Math.floor((next - from) / BEAT) * BEAT };
+      return { from, length: Math.floor((next - from) / CUT_UNIT) * CUT_UNIT };
     }),
   );
   return cuts.filter(({ length }) => length > 0).sort((a, b) => b.length - a.length);

@@ -23,7 +23,7 @@ export function mergedLinks(plan: RunPlan): RunPlan[] {
 }
 
 /** Returns plans in which one link fault drops its message type filter. */
-export function allTypes(plan: RunPlan): RunPlan[] {
+export function withoutTypeFilter(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((fault, i) => {
     if (fault.do !== 'link' || fault.types === undefined) return [];
@@ -35,7 +35,7 @@ export function allTypes(plan: RunPlan): RunPlan[] {
  * Returns plans in which a temporary fault on all links becomes a permanent network setting. The overridden choices
  * then determine which messages it affects.
  */
-export function asWeather(plan: RunPlan): RunPlan[] {
+export function asNetworkSetting(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((fault, i) => {
     if (fault.do !== 'link' || (fault.from ?? fault.to ?? fault.types ?? fault.rule.hold) !== undefined) return [];

@@ -3,7 +3,7 @@ import { nodeNames } from '../../engine/nodes/node-names.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { Dice } from '../../scenarios/swarm/seeded-draws.js';
 import type { RunPlan } from '../../scenarios/index.js';
-import { happenings, withHappenings, withOption, type Happening } from './plan-entries.js';
+import { planEntries, withEntries, withOption, type PlanEntry } from './plan-entries.js';
 import { idleTimes, planWithout } from './idle-times.js';
 import { fewerNodes, withNames } from './node-names.js';
 import type { WrittenOut } from './explicit-plan.js';
@@ -12,10 +12,10 @@ import type { WrittenOut } from './explicit-plan.js';
  * Constraints on a random change: the nodes that it must keep, and the options and event-triggered faults that it may
  * use.
  */
-export type Leeway = Pick<WrittenOut, 'special' | 'counts' | 'uponFirstEvents'>;
+export type Constraints = Pick<WrittenOut, 'special' | 'counts' | 'uponFirstEvents'>;
 
 /** @param dice a random source used only by this change */
-type Change = (plan: RunPlan, dice: Dice, leeway: Leeway) => RunPlan;
+type Change = (plan: RunPlan, dice: Dice, constraints: Constraints) => RunPlan;
 
 const inMs = (...times: number[]): Micros[] => times.map((ms) => ms * US_PER_MS);
 /** Step sizes for moving a fault or operation. It moves by up to ten steps in either direction. */
@@ -29,8 +29,8 @@ const CHANGES: readonly Change[] = [
   oneMoved,
   restMoved,
   otherDuration,
-  oneElsewhere,
-  uponEvent,
+  oneRetargeted,
+  oneTriggered,
   smallerCount,
   oneNodeFewer,
   lessIdle,
@@ -40,14 +40,14 @@ const CHANGES: readonly Change[] = [
  * Returns a small random variation of the plan. Half of the variations have fewer faults or operations, and none has
  * more.
  */
-export function nearbyPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan {
+export function nearbyPlan(plan: RunPlan, constraints: Constraints, seed: string): RunPlan {
   const dice = new Dice(seed);
   const isSmaller = dice.chance('smaller', 0.5);
   let near = plan;
   for (let i = 0; (i === 0 && !isSmaller) || dice.chance(`change ${i}`, 0.5); i++)
-    near = dice.pick(`which ${i}`, CHANGES)(near, new Dice(`${seed} ${i}`), leeway);
+    near = dice.pick(`which ${i}`, CHANGES)(near, new Dice(`${seed} ${i}`), constraints);
   for (let i = 0; isSmaller && (i === 0 || dice.chance(`fewer ${i}`, 0.25)); i++)
-    near = changed(near, [dice.pick(`without ${i}`, happenings(near))], () => null);
+    near = changed(near, [dice.pick(`without ${i}`, planEntries(near))], () => null);
   return near;
 }
 
@@ -57,9 +57,9 @@ export function nearbyPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan
  * For example, with five nodes it may take two partitions to make n3 the highest remaining node. With three nodes and a
  * different seed, one is enough.
  */
-export function partOfPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan {
+export function randomSubplan(plan: RunPlan, constraints: Constraints, seed: string): RunPlan {
   const dice = new Dice(seed);
-  const all = happenings(plan)
+  const all = planEntries(plan)
     .map((one, i) => ({ one, place: dice.unit(`place ${i}`) }))
     .sort((a, b) => a.place - b.place)
     .map(({ one }) => one);
@@ -69,20 +69,20 @@ export function partOfPlan(plan: RunPlan, leeway: Leeway, seed: string): RunPlan
     if (i >= count) return null;
     const own = new Dice(`${seed} ${i}`);
     const timed = own.chance('moved', 0.5) ? moved(one, own) : one;
-    return own.chance('elsewhere', 0.4) ? elsewhere(timed, plan, own, leeway) : timed;
+    return own.chance('elsewhere', 0.4) ? retargeted(timed, plan, own, constraints) : timed;
   });
   for (let i = 0; dice.chance(`fewer nodes ${i}`, 0.5); i++)
-    part = oneNodeFewer(part, new Dice(`${seed} ${i}`), leeway);
+    part = oneNodeFewer(part, new Dice(`${seed} ${i}`), constraints);
   return dice.chance('idle time stays', 0.3) ? part : lessIdle(part);
 }
 
 function oneMoved(plan: RunPlan, dice: Dice): RunPlan {
-  return changed(plan, [dice.pick('one', happenings(plan))], (one) => moved(one, dice));
+  return changed(plan, [dice.pick('one', planEntries(plan))], (one) => moved(one, dice));
 }
 
 /** Shifts all entries from a random time onwards. It favours earlier times, because shorter runs are faster. */
 function restMoved(plan: RunPlan, dice: Dice): RunPlan {
-  const timed = happenings(plan).filter(({ at }) => at !== undefined);
+  const timed = planEntries(plan).filter(({ at }) => at !== undefined);
   if (timed.length === 0) return plan;
   const from = dice.pick('from', timed).at!;
   const by = dice.integer('steps', -10, 5) * dice.pick('step', inMs(10, 50));
@@ -99,15 +99,15 @@ function otherDuration(plan: RunPlan, dice: Dice): RunPlan {
   return changed(plan, [fault], () => ({ ...fault, for: lasts }));
 }
 
-function oneElsewhere(plan: RunPlan, dice: Dice, leeway: Leeway): RunPlan {
-  return changed(plan, [dice.pick('one', happenings(plan))], (one) => elsewhere(one, plan, dice, leeway));
+function oneRetargeted(plan: RunPlan, dice: Dice, constraints: Constraints): RunPlan {
+  return changed(plan, [dice.pick('one', planEntries(plan))], (one) => retargeted(one, plan, dice, constraints));
 }
 
 /**
  * Makes a timed fault event-triggered, so that a crash still hits the middle of a write after earlier events have
  * changed.
  */
-function uponEvent(plan: RunPlan, dice: Dice, { uponFirstEvents }: Leeway): RunPlan {
+function oneTriggered(plan: RunPlan, dice: Dice, { uponFirstEvents }: Constraints): RunPlan {
   const whomOf = (fault: Fault): unknown => ('whom' in fault ? fault.whom : null);
   const pairs = (plan.faults ?? []).flatMap((fault) =>
     uponFirstEvents
@@ -119,13 +119,13 @@ function uponEvent(plan: RunPlan, dice: Dice, { uponFirstEvents }: Leeway): RunP
   return changed(plan, [fault], () => upon);
 }
 
-function smallerCount(plan: RunPlan, dice: Dice, { counts }: Leeway): RunPlan {
+function smallerCount(plan: RunPlan, dice: Dice, { counts }: Constraints): RunPlan {
   const names = Object.keys(counts);
   if (names.length === 0) return plan;
   return withOption(plan, dice.pick('option', names), dice.pick('count', [1, 1, 2]));
 }
 
-function oneNodeFewer(plan: RunPlan, dice: Dice, { special }: Leeway): RunPlan {
+function oneNodeFewer(plan: RunPlan, dice: Dice, { special }: Constraints): RunPlan {
   const smaller = fewerNodes(plan, special);
   return smaller.length < 2 ? plan : dice.pick('node', smaller);
 }
@@ -135,18 +135,18 @@ function lessIdle(plan: RunPlan): RunPlan {
   return idle === undefined ? plan : planWithout(plan, idle);
 }
 
-function moved(one: Happening, dice: Dice): Happening {
+function moved(one: PlanEntry, dice: Dice): PlanEntry {
   if ('when' in one && one.when !== undefined) return { ...one, after: dice.pick('delay', DELAYS) };
   return { ...one, at: Math.max(0, (one.at ?? 0) + dice.integer('steps', -10, 10) * dice.pick('step', STEPS)) };
 }
 
 /** Swaps two random nodes in one fault or operation. */
-function elsewhere(one: Happening, plan: RunPlan, dice: Dice, { special }: Leeway): Happening {
+function retargeted(one: PlanEntry, plan: RunPlan, dice: Dice, { special }: Constraints): PlanEntry {
   const names = nodeNames(plan.nodes).filter((name) => !special.includes(name));
   if (names.length < 2) return one;
   const [a, b] = [dice.pick('from', names), dice.pick('to', names)];
-  const swapped = withNames(withHappenings(plan, [one]), (name) => (name === a ? b : name === b ? a : name));
-  return happenings(swapped)[0] ?? one;
+  const swapped = withNames(withEntries(plan, [one]), (name) => (name === a ? b : name === b ? a : name));
+  return planEntries(swapped)[0] ?? one;
 }
 
 /**
@@ -156,10 +156,10 @@ function elsewhere(one: Happening, plan: RunPlan, dice: Dice, { special }: Leewa
  */
 function changed(
   plan: RunPlan,
-  some: readonly Happening[],
-  change: (one: Happening, place: number) => Happening | null,
+  some: readonly PlanEntry[],
+  change: (one: PlanEntry, place: number) => PlanEntry | null,
 ): RunPlan {
-  const all = happenings(plan).flatMap((one) => (some.includes(one) ? (change(one, some.indexOf(one)) ?? []) : one));
-  const next = withHappenings(plan, all);
+  const all = planEntries(plan).flatMap((one) => (some.includes(one) ? (change(one, some.indexOf(one)) ?? []) : one));
+  const next = withEntries(plan, all);
   return { ...next, script: next.script!.toSorted((a, b) => a.at - b.at) };
 }

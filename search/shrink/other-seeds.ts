@@ -1,6 +1,6 @@
 import type { Micros } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
-import { NAMED_MAX, namedChoices, type Search } from './search.js';
+import { OVERRIDES_MAX, overrideCount, type Search } from './search.js';
 
 const SEEDS_OF_STORM = 100;
 const SEEDS_OF_SMALL_PLAN = 64;
@@ -16,7 +16,7 @@ const SOONER = 0.6;
 export async function takeEarlierFailure(search: Search, drawn: RunPlan): Promise<void> {
   for (let first = 1; first <= SEEDS_OF_STORM;) {
     const plan = { ...drawn, until: Math.floor(SOONER * search.outcome.at) };
-    const place = await search.take(rolls(first, SEEDS_OF_STORM).map((roll) => search.withSeed(roll, plan)));
+    const place = await search.take(range(first, SEEDS_OF_STORM).map((roll) => search.withSeed(roll, plan)));
     if (place < 0) return;
     first += place + 1;
   }
@@ -25,11 +25,11 @@ export async function takeEarlierFailure(search: Search, drawn: RunPlan): Promis
 /** Tries to replace hundreds of overridden choices with a single seed, allowing the run to take longer to fail. */
 export async function takeSeed(search: Search, untilMax: Micros): Promise<void> {
   const { best } = search;
-  if (best.others !== 'dull' || best.plan === undefined || namedChoices(best) <= NAMED_MAX) return;
+  if (best.others !== 'dull' || best.plan === undefined || overrideCount(best) <= OVERRIDES_MAX) return;
   const longer = { ...best.plan, until: Math.min(untilMax, 2 * best.plan.until) };
-  await search.take(rolls(1, SEEDS_OF_SMALL_PLAN).map((roll) => search.withSeed(roll, longer)));
+  await search.take(range(1, SEEDS_OF_SMALL_PLAN).map((roll) => search.withSeed(roll, longer)));
 }
 
-function rolls(first: number, last: number): number[] {
+function range(first: number, last: number): number[] {
   return Array.from({ length: last - first + 1 }, (_, i) => first + i);
 }

@@ -4,18 +4,18 @@ import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
 
 /** A fault or an operation. The size of a failure is its number of entries. */
-export type Happening = Fault | ScriptedOperation;
+export type PlanEntry = Fault | ScriptedOperation;
 
-export function happenings({ faults = [], script = [] }: RunPlan): Happening[] {
+export function planEntries({ faults = [], script = [] }: RunPlan): PlanEntry[] {
   return [...faults, ...script];
 }
 
-export function happeningsOf({ plan }: Pick<Repro, 'plan'>): number {
+export function entryCount({ plan }: Pick<Repro, 'plan'>): number {
   return (plan?.faults?.length ?? 0) + (plan?.script?.length ?? 0);
 }
 
 /** Returns the plan with its faults and operations replaced by these entries. */
-export function withHappenings(plan: RunPlan, all: readonly Happening[]): RunPlan {
+export function withEntries(plan: RunPlan, all: readonly PlanEntry[]): RunPlan {
   return { ...plan, faults: all.filter((one) => 'do' in one), script: all.filter((one) => 'request' in one) };
 }
 

@@ -1,7 +1,7 @@
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
-import { happeningsOf } from './plan-entries.js';
+import { entryCount } from './plan-entries.js';
 import { NO_FAILURE } from './no-failure.js';
 import type { Outcome } from './outcome.js';
 import { latestPeace, peaceOf, withPeace } from './recovery-period.js';
@@ -9,16 +9,22 @@ import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.
 import type { Workers } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
 
+/** Options for `shrink`. */
 export interface ShrinkOptions {
   /** The run budget. A long run counts as several runs. */
   readonly runsMax: number;
+  /** Called with the current state after each candidate. */
   progress?(state: ShrinkState): void;
 }
 
+/** The smallest failure found so far. */
 export interface ShrinkState {
   readonly repro: Repro;
+  /** The number of runs used. */
   readonly runs: number;
+  /** The number of faults in the repro's plan. */
   readonly faults: number;
+  /** The number of client operations in the repro's plan. */
   readonly operations: number;
 }
 
@@ -27,21 +33,21 @@ export interface ShrinkState {
  */
 const EVENTS_MAX = 1_100;
 /** The cost of setting up a run, measured in events. */
-const SETTING_UP = 500;
+const SETUP_EVENTS = 500;
 /** A repro with more overridden choices than this is no easier to understand than one with just a seed. */
-export const NAMED_MAX = 40;
+export const OVERRIDES_MAX = 40;
 /** With more overridden choices than this, changing the plan is almost certain to shift some of their indices. */
-const BY_NUMBER_MAX = 20;
+const BY_INDEX_MAX = 20;
 
 const IN_PLAN: ReadonlySet<string> = new Set(['nodes', 'options', 'faults', 'script', 'network', 'disk']);
 
-interface PlacedCandidate {
+interface IndexedCandidate {
   readonly candidate: Candidate;
   /** The candidate's index among all those offered, including skipped ones. */
   readonly place: number;
 }
 
-export function namedChoices({ overrides = {} }: Repro): number {
+export function overrideCount({ overrides = {} }: Repro): number {
   return Object.keys(overrides).length;
 }
 
@@ -51,9 +57,9 @@ export function namedChoices({ overrides = {} }: Repro): number {
  */
 export class Search {
   /** The number of seeds to try for each plan. */
-  rolls = 1;
+  seedsPerPlan = 1;
   /** If true, each plan is tried with the best run's choices, matched by time, instead of with seeds. */
-  keepsTimes = false;
+  matchesByTime = false;
   private written: { readonly of: Repro; readonly out: WrittenOut } | null = null;
   /** The accepted repro with the fewest entries and overrides. */
   private shortest: Pick<Search, 'best' | 'outcome'> | null = null;
@@ -70,7 +76,7 @@ export class Search {
   /** The latest end time of any accepted plan. */
   private until = 0;
   /** Rejected candidates, keyed without their end time, with the end time at which each was tried. */
-  private readonly failedToFail = new Map<string, number>();
+  private readonly rejected = new Map<string, number>();
 
   private constructor(
     /** The original failure. */
@@ -84,9 +90,9 @@ export class Search {
   /** @returns null if the repro does not fail */
   static async from(repro: Repro, workers: Workers, options: ShrinkOptions): Promise<Search | null> {
     const repros = repro.bug === undefined ? [repro] : [repro, withoutBug(repro)];
-    const [outcome, mended] = await Promise.all(repros.map((one) => workers.run(one)));
+    const [outcome, fixed] = await Promise.all(repros.map((one) => workers.run(one)));
     if (outcome === undefined || outcome.cause === null) return null;
-    const isPlanted = mended?.cause === null;
+    const isPlanted = fixed?.cause === null;
     return new Search({ repro, outcome, isPlanted }, repro, outcome, workers, options);
   }
 
@@ -102,12 +108,12 @@ export class Search {
     return this.options.runsMax - this.spent;
   }
 
-  /** Returns a checkpoint for `backTo`, in case the next passes do not help. */
-  now(): Pick<Search, 'best' | 'outcome'> {
+  /** Returns a checkpoint for `restore`, in case the next passes do not help. */
+  checkpoint(): Pick<Search, 'best' | 'outcome'> {
     return { best: this.best, outcome: this.outcome };
   }
 
-  backTo({ best, outcome }: Pick<Search, 'best' | 'outcome'>): void {
+  restore({ best, outcome }: Pick<Search, 'best' | 'outcome'>): void {
     this.best = best;
     this.outcome = outcome;
   }
@@ -116,8 +122,8 @@ export class Search {
    * An interrupted search may be left with thousands of overridden choices. In that case, fall back to the shortest
    * repro accepted earlier.
    */
-  endReadably(): void {
-    if (namedChoices(this.best) > NAMED_MAX && this.shortest !== null) this.backTo(this.shortest);
+  preferReadable(): void {
+    if (overrideCount(this.best) > OVERRIDES_MAX && this.shortest !== null) this.restore(this.shortest);
   }
 
   /**
@@ -127,12 +133,12 @@ export class Search {
    */
   async checkingLast(step: () => Promise<unknown>): Promise<void> {
     if (this.found.isPlanted && this.checks === undefined) {
-      const [before, shortest] = [this.now(), this.shortest];
+      const [before, shortest] = [this.checkpoint(), this.shortest];
       this.checks = 'last';
       await step();
-      this.checks = this.best === before.best || (await this.needsItsBug(this.best)) ? undefined : 'each';
+      this.checks = this.best === before.best || (await this.needsPlantedBug(this.best)) ? undefined : 'each';
       if (this.checks === undefined) return;
-      this.backTo(before);
+      this.restore(before);
       this.shortest = shortest;
     }
     await step();
@@ -161,7 +167,7 @@ export class Search {
     return -1;
   }
 
-  private *untried(candidates: Iterable<Candidate>): Generator<PlacedCandidate, void> {
+  private *untried(candidates: Iterable<Candidate>): Generator<IndexedCandidate, void> {
     let place = 0;
     for (const offered of candidates) {
       const candidate = this.withPeace(offered);
@@ -172,15 +178,15 @@ export class Search {
 
   private async accepts(candidate: Candidate, first: Outcome): Promise<boolean> {
     this.count(first);
-    const [fair, outcome] = await this.fairly(candidate, first);
+    const [fair, outcome] = await this.withFairRecovery(candidate, first);
     const repro = outcome.cause === this.found.outcome.cause ? this.asRepro(fair, outcome) : null;
-    const isTaken = repro !== null && (await this.breaksNothingElse(outcome, repro));
+    const isTaken = repro !== null && (await this.hasSameRootCause(outcome, repro));
     if (isTaken) {
-      this.backTo({ best: repro, outcome });
-      if (this.shortest === null || linesOf(repro) <= linesOf(this.shortest.best)) this.shortest = this.now();
+      this.restore({ best: repro, outcome });
+      if (this.shortest === null || linesOf(repro) <= linesOf(this.shortest.best)) this.shortest = this.checkpoint();
       this.until = Math.max(this.until, repro.plan?.until ?? 0);
     } else if (candidate.like === undefined) {
-      this.failedToFail.set(this.keyOf(candidate), endOf(candidate));
+      this.rejected.set(this.keyOf(candidate), endOf(candidate));
     }
     this.options.progress?.(this.state());
     return isTaken;
@@ -200,7 +206,7 @@ export class Search {
    * If the candidate's recovery period should have started earlier, re-runs it with random choices resuming at that
    * time.
    */
-  private async fairly(candidate: Candidate, outcome: Outcome): Promise<readonly [Candidate, Outcome]> {
+  private async withFairRecovery(candidate: Candidate, outcome: Outcome): Promise<readonly [Candidate, Outcome]> {
     if (outcome.cause !== this.found.outcome.cause || isFair(candidate, outcome)) return [candidate, outcome];
     const sooner = withPeace(candidate, latestPeace(outcome));
     const again = await this.workers.run(sooner);
@@ -210,11 +216,11 @@ export class Search {
 
   private count({ events }: Outcome): void {
     this.runs++;
-    this.spent += Math.max(1, (SETTING_UP + events) / (SETTING_UP + EVENTS_MAX));
+    this.spent += Math.max(1, (SETUP_EVENTS + events) / (SETUP_EVENTS + EVENTS_MAX));
   }
 
   private isTried(candidate: Candidate): boolean {
-    return candidate.like === undefined && endOf(candidate) <= (this.failedToFail.get(this.keyOf(candidate)) ?? -1);
+    return candidate.like === undefined && endOf(candidate) <= (this.rejected.get(this.keyOf(candidate)) ?? -1);
   }
 
   /**
@@ -229,20 +235,20 @@ export class Search {
   /** Like `take`, but tries each plan with several sources of random choices. */
   async takePlans(plans: readonly RunPlan[]): Promise<number> {
     if (plans.length === 0) return -1;
-    const ways = await this.waysOfChance();
+    const ways = await this.choiceVariants();
     const found = await this.take(plans.flatMap((plan) => ways.map((way) => ({ ...way, plan }))));
     return found < 0 ? found : Math.floor(found / ways.length);
   }
 
-  private async waysOfChance(): Promise<readonly Candidate[]> {
+  private async choiceVariants(): Promise<readonly Candidate[]> {
     const { best } = this;
-    const named = namedChoices(best);
-    if (best.others !== 'dull' && !this.keepsTimes)
-      return Array.from({ length: this.rolls }, (_, roll) => ({ ...best, seed: this.seedOf(roll) }));
+    const named = overrideCount(best);
+    if (best.others !== 'dull' && !this.matchesByTime)
+      return Array.from({ length: this.seedsPerPlan }, (_, roll) => ({ ...best, seed: this.seedOf(roll) }));
     // If every choice is the default, the seed makes no difference.
     if (best.others === 'dull' && named === 0) return [best];
     const timed = this.withChoices(await this.choices());
-    return best.others === 'dull' && named <= BY_NUMBER_MAX ? [best, timed] : [timed];
+    return best.others === 'dull' && named <= BY_INDEX_MAX ? [best, timed] : [timed];
   }
 
   /** Returns the choices that the best run made. */
@@ -283,15 +289,15 @@ export class Search {
     const { like, ...rest } = candidate;
     if (like === undefined) return candidate;
     const repro = { ...rest, overrides: overridesOf(choices) };
-    const wereFew = this.best.others === 'dull' && namedChoices(this.best) <= NAMED_MAX;
-    return wereFew && namedChoices(repro) > NAMED_MAX ? null : repro;
+    const wereFew = this.best.others === 'dull' && overrideCount(this.best) <= OVERRIDES_MAX;
+    return wereFew && overrideCount(repro) > OVERRIDES_MAX ? null : repro;
   }
 
   /** Guards against drifting to a different bug: true if the candidate still fails for the original reason. */
-  private async breaksNothingElse(outcome: Outcome, candidate: Repro): Promise<boolean> {
+  private async hasSameRootCause(outcome: Outcome, candidate: Repro): Promise<boolean> {
     const { found } = this;
-    if (found.isPlanted) return this.checks === 'last' || this.needsItsBug(candidate);
-    if (!isWithin(outcome.marks, found.outcome.marks)) return false;
+    if (found.isPlanted) return this.checks === 'last' || this.needsPlantedBug(candidate);
+    if (!isSubset(outcome.marks, found.outcome.marks)) return false;
     if (!found.outcome.isMissing || candidate.plan === undefined) return true;
     const needsFaults = await this.passesWithoutFaults(candidate);
     // The first candidate is the explicit plan of the original run.
@@ -315,7 +321,7 @@ export class Search {
    * violation is tolerated if the original failure was a safety violation, because too few operations may be left to
    * make progress.
    */
-  private async needsItsBug(candidate: Repro): Promise<boolean> {
+  private async needsPlantedBug(candidate: Repro): Promise<boolean> {
     const longer = edit(candidate, ({ plan }) => {
       if (plan !== undefined) plan.until = Math.max(plan.until, this.until);
     });
@@ -331,12 +337,12 @@ export class Search {
  * reply was mistaken for a new one. If the backup stays silent forever, the primary continues without it, which may be
  * unsafe for a different reason. But the primary then reaches a mark that it did not reach before.
  */
-function isWithin(marks: readonly string[], found: readonly string[]): boolean {
+function isSubset(marks: readonly string[], found: readonly string[]): boolean {
   return marks.every((mark) => found.includes(mark));
 }
 
 function linesOf(repro: Repro): number {
-  return happeningsOf(repro) + namedChoices(repro);
+  return entryCount(repro) + overrideCount(repro);
 }
 
 function isFair(repro: Repro, outcome: Outcome): boolean {

@@ -1,22 +1,22 @@
 import type { Fault, Micros } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
-import { withoutNeedless } from './ddmin.js';
+import { ddmin } from './ddmin.js';
 import { edit } from './edit.js';
-import { fewerChoices, plainerChoices } from './fewer-choices.js';
-import { happenings, happeningsOf, withHappenings, withOption, type Happening } from './plan-entries.js';
-import { BOLDLY, PLAINER, roundEnd, type Plainer } from './simplify-plan.js';
-import { idleInsteadOfBusy } from './idle-instead-of-busy.js';
+import { fewerChoices, roundChoices } from './fewer-choices.js';
+import { planEntries, entryCount, withEntries, withOption, type PlanEntry } from './plan-entries.js';
+import { COARSE_SIMPLIFICATIONS, FINE_SIMPLIFICATIONS, roundEnd, type Simplification } from './simplify-plan.js';
+import { pauseInsteadOfWork } from './pause-instead-of-work.js';
 import { withoutIdleTimes } from './idle-times.js';
-import { asWeather, mergedLinks } from './merged-links.js';
+import { asNetworkSetting, mergedLinks } from './merged-links.js';
 import { mergedStops } from './merged-stops.js';
-import { oneByOne } from './one-by-one.js';
+import { sequentialPlans } from './sequential-plans.js';
 import { takeEarlierFailure, takeSeed } from './other-seeds.js';
 import { oneKey } from './simplify-arguments.js';
 import { SPARE, Walk } from './walk.js';
 import { Workers, type ShrinkHost } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
-import { NAMED_MAX, namedChoices, Search, type ShrinkOptions, type ShrinkState } from './search.js';
+import { OVERRIDES_MAX, overrideCount, Search, type ShrinkOptions, type ShrinkState } from './search.js';
 
 const ROUNDS_MAX = 4;
 /** A plan with at most this many faults and operations is easy to read. */
@@ -29,10 +29,10 @@ const SMALL: readonly number[] = [1, 2, 5, 10];
  * The number of seeds to try per plan. Removing an operation changes later latencies, so the plan may only fail with
  * another seed.
  */
-const ROLLS = 4;
+const SEEDS_PER_PLAN = 4;
 /** If at least this many entries remain, the failure depends on timing, and each plan is tried with more seeds. */
-const STUBBORN = 8;
-const ROLLS_OF_STUBBORN = 16;
+const TIMING_DEPENDENT = 8;
+const SEEDS_IF_TIMING_DEPENDENT = 16;
 /** If at least this many entries remain, some may be needed only to reach a protocol threshold or to pass time. */
 const SEVERAL = 4;
 
@@ -46,10 +46,10 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
   const workers = new Workers(host);
   const search = await Search.from(repro, workers, options);
   if (search === null) return null;
-  const found = await takeWrittenOut(search);
+  const found = await takeExplicitPlan(search);
   if (found !== null) await new Shrinker(search, found).shrink();
   await workers.idle();
-  search.endReadably();
+  search.preferReadable();
   return search.state();
 }
 
@@ -59,10 +59,10 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
  *
  * @returns null if the search ended before it accepted a plan
  */
-async function takeWrittenOut(search: Search): Promise<WrittenOut | null> {
+async function takeExplicitPlan(search: Search): Promise<WrittenOut | null> {
   const { plan, drawn } = await search.writeOut();
-  const isByChance = search.best.others !== 'dull' && !search.outcome.isMissing;
-  if (isByChance && happeningsOf({ plan }) > FEW) await takeEarlierFailure(search, drawn);
+  const isSeeded = search.best.others !== 'dull' && !search.outcome.isMissing;
+  if (isSeeded && entryCount({ plan }) > FEW) await takeEarlierFailure(search, drawn);
   const found = await search.writeOut();
   const lists = [found.plan.faults!, found.afterEvents, drawn.faults!];
   const plans = [...lists.map((faults) => ({ ...found.plan, faults })), found.drawn];
@@ -89,69 +89,69 @@ class Shrinker {
 
   async shrink(): Promise<void> {
     const { search } = this;
-    await this.staySurvivable();
-    search.rolls = ROLLS;
-    await this.roughly();
-    if (this.size > FEW) await this.smallerCounts();
-    if (!this.clientsDraw && (this.size >= SEVERAL || this.strikesAgain)) await this.keepingTimes();
-    if (this.size > FEW && search.best.others !== 'dull') await this.roughlyUponEvents();
-    if (this.size > FEW) await this.fewerWithSmallerCounts();
-    if (this.size > FEW && !search.outcome.isMissing) await this.walk.downTo(STUBBORN);
-    await this.boldly();
-    if (this.size >= STUBBORN) search.rolls = ROLLS_OF_STUBBORN;
-    if (search.state().operations >= SEVERAL) await this.fewerWithSmallerCounts();
-    await this.oneByOne();
-    await this.finely();
-    await this.walkOn();
-    await this.timeAfterwards();
+    await this.requireMajority();
+    search.seedsPerPlan = SEEDS_PER_PLAN;
+    await this.coarsePass();
+    if (this.size > FEW) await this.lowerCounts();
+    if (!this.hasRandomWorkload && (this.size >= SEVERAL || this.hasRepeatingFault)) await this.pinnedTimesPass();
+    if (this.size > FEW && search.best.others !== 'dull') await this.coarsePassWithTriggers();
+    if (this.size > FEW) await this.lowerCountsAndRemove();
+    if (this.size > FEW && !search.outcome.isMissing) await this.walk.downTo(TIMING_DEPENDENT);
+    await this.structuralPass();
+    if (this.size >= TIMING_DEPENDENT) search.seedsPerPlan = SEEDS_IF_TIMING_DEPENDENT;
+    if (search.state().operations >= SEVERAL) await this.lowerCountsAndRemove();
+    await this.sequentialPass();
+    await this.finePass();
+    await this.randomWalkPass();
+    await this.restoreEndTime();
   }
 
-  private async roughly(): Promise<void> {
+  private async coarsePass(): Promise<void> {
     await this.endSooner();
-    await this.plainer(BOLDLY);
-    await this.leaveOut(COARSE);
+    await this.simplify(COARSE_SIMPLIFICATIONS);
+    await this.removeEntries(COARSE);
   }
 
   /**
    * A timed crash in the middle of a write misses the write as soon as anything before it is removed. So if the plan is
    * still large, start over with the original event-triggered faults.
    */
-  private async roughlyUponEvents(): Promise<void> {
+  private async coarsePassWithTriggers(): Promise<void> {
     const { search, size } = this;
     const { plan, uponEvents: faults } = this.found;
-    const before = search.now();
+    const before = search.checkpoint();
     if (faults === null || (await search.take([{ ...this.first, plan: { ...plan, faults } }])) < 0) return;
-    await this.roughly();
-    if (this.size >= size) search.backTo(before);
+    await this.coarsePass();
+    if (this.size >= size) search.restore(before);
   }
 
   /**
    * Shrinks a timing-dependent failure. Removing an operation normally shifts all later choices, so few candidates
    * fail. This pass pins each operation and each choice to its original time, so that unrelated entries can be removed.
    */
-  private async keepingTimes(): Promise<void> {
+  private async pinnedTimesPass(): Promise<void> {
     const { search } = this;
-    search.keepsTimes = true;
-    await this.asStruck();
-    await this.asTimed();
-    if (this.size > FEW) await this.plainer([oneKey]);
-    await this.leaveOut();
-    if (this.size > FEW) await this.fewerWithSmallerCounts();
-    search.keepsTimes = false;
+    search.matchesByTime = true;
+    await this.expandRepeatingFaults();
+    await this.pinOperationTimes();
+    if (this.size > FEW) await this.simplify([oneKey]);
+    await this.removeEntries();
+    if (this.size > FEW) await this.lowerCountsAndRemove();
+    search.matchesByTime = false;
     if (this.size <= FEW) await takeSeed(search, this.found.plan.until);
     await withoutIdleTimes(this.search);
     await this.endSooner();
-    if (namedChoices(search.best) > NAMED_MAX) await fewerChoices(search);
+    if (overrideCount(search.best) > OVERRIDES_MAX) await fewerChoices(search);
   }
 
-  private async boldly(): Promise<void> {
+  private async structuralPass(): Promise<void> {
     const { search } = this;
-    await this.whileItHelps(async () => {
+    await this.repeatWhileShrinking(async () => {
       await this.endSooner();
-      await this.plainer(BOLDLY);
-      await this.leaveOut();
-      if (!search.outcome.isMissing) await this.plainer([idleInsteadOfBusy(search.outcome.at)]);
-      await this.plainer([mergedLinks, mergedStops]);
+      await this.simplify(COARSE_SIMPLIFICATIONS);
+      await this.removeEntries();
+      if (!search.outcome.isMissing) await this.simplify([pauseInsteadOfWork(search.outcome.at)]);
+      await this.simplify([mergedLinks, mergedStops]);
     });
   }
 
@@ -159,25 +159,25 @@ class Shrinker {
    * A random walk leaves irregular times and many overrides, so its result is kept only if it is smaller and still
    * readable.
    */
-  private async walkOn(): Promise<void> {
+  private async randomWalkPass(): Promise<void> {
     const { search, size } = this;
-    const before = search.now();
+    const before = search.checkpoint();
     await this.walk.downTo(SEVERAL - 1);
     if (this.size < size) {
-      search.rolls = ROLLS;
-      await this.leaveOut();
-      await this.finely();
+      search.seedsPerPlan = SEEDS_PER_PLAN;
+      await this.removeEntries();
+      await this.finePass();
     }
-    if (this.size >= size || (isAllNamed(before.best) && !isAllNamed(search.best))) search.backTo(before);
+    if (this.size >= size || (isFullyExplicit(before.best) && !isFullyExplicit(search.best))) search.restore(before);
   }
 
   /** Tries sequential plans, with default choices and no concurrent entries. */
-  private async oneByOne(): Promise<void> {
+  private async sequentialPass(): Promise<void> {
     const { search } = this;
     const { best, outcome } = search;
     if (outcome.isMissing) return;
     const { script = [], faults = [] } = (await search.writeOut()).plan;
-    const plans = oneByOne({ ...this.plan, script, faults });
+    const plans = sequentialPlans({ ...this.plan, script, faults });
     await search.take(plans.map((plan) => ({ ...best, plan, others: 'dull', overrides: {} })));
   }
 
@@ -185,9 +185,9 @@ class Shrinker {
    * Tries again to expand repeating faults into individual ones, since one entry may stand for sixty crashes. The first
    * attempt can fail if the expansion changes the course of the run.
    */
-  private async asStruck(): Promise<void> {
+  private async expandRepeatingFaults(): Promise<void> {
     const { search } = this;
-    if (!this.strikesAgain) return;
+    if (!this.hasRepeatingFault) return;
     const { plan, afterEvents, uponEvents } = await search.writeOut();
     const lists = [plan.faults!, afterEvents, ...(uponEvents === null ? [] : [uponEvents])];
     await search.takePlans(lists.map((faults) => ({ ...this.plan, faults })));
@@ -197,31 +197,31 @@ class Shrinker {
    * True if clients still draw random operations. The run then has thousands of choices that cannot be removed along
    * with an operation.
    */
-  private get clientsDraw(): boolean {
+  private get hasRandomWorkload(): boolean {
     return (this.plan.clients?.operations.length ?? 0) > 0;
   }
 
-  private get strikesAgain(): boolean {
+  private get hasRepeatingFault(): boolean {
     return this.plan.faults?.some(({ times = 1 }) => times > 1) === true;
   }
 
-  private async asTimed(): Promise<void> {
+  private async pinOperationTimes(): Promise<void> {
     const { search } = this;
     const { script } = (await search.writeOut()).plan;
     if (script !== undefined) await search.takePlans([{ ...this.plan, script }]);
   }
 
-  private async finely(): Promise<void> {
-    this.search.rolls = 1;
-    await this.whileItHelps(async () => {
+  private async finePass(): Promise<void> {
+    this.search.seedsPerPlan = 1;
+    await this.repeatWhileShrinking(async () => {
       await this.endSooner();
-      if (!this.clientsDraw) await fewerChoices(this.search);
-      await this.leaveOut();
+      if (!this.hasRandomWorkload) await fewerChoices(this.search);
+      await this.removeEntries();
       await withoutIdleTimes(this.search);
-      if (!this.search.outcome.isMissing) await this.plainer([asWeather]);
-      await this.plainer(PLAINER);
-      await plainerChoices(this.search);
-      await this.usualOptions();
+      if (!this.search.outcome.isMissing) await this.simplify([asNetworkSetting]);
+      await this.simplify(FINE_SIMPLIFICATIONS);
+      await roundChoices(this.search);
+      await this.restoreOptions();
     });
     await takeSeed(this.search, this.found.plan.until);
   }
@@ -231,7 +231,7 @@ class Shrinker {
    * lengthen a failing run, which stops at the violation. Faults are also cut off shortly after the violation, so that
    * the system can recover.
    */
-  private async timeAfterwards(): Promise<void> {
+  private async restoreEndTime(): Promise<void> {
     const { search } = this;
     const { outcome } = search;
     const plan = { ...this.plan, until: this.found.plan.until };
@@ -249,7 +249,7 @@ class Shrinker {
   }
 
   /** Repeats `change` while the repro keeps getting shorter. */
-  private async whileItHelps(change: () => Promise<void>): Promise<void> {
+  private async repeatWhileShrinking(change: () => Promise<void>): Promise<void> {
     const length = (): number => JSON.stringify({ ...this.search.best, plan: { ...this.plan, until: 0 } }).length;
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const before = length();
@@ -263,35 +263,35 @@ class Shrinker {
   }
 
   private get size(): number {
-    return happeningsOf(this.search.best);
+    return entryCount(this.search.best);
   }
 
   /**
    * Lowers count options. A protocol that takes a snapshot every 100 entries needs either 100 operations to reach that
    * code or a lower threshold.
    */
-  private async smallerCounts(): Promise<void> {
+  private async lowerCounts(): Promise<void> {
     const { search } = this;
     // Use more seeds: a new value changes the whole run, so failures are rare, but it saves more than removing any
     // single operation.
-    const { rolls } = search;
-    search.rolls = ROLLS_OF_STUBBORN;
+    const { seedsPerPlan } = search;
+    search.seedsPerPlan = SEEDS_IF_TIMING_DEPENDENT;
     for (const [name, value] of Object.entries(this.found.counts)) {
       const { plan } = this;
       const smaller = SMALL.filter((number) => number < value);
       await search.takePlans(smaller.map((number) => withOption(plan, name, number)));
     }
-    search.rolls = rolls;
+    search.seedsPerPlan = seedsPerPlan;
   }
 
-  private async fewerWithSmallerCounts(): Promise<void> {
+  private async lowerCountsAndRemove(): Promise<void> {
     const { best } = this.search;
-    await this.smallerCounts();
-    if (this.search.best !== best) await this.leaveOut();
+    await this.lowerCounts();
+    if (this.search.best !== best) await this.removeEntries();
   }
 
   /** Restores the original options if the remaining operations fail without the lowered counts. */
-  private async usualOptions(): Promise<void> {
+  private async restoreOptions(): Promise<void> {
     const { options: smaller, ...rest } = this.plan;
     const { options } = this.found.plan;
     if (JSON.stringify(smaller) !== JSON.stringify(options))
@@ -299,7 +299,7 @@ class Shrinker {
   }
 
   /** A liveness violation only counts if a majority of the nodes was available. */
-  private async staySurvivable(): Promise<void> {
+  private async requireMajority(): Promise<void> {
     if (this.search.outcome.isMissing) await this.search.takePlans([{ ...this.plan, survivable: true }]);
   }
 
@@ -316,26 +316,27 @@ class Shrinker {
    *
    * @param parts the number of chunks at the finest level
    */
-  private async leaveOut(parts = Infinity): Promise<void> {
+  private async removeEntries(parts = Infinity): Promise<void> {
     const { search, plan } = this;
     const faults = plan.faults ?? [];
     // For a liveness violation, keep the entries that end a fault. Without them, the fault would last forever.
     const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
-    const all = happenings(plan).filter((one) => !needed.includes(one as Fault));
-    const first = (lists: readonly (readonly Happening[])[]): Promise<number> =>
-      search.takePlans(lists.map((list) => withHappenings(plan, [...needed, ...list])));
-    await search.checkingLast(() => withoutNeedless(all, first, Math.max(1, Math.ceil(all.length / parts))));
+    const all = planEntries(plan).filter((one) => !needed.includes(one as Fault));
+    const first = (lists: readonly (readonly PlanEntry[])[]): Promise<number> =>
+      search.takePlans(lists.map((list) => withEntries(plan, [...needed, ...list])));
+    await search.checkingLast(() => ddmin(all, first, Math.max(1, Math.ceil(all.length / parts))));
   }
 
   /** Applies each simplification in turn, repeating it until none of its plans is accepted. */
-  private async plainer(ways: readonly Plainer[]): Promise<void> {
+  private async simplify(simplifications: readonly Simplification[]): Promise<void> {
     await this.search.checkingLast(async () => {
-      for (const plainer of ways) while ((await this.search.takePlans(plainer(this.plan, this.found.special))) >= 0);
+      for (const simplification of simplifications)
+        while ((await this.search.takePlans(simplification(this.plan, this.found.special))) >= 0);
     });
   }
 }
 
 /** True if the repro has only a few overrides and uses the default for every other choice. */
-function isAllNamed(repro: Repro): boolean {
-  return repro.others === 'dull' && namedChoices(repro) <= NAMED_MAX;
+function isFullyExplicit(repro: Repro): boolean {
+  return repro.others === 'dull' && overrideCount(repro) <= OVERRIDES_MAX;
 }

@@ -41,7 +41,7 @@ export function oneKey(plan: RunPlan): RunPlan[] {
 }
 
 /** Returns plans with keys renamed: either all to `x`, or to `x`, `y` and `z` in order of appearance. */
-export function plainKeys(plan: RunPlan): RunPlan[] {
+export function simpleKeys(plan: RunPlan): RunPlan[] {
   const names = new Map<string, string>();
   const inOrder = (key: string): string => {
     if (!names.has(key)) names.set(key, ['x', 'y', 'z'][names.size] ?? key);

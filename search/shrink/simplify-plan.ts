@@ -2,20 +2,20 @@ import type { Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { edit } from './edit.js';
-import { allTypes } from './merged-links.js';
+import { withoutTypeFilter } from './merged-links.js';
 import { fewerNodes } from './node-names.js';
-import { fewerSteps, joinedTransactions, oneKey, plainKeys, smallValues } from './simplify-arguments.js';
+import { fewerSteps, joinedTransactions, oneKey, simpleKeys, smallValues } from './simplify-arguments.js';
 
 /**
  * Returns plans that are simpler than the given one in one respect, simplest first.
  *
  * @param special nodes that must be kept
  */
-export type Plainer = (plan: RunPlan, special: readonly string[]) => readonly RunPlan[];
+export type Simplification = (plan: RunPlan, special: readonly string[]) => readonly RunPlan[];
 
 const UNITS: readonly Micros[] = [US_PER_SECOND, 100 * US_PER_MS, 10 * US_PER_MS, US_PER_MS];
 
-export const BOLDLY: readonly Plainer[] = [
+export const COARSE_SIMPLIFICATIONS: readonly Simplification[] = [
   withDurations,
   oneKey,
   sooner,
@@ -26,25 +26,25 @@ export const BOLDLY: readonly Plainer[] = [
 ];
 
 /** The order matters: removing nodes first makes all later passes faster. */
-export const PLAINER: readonly Plainer[] = [
+export const FINE_SIMPLIFICATIONS: readonly Simplification[] = [
   fewerNodes,
   withoutSettings,
   exactClocks,
   fewerSettings,
   fewerClients,
-  asksOneNode,
-  strikesOnce,
+  singleTarget,
+  fewerRepeats,
   joinedTransactions,
   fewerSteps,
-  plainKeys,
-  allTypes,
+  simpleKeys,
+  withoutTypeFilter,
   roundTimes,
   roundOperations,
   roundFaults,
   smallValues,
 ];
 
-const BEGINNINGS: Readonly<Partial<Record<Fault['do'], Fault['do']>>> = {
+const UNDOES: Readonly<Partial<Record<Fault['do'], Fault['do']>>> = {
   restart: 'crash',
   resume: 'pause',
   heal: 'partition',
@@ -59,7 +59,7 @@ function withDurations(plan: RunPlan): RunPlan[] {
   const faults: Fault[] = [...before];
   for (const end of before) {
     const open = faults.filter(
-      (one) => one.do === BEGINNINGS[end.do] && one.for === undefined && one.at! < end.at! && isEndedBy(one, end),
+      (one) => one.do === UNDOES[end.do] && one.for === undefined && one.at! < end.at! && isEndedBy(one, end),
     );
     if (open.length !== 1) continue;
     faults[faults.indexOf(open[0]!)] = { ...open[0]!, for: end.at! - open[0]!.at! };
@@ -119,7 +119,7 @@ function fewerClients(plan: RunPlan): RunPlan[] {
 }
 
 /** Returns plans in which an operation that retried on several nodes is sent to only one of them. */
-function asksOneNode(plan: RunPlan): RunPlan[] {
+function singleTarget(plan: RunPlan): RunPlan[] {
   const { script = [] } = plan;
   return script.flatMap((one, i) => {
     if (one.target === undefined || typeof one.target === 'string') return [];
@@ -128,7 +128,7 @@ function asksOneNode(plan: RunPlan): RunPlan[] {
 }
 
 /** Returns plans in which a repeating event-triggered fault fires only once or twice. */
-function strikesOnce(plan: RunPlan): RunPlan[] {
+function fewerRepeats(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap(({ when, times = 1 }, i) => {
     if (when === undefined || times <= 1) return [];
@@ -142,7 +142,7 @@ function sooner(plan: RunPlan): RunPlan[] {
   const { script = [], faults = [] } = plan;
   const part = (us: Micros | undefined, of: number): Micros => rounded((us ?? 0) * of, US_PER_MS);
   return [0.1, 0.3, 0.6].flatMap((of) => {
-    const earlier = <T extends Timed>(one: T): T => (isUponEvent(one) ? one : { ...one, at: part(one.at, of) });
+    const earlier = <T extends Timed>(one: T): T => (isTriggered(one) ? one : { ...one, at: part(one.at, of) });
     const shorter = (fault: Fault): Fault =>
       fault.for === undefined || fault.for <= US_PER_MS
         ? fault
@@ -156,7 +156,7 @@ function sooner(plan: RunPlan): RunPlan[] {
 /** Rounds all start times to the same unit. */
 function roundTimes(plan: RunPlan): RunPlan[] {
   return UNITS.flatMap((unit) => {
-    const round = <T extends Timed>(one: T): T => (isUponEvent(one) ? one : { ...one, at: rounded(one.at ?? 0, unit) });
+    const round = <T extends Timed>(one: T): T => (isTriggered(one) ? one : { ...one, at: rounded(one.at ?? 0, unit) });
     const { script = [], faults = [] } = plan;
     const next = { ...plan, script: script.map(round), faults: faults.map(round) };
     return sameTimes(plan, next) ? [] : [next];
@@ -167,7 +167,7 @@ interface Timed {
   readonly at?: Micros;
 }
 
-function isUponEvent(one: Timed): boolean {
+function isTriggered(one: Timed): boolean {
   return 'when' in one && one.when !== undefined;
 }
 
@@ -182,7 +182,7 @@ function rounded(us: Micros, unit: Micros): Micros {
 }
 
 /** Returns nearby times with fewer significant digits. */
-function plainerTimes(us: Micros): Micros[] {
+function rounderTimes(us: Micros): Micros[] {
   const near = UNITS.flatMap((unit) => [rounded(us, unit), Math.ceil(us / unit) * unit, Math.floor(us / unit) * unit]);
   const digits = (time: Micros): number => String(time).replace(/0+$/, '').length;
   return [...new Set(near)].filter((time) => digits(time) < digits(us));
@@ -190,7 +190,7 @@ function plainerTimes(us: Micros): Micros[] {
 
 function roundOperations(plan: RunPlan): RunPlan[] {
   return (plan.script ?? []).flatMap(({ at }, i) =>
-    plainerTimes(at).map((time) => edit(plan, (draft) => (draft.script![i]!.at = time))),
+    rounderTimes(at).map((time) => edit(plan, (draft) => (draft.script![i]!.at = time))),
   );
 }
 
@@ -200,16 +200,16 @@ function roundFaults(plan: RunPlan): RunPlan[] {
     const rule = fault.do === 'link' ? fault.rule : {};
     const latency = rule.latency !== undefined && 'constant' in rule.latency ? rule.latency.constant : 0;
     return [
-      ...plainerTimes(fault.for ?? 0).flatMap((time) => (time > 0 ? set({ for: time }) : [])),
-      ...plainerTimes(fault.at ?? 0).map((at) => set({ at })),
-      ...plainerTimes(fault.after ?? 0).map((after) => set({ after: after === 0 ? undefined : after })),
-      ...plainerTimes(latency).map((constant) => set({ rule: { ...rule, latency: { constant } } })),
+      ...rounderTimes(fault.for ?? 0).flatMap((time) => (time > 0 ? set({ for: time }) : [])),
+      ...rounderTimes(fault.at ?? 0).map((at) => set({ at })),
+      ...rounderTimes(fault.after ?? 0).map((after) => set({ after: after === 0 ? undefined : after })),
+      ...rounderTimes(latency).map((constant) => set({ rule: { ...rule, latency: { constant } } })),
     ];
   });
 }
 
 export function roundEnd(plan: RunPlan): RunPlan[] {
-  return plainerTimes(plan.until)
+  return rounderTimes(plan.until)
     .filter((until) => until > plan.until)
     .map((until) => ({ ...plan, until }));
 }

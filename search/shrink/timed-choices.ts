@@ -34,7 +34,7 @@ type Revise = NonNullable<ChoicesOptions['revise']>;
  * Returns a single-use callback that copies choices from `like` by time. Replaying the run that `like` came from
  * reproduces every choice exactly.
  */
-export function following(like: TimedChoices): Revise {
+export function copyingByTime(like: TimedChoices): Revise {
   const places = new Map<string, number>();
   return (_, name, dull, now) => {
     const stream = like[name];
@@ -53,7 +53,7 @@ export function following(like: TimedChoices): Revise {
 }
 
 /** Returns a single-use callback that records every choice in `noted`, after applying `first`. */
-export function noting(noted: Record<string, TimedStream>, first?: Revise): Revise {
+export function recordingInto(noted: Record<string, TimedStream>, first?: Revise): Revise {
   return (drawn, name, dull, now) => {
     const value = first?.(drawn, name, dull, now) ?? drawn;
     const stream = (noted[name] ??= { dull, times: [], values: [] });
@@ -67,12 +67,12 @@ export function noting(noted: Record<string, TimedStream>, first?: Revise): Revi
  * Drops the streams that have only default choices. They carry no information, and would be most of the data sent to a
  * worker for a small run.
  */
-export function livelyStreams(timed: TimedChoices): TimedChoices {
+export function nonDefaultStreams(timed: TimedChoices): TimedChoices {
   return Object.fromEntries(Object.entries(timed).filter(([, { dull, values }]) => values.some((one) => one !== dull)));
 }
 
 /** A choice whose value differs from the default. */
-export interface LivelyChoice {
+export interface NonDefaultChoice {
   readonly stream: string;
   readonly place: number;
   readonly time: Micros;
@@ -80,7 +80,7 @@ export interface LivelyChoice {
 }
 
 /** Lists the non-default choices, sorted by stream name. */
-export function livelyChoices(timed: TimedChoices): LivelyChoice[] {
+export function nonDefaultChoices(timed: TimedChoices): NonDefaultChoice[] {
   const streams = Object.keys(timed).sort((a, b) => (a < b ? -1 : 1));
   return streams.flatMap((stream) => {
     const { dull, times, values } = timed[stream]!;
@@ -89,7 +89,7 @@ export function livelyChoices(timed: TimedChoices): LivelyChoice[] {
 }
 
 /** Resets all choices to their default, except those in `kept`. */
-export function dullBut(timed: TimedChoices, kept: readonly LivelyChoice[]): TimedChoices {
+export function defaultsExcept(timed: TimedChoices, kept: readonly NonDefaultChoice[]): TimedChoices {
   const streams: Record<string, TimedStream> = {};
   for (const { stream, place, value } of kept) {
     const { dull, times } = timed[stream]!;
@@ -100,5 +100,7 @@ export function dullBut(timed: TimedChoices, kept: readonly LivelyChoice[]): Tim
 
 /** Converts choices to the `overrides` of a repro that uses the default for all other choices. */
 export function overridesOf(timed: TimedChoices): Record<string, number> {
-  return Object.fromEntries(livelyChoices(timed).map(({ stream, place, value }) => [keyIn(stream, place + 1), value]));
+  return Object.fromEntries(
+    nonDefaultChoices(timed).map(({ stream, place, value }) => [keyIn(stream, place + 1), value]),
+  );
 }

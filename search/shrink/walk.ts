@@ -2,9 +2,9 @@ import type { Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { Dice } from '../../scenarios/swarm/seeded-draws.js';
 import type { RunPlan } from '../../scenarios/index.js';
-import { happeningsOf } from './plan-entries.js';
+import { entryCount } from './plan-entries.js';
 import { timesOf } from './idle-times.js';
-import { nearbyPlan, partOfPlan, type Leeway } from './nearby-plans.js';
+import { nearbyPlan, randomSubplan, type Constraints } from './nearby-plans.js';
 import type { Search } from './search.js';
 import type { Candidate, TimedChoices } from './timed-choices.js';
 
@@ -20,7 +20,7 @@ const [PARTS, NEW_SEEDS] = [0.25, 0.2];
 /** The extra time that a smaller plan is given to fail. */
 export const SPARE: Micros = 2 * US_PER_SECOND;
 /** The extra time that a slightly changed plan is given to fail. */
-const A_LITTLE_LATER: Micros = 500 * US_PER_MS;
+const NEARBY_SPARE: Micros = 500 * US_PER_MS;
 
 /**
  * A random walk over failing plans. It accepts a changed plan even if it is no smaller, because a later change may then
@@ -43,11 +43,11 @@ export class Walk {
   /** @param small the target number of faults and operations */
   async downTo(small: number): Promise<void> {
     const { search } = this;
-    for (let size = happeningsOf(search.best); size > small; size = happeningsOf(search.best)) {
-      const leeway = await search.writeOut();
+    for (let size = entryCount(search.best); size > small; size = entryCount(search.best)) {
+      const constraints = await search.writeOut();
       const end = Math.max(RESERVE, search.runsLeft - PATIENCE);
-      while (happeningsOf(search.best) === size) {
-        const place = await search.take(this.candidates(leeway, await search.choices()), search.runsLeft - end);
+      while (entryCount(search.best) === size) {
+        const place = await search.take(this.candidates(constraints, await search.choices()), search.runsLeft - end);
         if (place < 0) return;
         this.steps += place + 1;
       }
@@ -55,22 +55,22 @@ export class Walk {
   }
 
   /** Yields more candidates than the budget allows, because those that were already tried are skipped. */
-  private *candidates(leeway: Leeway, choices: TimedChoices): Generator<Candidate> {
+  private *candidates(constraints: Constraints, choices: TimedChoices): Generator<Candidate> {
     const { search } = this;
     const { network, disk } = this.found;
     const { at, isMissing } = search.outcome;
     const plan = search.best.plan!;
     const until = (later: Micros): Micros => Math.min(this.found.until, (isMissing ? plan.until : at) + later);
     const whole = { ...plan, ...(network && { network }), ...(disk && { disk }), until: until(SPARE) };
-    const near = isMissing ? plan : { ...plan, until: until(A_LITTLE_LATER) };
+    const near = isMissing ? plan : { ...plan, until: until(NEARBY_SPARE) };
     for (let step = this.steps + 1; step <= this.steps + 4 * PATIENCE; step++) {
       const seed = search.seedOf(step);
       const dice = new Dice(seed);
-      const next = dice.chance('part', PARTS) ? null : nearbyPlan(near, leeway, seed);
+      const next = dice.chance('part', PARTS) ? null : nearbyPlan(near, constraints, seed);
       // For a liveness violation, never move the last entry later: that could fail simply by leaving too little time to
       // recover.
       if (next === null || (isMissing && lastTime(next) > lastTime(plan)))
-        yield search.withSeed(step, partOfPlan(whole, leeway, seed));
+        yield search.withSeed(step, randomSubplan(whole, constraints, seed));
       else if (dice.chance('new seed', NEW_SEEDS)) yield search.withSeed(step, next);
       else yield { ...search.withChoices(choices), plan: next };
     }

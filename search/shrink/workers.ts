@@ -8,7 +8,9 @@ import type { WrittenOut } from './explicit-plan.js';
 export interface ShrinkHost {
   /** Returns the outcomes in the order of the repros. An invalid repro counts as not failing. */
   run(repros: readonly Candidate[]): Promise<readonly Outcome[]>;
+  /** Converts a repro to an explicit plan, usually by calling `writtenOut`. */
   writeOut(repro: Repro): Promise<WrittenOut>;
+  /** True if the search should stop early and return its best result so far. */
   stopped(): boolean;
   /** The number of repros that the host can run in parallel. Default: 1. */
   readonly workers?: number;
@@ -27,13 +29,13 @@ export class Workers {
   }
 
   async run(candidate: Candidate): Promise<Outcome> {
-    while (!this.hasFree) await this.oneEnds();
+    while (!this.hasFree) await this.anyFinishes();
     const [outcome = NO_FAILURE] = await this.begin(this.host.run([candidate]));
     return outcome;
   }
 
   async writeOut(repro: Repro): Promise<WrittenOut> {
-    while (!this.hasFree) await this.oneEnds();
+    while (!this.hasFree) await this.anyFinishes();
     return this.begin(this.host.writeOut(repro));
   }
 
@@ -42,7 +44,7 @@ export class Workers {
    * already failed. That one will probably be accepted, which would waste all later runs.
    */
   async *inOrder<T extends { readonly candidate: Candidate }>(
-    offers: Iterator<T, void>,
+    candidates: Iterator<T, void>,
     fails: (outcome: Outcome) => boolean,
   ): AsyncGenerator<readonly [T, Outcome]> {
     const begun: { readonly offer: T; outcome?: Outcome }[] = [];
@@ -52,20 +54,20 @@ export class Workers {
     while (!this.host.stopped() && (hasMore || begun.length > 0)) {
       const outcome = begun[0]?.outcome;
       if (hasMore && this.hasFree && mayBegin()) {
-        const { value: offer } = offers.next();
+        const { value: offer } = candidates.next();
         hasMore = offer !== undefined;
         if (offer === undefined) continue;
         const one: (typeof begun)[number] = { offer };
         begun.push(one);
         void this.begin(this.host.run([offer.candidate]).then(([known = NO_FAILURE]) => (one.outcome = known)));
-      } else if (outcome === undefined) await this.oneEnds();
+      } else if (outcome === undefined) await this.anyFinishes();
       else yield [begun.shift()!.offer, outcome];
     }
   }
 
   /** Waits for runs whose outcomes are no longer needed. */
   async idle(): Promise<void> {
-    while (this.running.size > 0) await this.oneEnds();
+    while (this.running.size > 0) await this.anyFinishes();
   }
 
   private get hasFree(): boolean {
@@ -77,7 +79,7 @@ export class Workers {
    *
    * @throws the host's error, if any run was rejected
    */
-  private async oneEnds(): Promise<void> {
+  private async anyFinishes(): Promise<void> {
     await Promise.race(this.running);
   }
 

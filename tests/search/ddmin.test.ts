@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { withoutNeedless } from '../../search/shrink/ddmin.js';
+import { ddmin } from '../../search/shrink/ddmin.js';
 
 const items = Array.from({ length: 60 }, (_, i) => i);
 
@@ -19,7 +19,7 @@ it('ends with a list that fails, and of which no item can be left out', async ()
   await fc.assert(
     fc.asyncProperty(fc.array(group, { minLength: 1, maxLength: 3 }), async (groups) => {
       const { fails, first } = failing(groups);
-      const left = await withoutNeedless(items, first);
+      const left = await ddmin(items, first);
       expect(fails(left)).toBe(true);
       for (const item of left) expect(fails(left.filter((one) => one !== item))).toBe(false);
     }),
@@ -35,11 +35,11 @@ it('needs few runs for a long list with little in it', async () => {
     return first(lists);
   };
   const long = Array.from({ length: 2_000 }, (_, i) => i);
-  expect(await withoutNeedless(long, counting)).toEqual([17, 1_300]);
+  expect(await ddmin(long, counting)).toEqual([17, 1_300]);
   expect(runs).toBeLessThan(100);
 });
 
 it('can stop at coarse parts', async () => {
   const { first } = failing([[10]]);
-  expect((await withoutNeedless(items, first, 8)).length).toBeLessThan(16);
+  expect((await ddmin(items, first, 8)).length).toBeLessThan(16);
 });

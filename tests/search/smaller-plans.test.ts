@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { idleTimes, planWithout } from '../../search/shrink/idle-times.js';
-import { asWeather } from '../../search/shrink/merged-links.js';
-import { nearbyPlan, partOfPlan, type Leeway } from '../../search/shrink/nearby-plans.js';
+import { asNetworkSetting } from '../../search/shrink/merged-links.js';
+import { nearbyPlan, randomSubplan, type Constraints } from '../../search/shrink/nearby-plans.js';
 import { fewerNodes } from '../../search/shrink/node-names.js';
 import type { RunPlan } from '../../scenarios/index.js';
 
@@ -33,7 +33,7 @@ it('cuts out the longest time in which nothing happens, also from the faults tha
   });
 });
 
-const leeway: Leeway = {
+const leeway: Constraints = {
   special: ['n1'],
   counts: { snapshotAfter: 100 },
   uponFirstEvents: [{ do: 'crash', whom: 'n1', when: { mark: 'compacted-log', node: 'n1' }, for: 50_000 }],
@@ -51,13 +51,13 @@ it('draws plans nearby that are never larger, some with a smaller count and some
 it('makes a fault of all links a rule of the network, but not one of a single link', () => {
   const lossy = { do: 'link', rule: { loss: 0.1 }, at: 0, for: 1_000 } as const;
   const faults = [lossy, { ...lossy, from: 'n1' }];
-  expect(asWeather({ ...plan, network: { duplicate: 0.2 }, faults })).toEqual([
+  expect(asNetworkSetting({ ...plan, network: { duplicate: 0.2 }, faults })).toEqual([
     { ...plan, network: { duplicate: 0.2, loss: 0.1 }, faults: [faults[1]] },
   ]);
 });
 
 it('draws parts of a plan that are smaller than it, and leave special nodes where they are', () => {
-  const parts = Array.from({ length: 200 }, (_, seed) => partOfPlan(plan, leeway, String(seed)));
+  const parts = Array.from({ length: 200 }, (_, seed) => randomSubplan(plan, leeway, String(seed)));
   expect(new Set(parts.map(({ faults, script }) => faults!.length + script!.length))).toEqual(new Set([0, 1, 2]));
   expect(new Set(parts.map(({ nodes }) => nodes))).toEqual(new Set([2, 3, 4]));
   const crashed = parts.flatMap(({ faults }) => faults!.flatMap((fault) => (fault.do === 'crash' ? [fault.whom] : [])));

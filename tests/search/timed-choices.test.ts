@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { runRepro, tryRepro, writtenOut, type Repro } from '../../search/index.js';
 import {
-  dullBut,
-  following,
-  livelyChoices,
+  defaultsExcept,
+  copyingByTime,
+  nonDefaultChoices,
   overridesOf,
   type TimedChoices,
 } from '../../search/shrink/timed-choices.js';
@@ -12,7 +12,7 @@ import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
 const like: TimedChoices = { timeout: { dull: 0.5, times: [10, 20, 20, 40], values: [0.1, 0.2, 0.3, 0.4] } };
 
 function drawnAt(times: readonly number[], choices = like, stream = 'timeout'): number[] {
-  const revise = following(choices);
+  const revise = copyingByTime(choices);
   return times.map((now) => revise(0.99, stream, 0.5, now));
 }
 
@@ -32,7 +32,7 @@ it.each([
 
 it('a stream that the first run did not have is dull, and so are choices that are left out', () => {
   expect(drawnAt([10], like, 'other')).toEqual([0.5]);
-  const fewer = dullBut(like, livelyChoices(like).slice(2, 3));
+  const fewer = defaultsExcept(like, nonDefaultChoices(like).slice(2, 3));
   expect(drawnAt([10, 20, 20, 40], fewer)).toEqual([0.5, 0.5, 0.3, 0.5]);
   expect(overridesOf(fewer)).toEqual({ 'timeout#3': 0.3 });
 });

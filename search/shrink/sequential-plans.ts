@@ -1,13 +1,13 @@
 import type { Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
-import { happenings, type Happening } from './plan-entries.js';
+import { planEntries, type PlanEntry } from './plan-entries.js';
 
 /**
  * Spacings to try. `gap` is long enough for a response (100 ms) or for a new election (1 s). With `isShort`, a fault
  * ends before the next entry; otherwise it spans as many entries as it did before.
  */
-const WAYS = [
+const SPACINGS = [
   { gap: 100 * US_PER_MS, isShort: true },
   { gap: US_PER_SECOND, isShort: true },
   { gap: US_PER_SECOND, isShort: false },
@@ -22,18 +22,18 @@ const REORDERED_MAX = 4;
  *
  * @param plan a plan with an explicit time for every entry
  */
-export function oneByOne(plan: RunPlan): RunPlan[] {
+export function sequentialPlans(plan: RunPlan): RunPlan[] {
   const { script = [], faults = [] } = plan;
-  const all = happenings(plan);
+  const all = planEntries(plan);
   const inOrder = all.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
-  const orders = all.length <= REORDERED_MAX ? ordersOf(inOrder) : [inOrder];
-  return WAYS.flatMap(({ gap, isShort }) =>
+  const orders = all.length <= REORDERED_MAX ? permutations(inOrder) : [inOrder];
+  return SPACINGS.flatMap(({ gap, isShort }) =>
     orders.map((order) => {
-      const at = (one: Happening): Micros => (order.indexOf(one) + 1) * gap;
+      const at = (one: PlanEntry): Micros => (order.indexOf(one) + 1) * gap;
       const lasting = (fault: Fault): Fault => {
         const { at: begin = 0, for: lasts } = fault;
         if (lasts === undefined) return { ...fault, at: at(fault) };
-        const isDuring = (one: Happening): boolean => (one.at ?? 0) > begin && (one.at ?? 0) <= begin + lasts;
+        const isDuring = (one: PlanEntry): boolean => (one.at ?? 0) > begin && (one.at ?? 0) <= begin + lasts;
         const during = isShort ? 0 : all.filter(isDuring).length;
         return { ...fault, at: at(fault), for: (during + 0.5) * gap };
       };
@@ -47,7 +47,7 @@ export function oneByOne(plan: RunPlan): RunPlan[] {
   );
 }
 
-function ordersOf<T>(items: readonly T[]): T[][] {
+function permutations<T>(items: readonly T[]): T[][] {
   if (items.length === 0) return [[]];
-  return items.flatMap((first, i) => ordersOf(items.toSpliced(i, 1)).map((rest) => [first, ...rest]));
+  return items.flatMap((first, i) => permutations(items.toSpliced(i, 1)).map((rest) => [first, ...rest]));
 }

@@ -3,7 +3,7 @@ import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { RunPlan } from '../../scenarios/index.js';
 
 /** Scripts shorter than this are not worth replacing with a pause. */
-const MANY = 5;
+const OPERATIONS_MIN = 5;
 /** Start and end times to try for the pause, as fractions of the time to failure. */
 const FROM: readonly number[] = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5];
 const TO: readonly number[] = [1, 1.05, 1.1];
@@ -14,11 +14,11 @@ const TO: readonly number[] = [1, 1.05, 1.1];
  *
  * @param at the time at which the current run fails
  */
-export function idleInsteadOfBusy(at: Micros): (plan: RunPlan) => readonly RunPlan[] {
+export function pauseInsteadOfWork(at: Micros): (plan: RunPlan) => readonly RunPlan[] {
   return (plan) => {
     const { script = [], faults = [] } = plan;
     const few = script.filter((one, i) => script.findIndex((other) => isAlike(one, other)) === i);
-    if (script.length < MANY || few.length > script.length / 2) return [];
+    if (script.length < OPERATIONS_MIN || few.length > script.length / 2) return [];
     return nodeNames(plan.nodes).flatMap((whom) =>
       FROM.flatMap((from) =>
         TO.map((to) => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunPlan } from '../../scenarios/index.js';
-import { oneByOne } from '../../search/shrink/one-by-one.js';
+import { sequentialPlans } from '../../search/shrink/sequential-plans.js';
 
 const second = 1_000_000;
 const read = { at: 0, client: 'c1', request: 'read' } as const;
@@ -8,7 +8,7 @@ const write = { at: 0, client: 'c2', request: 'write' } as const;
 
 it('lets few operations and faults follow one another in every order', () => {
   const plan: RunPlan = { nodes: 2, script: [read, write], faults: [{ at: 5, do: 'crash', whom: 'n1' }], until: 10 };
-  const orders = oneByOne(plan).map(({ script = [], faults = [] }) =>
+  const orders = sequentialPlans(plan).map(({ script = [], faults = [] }) =>
     [...script.map(({ request, at }) => ({ what: request, at })), ...faults.map(({ at }) => ({ what: 'crash', at }))]
       .sort((a, b) => a.at! - b.at!)
       .map(({ what }) => what)
@@ -21,6 +21,6 @@ it('lets few operations and faults follow one another in every order', () => {
 it('ends a fault before the next one comes, or lets it last for as many as before', () => {
   const crash = { at: 5, do: 'crash', whom: 'n1', for: 20 } as const;
   const plan: RunPlan = { nodes: 2, script: [read, { ...write, at: 10 }], faults: [crash], until: 30 };
-  const lasting = oneByOne(plan).flatMap(({ faults }) => faults!.map((fault) => fault.for));
+  const lasting = sequentialPlans(plan).flatMap(({ faults }) => faults!.map((fault) => fault.for));
   expect([...new Set(lasting)]).toEqual([0.05 * second, 0.5 * second, 1.5 * second]);
 });

@@ -1,16 +1,22 @@
 import { ProtocolFault, UsageError } from './errors.js';
 
-/** The engine checked a node's answer when it was sent, so a value that is no plain data comes from the workload or the script. */
-export function plainly<T>(action: () => T): T {
+/**
+ * Runs `action` and reports non-plain data as a `UsageError`. Replies are checked when a node sends them, so any such
+ * value here comes from the workload or the script.
+ */
+export function withArgumentErrors<T>(action: () => T): T {
   try {
     return action();
   } catch (error) {
-    throw asUsage(error);
+    throw asUsageError(error);
   }
 }
 
-/** An argument that is no plain data is a mistake in the workload, and no finding about the protocol. */
-export function asUsage(error: unknown): unknown {
+/**
+ * Converts a `ProtocolFault` to a `UsageError`: an argument that is not plain data is a mistake in the workload, not a
+ * violation by the protocol.
+ */
+export function asUsageError(error: unknown): unknown {
   if (!(error instanceof ProtocolFault)) return error;
-  return new UsageError('arguments', `an operation's arguments: ${error.message}`);
+  return new UsageError('arguments', `invalid operation arguments: ${error.message}`);
 }

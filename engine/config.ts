@@ -10,211 +10,273 @@ import type { Plain } from './protocol/shape.js';
 import type { Micros } from './time.js';
 import type { TraceEvent, TraceLevel } from './trace/record.js';
 
-/** How links behave: one rule for all, and exceptions, of which the last that applies wins. */
+/**
+ * Network behaviour: a default rule for all links, and exceptions in `links`. If several exceptions match, the last one
+ * wins.
+ */
 export interface NetworkConfig extends LinkRule {
+  /** Rules for specific links or message types. */
   readonly links?: readonly LinkException[];
   /** Overrides the protocol's own transport. */
   readonly transport?: 'datagram' | 'connection';
-  /** On connections, how long until a lost segment is sent again. Default 200 ms. */
+  /** For connections: the delay before a lost segment is retransmitted. Default 200 ms. */
   readonly retransmit?: Micros;
-  /** On connections, how long until an end notices that it was reset, or can be opened again. Default 1 ms. */
+  /** For connections: the delay before an endpoint notices a reset, or that it can reconnect. Default 1 ms. */
   readonly notice?: Micros;
 }
 
+/** A link rule that applies only to certain senders, receivers or message types. */
 export interface LinkException extends LinkRule {
+  /** The senders. Default: all. */
   readonly from?: Whom;
+  /** The receivers. Default: all. */
   readonly to?: Whom;
-  /** Message types; clients' are `request:NAME` and `reply:ok`, `reply:fail`, `reply:redirect`. */
+  /**
+   * The message types that the rule applies to. Client messages are `request:NAME`, `reply:ok`, `reply:fail` and
+   * `reply:redirect`. Default: all types.
+   */
   readonly types?: readonly string[];
 }
 
 /**
- * What a client does after a request that brought nothing: `continue` with the next one, `repeat` it, or `restart`, which means that it
- * leaves the rest out and chooses an operation anew.
+ * The action that a client takes after an unsuccessful request: `continue` with the next request, `repeat` the same
+ * request, or `restart` by skipping the remaining requests and choosing a new operation.
  */
 export type AfterRequest = 'continue' | 'repeat' | 'restart';
 
-/** One request of a client, and what becomes of its outcome. */
+/** One client request, and how the client handles its outcome. */
 export interface RequestSpec {
+  /** The request's name, as in the protocol's `onRequest`. */
   readonly request: string;
   /**
-   * Arguments. Strings that begin with `$` are filled in: `$key` (one of the workload's keys), `$unique` (an integer that no
-   * other operation of the run uses), `$seen` (the value of this key that the client saw last), `$context`
-   * (the field `context` of the last answer that the client got about this key, null for none), `$node` (any node).
-   * Default: the usual arguments of `read`, `write`, `cas` and `append`. For other requests `{}`, or what of `key`, `value` and
-   * `context` the protocol's `requests` name.
+   * The request's arguments. Strings that start with `$` are variables:
+   *
+   * - `$key`: one of the workload's keys
+   * - `$unique`: an integer that no other operation in the run uses
+   * - `$seen`: the value that the client last saw for this key
+   * - `$context`: the `context` field of the client's last reply for this key, or null
+   * - `$node`: a random node
+   *
+   * `read`, `write`, `cas` and `append` have default arguments. Other requests default to whichever of `key`, `value`
+   * and `context` the protocol declares in `requests`, or else to `{}`.
    */
   readonly args?: Plain;
-  /** The name under which the client keeps the result. Its later requests have it as `$name` in their arguments, a field of it as `$name.field`. */
+  /**
+   * Saves the result under this name. The client's later requests can use it as `$name`, or one of its fields as
+   * `$name.field`.
+   */
   readonly keep?: string;
-  /** If a node refused it or answered `false`, or if none took it in time: it has surely had no effect. Default `restart`. */
+  /**
+   * Applies if the request definitely had no effect: a node rejected it or replied `false`, or no node accepted it
+   * before the timeout. Default `restart`.
+   */
   readonly ifFailed?: AfterRequest;
-  /** If no answer came in time: it may have had its effect, or may have it later. Default `restart`. */
+  /** Applies if the request timed out, so that it may have taken effect or may do so later. Default `restart`. */
   readonly ifUnknown?: AfterRequest;
 }
 
-/** One kind of operation that clients issue: a request, or several one after the other. */
+/** A kind of operation that clients issue: a single request or a sequence of requests. */
 export interface OperationSpec extends RequestSpec {
   /** Relative frequency, default 1. */
   readonly weight?: number;
-  /** What the client asks after that, before it chooses its next operation. `$key` is the same key in all of these requests. */
+  /**
+   * Follow-up requests that the client issues before it chooses its next operation. `$key` has the same value in all of
+   * them.
+   */
   readonly then?: readonly NextRequest[];
-  /** So often each client completes it, and then does it no more. Default: to the end. */
+  /** How many times each client completes this operation. Default: unlimited. */
   readonly times?: number;
 }
 
+/** A follow-up request within an operation. */
 export interface NextRequest extends RequestSpec {
-  /** The pause before it. Default: the `think` of all operations. */
+  /** The think time before this request. Default: `clients.think`. */
   readonly think?: Distribution;
 }
 
-/** The node that a client asks. */
+/** How a client chooses the node for a request. */
 export type TargetPolicy =
-  /** Follows the nodes' hints, otherwise any node. */
+  /** Follows redirects to the leader, and picks a random node if no leader is known. */
   | 'leader'
   | 'random'
-  /** The n-th client always asks the n-th node. */
+  /** The n-th client always uses the n-th node. */
   | 'sticky'
-  /** As `sticky`, but sent elsewhere it goes there, with this one operation. */
+  /** Like `sticky`, but follows a redirect for the current operation. */
   | 'pinned'
-  /** Only these, e.g. one side of a partition. */
+  /** Uses only the selected nodes, such as one side of a partition. */
   | { readonly nodes: Whom };
 
+/** The client workload. All times are in microseconds. */
 export interface ClientsConfig {
-  /** Client endpoints, named `c1`, `c2`, … */
+  /** The number of clients. They are named `c1`, `c2`, … */
   readonly count: number;
+  /** The operations from which clients choose at random, by weight. */
   readonly operations: readonly OperationSpec[];
   /** Number of keys, named `x`, `y`, `z`, then `k4`, `k5`, … Default 1. */
   readonly keys?: number;
-  /** Zipf's law: the n-th key is asked for 1/n^skew as often as the first. Default 0, all alike. */
+  /** Zipf exponent from 0 to 10: key n is requested 1/n^skew as often as the first key. Default 0 (uniform). */
   readonly skew?: number;
-  /** Open loop: operations per second of all clients together, at random times. Otherwise a closed loop with `think`. */
+  /**
+   * Selects an open loop with this many operations per second across all clients (Poisson arrivals). Without it,
+   * clients run in a closed loop with `think`.
+   */
   readonly rate?: number;
-  /** Closed loop: the pause of a client between two operations. Default exponential, mean 50 ms. */
+  /** In a closed loop, the time that a client waits between operations. Default: exponential with a mean of 50 ms. */
   readonly think?: Distribution;
+  /** How clients choose a node. Default `leader`. */
   readonly target?: TargetPolicy;
-  /** When an operation's outcome becomes unknown and its process retires. Default 1 s. */
+  /** The time after which an unanswered operation is recorded as unknown and its process is retired. Default 1 s. */
   readonly timeout?: Micros;
-  /** Repeats an unanswered request after `attemptTimeout` with the same idempotency key. Default false. */
+  /** Retries an unanswered request after `attemptTimeout`, with the same idempotency key. Default false. */
   readonly retry?: boolean;
-  /** Default 200 ms. */
+  /** The time to wait for a reply before retrying, if `retry` is set. Default 200 ms. */
   readonly attemptTimeout?: Micros;
-  /** First and last moment at which operations begin. Default from 0 to the end. */
+  /** Clients start operations between `start` and `stop`. The defaults are 0 and the end of the run. */
   readonly start?: Micros;
   readonly stop?: Micros;
-  /** At most this many operations, all clients together. */
+  /** The maximum number of operations across all clients. */
   readonly operationsMax?: number;
 }
 
-/** One operation at one time, beside or instead of the generated ones. */
+/** An operation issued at a fixed time, in addition to or instead of the generated ones. */
 export interface ScriptedOperation {
   readonly at: Micros;
-  /** `c1`, `c2`, … */
+  /** The client's name: `c1`, `c2`, … */
   readonly client: string;
   readonly request: string;
+  /** The request's arguments, as in `RequestSpec.args`. */
   readonly args?: Plain;
-  /** As for the requests that clients choose. */
+  /** Saves the result under this name, as in `RequestSpec.keep`. */
   readonly keep?: string;
-  /** Asks this node only; the policy does not apply. Of several, each attempt asks the next one, and the last one again and again. */
+  /**
+   * Sends the request to this node, overriding the target policy. With a list, each attempt goes to the next node, and
+   * any further attempts go to the last one.
+   */
   readonly target?: string | readonly string[];
 }
 
-/** Where a run stops by itself. Exceeding a limit is an outcome, never a hang. */
+/** Resource limits for a run. A run that exceeds one stops and reports it in `RunResult.ending`. */
 export interface Budget {
-  /** Default 10 million. */
+  /** The maximum number of events. Default 10 million. */
   readonly events?: number;
-  /** Events at one instant; more is a livelock. Default 100,000, or 20 per node where that is more. */
+  /**
+   * The maximum number of events at one virtual instant; exceeding it is reported as a livelock. Default 100,000 or 20
+   * per node, whichever is larger.
+   */
   readonly eventsPerInstant?: number;
-  /** Pending events. Default 10 million. */
+  /** The maximum number of pending events. Default 10 million. */
   readonly queue?: number;
-  /** Real milliseconds, where the host lends a clock. */
+  /** The maximum real time in milliseconds. Applies only if the host provides `now`. */
   readonly wallMs?: number;
 }
 
-/** Services of the program that runs the engine. They may end a run early, but cannot change it. */
+/** Services provided by the program that hosts the engine. They can end a run early but cannot otherwise affect it. */
 export interface HostServices {
-  /** Real milliseconds. */
+  /** Returns the real time in milliseconds. */
   now?(): number;
-  /** Told every few thousand events how far a run is. */
+  /** Called every few thousand events with the current virtual time. */
   reached?(time: Micros): void;
   /**
-   * Shared with another thread, which watches it: [0] counts steps, [1] is the key of the protocol code that runs now (a handler,
-   * an invariant, `volatile()`), 0 where none does.
+   * Memory shared with a watchdog thread. Element 0 counts steps. Element 1 is the key of the protocol code that is
+   * running (a handler, an invariant or `volatile()`), or 0 if none is.
    */
   readonly progress?: Int32Array;
   /**
-   * Asked before a handler, or other code of the protocol, runs for the first time in a run, with its name in words.
-   *
-   * @returns its key in `progress[1]`, from 1
+   * Called with a description of a handler, or of other protocol code, before that code first runs in a run.
+   * @returns the key (1 or greater) that identifies the code in `progress[1]`
    */
   keyOf?(handler: string): number;
 }
 
-/** An event that an observer is told of, as in a trace: marks, starts and ends of nodes, faults, operations of clients. */
+/** An event passed to an `Observer`: a mark, a change in a node's status, a fault or a client operation. */
 export type ObservedEvent = Pick<TraceEvent, 'id' | 'time' | 'kind' | 'node' | 'name' | 'body'>;
 
-/** Looks on while a run goes. It changes nothing; with `stop` it ends the run after this event. */
+/**
+ * Called for each `ObservedEvent` during a run. It must not modify anything, but can return `'stop'` to end the run
+ * after the event.
+ */
 export type Observer = (event: ObservedEvent) => 'stop' | void;
 
+/** Everything that determines a run. All times are in microseconds; see `ms` and `seconds`. */
 export interface SimulationConfig {
   readonly protocol: AnyProtocol;
-  /** Other versions by name, for upgrades while running. */
+  /** Other versions of the protocol, by name, for `upgrade` faults. */
   readonly versions?: Readonly<Record<string, AnyProtocol>>;
-  /** How many nodes, named `n1`, `n2`, …, or their names. */
+  /** The number of nodes (named `n1`, `n2`, …), or a list of node names. */
   readonly nodes: number | readonly string[];
   /**
-   * Nodes form groups of so many, in the order of their names. Each group is a system of its own, with its own members, clients (dealt out in
-   * turn) and keys (`x@n4`). Default: all are one.
+   * Splits the nodes, in order, into groups of this size. Each group is an independent system with its own members,
+   * clients (assigned round-robin) and keys (such as `x@n4`). Default: a single group.
    */
   readonly groupSize?: number;
-  /** Nodes of these names do not run at first: a `start` fault starts them. */
+  /** Nodes that do not run until a `start` fault starts them. */
   readonly standby?: readonly string[];
+  /** Named sets of nodes, for use in fault selectors. */
   readonly zones?: Readonly<Record<string, readonly string[]>>;
-  /** Overrides the protocol's defaults, for all nodes or for some. */
+  /** Overrides the protocol's default options for all nodes. */
   readonly options?: Readonly<Record<string, unknown>>;
+  /** Overrides options for individual nodes, by node name. */
   readonly nodeOptions?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  /** The planted bug to enable. */
   readonly bug?: string;
-  /** The planted bug is mended after the step of this event. Default: never. */
+  /** Switches the planted bug off after the step that contains this event. Default: never. */
   readonly bugUntil?: number;
+  /** The seed from which all random choices are derived. */
   readonly seed: string;
   readonly network?: NetworkConfig;
+  /** Clock behaviour. `perNode` fixes the drift or the offset of individual nodes. */
   readonly clocks?: ClockConfig & {
     readonly perNode?: Readonly<Record<string, { driftPpm?: number; offset?: Micros }>>;
   };
   readonly disk?: DiskConfig;
   readonly clients?: ClientsConfig;
+  /** Client operations at fixed times. */
   readonly script?: readonly ScriptedOperation[];
+  /** The fault plan. */
   readonly faults?: readonly Fault[];
-  /** Faults that would take more than a minority of nodes from the system, now or for good, are left out. Default false. */
+  /**
+   * Skips any fault that would leave the system without a working majority, temporarily or permanently. Default false.
+   */
   readonly survivable?: boolean;
   /** Virtual time at which the run ends. */
   readonly until: Micros;
   readonly budget?: Budget;
-  /** `direct`: as fast as JavaScript goes. `recorded`: every state is a value of its own. Same digest. Default direct. */
+  /**
+   * The execution mode. `direct` mutates state in place and is the fastest. `recorded` keeps every state as an
+   * immutable value. Both give the same digest. Default `direct`.
+   */
   readonly speed?: 'direct' | 'recorded';
+  /** How much to record in `RunResult.trace`. Default `off`. */
   readonly trace?: TraceLevel;
-  /** `content`: the digest covers the content of every message. `header`: only that there was one. Default content. */
+  /**
+   * With `content`, the digest covers the content of every message. With `header`, it covers only the message events.
+   * Default `content`.
+   */
   readonly digest?: 'content' | 'header';
   /**
-   * `measured`: operations of clients are counted and timed (`RunResult.latencies`), and then forgotten, so that memory does not grow with
-   * their number. A run with a trace or a log of choices keeps them all the same. The digest is the same. Default `kept`.
+   * With `measured`, client operations are counted and timed (see `RunResult.latencies`) and then discarded, so memory
+   * does not grow with their number. A run that records a trace or its choices keeps them regardless. This setting does
+   * not affect the digest. Default `kept`.
    */
   readonly history?: 'kept' | 'measured';
-  /** The length of the windows of time in `RunResult.latencies`. Default: a round time, by which there are at most 30. */
+  /**
+   * The length of the time windows in `RunResult.latencies`. Default: a round duration that gives at most 30 windows.
+   */
   readonly latencyWindow?: Micros;
-  /** Keeps the digest after each event, to find the first difference of two runs. */
+  /** Stores the digest after each event, so that `TraceLog.firstDifference` can find where two runs diverge. */
   readonly compare?: boolean;
+  /** Records, replays or overrides random choices. */
   readonly choices?: ChoicesOptions;
-  /** After this many events, chance goes another way. */
+  /** Reseeds all random streams after `afterEvent` events, to explore a different continuation of the same run. */
   readonly fork?: { readonly afterEvent: number; readonly seed: string };
   /**
-   * Is the run driven by hand? It can then go back in time and on differently, and says of what is pending why that is. It keeps
-   * snapshots, and takes longer. Default false.
+   * Makes the run interactive: it can be rewound, changed and branched, and it records the cause of each pending event.
+   * A live run keeps snapshots and is slower. Default false.
    */
   readonly live?: boolean;
-  /** What was done by hand to an earlier run of this configuration, and is done again, in this order. */
+  /** Interventions from an earlier run of this configuration, to be applied again in order. */
   readonly interventions?: readonly Intervention[];
-  /** Goes on after an invariant broke. Default false. */
+  /** Continues the run after a violation. Default false. */
   readonly continueAfterViolation?: boolean;
   /**
    * Early releases hashed violation messages into the digest. Given the messages stored in such a trace, in order, the
@@ -223,6 +285,7 @@ export interface SimulationConfig {
    * @internal
    */
   readonly legacyMessages?: readonly string[];
+  /** Receives events during the run. Not allowed in a live run. */
   readonly observer?: Observer;
   readonly host?: HostServices;
 }

@@ -1,6 +1,6 @@
 /*
- * Names that `splitbrain` had when its inner parts were still exported. Programs that use them go on working; our own rooms import
- * such parts from their files.
+ * Internal names that `splitbrain` used to export. They remain so that existing programs keep working. Code in this
+ * repository imports them from their own files.
  */
 
 export { readEntry, readItem, readOnly } from './protocol/read-only.js';
@@ -13,21 +13,23 @@ export {
   US_PER_MS,
   /** @deprecated Use `seconds(1)`. */
   US_PER_SECOND,
-  /** @deprecated `parseDuration` says whether it can read a text. */
+  /** @deprecated Use `parseDuration` to check whether a string is a valid duration. */
   DURATION_UNITS,
 } from './time.js';
 export {
-  /** @deprecated Throw an `Error` of your own. */
+  /** @deprecated Throw your own `Error`. */
   assert,
-  /** @deprecated The engine itself makes a finding of what a handler throws: see `RunResult.violations`. */
+  /** @deprecated The engine reports exceptions from handlers in `RunResult.violations`. */
   asProtocolFault,
-  /** @deprecated The engine itself makes a finding of it: see `RunResult.violations`. */
+  /** @deprecated The engine reports the use of a stale draft in `RunResult.violations`. */
   isOutlived,
-  /** @deprecated The engine itself makes a finding of it: see `RunResult.violations`. */
+  /** @deprecated The engine reports the use of a stale draft in `RunResult.violations`. */
   OUTLIVED,
 } from './errors.js';
 export {
-  /** @deprecated Protocols draw from `node.random`; `SimulationConfig.choices` records, replays and overrides choices. */
+  /**
+   * @deprecated Protocols draw from `node.random`; `SimulationConfig.choices` records, replays and overrides choices.
+   */
   Choices,
   /** @deprecated Protocols draw from `node.random`. */
   type Stream,
@@ -35,17 +37,17 @@ export {
   toInteger,
 } from './random/choices.js';
 export {
-  /** @deprecated Distributions are data in a configuration, and the engine draws from them. */
+  /** @deprecated Put a `Distribution` in the configuration; the engine samples it. */
   compileDistribution,
-  /** @deprecated It is a `UsageError`. */
+  /** @deprecated Catch `UsageError`. */
   DistributionError,
-  /** @deprecated Distributions are data in a configuration, and the engine draws from them. */
+  /** @deprecated Put a `Distribution` in the configuration; the engine samples it. */
   type Sampler,
 } from './random/distribution.js';
 export {
   /** @deprecated Use the type `FaultFamily`. */
   FAULT_FAMILIES,
-  /** @deprecated A fault in a trace names its family: see `FaultNote`. */
+  /** @deprecated Fault events in a trace include the family; see `FaultNote`. */
   familyOf,
 } from './faults/fault.js';
 export {
@@ -53,14 +55,14 @@ export {
   Digest,
 } from './kernel/digest.js';
 export {
-  /** @deprecated `writeTrace` writes it, and `readTrace` checks it. */
+  /** @deprecated `writeTrace` writes the format name and `readTrace` checks it. */
   TRACE_FORMAT,
-  /** @deprecated `writeTrace` writes it, and `readTrace` checks it. */
+  /** @deprecated `writeTrace` writes the version and `readTrace` checks it. */
   TRACE_VERSION,
 } from './trace/record.js';
 export {
-  /** @deprecated A trace of level `states` has the `changes` of every event. */
+  /** @deprecated A trace at level `states` includes the `changes` of every event. */
   changesBetween,
-  /** @deprecated Use `applyChanges`, which gives whole states. */
+  /** @deprecated Use `applyChanges`, which returns complete states. */
   valueAt,
 } from './trace/changes.js';

@@ -1,6 +1,6 @@
 /**
- * The user's input is wrong: a configuration, a file, a selector. The command shows the message, where it stands and the
- * hint, and never a stack.
+ * Thrown for invalid input, such as a bad configuration, file or selector. `code` is a stable identifier, and `hint`
+ * suggests a fix. The command line prints the message, location and hint without a stack trace.
  */
 export class UsageError extends Error {
   override readonly name: string = 'UsageError';
@@ -13,11 +13,14 @@ export class UsageError extends Error {
   }
 }
 
-/** Protocol code broke a rule of the engine: a finding about the protocol, not a crash of ours. */
+/**
+ * Thrown when protocol code breaks one of the engine's rules. It is reported as a violation by the protocol, not as a
+ * crash.
+ */
 export class ProtocolFault extends Error {
   override readonly name = 'ProtocolFault';
   constructor(
-    /** The property that it breaks, such as `plain-data` or `no-exceptions`. */
+    /** The violated property, such as `plain-data` or `no-exceptions`. */
     readonly property: string,
     message: string,
   ) {
@@ -25,22 +28,26 @@ export class ProtocolFault extends Error {
   }
 }
 
-/** The cause of the error that a handler gets when it uses a part of a state that an earlier step kept. */
-export const OUTLIVED = 'a part of a state that an earlier step kept: copy what outlives a step, e.g. { ...entry }';
+/** Describes a draft that is used after its step has ended. */
+export const OUTLIVED =
+  'a stale reference to state from an earlier step; copy such values before storing them, e.g. { ...entry }';
 
-/** Thrown by a draft that is used after the end of its step. */
+/** Thrown when a draft is used after its step has ended. */
 export class OutlivedDraft extends Error {
   constructor() {
     super(OUTLIVED);
   }
 }
 
-/** Was it thrown by a draft after the end of its step? */
+/** True if the error was caused by using a draft after its step ended. */
 export function isOutlived(error: unknown): boolean {
   return error instanceof OutlivedDraft;
 }
 
-/** Turns an error of protocol code into a finding that names the code. Our own errors stay as they are. */
+/**
+ * Converts an exception from protocol code into a violation that names that code. The engine's own errors are returned
+ * unchanged.
+ */
 export function asProtocolFault(error: unknown, what: string): unknown {
   const ours = [InternalError, UsageError, ReplayMismatch, ProtocolFault].some((kind) => error instanceof kind);
   if (ours) return error;
@@ -48,19 +55,25 @@ export function asProtocolFault(error: unknown, what: string): unknown {
   return new ProtocolFault('no-exceptions', `${what} threw ${textOfThrown(error)}`);
 }
 
-/** Any value may be thrown, even one that has no text: `Object.create(null)`. */
+/**
+ * Formats a thrown value. Any value can be thrown, including one that `String` rejects, such as `Object.create(null)`.
+ */
 function textOfThrown(error: unknown): string {
   try {
     if (!(error instanceof Error)) return String(error);
     // Received messages are frozen with immer. Its error text depends on NODE_ENV and is minified in production.
-    if (error.message.startsWith('[Immer]')) return 'TypeError: Cannot change a Map or Set that came in a message';
+    if (error.message.startsWith('[Immer]')) return 'TypeError: Cannot modify a Map or Set from a received message';
     return `${error.name}: ${error.message}`;
   } catch {
-    return 'something that has no text';
+    return 'a value that cannot be converted to a string';
   }
 }
 
-/** A replay met a choice that the record does not hold at this place. */
+/**
+ * Thrown during a strict replay when the run's next choice differs from the recorded one. `position` counts the
+ * matching choices. `expected` and `came` name the recorded and the requested stream, and are null where that side had
+ * ended.
+ */
 export class ReplayMismatch extends Error {
   override readonly name = 'ReplayMismatch';
   constructor(
@@ -70,15 +83,15 @@ export class ReplayMismatch extends Error {
   ) {
     super(
       came === null
-        ? `the run ended after ${position} choices, but the record goes on with "${expected}"`
+        ? `the run ended after ${position} choices, but the recording continues with "${expected}"`
         : expected === null
-          ? `the record ends after ${position} choices, but the run asks for "${came}"`
-          : `choice ${position + 1}: the record has "${expected}", the run asks for "${came}"`,
+          ? `the recording ends after ${position} choices, but the run requests "${came}"`
+          : `choice ${position + 1}: the recording has "${expected}", but the run requests "${came}"`,
     );
   }
 }
 
-/** A bug of ours: the only kind of error that shows a stack. */
+/** Thrown for a bug in splitbrain. It is the only kind of error that is shown with a stack trace. */
 export class InternalError extends Error {
   override readonly name = 'InternalError';
 }

@@ -1,35 +1,33 @@
 import type { Micros } from './time.js';
 
-/**
- * A value in a history: what a client sent or got. Histories from elsewhere may hold integers that a double cannot,
- * these are `bigint`s.
- */
+/** A value that a client sent or received. Imported histories use `bigint` for integers that do not fit in a double. */
 export type Value = null | boolean | number | bigint | string | readonly Value[] | { readonly [key: string]: Value };
 
-/** The name that Jepsen gives the process that breaks things. */
+/** A client process number, or `nemesis`, Jepsen's name for the process that injects faults. */
 export type ProcessId = number | 'nemesis';
 
 /**
- * One line of a history in the sense of Jepsen. A process has at most one open operation: `invoke` opens it; `ok`
- * (it happened), `fail` (it surely did not) or `info` (the outcome is unknown, and this process never acts again) closes it.
+ * One entry of a Jepsen-style history. A process has at most one open operation, which `invoke` opens. It is completed
+ * by `ok` (it took effect), `fail` (it definitely did not) or `info` (the outcome is unknown, and the process never
+ * acts again).
  */
 export interface HistoryEvent {
-  /** Position in the history, rising from 0. */
+  /** The zero-based position in the history. */
   readonly index: number;
   readonly time: Micros;
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly process: ProcessId;
   /** The operation's name: `read`, `write`, `cas`, `append`, … */
   readonly f: string;
-  /** The object that the operation is about, where there are several. */
+  /** The key of the object that the operation accesses, if there are several objects. */
   readonly key?: Value;
-  /** What was asked (in `invoke`), what came back (in `ok`). */
+  /** The argument (in `invoke`) or the result (in `ok`). */
   readonly value: Value;
-  /** Why a `fail` or an `info`. */
+  /** The reason for a `fail` or an `info`. */
   readonly error?: string;
-  /** The node that was asked or that answered, where the history knows. */
+  /** The node that received or answered the request, if known. */
   readonly node?: string;
 }
 
-/** A whole history, in the order of `index`. */
+/** A complete history, ordered by `index`. */
 export type History = readonly HistoryEvent[];

@@ -1,4 +1,4 @@
-// Protocols: their shape, handlers, invariants.
+// Protocol definitions: shapes, handlers and invariants.
 export {
   defineProtocol,
   invariant,
@@ -37,13 +37,13 @@ export type { Damage, Node, NodeView, Random, Start, StartReason, World } from '
 export type { OptionRule, ValidOptions } from './protocol/valid-options.js';
 export type { RequestKinds } from './protocol/request-kinds.js';
 
-// What protocols may use in place of what differs from machine to machine.
+// Deterministic helpers for protocol code.
 export { formatDuration, ms, parseDuration, seconds, type Micros } from './time.js';
 export { exp, inverseNormal, ln, pow } from './random/math.js';
 export { plainEquals } from './content/plain.js';
 export { emptyLine, enterLine, leaveLine, type Line } from './protocol/line.js';
 
-// Simulations, and what their configuration says.
+// Simulations and their configuration.
 export { Simulation, type Place, type RunResult } from './simulation.js';
 export type { AnswerFigures, WindowFigures, Latencies } from './clients/latencies.js';
 export type {
@@ -72,7 +72,7 @@ export type { Statistics } from './kernel/kernel.js';
 export { choiceKey, type ChoiceLog, type ChoicesOptions } from './random/choices.js';
 export { InternalError, ProtocolFault, ReplayMismatch, UsageError } from './errors.js';
 
-// Simulations that are driven by hand.
+// Interactive runs.
 export type { HandAction, Intervention } from './control/intervention.js';
 export type { UnusedIntervention } from './control/driver.js';
 export type { Future } from './control/time-travel.js';

@@ -13,7 +13,7 @@ import {
   type LinkLook,
   type PendingLook,
 } from './control/looks.js';
-import { afterEvents, afterTime, type Aim } from './control/snapshots.js';
+import { afterEvents, afterTime, type Target } from './control/snapshots.js';
 import { TimeTravel, type Future } from './control/time-travel.js';
 import { ProtocolFault, UsageError } from './errors.js';
 import type { Fault } from './faults/fault.js';
@@ -32,51 +32,75 @@ import type { Ending, NotChecked, Violation } from './trace/record.js';
 /** The result of a run. */
 export interface RunResult {
   readonly ending: Ending;
+  /** Details if a budget, a livelock or an observer ended the run; otherwise empty. */
   readonly endingMessage: string;
-  /** Covers every event, the content of every message and every final state. */
+  /**
+   * A 16-digit hexadecimal hash of every event, message content and final state. Violation messages are not included.
+   */
   readonly digest: string;
+  /** The number of events. */
   readonly events: number;
+  /** The virtual time at which the run ended. */
   readonly virtualTime: Micros;
+  /** Violations of invariants and of the engine's rules. The engine does not check the history. */
   readonly violations: readonly Violation[];
   /** Invariants that the options disabled or that had no input. */
   readonly invariantsNotChecked: readonly NotChecked[];
-  /** What the clients saw; empty if it was only `measured`. */
+  /** The history of client operations. Empty with `history: 'measured'`. */
   readonly history: readonly HistoryEvent[];
-  /** How many operations succeeded, and how fast, over time. */
+  /** Outcome counts and latency percentiles over time. */
   readonly latencies: Latencies;
-  /** What clients asked, as a script: with its time and the arguments that were drawn. Empty if the history is. */
+  /** The issued operations as a script, with their times and generated arguments. Empty if the history is empty. */
   readonly operations: readonly ScriptedOperation[];
-  /** When the last fault began or ended. */
+  /** The time at which the last fault began or ended. */
   readonly quietSince: Micros;
-  /** False if the faults in force at the end left no majority of nodes running, connected and reachable for clients. */
+  /** False if the faults active at the end left no majority of nodes running, connected and reachable by clients. */
   readonly hasMajority: boolean;
+  /** The number of times each mark was reached. */
   readonly marks: ReadonlyMap<string, number>;
   readonly statistics: Readonly<Statistics>;
-  /** Messages by type that came to a node without a handler for them. */
+  /** The number of messages, by type, that reached a node with no handler for them. */
   readonly notUnderstood: ReadonlyMap<string, number>;
-  /** How often each fault of the plan struck, by its place in it. */
+  /** The number of times each fault was injected, by its index in the plan. */
   readonly strikes: readonly number[];
-  /** Every strike as a fault of its own, which names its time and its nodes. */
+  /** Every injection as an explicit fault, with a fixed time and node names. */
   readonly struckFaults: readonly Fault[];
-  /** Faults of the plan that never struck anybody. */
+  /** The faults in the plan that were never injected. */
   readonly idleFaults: readonly IdleFault[];
+  /** The recorded events, or null if tracing was off. */
   readonly trace: TraceLog | null;
+  /** The choice log, or null unless `choices.record` was set. */
   readonly choices: ChoiceLog | null;
-  /** Overrides of a repro that no choice answered to. */
+  /** The keys in `choices.overrides` that matched no choice. */
   readonly unusedOverrides: readonly string[];
-  /** Interventions of the configuration that had no effect. */
+  /** The configured interventions that had no effect. */
   readonly unusedInterventions: readonly UnusedIntervention[];
 }
 
-/** A place in a run: after so many events, or when everything up to a time has happened. */
+/** A position in a run: after a number of events, or after all events up to a time. */
 export type Place = { readonly event: number } | { readonly time: Micros };
 
 /**
- * One run of one system. `run` takes it to its end. With `live: true` it can also be stopped anywhere, looked at, changed by hand, and taken
- * back.
+ * One deterministic run of a distributed system. The same configuration always produces the same events, states and
+ * digest.
  *
+ * Call `run` to run it to the end, or use `step`, `goTo` and `runUntil` to advance it and inspect it along the way.
+ * With `live: true`, it can also be rewound and changed with `intervene`.
  * @example
- * const result = new Simulation({ protocol: ping, nodes: 2, seed: '42', until: seconds(1) }).run();
+ * ```ts
+ * import { defineProtocol, ms, seconds, Simulation } from 'splitbrain';
+ *
+ * const protocol = defineProtocol({ name: 'idle' });
+ * const simulation = new Simulation({ protocol, nodes: 3, seed: '42', until: seconds(1), live: true });
+ *
+ * simulation.goTo({ time: ms(100) });
+ * simulation.intervene({ do: 'crash', whom: 'n2' });
+ * simulation.node('n2')?.up; // => false
+ *
+ * simulation.goTo({ time: ms(50) });
+ * simulation.node('n2')?.up; // => true
+ * simulation.run().ending; // => 'finished'
+ * ```
  */
 export class Simulation {
   private readonly system: System;
@@ -85,7 +109,7 @@ export class Simulation {
   private readonly travel: TimeTravel | null;
   private result: RunResult | null = null;
 
-  /** @throws UsageError for a configuration that makes no sense. */
+  /** @throws UsageError if the configuration is invalid */
   constructor(config: SimulationConfig) {
     this.system = new System(config);
     this.driver = new Driver(this.system);
@@ -93,152 +117,160 @@ export class Simulation {
     this.travel = config.live === true ? new TimeTravel(this.system, this.driver, this.planned) : null;
   }
 
-  // Going.
+  // Advancing.
 
-  /** Runs to the end. */
+  /** Runs to the end and returns the result. Violations are part of the result and are not thrown. */
   run(): RunResult {
     this.to({ events: Infinity, time: Infinity });
-    if (this.travel !== null) return this.travel.undoing(() => withoutTies(this.finish(), this.system));
+    if (this.travel !== null) return this.travel.undoing(() => detachedCopy(this.finish(), this.system));
     return (this.result ??= this.finish());
   }
 
-  /** Takes what comes next, up to the next event. @returns false when the run has ended */
+  /**
+   * Advances the run until at least one more event has happened.
+   * @returns false if the run has ended
+   */
   step(): boolean {
     return this.to(afterEvents(this.events + 1));
   }
 
   /**
-   * Goes to a place in the run; back only in a live one. Nothing stops between the events of one step: of a place among them, the end of the
-   * step is meant.
-   *
-   * @param future number of another future than the present one
-   * @returns false when the run ends before
+   * Moves to a position in the run. Steps are atomic, so a position inside a step means the end of that step.
+   * @param future the number of the branch to switch to; by default the current one
+   * @returns false if the run ends before the position
+   * @throws UsageError for an unknown branch, or if a run that is not live would have to rewind or switch branches
    */
   goTo(place: Place, future?: number): boolean {
     const aim = 'event' in place ? afterEvents(place.event) : afterTime(place.time);
     if (this.travel !== null) return this.travel.goTo(aim, future);
-    if (aim.events < this.events || aim.time < this.now || future !== undefined) throw notLive('it cannot go back');
+    if (aim.events < this.events || aim.time < this.now || future !== undefined) throw notLive('it cannot be rewound');
     return this.to(aim);
   }
 
   /**
-   * Goes on, event by event, until a condition holds.
-   *
-   * @returns false when the run has ended before
+   * Advances step by step until `condition` returns true.
+   * @returns false if the run ends first
    */
   runUntil(condition: (simulation: this) => boolean): boolean {
     while (!condition(this)) if (!this.step()) return false;
     return true;
   }
 
-  // Changing.
+  // Intervening.
 
   /**
-   * Does something by hand, here and now, in a live run. What was ahead stays, as a future of its own.
-   *
-   * @returns the same as data: a configuration with these `interventions` gives the same run
-   * @throws UsageError where it cannot be done; then nothing has changed
+   * Applies a manual action at the current position of a live run. If the run had already gone further, that part is
+   * kept as a separate branch.
+   * @returns the action with its position, which can be put in a configuration's `interventions` to reproduce the run
+   * @throws UsageError if the run is not live or has ended, or if the action is impossible or has no effect; the run is
+   *   then unchanged
    */
   intervene(action: HandAction): Intervention {
-    if (this.travel === null) throw notLive('nothing can be done to it by hand');
+    if (this.travel === null) throw notLive('it does not accept interventions');
     return this.travel.intervene(action);
   }
 
-  /** What has been done by hand, in the present future. */
+  /** The interventions on the current branch. */
   get interventions(): readonly Intervention[] {
     return this.travel?.present.interventions ?? this.planned;
   }
 
-  /** The way that the run goes. */
+  /** The current branch, or null if the run is not live. */
   get future(): Future | null {
     return this.travel?.present ?? null;
   }
 
-  /** Every way that it has gone. */
+  /** All branches explored so far. Empty if the run is not live. */
   get futures(): readonly Future[] {
     return this.travel?.futures ?? [];
   }
 
-  // Looking. None of it changes anything.
+  // Inspecting. These members do not change the run.
 
-  /** All nodes, read-only, as they are now. */
+  /** A read-only view of the current state of all nodes. */
   get world(): World {
     return this.system.world as World;
   }
 
+  /** Returns a read-only view of a node, or undefined if it does not exist or has never started. */
   node(id: string): NodeView | undefined {
     return this.system.world.node(nodeId(id));
   }
 
-  /** The role that a node is in, as its protocol calls it; undefined while the node is down, or where roles have no names. */
+  /** Returns a node's current role, or undefined if the node is down or the protocol has no `role` function. */
   role(id: string): Role | undefined {
     const { nodes } = this.system;
     const index = nodes.index(id);
     return index < 0 ? undefined : nodes.role(index);
   }
 
+  /** The current virtual time in microseconds. */
   get now(): Micros {
     return this.travel?.now ?? this.system.kernel.now;
   }
 
+  /** The number of events so far. */
   get events(): number {
     return this.system.kernel.events;
   }
 
-  /** Covers everything that has happened so far: two runs that have the same are the same until here. */
+  /** The digest of everything so far. Two runs with the same digest are identical up to this point. */
   get digest(): string {
     return this.system.kernel.digest.toString();
   }
 
-  /** How the run has ended; null while it goes on. */
+  /** How the run ended, or null while it is running. */
   get ending(): Ending | null {
     return this.driver.loop.ending;
   }
 
-  /** How much is yet to come: messages on their way, timers, disks at work, operations and faults that are due later. */
+  /** The number of scheduled events: messages in flight, timers, disk syncs, and future operations and faults. */
   get pending(): number {
     return this.system.kernel.queue.size;
   }
 
-  /** All of that, in the order in which it comes, with the event that brought it about and what is in its way. */
+  /** Lists the pending events in order, each with its cause and anything that blocks it. */
   pendingEvents(): readonly PendingLook[] {
     return pendingOf(this.system);
   }
 
-  /** What happens to messages from one node or client to another. */
+  /** Returns the state of the link from one node or client to another, optionally for one message type. */
   link(from: string, to: string, type?: string): LinkLook {
     return linkBetween(this.system, from, to, type);
   }
 
+  /** Returns a node's clock readings, or null if the node has not used its clocks yet. */
   clock(node: string): ClockLook {
     return clockOf(this.system, node);
   }
 
-  /** Null where disks are perfect. */
+  /** Returns the state of a node's disk, or null if disks are perfect. */
   disk(node: string): DiskLook | null {
     return diskOf(this.system, node);
   }
 
-  /** What the clients have seen. */
+  /** The history of client operations so far. */
   get history(): readonly HistoryEvent[] {
     return this.system.clients.history;
   }
 
+  /** The violations found so far. */
   get violations(): readonly Violation[] {
     return this.system.kernel.recorder.violations;
   }
 
-  /** What each invariant remembers, by its name. */
+  /** Returns each invariant's current memory, by invariant name. */
   invariantMemories(): ReadonlyMap<string, unknown> {
     this.travel?.catchUp();
     return this.system.invariants.memories();
   }
 
+  /** The events recorded so far, or null if tracing is off. */
   get trace(): TraceLog | null {
     return this.system.kernel.trace;
   }
 
-  private to(aim: Aim): boolean {
+  private to(aim: Target): boolean {
     return this.travel === null ? this.driver.advance(aim, this.planned) : this.travel.goTo(aim);
   }
 
@@ -251,7 +283,9 @@ export class Simulation {
     this.hashFinalStates();
     kernel.choices.finish();
     const all = this.travel?.present.interventions ?? planned;
-    const late = all.slice(driver.made).map((intervention) => ({ intervention, why: 'the run ended before' }));
+    const late = all
+      .slice(driver.made)
+      .map((intervention) => ({ intervention, why: 'the run ended before this point' }));
     const { history } = clients;
     const latencies = clients.seen.latencies(history);
     return {
@@ -272,7 +306,7 @@ export class Simulation {
       marks: kernel.recorder.marks,
       statistics: kernel.statistics,
       notUnderstood: kernel.notUnderstood,
-      strikes: faults.struckTimes,
+      strikes: faults.injectionCounts,
       struckFaults: faults.struckFaults,
       idleFaults: faults.idle(),
       trace: kernel.trace,
@@ -298,10 +332,10 @@ export class Simulation {
   }
 }
 
-/** The interventions of a configuration, and its fork, which is one. */
+/** Returns a configuration's interventions, with `fork` converted to a `reseed` intervention. */
 function plannedBy({ fork, interventions = [] }: SimulationConfig): readonly Intervention[] {
   if (fork === undefined) return interventions;
-  // Before the first event nothing has been drawn: there is no way yet from which another could part.
+  // Nothing has been drawn before the first event, so fork after event 1 at the earliest.
   const reseed = { do: 'reseed', seed: fork.seed, afterEvent: Math.max(1, fork.afterEvent) } as const;
   const later = interventions.findIndex(
     ({ afterEvent }) => afterEvent !== undefined && afterEvent >= reseed.afterEvent,
@@ -309,8 +343,8 @@ function plannedBy({ fork, interventions = [] }: SimulationConfig): readonly Int
   return later < 0 ? [...interventions, reseed] : interventions.toSpliced(later, 0, reseed);
 }
 
-/** A result that stays as it is when its run goes on elsewhere. */
-function withoutTies(result: RunResult, { kernel }: System): RunResult {
+/** Copies a result so that it is unaffected when a live run is rewound or continued. */
+function detachedCopy(result: RunResult, { kernel }: System): RunResult {
   const names = [...kernel.nodes.ids, ...kernel.clientNames];
   const { trace, choices } = result;
   return {
@@ -323,14 +357,14 @@ function withoutTies(result: RunResult, { kernel }: System): RunResult {
     struckFaults: [...result.struckFaults],
     operations: [...result.operations],
     trace: trace === null ? null : trace.copy((index) => names[index]!, kernel.types.copy()),
-    choices: choices === null ? null : structuredCopy(choices),
+    choices: choices === null ? null : copyChoiceLog(choices),
   };
 }
 
-function structuredCopy({ streams, which, values }: ChoiceLog): ChoiceLog {
+function copyChoiceLog({ streams, which, values }: ChoiceLog): ChoiceLog {
   return { streams: [...streams], which: [...which], values: [...values] };
 }
 
 function notLive(what: string): UsageError {
-  return new UsageError('not-live', `this run is not live, so ${what}`, 'give its configuration `live: true`');
+  return new UsageError('not-live', `this run is not live, so ${what}`, 'add `live: true` to the configuration');
 }

@@ -1,4 +1,4 @@
-import type { Endpoint, EventId, PendingPlace } from './kernel/numbers.js';
+import type { Endpoint, EventId, PendingIndex } from './kernel/numbers.js';
 import { Clients } from './clients/clients.js';
 import { checkConfig } from './config-check.js';
 import type { ClientsConfig, SimulationConfig } from './config.js';
@@ -30,7 +30,10 @@ import { NONE } from './trace/log.js';
 const NO_CLIENTS: ClientsConfig = { count: 0, operations: [] };
 const RETRANSMIT: Micros = 200 * US_PER_MS;
 
-/** All parts of a run, made from its configuration and connected with one another. Nothing has happened yet. */
+/**
+ * Creates all components of a run from its configuration and wires them together. No event happens until the run is
+ * driven.
+ */
 export class System {
   readonly config: SimulationConfig;
   readonly kernel: Kernel;
@@ -45,10 +48,10 @@ export class System {
   readonly faults: FaultDriver;
   readonly invariants: Invariants;
   readonly world: TableWorld;
-  /** Versions of the protocol as they run: the usual one, then those that upgrades name. */
+  /** The protocol versions: the initial one, followed by those available for upgrades. */
   readonly runtimes: readonly Runtime[];
 
-  /** @throws UsageError for a configuration that makes no sense. */
+  /** @throws UsageError if the configuration is invalid */
   constructor(given: SimulationConfig) {
     const config = (this.config = withDiskWhereFaulty(given));
     checkConfig(config);
@@ -72,14 +75,14 @@ export class System {
     const { sender, timers } = this;
     const followUp = new FollowUp(kernel);
     this.steps = new StepRunner(kernel, sender, timers, followUp);
-    const dispatch = (entry: PendingPlace): void => this.dispatcher.dispatch(entry);
+    const dispatch = (entry: PendingIndex): void => this.dispatcher.dispatch(entry);
     this.lifecycle = new Lifecycle(kernel, this.steps, sender, timers, dispatch, config.disk, config.network?.notice);
     this.receiver = new MessageReceiver(kernel, this.steps, (client, type, body, from, event) => {
       this.clients.receive(client, type, body, from, event);
       this.faults.flush();
     });
     this.dispatcher = new Dispatcher(kernel, this.receiver, timers, this.steps, this.lifecycle);
-    // Before anything else that is due at time 0: faults and clients find nodes that run.
+    // Scheduled first, so that faults and clients at time 0 find the nodes running.
     kernel.call(0, 0, CALL.startAll, NONE, () => {
       this.invariants.begin();
       this.lifecycle.startAll(new Set(config.standby ?? []));
@@ -121,7 +124,7 @@ export class System {
     for (const [id, clock] of Object.entries(this.config.clocks?.perNode ?? {})) {
       const node = this.nodes.index(id);
       if (node < 0)
-        throw new UsageError('unknown-node', `clocks.perNode names ${JSON.stringify(id)}, which is no node`);
+        throw new UsageError('unknown-node', `clocks.perNode refers to the unknown node ${JSON.stringify(id)}`);
       if (clock.driftPpm !== undefined) this.kernel.clocks.setDrift(node, clock.driftPpm, 0);
       if (clock.offset !== undefined) this.kernel.clocks.setOffset(node, clock.offset);
     }
@@ -148,8 +151,8 @@ export class System {
 }
 
 /**
- * What follows a step. A class, so that what is called after every step can be compiled into it. Its parts all need the
- * `StepRunner`, and are set once they are made.
+ * The post-step hooks. They form a class so that the JIT compiler can inline them. The fields are set after
+ * construction, because those components depend on the `StepRunner`.
  */
 class FollowUp implements StepHooks {
   lifecycle!: Lifecycle;
@@ -177,7 +180,7 @@ class FollowUp implements StepHooks {
   }
 }
 
-/** Disk faults need disks: with perfect ones there would be nothing to damage. */
+/** Enables simulated disks if the plan contains a disk fault, because perfect disks cannot be damaged. */
 function withDiskWhereFaulty(config: SimulationConfig): SimulationConfig {
   const faulty = config.disk === undefined && (config.faults ?? []).some((fault) => fault.do === 'disk');
   return faulty ? { ...config, disk: {} } : config;

@@ -8,12 +8,12 @@ export const US_PER_SECOND = 1_000_000;
 export const US_PER_HOUR = 3_600 * US_PER_SECOND;
 export const US_PER_DAY = 24 * US_PER_HOUR;
 
-/** A duration of `value` milliseconds, rounded to whole microseconds. */
+/** Converts milliseconds to `Micros`, rounded to whole microseconds. */
 export function ms(value: number): Micros {
   return Math.round(value * US_PER_MS);
 }
 
-/** A duration of `value` seconds, rounded to whole microseconds. */
+/** Converts seconds to `Micros`, rounded to whole microseconds. */
 export function seconds(value: number): Micros {
   return Math.round(value * US_PER_SECOND);
 }
@@ -29,13 +29,19 @@ const UNIT_US: ReadonlyMap<string, number> = new Map([
   ['d', US_PER_DAY],
 ]);
 
-/** The units that `parseDuration` knows, for error messages. */
+/** The units that `parseDuration` accepts, for error messages. */
 export const DURATION_UNITS: readonly string[] = [...UNIT_US.keys()];
 
 /**
- * Reads `'150ms'`, `'2s'`, `'1.5h'`, `'-3ms'` or `'0'`.
+ * Parses a duration such as `150ms`, `2s`, `1.5h`, `-3ms` or `0`. The units are us, µs, ms, s, m, min, h and d.
+ * @returns the duration in microseconds, or undefined if the string is not a valid duration
+ * @example
+ * ```ts
+ * import { formatDuration, parseDuration } from 'splitbrain';
  *
- * @returns microseconds, or `undefined` when the text is no duration (the caller knows the place and says so).
+ * parseDuration('1.5s'); // => 1500000
+ * formatDuration(1500000); // => '1.5 s'
+ * ```
  */
 export function parseDuration(text: string): Micros | undefined {
   const match = /^\s*(-?\d+(?:\.\d+)?)\s*([a-zµ]+)?\s*$/.exec(text);
@@ -48,7 +54,7 @@ export function parseDuration(text: string): Micros | undefined {
   return Number.isSafeInteger(us) ? us : undefined;
 }
 
-/** Writes a time for people: `1.204 s`, `150 ms`, `37 µs`. */
+/** Formats a duration in the largest fitting unit up to seconds: `1.204 s`, `150 ms`, `37 µs`. */
 export function formatDuration(us: Micros): string {
   const magnitude = Math.abs(us);
   if (magnitude >= US_PER_SECOND) return `${trim((us / US_PER_SECOND).toFixed(3))} s`;
@@ -56,7 +62,10 @@ export function formatDuration(us: Micros): string {
   return `${us} µs`;
 }
 
-/** The same with hours and days, from two hours on. Not for texts that a run records: its digest covers them. */
+/**
+ * Like `formatDuration`, but uses hours and days for durations of two hours or more. Recorded fault descriptions must
+ * keep using `formatDuration`, because they are part of the digest.
+ */
 export function formatLongDuration(us: Micros): string {
   if (us >= 2 * US_PER_DAY) return `${trim((us / US_PER_DAY).toFixed(3))} d`;
   return us >= 2 * US_PER_HOUR ? `${trim((us / US_PER_HOUR).toFixed(3))} h` : formatDuration(us);

@@ -1,4 +1,4 @@
-import { asUsage } from '../argument-errors.js';
+import { asUsageError } from '../argument-errors.js';
 import { locateProblem } from '../content/plain.js';
 import type { ScriptedOperation } from '../config.js';
 import type { HistoryEvent, Value } from '../history.js';
@@ -8,23 +8,27 @@ import type { Writable } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { GrowingList } from '../trace/growing-list.js';
 import { NONE } from '../trace/log.js';
-import { latenciesOf, LatencyRecord, usualWindow, type Latencies } from './latencies.js';
-import type { Open } from './open-operation.js';
+import { latenciesOf, LatencyRecord, defaultWindow, type Latencies } from './latencies.js';
+import type { OpenOperation } from './open-operation.js';
 
-/** What the clients see of their operations, event by event, as checkers read it. */
+/** Records the invocations and completions of client operations in the form that the checkers read. */
 export class ClientHistory {
-  /** Every operation as one of a script. */
+  /** Every issued operation, in the form of a script entry. */
   readonly asked: ScriptedOperation[] = [];
   private readonly window: Micros;
   private readonly noted = new GrowingList<HistoryEvent>();
   private count = 0;
-  /** Where operations are not kept: they are forgotten once they are in here and in the digest. */
+  /**
+   * Set if the history is not kept. Operations are then discarded after they are added to this record and to the
+   * digest.
+   */
   private readonly measured: LatencyRecord | null;
 
   constructor(private readonly kernel: Kernel) {
     const { until, history, latencyWindow, trace = 'off', choices } = kernel.config;
-    this.window = latencyWindow ?? usualWindow(until);
-    // A trace has all operations anyway, and who records all choices wants to write the run out.
+    this.window = latencyWindow ?? defaultWindow(until);
+    // A trace contains all operations anyway, and a caller that records every choice needs them to build an explicit
+    // plan.
     const isKept = history !== 'measured' || trace !== 'off' || choices?.record === true;
     this.measured = isKept ? null : new LatencyRecord(this.window);
   }
@@ -34,9 +38,9 @@ export class ClientHistory {
   }
 
   /**
-   * Most runs are those of campaigns, which never ask for latencies. So they are worked out on demand, where the history is kept.
-   *
-   * @param history all that has happened, up to the end of the run
+   * Returns a function that computes the latency statistics. They are computed lazily because most runs belong to
+   * campaigns, which never use them.
+   * @param history the complete history of the run
    */
   latencies(history: readonly HistoryEvent[]): () => Latencies {
     const { window } = this;
@@ -45,12 +49,22 @@ export class ClientHistory {
     return () => (figures ??= latenciesOf(history, window, now));
   }
 
-  /** An operation begins or ends. @param from the node that answered, or `NONE` */
-  note(open: Open, type: HistoryEvent['type'], value: Value, from: Endpoint, cause: EventId, error?: string): EventId {
+  /**
+   * Records the invocation or completion of an operation.
+   * @param from the node that replied, or `NONE`
+   */
+  note(
+    open: OpenOperation,
+    type: HistoryEvent['type'],
+    value: Value,
+    from: Endpoint,
+    cause: EventId,
+    error?: string,
+  ): EventId {
     const { kernel } = this;
     const { key } = open;
     const { request } = open.operation;
-    // In the order in which people read them, and none that says nothing.
+    // Fields are added in reading order, and empty ones are omitted.
     const event: Writable<HistoryEvent> = {
       index: this.count++,
       time: kernel.now,
@@ -59,7 +73,8 @@ export class ClientHistory {
       f: request,
     } as HistoryEvent;
     if (key !== undefined) event.key = key;
-    // Checkers take `undefined` for an unknown result, which fits any state. A node that replies with it means "no value".
+    // Checkers treat `undefined` as an unknown result, which matches any state. A node that replies with `undefined`
+    // means "no value", so store null.
     event.value = value ?? null;
     if (error !== undefined) event.error = error;
     if (from !== NONE) event.node = kernel.endpointName(from);
@@ -69,20 +84,23 @@ export class ClientHistory {
     return kernel.recorder.recordOperation(kernel.nodes.count + open.client, from, cause, event);
   }
 
-  /** An operation has been asked for the first time. @param isMeant is it for the node that was asked, and no other? */
-  writeDown({ client, operation, asked }: Open, isMeant: boolean): void {
+  /**
+   * Adds a newly issued operation to `asked`.
+   * @param isTargeted true if the script entry must name the node that received the request
+   */
+  recordIssued({ client, operation, asked }: OpenOperation, isTargeted: boolean): void {
     if (this.measured !== null) return;
     const { kernel } = this;
     const { request, args, keep } = operation;
     const scripted = { at: kernel.now, client: kernel.clientNames[client]!, request, args, ...(keep && { keep }) };
-    this.asked.push(isMeant ? { ...scripted, target: kernel.endpointName(asked) } : scripted);
+    this.asked.push(isTargeted ? { ...scripted, target: kernel.endpointName(asked) } : scripted);
   }
 
   private hash(value: Value, { type, f }: HistoryEvent): void {
     try {
       this.kernel.walker.hash(value);
     } catch (problem) {
-      throw asUsage(locateProblem(problem, value, `${type} ${f}`));
+      throw asUsageError(locateProblem(problem, value, `${type} ${f}`));
     }
   }
 }

@@ -5,23 +5,22 @@ import { NONE } from '../trace/log.js';
 import { toInteger } from '../random/choices.js';
 import { nodesByName, resolveWhom, type WhomContext } from '../faults/whom.js';
 
-/** One attempt of a client. */
-interface Asking {
-  /** Index among the clients. */
+/** The state of a client when it makes an attempt. */
+interface Attempt {
   readonly client: ClientIndex;
   readonly attempt: number;
-  /** The node that it asked last, or `NONE`. */
+  /** The node that received the previous attempt, or `NONE`. */
   readonly asked: number;
-  /** The node that it takes for the leader, or `NONE`. */
+  /** The node that the client believes to be the leader, or `NONE`. */
   readonly leader: number;
 }
 
-/** Picks the node that a client asks, by the policy of its workload. */
+/** Chooses the node to which a client sends a request, according to the workload's target policy. */
 export class ClientTargets {
   private readonly context: WhomContext;
-  /** The nodes that a client may ask, by group. */
+  /** The nodes that a client may contact, indexed by group. */
   private readonly everyNode: readonly (readonly number[])[];
-  /** The nodes that the policy names, where these cannot change during the run. */
+  /** The nodes selected by the policy, or null if the selection can change during the run. */
   private readonly named: readonly number[] | null;
 
   constructor(
@@ -39,8 +38,8 @@ export class ClientTargets {
     this.named = typeof policy === 'object' ? nodesByName(policy.nodes, nodes) : null;
   }
 
-  /** @param draw a number in [0, 1), drawn where it is needed */
-  target({ client, attempt, asked, leader }: Asking, draw: () => number): number {
+  /** @param draw returns a number in [0, 1); called only if a random choice is needed */
+  target({ client, attempt, asked, leader }: Attempt, draw: () => number): number {
     const { policy } = this;
     const { groups } = this.kernel.nodes;
     const own = this.everyNode[groups.ofClient(client)]!;
@@ -48,7 +47,7 @@ export class ClientTargets {
     if (policy === 'sticky' || policy === 'pinned') return own[Math.floor(client / groups.count) % own.length]!;
     if (policy === 'leader' && leader !== NONE) return leader;
     const among = typeof policy === 'object' ? this.among(policy.nodes, own) : own;
-    // Any other than the one that was asked last.
+    // Exclude the node that received the previous attempt.
     const leftOut = among.length > 1 ? among.indexOf(asked) : -1;
     const last = leftOut < 0 ? among.length - 1 : among.length - 2;
     const place = toInteger(draw(), 0, last);

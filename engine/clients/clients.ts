@@ -1,6 +1,6 @@
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
-import { plainly } from '../argument-errors.js';
-import { DULL, toInteger } from '../random/choices.js';
+import { withArgumentErrors } from '../argument-errors.js';
+import { DEFAULT_CHOICE, toInteger } from '../random/choices.js';
 import { ClientHistory } from './client-history.js';
 import { ClientTargets } from './client-targets.js';
 import type { ClientsConfig, ScriptedOperation } from '../config.js';
@@ -11,7 +11,7 @@ import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { ln } from '../random/math.js';
 import type { MessageSender } from '../network/message-sender.js';
-import type { Client, Open } from './open-operation.js';
+import type { Client, OpenOperation } from './open-operation.js';
 import { isRecord, keyOf, valueOf } from './operation-value.js';
 import type { Plain, Session } from '../protocol/shape.js';
 import { REQUEST_PREFIX } from '../protocol/runtime.js';
@@ -22,15 +22,15 @@ import { Workload, type Operation } from './workload.js';
 
 const TIMEOUT: Micros = US_PER_SECOND;
 const ATTEMPT_TIMEOUT: Micros = 200_000;
-/** Between being sent away and asking the next node. */
+/** Bounds of the backoff between a redirect and the next attempt. */
 const PAUSE_MIN: Micros = 2_000;
 const PAUSE_MAX: Micros = 20_000;
-/** An operation that names no node. */
+/** The target list of an operation that leaves the choice of node to the target policy. */
 const BY_POLICY: readonly number[] = [];
 
 /**
- * The client processes of a run, and the history of their operations. A process has one open operation; when its outcome stays
- * unknown the process retires and a new one takes its place, as in Jepsen.
+ * The client processes of a run and the history of their operations. A process has at most one open operation. If the
+ * outcome of that operation is unknown, a new process replaces it, as in Jepsen.
  */
 export class Clients {
   readonly seen: ClientHistory;
@@ -60,12 +60,11 @@ export class Clients {
     if (config.operations.length > 0) this.begin();
   }
 
-  /** What the clients have seen so far. */
   get history(): readonly HistoryEvent[] {
     return this.seen.toArray();
   }
 
-  /** A reply has reached a client. */
+  /** Handles a reply that has reached a client. */
   receive(index: ClientIndex, type: string, body: Plain, from: Endpoint, event: EventId): void {
     const client = this.clients[index]!;
     const { ref } = body as { readonly ref: string };
@@ -79,8 +78,8 @@ export class Clients {
       open.waiting = false;
       if (type === 'reply:fail') {
         const reason = (body as { readonly reason: string }).reason;
-        // An earlier attempt of unknown fate may still have its effect.
-        if (open.doubtful > 0) this.giveUp(open, reason, event);
+        // An earlier attempt with an unknown outcome may still take effect.
+        if (open.unknownAttempts > 0) this.giveUp(open, reason, event);
         else this.close(open, 'fail', null, from, event, reason);
       } else {
         const to = (body as { readonly to: string | null }).to;
@@ -91,9 +90,8 @@ export class Clients {
   }
 
   /**
-   * A client asks something now; one that waits for an answer does so when it has it.
-   *
-   * @throws UsageError for a request that no node takes, a client or a node that does not exist
+   * Issues a request now, or as soon as the client's open operation completes.
+   * @throws UsageError if the protocol does not handle the request, or if the client or the target node does not exist
    */
   askNow({ client, request, args, target }: Omit<ScriptedOperation, 'at'>): void {
     const { onRequest } = this.kernel.config.protocol;
@@ -101,8 +99,8 @@ export class Clients {
       const known = Object.keys(onRequest).join(', ') || 'none';
       throw new UsageError(
         'unknown-request',
-        `no node takes the request ${JSON.stringify(request)}`,
-        `known: ${known}`,
+        `the protocol has no handler for the request ${JSON.stringify(request)}`,
+        `known requests: ${known}`,
       );
     }
     const next = `c${this.clients.length + 1}`;
@@ -117,25 +115,34 @@ export class Clients {
     this.nextOfScript(index, 0);
   }
 
-  /** One more client than the run began with. */
+  /** Adds a client to a run in progress. */
   private join(name: string): void {
     this.kernel.clientNames.push(name);
     this.clients.push(newClient(name, this.processes++));
   }
 
-  /** Is the answer to this attempt of an operation still awaited? @param attempt `NONE`: to any of its attempts */
+  /**
+   * True if the client is still waiting for a reply to this attempt of the operation.
+   * @param attempt `NONE` matches any attempt
+   */
   awaits(client: ClientIndex, operation: number, attempt: number): boolean {
     const open = this.clients[client]!.open.get(operation);
     return open !== undefined && (attempt === NONE || open.attempt === attempt);
   }
 
-  /** @param client its index, or `NONE` */
+  /** @param client the client's index, or `NONE` */
   private later(at: Micros, cause: EventId, what: number, client: ClientIndex, action: (event: EventId) => void): void {
     this.kernel.call(at, cause, what, client === NONE ? NONE : this.kernel.nodes.count + client, action);
   }
 
-  /** For something that is moot once the operation is answered, or asked again. */
-  private laterFor(open: Open, at: Micros, cause: EventId, what: number, action: (event: EventId) => void): void {
+  /** Schedules an action that becomes obsolete once the operation completes or is retried. */
+  private laterFor(
+    open: OpenOperation,
+    at: Micros,
+    cause: EventId,
+    what: number,
+    action: (event: EventId) => void,
+  ): void {
     const attempt = what === CALL.clientGivesUp ? NONE : open.attempt;
     this.kernel.call(at, cause, what, this.kernel.nodes.count + open.client, action, open.sequence, attempt);
   }
@@ -149,7 +156,7 @@ export class Clients {
     });
   }
 
-  /** A client has one open operation: a scripted one that comes too early waits. */
+  /** Queues a scripted operation. A client has one open operation at a time, so the new one may have to wait. */
   private enqueue(index: ClientIndex, scripted: ScriptedOperation): void {
     const client = this.clients[index]!;
     const operation = this.workload.scripted(scripted, client.name);
@@ -162,7 +169,7 @@ export class Clients {
     if (index >= 0) return index;
     throw new UsageError(
       'unknown-client',
-      `the script names the client ${JSON.stringify(client)}`,
+      `the script refers to the unknown client ${JSON.stringify(client)}`,
       `clients: ${clientNames.join(', ') || 'none'}`,
     );
   }
@@ -172,7 +179,7 @@ export class Clients {
     return [target].flat().map((name) => {
       const index = this.kernel.nodes.index(name);
       if (index >= 0) return index;
-      throw new UsageError('unknown-node', `the script asks the node ${JSON.stringify(name)}, which does not exist`);
+      throw new UsageError('unknown-node', `the script sends a request to the unknown node ${JSON.stringify(name)}`);
     });
   }
 
@@ -192,7 +199,7 @@ export class Clients {
     for (let i = 0; i < this.config.count; i++) this.plan(i, start, 0);
   }
 
-  /** Plans a client's next operation of the closed loop. Those that only the script names have none. */
+  /** Schedules a client's next closed-loop operation. Does nothing for clients that appear only in the script. */
   private plan(index: ClientIndex, from: Micros, cause: EventId): void {
     const client = this.clients[index]!;
     if (client.thinking || index >= this.config.count) return;
@@ -208,7 +215,7 @@ export class Clients {
     return this.kernel.now < this.closing && this.issued < (this.config.operationsMax ?? Infinity);
   }
 
-  /** Closed loop: the client's next operation. */
+  /** Closed loop: issues the client's next operation. */
   private generate(index: ClientIndex, event: EventId): void {
     const client = this.clients[index]!;
     client.thinking = false;
@@ -217,7 +224,7 @@ export class Clients {
     if (next !== null) this.invoke(index, client.process, next, BY_POLICY, event);
   }
 
-  /** Open loop: operations come whether or not earlier ones have ended, each in a process that is free. */
+  /** Open loop: issues an operation in an idle process, whether or not earlier operations have completed. */
   private arrive(event: EventId): void {
     if (!this.mayIssue()) return;
     const index = this.issued % this.config.count;
@@ -237,7 +244,7 @@ export class Clients {
     const client = this.clients[index]!;
     this.issued++;
     const args = this.workload.argumentsOf(operation, client.name);
-    const open: Open = {
+    const open: OpenOperation = {
       client: index,
       process,
       operation,
@@ -249,7 +256,7 @@ export class Clients {
       targets,
       beside: process !== client.process,
       attempt: 0,
-      doubtful: 0,
+      unknownAttempts: 0,
       waiting: false,
       asked: NONE,
       result: undefined,
@@ -258,11 +265,11 @@ export class Clients {
     const event = this.seen.note(open, 'invoke', open.value, NONE, cause);
     this.laterFor(open, open.deadline, event, CALL.clientGivesUp, (late) => this.expire(open, late));
     this.ask(open, event);
-    // Where clients look for a leader, the first node that they ask says little.
-    this.seen.writeDown(open, targets !== BY_POLICY || (this.config.target ?? 'leader') !== 'leader');
+    // Clients that follow leader hints pick their first node arbitrarily, so that node is not worth recording.
+    this.seen.recordIssued(open, targets !== BY_POLICY || (this.config.target ?? 'leader') !== 'leader');
   }
 
-  private ask(open: Open, cause: EventId): void {
+  private ask(open: OpenOperation, cause: EventId): void {
     const client = this.clients[open.client]!;
     const { kernel } = this;
     open.attempt++;
@@ -275,7 +282,7 @@ export class Clients {
     const session = this.config.retry === true ? this.session(open, client) : null;
     const ref = `${client.name}#${open.sequence}.${open.attempt}`;
     const taped = kernel.walker.tape?.length ?? NONE;
-    const body = plainly(() =>
+    const body = withArgumentErrors(() =>
       kernel.copy({ ref, name: request, args, session }, request, () => `the request ${request}`),
     );
     const type = kernel.types.index(REQUEST_PREFIX + request);
@@ -286,20 +293,23 @@ export class Clients {
       this.laterFor(open, at, cause, CALL.clientAsksAgain, (event) => {
         if (!this.isOpen(open) || open.attempt !== attempt || !open.waiting) return;
         open.waiting = false;
-        open.doubtful++;
+        open.unknownAttempts++;
         client.leader = NONE;
         this.ask(open, event);
       });
     }
   }
 
-  /** An idempotency key. Operations that overlap are of different sessions: within one they come in order. */
-  private session(open: Open, client: Client): Session {
+  /**
+   * Returns the idempotency key. Requests within a session are sequential, so overlapping operations get separate
+   * sessions.
+   */
+  private session(open: OpenOperation, client: Client): Session {
     return { client: open.beside ? `${client.name}/${open.process}` : client.name, sequence: open.sequence };
   }
 
-  /** Sent away: asks elsewhere after a short pause, as long as there is time. */
-  private pauseThenAsk(open: Open, cause: EventId): void {
+  /** Retries after a redirect, following a short random backoff, unless the operation has timed out by then. */
+  private pauseThenAsk(open: OpenOperation, cause: EventId): void {
     const client = this.clients[open.client]!;
     const pause = toInteger(this.draw('client.pause', client.name), PAUSE_MIN, PAUSE_MAX);
     this.laterFor(open, this.kernel.now + pause, cause, CALL.clientAsksAgain, (event) => {
@@ -307,27 +317,27 @@ export class Clients {
     });
   }
 
-  private target({ client, attempt, asked }: Open, leader: number): number {
+  private target({ client, attempt, asked }: OpenOperation, leader: number): number {
     const draw = (): number => this.draw('client.target', this.clients[client]!.name);
     return this.targets.target({ client, attempt, asked, leader }, draw);
   }
 
-  private succeed(open: Open, result: Plain, from: Endpoint, event: EventId): void {
+  private succeed(open: OpenOperation, result: Plain, from: Endpoint, event: EventId): void {
     const { key, value: asked } = open;
     const { request } = open.operation;
     open.result = result;
     if (result === false && Array.isArray(asked)) {
-      // A compare-and-set that found another value has failed, in Jepsen's sense.
+      // A compare-and-set that found a different value is a `fail` in Jepsen's sense.
       this.close(open, 'fail', asked, from, event, MISMATCH);
       return;
     }
-    // A list of steps is a transaction: its result is the same list with the values that its reads found.
+    // A list of steps is a transaction. Its result is the same list with the values of the reads filled in.
     const value = asked === null || Array.isArray(open.args) ? (result as Value) : asked;
     if (key !== undefined && isRecord(result) && 'context' in result) {
-      this.workload.told(this.clients[open.client]!.name, key as Plain, result['context']);
+      this.workload.setContext(this.clients[open.client]!.name, key as Plain, result['context']);
     }
     if (key !== undefined && request !== 'append') {
-      this.workload.sees(
+      this.workload.setSeen(
         this.clients[open.client]!.name,
         key as Plain,
         (Array.isArray(value) ? value[1] : value) as Plain,
@@ -336,15 +346,15 @@ export class Clients {
     this.close(open, 'ok', value, from, event);
   }
 
-  /** The time for an operation is up. */
-  private expire(open: Open, event: EventId): void {
+  /** Handles the timeout of an operation. */
+  private expire(open: OpenOperation, event: EventId): void {
     if (!this.isOpen(open)) return;
-    if (open.waiting || open.doubtful > 0) this.giveUp(open, 'timed out', event);
+    if (open.waiting || open.unknownAttempts > 0) this.giveUp(open, 'timed out', event);
     else this.close(open, 'fail', open.value, NONE, event, 'no node took it');
   }
 
-  /** The outcome stays unknown. The process never acts again. */
-  private giveUp(open: Open, error: string, event: EventId): void {
+  /** Completes the operation with an unknown outcome and retires its process. */
+  private giveUp(open: OpenOperation, error: string, event: EventId): void {
     const client = this.clients[open.client]!;
     if (client.process === open.process) client.process = this.processes++;
     client.leader = NONE;
@@ -352,7 +362,7 @@ export class Clients {
   }
 
   private close(
-    open: Open,
+    open: OpenOperation,
     type: 'ok' | 'fail' | 'info',
     value: Value,
     from: Endpoint,
@@ -360,7 +370,7 @@ export class Clients {
     error?: string,
   ): void {
     const client = this.clients[open.client]!;
-    assert(client.open.delete(open.sequence), 'an operation ends twice');
+    assert(client.open.delete(open.sequence), 'an operation completed twice');
     this.workload.ended(open.operation, client.name, type, open.result);
     const event = this.seen.note(open, type, value, from, cause, error);
     if (client.queue.length > 0) {
@@ -370,7 +380,7 @@ export class Clients {
     }
   }
 
-  private isOpen(open: Open): boolean {
+  private isOpen(open: OpenOperation): boolean {
     return this.clients[open.client]!.open.get(open.sequence) === open;
   }
 
@@ -387,7 +397,7 @@ export class Clients {
 
   private draw(label: string, scope: string): number {
     const { choices } = this.kernel;
-    return choices.draw(choices.sharedStream(label, scope, DULL.middle));
+    return choices.draw(choices.sharedStream(label, scope, DEFAULT_CHOICE.middle));
   }
 }
 

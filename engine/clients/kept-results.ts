@@ -1,15 +1,15 @@
 import type { Plain } from '../protocol/shape.js';
 import { filledIn } from './template.js';
 
-/** What clients keep of their results, for the arguments of later requests: `$token`, or `$token.number` for a part of it. */
+/** Results that clients save for use in the arguments of later requests, as `$token` or `$token.number`. */
 export class KeptResults {
-  /** By client and name. */
+  /** Keyed by client and name. */
   private readonly results = new Map<string, Plain>();
 
-  /** @param names all under which a result may be kept */
+  /** @param names every name under which a result may be saved */
   constructor(private readonly names: ReadonlySet<string>) {}
 
-  /** Does this stand for a result, or a part of one? */
+  /** True if the variable refers to a saved result or to one of its fields. */
   has(variable: string): boolean {
     return this.names.size > 0 && this.names.has(pathOf(variable)[0]!);
   }
@@ -18,12 +18,12 @@ export class KeptResults {
     this.results.set(`${client} ${name}`, result);
   }
 
-  /** From here on the name stands for null, until something is kept under it again. */
+  /** Clears a saved result. The name resolves to null until a result is saved under it again. */
   forget(client: string, name: string): void {
     this.results.delete(`${client} ${name}`);
   }
 
-  /** Arguments with the results in place of their names. */
+  /** Returns `args` with the references to saved results replaced by their values. */
   fillIn(args: Plain, client: string): Plain {
     if (this.names.size === 0) return args;
     return filledIn(args, (variable) => (this.has(variable) ? this.find(client, pathOf(variable)) : variable));

@@ -4,15 +4,15 @@ import { isServed } from './is-served.js';
 import { LatencyHistogram } from './latency-histogram.js';
 
 /**
- * What became of some operations, and how long those took that succeeded. Latencies are in microseconds, at most 0.4 % off, and null where no
- * operation succeeded.
+ * Outcome counts for a set of operations, and latency percentiles of the successful ones. Latencies are in
+ * microseconds, accurate to 0.4%, and null if no operation succeeded.
  */
 export interface AnswerFigures {
   readonly ok: number;
   readonly failed: number;
-  /** Whether they had an effect is unknown. */
+  /** Operations that may or may not have taken effect. */
   readonly unknown: number;
-  /** The `ok` operations plus those `failed` ones that are a correctly refused compare-and-set. */
+  /** The `ok` operations, plus the `failed` ones that are a correctly rejected compare-and-set. */
   readonly served: number;
   readonly p50: Micros | null;
   readonly p90: Micros | null;
@@ -21,22 +21,22 @@ export interface AnswerFigures {
   readonly max: Micros | null;
 }
 
-/** The operations of one request that ended in a window of time: after `from`, and at `to` at the latest. */
+/** Statistics for the operations of one request type that completed in the time window (`from`, `to`]. */
 export interface WindowFigures extends AnswerFigures {
   readonly request: string;
   readonly from: Micros;
   readonly to: Micros;
 }
 
-/** How clients were answered, over time. */
+/** Client outcomes and latencies over the course of a run. */
 export interface Latencies {
   /** The length of a window. */
   readonly window: Micros;
-  /** By time, then by request. A request has a row in every window from the first in which it was made. */
+  /** Sorted by time, then by request. A request has a row in every window from its first use onwards. */
   readonly windows: readonly WindowFigures[];
-  /** The whole run by request. Operations that were still open at its end count as unknown. */
+  /** Totals for the whole run, per request. Operations that were still open at the end count as unknown. */
   readonly requests: readonly (AnswerFigures & { readonly request: string })[];
-  /** All requests together. */
+  /** Totals for all requests. */
   readonly all: AnswerFigures;
 }
 
@@ -48,23 +48,23 @@ const ROUND_TIMES = [
   ...[1, 2, 3, 6, 12].map((time) => time * US_PER_HOUR),
   ...[1, 2, 7, 14, 30].map((time) => time * US_PER_DAY),
 ];
-/** Enough to see the course of a run. */
-const WINDOWS_USUAL_MAX = 30;
+/** Enough windows to show a trend over the run. */
+const DEFAULT_WINDOWS_MAX = 30;
 
-/** A round time, by which a run has at most 30 windows. */
-export function usualWindow(until: Micros): Micros {
-  const least = until / WINDOWS_USUAL_MAX;
+/** Returns the shortest round duration that divides the run into at most 30 windows. */
+export function defaultWindow(until: Micros): Micros {
+  const least = until / DEFAULT_WINDOWS_MAX;
   return ROUND_TIMES.find((time) => time >= least) ?? Math.ceil(least / US_PER_DAY) * US_PER_DAY;
 }
 
-/** The figures of a history that ends at `end`. */
+/** Computes the latency statistics of a history that ends at `end`. */
 export function latenciesOf(history: readonly HistoryEvent[], window: Micros, end: Micros): Latencies {
   const record = new LatencyRecord(window);
   for (const event of history) record.note(event);
   return record.finish(end);
 }
 
-/** Answers to one request: in the present window, and in those before. */
+/** Tallies for one request type: the current window and all earlier windows. */
 interface Counted {
   open: number;
   readonly present: Tally;
@@ -72,23 +72,24 @@ interface Counted {
 }
 
 /**
- * Counts and times what clients do while a run goes. When a window is over, only its figures are kept: memory grows neither with the number of
- * operations nor, with the usual windows, with the length of the run.
+ * Counts and times client operations during a run. Only summary statistics are kept for a finished window, so memory
+ * does not grow with the number of operations. With the default window size, it does not grow with the length of the
+ * run either.
  */
 export class LatencyRecord {
   private readonly requests = new Map<string, Counted>();
   private readonly windows: WindowFigures[] = [];
-  /** When the open operation of each process began. */
+  /** The start time of each process's open operation. */
   private readonly begunAt = new Map<HistoryEvent['process'], Micros>();
   private from: Micros = 0;
 
   constructor(private readonly window: Micros) {}
 
-  /** An operation begins or ends. */
+  /** Records an invocation or a completion. */
   note(event: HistoryEvent): void {
     const { type, process, f: request, time } = event;
     const now = time!;
-    this.goOnTo(now);
+    this.advanceTo(now);
     let counted = this.requests.get(request);
     if (counted === undefined)
       this.requests.set(request, (counted = { open: 0, present: new Tally(), before: new Tally() }));
@@ -102,9 +103,9 @@ export class LatencyRecord {
     }
   }
 
-  /** The figures of a run that ends now. */
+  /** Returns the statistics for a run that ends at `now`. */
   finish(now: Micros): Latencies {
-    this.goOnTo(now);
+    this.advanceTo(now);
     if (now > this.from) this.closeWindow(now);
     const all = new Tally();
     const requests = [...this.requests].map(([request, { open, before }]) => {
@@ -115,7 +116,7 @@ export class LatencyRecord {
     return { window: this.window, windows: [...this.windows], requests, all: all.figures() };
   }
 
-  private goOnTo(now: Micros): void {
+  private advanceTo(now: Micros): void {
     while (now > this.from + this.window) this.closeWindow(this.from + this.window);
   }
 
@@ -129,7 +130,7 @@ export class LatencyRecord {
   }
 }
 
-const SHARES = [0.5, 0.9, 0.99, 0.999];
+const QUANTILES = [0.5, 0.9, 0.99, 0.999];
 
 class Tally {
   unknown = 0;
@@ -162,10 +163,10 @@ class Tally {
     this.latencies.clear();
   }
 
-  /** @param open how many have no outcome yet */
+  /** @param open the number of operations that have not completed */
   figures(open = 0): AnswerFigures {
     const { ok, failed, unknown, served, latencies } = this;
-    const [p50, p90, p99, p999] = latencies.quantiles(SHARES) as [Micros, Micros, Micros, Micros];
+    const [p50, p90, p99, p999] = latencies.quantiles(QUANTILES) as [Micros, Micros, Micros, Micros];
     return { ok, failed, unknown: unknown + open, served, p50, p90, p99, p999, max: ok === 0 ? null : latencies.max };
   }
 }

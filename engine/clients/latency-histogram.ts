@@ -1,23 +1,23 @@
 import type { Micros } from '../time.js';
 
-/** So many buckets between a power of two and the next. */
+/** The number of buckets between consecutive powers of two. */
 const PER_OCTAVE = 128;
-/** Below this, each latency has a bucket of its own. */
+/** Latencies below this value each have their own bucket. */
 const EXACT_BELOW = 2 * PER_OCTAVE;
 const GROWTH = 2 * PER_OCTAVE;
 
-/** A latency that is told differs from the true one by at most this share of it. */
+/** The maximum relative error of a reported latency. */
 export const LATENCY_PRECISION = 1 / EXACT_BELOW;
 
 /**
- * Latencies in buckets that are as much wider as the latencies are longer. Its size depends on the longest of them, and not on how many there
- * are: some 4 kB up to 10 ms, 8 kB up to a second. (Tene's HdrHistogram divides the axis in the same way.)
+ * A histogram whose bucket width grows with the latency, like Tene's HdrHistogram. Its size depends on the largest
+ * latency, not on the number of samples: about 4 kB up to 10 ms and 8 kB up to one second.
  */
 export class LatencyHistogram {
   count = 0;
   max: Micros = 0;
   private buckets = new Uint32Array(0);
-  /** The buckets before this one are empty, and so are those from `end` on. */
+  /** Only the buckets in [`begin`, `end`) can be non-empty. */
   private begin = Infinity;
   private end = 0;
 
@@ -47,10 +47,8 @@ export class LatencyHistogram {
   }
 
   /**
-   * The latencies that these shares of all latencies do not exceed (nearest rank).
-   *
-   * @param shares rising, from 0 to 1
-   * @returns null for each if there are no latencies
+   * Returns the nearest-rank quantiles, or null for each if the histogram is empty.
+   * @param shares fractions from 0 to 1, in ascending order
    */
   quantiles(shares: readonly number[]): (Micros | null)[] {
     if (this.count === 0) return shares.map(() => null);
@@ -74,11 +72,11 @@ export class LatencyHistogram {
   }
 }
 
-/** 256 and 257 µs share bucket 256, 258 and 259 the next one; 512 to 515 µs share bucket 384. */
+/** For example, 256 and 257 µs map to bucket 256, 258 and 259 µs to bucket 257, and 512 to 515 µs to bucket 384. */
 function bucketOf(latency: Micros): number {
   let octave = 0;
   let leading = latency;
-  // An hour does not fit the integers that `clz32` takes.
+  // `clz32` takes 32-bit integers, which long latencies (over 35 minutes) could overflow.
   while (leading >= 0x8000_0000) {
     leading = Math.floor(leading / 2);
     octave++;

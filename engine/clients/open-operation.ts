@@ -4,40 +4,40 @@ import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import type { Operation } from './workload.js';
 
-/** An operation under way. */
-export interface Open {
+/** An operation that has been invoked and has not completed. */
+export interface OpenOperation {
   readonly client: ClientIndex;
   readonly process: number;
   readonly operation: Operation;
   readonly args: Plain;
-  /** Its arguments as the history shows them. */
+  /** The arguments in the form used by the history. */
   readonly value: Value;
   readonly key: Value | undefined;
-  /** Number of the operation among its client's: with the client, its idempotency key. */
+  /** The client's sequence number for this operation. Together with the client name, it forms the idempotency key. */
   readonly sequence: number;
   readonly deadline: Micros;
-  /** The nodes that its attempts ask, in this order. None: as the policy of the clients has it. */
+  /** The nodes that successive attempts go to. If empty, the target policy decides. */
   readonly targets: readonly number[];
-  /** Issued while another operation of this client was open. */
+  /** True if the operation was issued while the same client had another one open. */
   readonly beside: boolean;
   attempt: number;
-  /** Attempts whose fate is unknown: any of them may have had, or may yet have, an effect. */
-  doubtful: number;
-  /** Is the present attempt still waiting for an answer? */
+  /** The number of attempts with an unknown outcome. Any of them may have taken effect, or may do so later. */
+  unknownAttempts: number;
+  /** True while the current attempt is waiting for a reply. */
   waiting: boolean;
   asked: number;
-  /** What came back. */
+  /** The result in the reply. */
   result: Plain;
 }
 
-/** One client: its open operations, and the leader that it knows of. */
+/** A client's state, including its open operations and the last known leader. */
 export interface Client {
   readonly name: string;
   readonly queue: { operation: Operation; targets: readonly number[] }[];
   process: number;
   sequence: number;
   leader: number;
-  open: Map<number, Open>;
-  /** Is its next operation of the closed loop already planned? */
+  open: Map<number, OpenOperation>;
+  /** True if the next closed-loop operation is already scheduled. */
   thinking: boolean;
 }

@@ -2,15 +2,18 @@ import { put } from '../content/content-copier.js';
 import type { Value } from '../history.js';
 import type { Plain } from '../protocol/shape.js';
 
-/** The key that an operation is about. */
+/** Returns the key that an operation accesses, if it has one. */
 export function keyOf(args: Plain): Value | undefined {
   return isRecord(args) && 'key' in args ? (args['key'] as Value) : undefined;
 }
 
-/** Arguments that say which object, or how, and not what. */
-const CIRCUMSTANCES = ['key', 'consistency'];
+/** Arguments that select the object or the consistency level, and so are not part of the operation's value. */
+const NON_VALUE_ARGUMENTS = ['key', 'consistency'];
 
-/** An operation's arguments as a history shows them: the value, `[from, to]` of a compare-and-set, the other arguments, or null. */
+/**
+ * Returns the `value` of an operation in a history: its `value` argument, `[from, to]` for a compare-and-set, or else
+ * its remaining arguments (null if there are none).
+ */
 export function valueOf(args: Plain): Value {
   if (!isRecord(args)) return (args ?? null) as Value;
   if ('value' in args) return args['value'] as Value;
@@ -18,7 +21,7 @@ export function valueOf(args: Plain): Value {
   const rest: Record<string, Plain> = {};
   let some = false;
   for (const name in args) {
-    if (CIRCUMSTANCES.includes(name)) continue;
+    if (NON_VALUE_ARGUMENTS.includes(name)) continue;
     put(rest, name, args[name]);
     some = true;
   }

@@ -1,8 +1,8 @@
 import { pow } from '../random/math.js';
 
-/** Keys of which some are asked for more than others, by Zipf's law: the n-th one 1/n^skew as often as the first. */
-export class PopularKeys {
-  /** The share of all requests that go to the first keys, up to this one. */
+/** A Zipf distribution over keys: key n is requested 1/n^skew as often as the first key. */
+export class ZipfKeys {
+  /** The cumulative probability of each key. */
   private readonly shares: Float64Array;
 
   constructor(count: number, skew: number) {
@@ -12,7 +12,7 @@ export class PopularKeys {
     for (let i = 0; i < count; i++) this.shares[i]! /= sum;
   }
 
-  /** The key at u in [0, 1), counted from 0. */
+  /** Maps a uniform number in [0, 1) to a zero-based key index. */
   at(u: number): number {
     let low = 0;
     let high = this.shares.length - 1;

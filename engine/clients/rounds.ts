@@ -2,7 +2,7 @@ import { compileDistribution, type Sampler } from '../random/distribution.js';
 import type { NextRequest, OperationSpec } from '../config.js';
 import type { Plain } from '../protocol/shape.js';
 
-interface CourseRequest {
+interface RequestTemplate {
   readonly request: string;
   readonly args: Plain;
   readonly keep: string | undefined;
@@ -11,28 +11,28 @@ interface CourseRequest {
   readonly ifUnknown: NextRequest['ifUnknown'];
 }
 
-/** An operation that clients may choose, with all its requests: the first one, and what comes `then`. */
-export interface Course {
-  readonly requests: readonly CourseRequest[];
+/** An operation that clients may choose, with its first request and the follow-up requests from `then`. */
+export interface OperationTemplate {
+  readonly requests: readonly RequestTemplate[];
   readonly weight: number;
-  /** How often each client does it. */
+  /** How many times each client performs the operation. */
   readonly times: number;
 }
 
-/** A client's way through the requests of an operation. */
+/** A client's progress through the requests of one operation. */
 export interface Round {
-  readonly course: Course;
-  /** The key that `$key` stands for, in all of its requests. */
+  readonly course: OperationTemplate;
+  /** The value of `$key` in all requests of the operation. */
   readonly key: string;
-  /** Which request comes next, or is open. */
+  /** The index of the open or next request. */
   at: number;
 }
 
-/** @param usual the arguments of a request that is given none */
-export function courseOf(
+/** @param usual returns the default arguments for a request */
+export function compileOperation(
   { then = [], weight = 1, times = Infinity, ...first }: OperationSpec,
   usual: (request: string) => Plain,
-): Course {
+): OperationTemplate {
   const requests = [first, ...then].map(({ request, args, keep, think, ifFailed, ifUnknown }: NextRequest) => ({
     request,
     args: args ?? usual(request),
@@ -44,36 +44,39 @@ export function courseOf(
   return { requests, weight, times };
 }
 
-/** Is it one request, and nothing to remember of it once it has ended? */
-export function isPlain({ requests, times }: Course): boolean {
+/** True if the operation is a single request that needs no state after it completes. */
+export function isSingleRequest({ requests, times }: OperationTemplate): boolean {
   const { ifFailed, ifUnknown } = requests[0]!;
   return requests.length === 1 && times === Infinity && ifFailed === undefined && ifUnknown === undefined;
 }
 
-/** Where each client is in an operation of several requests, and how often it has done which. */
+/** Tracks each client's position in a multi-request operation, and how many times it has completed each operation. */
 export class Rounds {
   private readonly underWay = new Map<string, Round>();
-  private readonly done = new Map<Course, Map<string, number>>();
+  private readonly done = new Map<OperationTemplate, Map<string, number>>();
 
-  /** The round that a client is in the middle of. */
+  /** Returns the client's round in progress, if any. */
   of(client: string): Round | undefined {
     return this.underWay.get(client);
   }
 
-  begin(client: string, course: Course, key: string): Round {
+  begin(client: string, course: OperationTemplate, key: string): Round {
     const round = { course, key, at: 0 };
     this.underWay.set(client, round);
     return round;
   }
 
-  /** Those that the client may choose once more. */
-  left(client: string, courses: readonly Course[]): readonly Course[] {
+  /** Returns the operations that the client has not yet completed `times` times. */
+  left(client: string, courses: readonly OperationTemplate[]): readonly OperationTemplate[] {
     if (this.done.size === 0) return courses;
     return courses.filter((course) => (this.done.get(course)?.get(client) ?? 0) < course.times);
   }
 
-  /** A request of the round has ended: the client goes on with the next one, asks it again, or leaves the rest out. */
-  goOn(client: string, round: Round, outcome: 'ok' | 'fail' | 'info'): void {
+  /**
+   * Called when a request completes. The client continues with the next request, repeats this one, or abandons the
+   * round.
+   */
+  advance(client: string, round: Round, outcome: 'ok' | 'fail' | 'info'): void {
     const { course } = round;
     const { ifFailed = 'restart', ifUnknown = 'restart' } = course.requests[round.at]!;
     const next = outcome === 'ok' ? 'continue' : outcome === 'fail' ? ifFailed : ifUnknown;
@@ -86,7 +89,7 @@ export class Rounds {
     this.underWay.delete(client);
   }
 
-  private count(client: string, course: Course): void {
+  private count(client: string, course: OperationTemplate): void {
     let counts = this.done.get(course);
     if (counts === undefined) this.done.set(course, (counts = new Map<string, number>()));
     counts.set(client, (counts.get(client) ?? 0) + 1);

@@ -1,7 +1,9 @@
 import { put } from '../content/content-copier.js';
 import type { Plain } from '../protocol/shape.js';
 
-/** The arguments of a request with each text that begins with `$` replaced by what it stands for. */
+/**
+ * Returns a copy of `template` in which every string that starts with `$` is replaced by the value of that variable.
+ */
 export function filledIn(template: Plain, valueOf: (variable: string) => Plain): Plain {
   if (typeof template === 'string') return template.startsWith('$') ? valueOf(template) : template;
   if (typeof template !== 'object' || template === null) return template;
@@ -11,7 +13,7 @@ export function filledIn(template: Plain, valueOf: (variable: string) => Plain):
   return filled;
 }
 
-/** Does a part of a template stand for this variable? */
+/** True if `template` uses the variable. */
 export function mentions(template: Plain, variable: string): boolean {
   if (typeof template !== 'object' || template === null) return template === variable;
   return Object.values(template).some((item: Plain) => mentions(item, variable));

@@ -7,23 +7,26 @@ import type { AnyProtocol } from '../protocol/protocol.js';
 import type { Plain } from '../protocol/shape.js';
 import { kindsOf, type ArgumentKinds } from '../protocol/request-kinds.js';
 import { KeptResults } from './kept-results.js';
-import { PopularKeys } from './popular-keys.js';
-import { courseOf, isPlain, Rounds, type Course, type Round } from './rounds.js';
+import { ZipfKeys } from './popular-keys.js';
+import { compileOperation, isSingleRequest, Rounds, type OperationTemplate, type Round } from './rounds.js';
 import { filledIn, mentions } from './template.js';
 
-/** A request that a client is going to make. */
+/** A request that a client is about to issue. */
 export interface Operation {
   readonly request: string;
-  /** Results that the client keeps stand in it by name, until it is asked. */
+  /** References to saved results are not resolved until the request is issued. */
   readonly args: Plain;
   readonly keep: string | undefined;
-  /** If it is one of several that follow one another. */
+  /** Set if the request is part of a multi-request operation. */
   readonly round: Round | undefined;
 }
 
 const FIRST_KEYS = ['x', 'y', 'z'];
 
-/** The variables that `fill` replaces, each with the type of its value; null where the type depends on what the client has read. */
+/**
+ * The variables that `fill` replaces, each with the type of its value; null where the type depends on what the client
+ * has read.
+ */
 export const ARGUMENT_VARIABLES = {
   $key: 'string',
   $unique: 'number',
@@ -32,35 +35,41 @@ export const ARGUMENT_VARIABLES = {
   $node: 'string',
 } as const;
 
-/** The usual arguments of the key-value requests. */
-const USUAL_ARGS: Readonly<Record<string, Plain>> = {
+/** The default arguments of the key-value requests. */
+const DEFAULT_ARGS: Readonly<Record<string, Plain>> = {
   read: { key: '$key' },
   write: { key: '$key', value: '$unique' },
   cas: { key: '$key', from: '$seen', to: '$unique' },
   append: { key: '$key', value: '$unique' },
 };
 
-/** The same for any other request, by the names of its arguments. */
-const USUAL_BY_NAME = { key: '$key', value: '$unique', context: '$context' };
+/** The default arguments of other requests, by argument name. */
+const DEFAULT_ARGS_BY_NAME = { key: '$key', value: '$unique', context: '$context' };
 
-/** The arguments of a request that is given none; of those that it takes, where its protocol says so. */
+/**
+ * Returns the default arguments of a request. If the protocol declares the request's arguments, only those are
+ * included.
+ */
 export function usualArguments(request: string, kinds: ArgumentKinds | undefined): Plain {
-  const usual = Object.hasOwn(USUAL_ARGS, request) ? USUAL_ARGS[request] : undefined;
+  const usual = Object.hasOwn(DEFAULT_ARGS, request) ? DEFAULT_ARGS[request] : undefined;
   if (kinds === undefined) return usual ?? {};
   const taken = Object.keys(kinds).map((name) => name.replace('?', ''));
-  return Object.fromEntries(Object.entries(usual ?? USUAL_BY_NAME).filter(([name]) => taken.includes(name)));
+  return Object.fromEntries(Object.entries(usual ?? DEFAULT_ARGS_BY_NAME).filter(([name]) => taken.includes(name)));
 }
 
-/** Draws what clients ask next. Every value written is unique in the run, so that a history tells which write each read returned. */
+/**
+ * Generates client operations. Every written value is unique within the run, so the history shows which write each read
+ * returned.
+ */
 export class Workload {
-  private readonly courses: readonly Course[];
+  private readonly courses: readonly OperationTemplate[];
   private readonly rounds = new Rounds();
   private readonly kept: KeptResults;
-  /** By client and key; null where no request can ask for it, as it grows with both. */
+  /** The last value seen, by client and key. Null if no request uses `$seen`, because the map can grow large. */
   private readonly seen: Map<string, Plain> | null;
   private readonly contexts = new Map<string, Plain>();
-  /** Where some keys are asked for more than others. */
-  private readonly popular: PopularKeys | null;
+  /** Null if all keys are equally likely. */
+  private readonly popular: ZipfKeys | null;
   private uniques = 0;
 
   constructor(
@@ -69,14 +78,14 @@ export class Workload {
     private readonly choices: Choices,
     private readonly protocol: AnyProtocol,
     script: readonly ScriptedOperation[],
-    /** May requests come that nothing here names? */
+    /** True if interventions may add requests that are in neither the workload nor the script. */
     isOpen: boolean,
   ) {
     this.courses = config.operations.map((spec) =>
-      courseOf(spec, (request) => usualArguments(request, kindsOf(protocol, request))),
+      compileOperation(spec, (request) => usualArguments(request, kindsOf(protocol, request))),
     );
     const { keys = 1, skew = 0 } = config;
-    this.popular = skew === 0 ? null : new PopularKeys(keys, skew);
+    this.popular = skew === 0 ? null : new ZipfKeys(keys, skew);
     const keeping = [...this.courses.flatMap(({ requests }) => requests), ...script];
     const templates = [
       ...this.courses.flatMap(({ requests }) => requests.map(({ args }) => args)),
@@ -86,7 +95,7 @@ export class Workload {
     this.kept = new KeptResults(new Set(keeping.flatMap(({ keep }) => keep ?? [])));
   }
 
-  /** The next operation of a client; null if it has completed each of them as often as it may. */
+  /** Returns the client's next operation, or null if it has completed every operation `times` times. */
   next(client: string): Operation | null {
     const begun = this.rounds.of(client);
     if (begun !== undefined) return this.request(begun.course, begun.at, client, begun.key, begun);
@@ -94,20 +103,26 @@ export class Workload {
     if (left.length === 0) return null;
     const course = this.choose(left, client);
     const key = this.keyOf(client, this.whichKey(this.draw('workload.key', client)));
-    return this.request(course, 0, client, key, isPlain(course) ? undefined : this.rounds.begin(client, course, key));
+    return this.request(
+      course,
+      0,
+      client,
+      key,
+      isSingleRequest(course) ? undefined : this.rounds.begin(client, course, key),
+    );
   }
 
   private whichKey(u: number): number {
     return this.popular?.at(u) ?? toInteger(u, 0, (this.config.keys ?? 1) - 1);
   }
 
-  /** The pause before a client's next operation, where it has one of its own. */
+  /** Returns the think time before the client's next request, if that request overrides the default. */
   pause(client: string): Sampler | undefined {
     const round = this.rounds.of(client);
     return round?.course.requests[round.at]!.pause;
   }
 
-  /** An operation of the script. */
+  /** Converts a script entry to an operation. */
   scripted(operation: ScriptedOperation, client: string): Operation {
     const { request, keep } = operation;
     const args = this.fill(this.templateOf(operation), client, this.keyOf(client, 0));
@@ -115,26 +130,29 @@ export class Workload {
   }
 
   private templateOf({ request, args }: Pick<ScriptedOperation, 'request' | 'args'>): Plain {
-    // A protocol that does not state its arguments may have requests without any.
+    // If the protocol does not declare its arguments, the request may take none, so no defaults are added.
     const kinds = kindsOf(this.protocol, request);
     return args ?? (kinds === undefined ? {} : usualArguments(request, kinds));
   }
 
-  /** The arguments of an operation that is asked now, with the results that its client has kept. */
+  /** Returns the arguments of an operation that is being issued, with the client's saved results filled in. */
   argumentsOf({ args, keep }: Operation, client: string): Plain {
     const filled = this.kept.fillIn(args, client);
     if (keep !== undefined) this.kept.forget(client, keep);
     return filled;
   }
 
-  /** An operation has ended. @param result of one that is `ok` */
+  /**
+   * Called when an operation completes.
+   * @param result used only if the outcome is `ok`
+   */
   ended({ keep, round }: Operation, client: string, type: 'ok' | 'fail' | 'info', result: Plain): void {
     const outcome = result === false ? 'fail' : type;
     if (keep !== undefined && outcome === 'ok') this.kept.keep(client, keep, result);
-    if (round !== undefined) this.rounds.goOn(client, round, outcome);
+    if (round !== undefined) this.rounds.advance(client, round, outcome);
   }
 
-  private choose(courses: readonly Course[], client: string): Course {
+  private choose(courses: readonly OperationTemplate[], client: string): OperationTemplate {
     const totalWeight = courses.reduce((sum, { weight }) => sum + weight, 0);
     let at = this.draw('workload.operation', client) * totalWeight;
     for (const course of courses) {
@@ -144,23 +162,29 @@ export class Workload {
     return courses[courses.length - 1]!;
   }
 
-  private request(course: Course, at: number, client: string, key: string, round: Round | undefined): Operation {
+  private request(
+    course: OperationTemplate,
+    at: number,
+    client: string,
+    key: string,
+    round: Round | undefined,
+  ): Operation {
     const { request, args, keep } = course.requests[at]!;
     return { request, args: this.fill(args, client, key), keep, round };
   }
 
-  /** Arguments with their `$` parts filled in, but for results that are kept. */
+  /** Fills in the `$` variables of a template, except for references to saved results. */
   private fill(template: Plain, client: string, key: string): Plain {
     return filledIn(template, (variable) => this.variable(variable, client, key));
   }
 
-  /** A client has seen a value of a key, which its next `$seen` stands for. */
-  sees(client: string, key: Plain, value: Plain): void {
+  /** Records the value that a client saw for a key, for use as `$seen`. */
+  setSeen(client: string, key: Plain, value: Plain): void {
     this.seen?.set(`${client} ${String(key)}`, value);
   }
 
-  /** A store has given a client a context for its next update of a key, which its next `$context` stands for. */
-  told(client: string, key: Plain, context: Plain): void {
+  /** Records the context that the store returned for a key, for use as `$context`. */
+  setContext(client: string, key: Plain, context: Plain): void {
     this.contexts.set(`${client} ${String(key)}`, context);
   }
 
@@ -180,13 +204,13 @@ export class Workload {
         if (this.kept.has(name)) return name;
         throw new UsageError(
           'unknown-variable',
-          `an operation's arguments hold ${JSON.stringify(name)}`,
-          `known: ${Object.keys(ARGUMENT_VARIABLES).join(', ')}`,
+          `an operation's arguments use the unknown variable ${JSON.stringify(name)}`,
+          `known variables: ${Object.keys(ARGUMENT_VARIABLES).join(', ')}`,
         );
     }
   }
 
-  /** What another group of nodes holds under the same key is another object. */
+  /** Returns a key's name. Groups are independent systems, so the name includes the group if there are several. */
   private keyOf(client: string, index: number): string {
     const { ids, groups } = this.nodes;
     const name = keyName(index);

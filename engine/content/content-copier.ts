@@ -1,12 +1,12 @@
 import type { Plain } from '../protocol/shape.js';
 
-/** Copies and counts contents as `ContentWalker` does, and hashes nothing: for digests of headers only. */
+/** Copies and measures values like `ContentWalker`, but without hashing them. Used with `digest: 'header'`. */
 export class ContentCopier {
   bytes = 0;
-  /** It writes nothing down. */
+  /** This class does not write to the trace. */
   readonly tape = null;
 
-  /** @param site the same for contents that are likely to be alike, such as the number of a message's type. */
+  /** @param site a cache hint that is equal for values of similar shape, such as the number of a message type */
   copy(value: unknown, site = -1): Plain {
     if (typeof value !== 'object' || value === null) {
       this.count(value);
@@ -58,8 +58,9 @@ export class ContentCopier {
 type Fields = Record<string, Plain>;
 
 /**
- * A spread copies a whole hidden class at once, several times as fast as key after key, as long as it meets no more than
- * four classes at its place in the code. So there are several places, the same for what is likely to be alike.
+ * V8 copies an object with spread syntax several times faster than key by key, but only while that call site has seen
+ * at most four hidden classes. These identical functions provide separate call sites, and objects of similar shape are
+ * sent to the same one.
  */
 const CLONERS: readonly ((value: object) => object)[] = [
   (value) => ({ ...value }),
@@ -81,14 +82,14 @@ const CLONERS: readonly ((value: object) => object)[] = [
 ];
 const SITES_MASK = 15;
 
-/** A copy of an object, one level deep. */
+/** Returns a shallow copy of an object. */
 export function cloned(value: object, site: number): Fields {
   return CLONERS[site & SITES_MASK]!(value) as Fields;
 }
 
 const OWN = { enumerable: true, configurable: true, writable: true };
 
-/** Sets a field that the object has. Assigned, one key would change the prototype instead. */
+/** Sets an own property. A plain assignment to `__proto__` would change the prototype instead. */
 export function put(target: Record<string, Plain>, key: string, value: Plain): void {
   if (key === '__proto__') Object.defineProperty(target, key, { ...OWN, value });
   else target[key] = value;

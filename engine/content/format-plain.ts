@@ -1,4 +1,7 @@
-/** One line for people: `{term: 4, log: [1, 2]}`, cut off with `…` after about `limit` characters. */
+/**
+ * Formats a value on one line, such as `{term: 4, log: [1, 2]}`. The output is truncated with `…` after about `limit`
+ * characters.
+ */
 export function formatPlain(value: unknown, limit = 80): string {
   const out: string[] = [];
   let left = limit;
@@ -60,6 +63,15 @@ export function formatPlain(value: unknown, limit = 80): string {
   return out.join('');
 }
 
+/** Truncates a string to about `limit` characters, marking the cut with `…`. */
 export function shorten(text: string, limit: number): string {
   return text.length > limit + 1 ? `${text.slice(0, Math.max(1, limit))}…` : text;
+}
+
+/** Formats an unexpected value for an error message. Unlike `formatPlain`, it always quotes a top-level string. */
+export function formatValue(value: unknown, limit = 80): string {
+  if (value === undefined) return 'missing';
+  if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`;
+  if (typeof value === 'bigint') return `${value}n`;
+  return typeof value === 'string' ? JSON.stringify(shorten(value, limit)) : formatPlain(value, limit);
 }

@@ -1,9 +1,9 @@
-/** A key of an object, hashed once. */
+/** An object key with its precomputed hash. */
 export class KnownKey {
   constructor(
     readonly text: string,
     readonly hash: number,
-    /** Its number in this process, below zero where it has none. Never part of a digest. */
+    /** The key's index in this process, or -1 if the cache was full. It is never part of a digest. */
     readonly number: number,
   ) {}
 }
@@ -12,7 +12,7 @@ const known = new Map<string, KnownKey>();
 const texts: string[] = [];
 const KNOWN_MAX = 100_000;
 
-/** Keys repeat for ever, so each is hashed once. The cache is bounded: state may use ever new keys. */
+/** Returns the cached hash of a key. The cache is bounded because a protocol may keep generating new keys. */
 function keyNamed(text: string): KnownKey {
   let key = known.get(text);
   if (key === undefined) {
@@ -30,13 +30,13 @@ const KEYS = 16;
 const SITES = 128;
 
 /**
- * The keys of the last object that was walked at a place: of the next one there they are the same, most likely, and need not
- * be looked up.
+ * Caches the keys of the last object seen at a site. The next object there probably has the same keys, which saves the
+ * map lookups.
  */
 class Shape {
   private readonly keys: KnownKey[] = new Array<KnownKey>(KEYS).fill(NO_KEY);
 
-  /** The key with this text, the `index`th of its object. */
+  /** Returns the key `text`, which is at position `index` in its object. */
   key(index: number, text: string): KnownKey {
     const key = this.keys[index & (KEYS - 1)]!;
     return key.text === text && key !== NO_KEY ? key : this.learn(index, text);
@@ -49,14 +49,14 @@ class Shape {
 
 const shapes = Array.from({ length: SITES }, () => new Shape());
 
-/** @param site the same for objects that are likely to be alike */
+/** @param site a cache hint that is equal for objects of similar shape */
 export function shapeAt(site: number): Shape {
   return shapes[site & (SITES - 1)]!;
 }
 
 export type { Shape };
 
-/** The text of a key that has a number. */
+/** Returns the key with the given `KnownKey.number`. */
 export function keyText(number: number): string {
   return texts[number]!;
 }

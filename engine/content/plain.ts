@@ -8,8 +8,8 @@ import type { Plain } from '../protocol/shape.js';
 import type { ContentTape } from '../trace/content-tape.js';
 
 /**
- * Plain data: copied, hashed, compared, frozen, written down. One walk copies and hashes, since every message needs both.
- * The digest sees types, lengths, keys in their order, and values.
+ * Copying, hashing, comparison and serialization of plain data. Every message must be both copied and hashed, so one
+ * traversal does both. The digest covers types, lengths, keys in their order, and values.
  */
 
 const DEPTH_MAX = 100;
@@ -26,23 +26,28 @@ const TAG_OBJECT = 9;
 const TAG_MAP = 10;
 const TAG_SET = 11;
 
-/** After a key whose value is neither an integer nor a string. */
+/** Marks a key whose value is neither an integer nor a string. */
 const TAG_KEY = 12;
 
-/** A content that is no message. */
+/** The type number of a value that is not a message. */
 const NO_TYPE = -1;
 
-/** Copies and hashes contents into a digest, counts their size, and writes them down where they are to be kept. */
+/**
+ * Copies values, hashes them into the digest, measures their size and, if there is a trace, writes them to its tape.
+ */
 export class ContentWalker {
-  /** The trace keeps the past of its tape. */
+  /** Snapshots skip the tape because the trace saves it. */
   static readonly immutable: Immutable = { tape: 'itself' };
-  /** Size of the contents walked since it was last set to 0: 8 per number, a byte per character, 1 per key or item. */
+  /**
+   * The size of the values traversed since this was last reset: 8 bytes per number, 1 per character and 1 per key or
+   * item.
+   */
   bytes = 0;
 
   /**
-   * @param drafts may contents hold drafts of states?
-   * @param tape copied contents are written there, too
-   * @param strict refuse every object with a prototype of its own, even where its constructor is `Object`?
+   * @param drafts true if values may contain state drafts
+   * @param tape receives every copied value
+   * @param strict rejects every object with a custom prototype, even if its constructor is `Object`
    */
   constructor(
     private readonly digest: Digest,
@@ -52,10 +57,10 @@ export class ContentWalker {
   ) {}
 
   /**
-   * A deep copy that shares nothing mutable with `value`, hashed on the way. Reads through drafts.
-   *
-   * @param type a message's type, as the number that the event has which tells of it: so it is not hashed once more
-   * @throws ProtocolFault `plain-data` that names the path of the part that is none.
+   * Hashes `value` and returns a deep copy that shares nothing mutable with it. Drafts are read through.
+   * @param type the number of the message's type. The send event already covers it, so the `type` field is not hashed
+   *   again.
+   * @throws an error that `locateProblem` turns into a `plain-data` violation, if part of the value is not plain data
    */
   copy(value: unknown, type = NO_TYPE): Plain {
     if (type >= 0 && !this.drafts && typeof value === 'object' && value !== null && this.isObject(value)) {
@@ -69,7 +74,10 @@ export class ContentWalker {
     this.walk(value, 0, null, false, NO_TYPE);
   }
 
-  /** @param site the same for contents that are likely to be alike: of a message its type, else below 0 at the top */
+  /**
+   * @param site a cache hint for values of similar shape. At the top level, it is a message's type number, or negative
+   *   for other values.
+   */
   private walk(value: unknown, depth: number, tape: ContentTape | null, copying: boolean, site: number): Plain {
     const digest = this.digest;
     switch (typeof value) {
@@ -109,7 +117,7 @@ export class ContentWalker {
     throw notPlain(value);
   }
 
-  /** To ask an object for its prototype is a slow call; its maker is a field like any other, and mostly says the same. */
+  /** `Object.getPrototypeOf` is slow, so check `constructor` first; it usually gives the same answer. */
   private isObject(value: object): value is Record<string, unknown> {
     return (!this.strict && value.constructor === Object) || hasPlainPrototype(value);
   }
@@ -172,7 +180,7 @@ export class ContentWalker {
         bytes += item.length;
         if (tape !== null) tape.stringAt(known, item);
         if (depth === 0 && site >= 0 && key === 'type') continue;
-        // Not what an integer of that number would be hashed as.
+        // Invert the key's hash, so that this differs from an integer field whose value equals the tag.
         digest.pair(~known.hash, TAG_STRING);
         digest.text(item);
         continue;
@@ -215,7 +223,7 @@ export class ContentWalker {
 
   private member(key: unknown, tape: ContentTape | null, what: string): void {
     if (typeof key !== 'string' && typeof key !== 'number') {
-      throw new ContentProblem(`${what} that is ${describe(key)} (a string or a number was expected)`);
+      throw new ContentProblem(`${what} that is ${describe(key)} (expected a string or a number)`);
     }
     this.walk(key, 0, tape, false, NO_TYPE);
   }
@@ -226,7 +234,7 @@ function hasPlainPrototype(value: object): boolean {
   return prototype === Object.prototype || prototype === null;
 }
 
-/** Found while walking; `locate` finds the path afterwards, so that the walk itself need not keep it. */
+/** Thrown during a traversal. `locateProblem` finds the path afterwards, so the traversal does not need to track it. */
 class ContentProblem extends Error {}
 
 function notPlain(value: unknown): ContentProblem {
@@ -242,7 +250,7 @@ function describe(value: unknown): string {
     case 'object': {
       if (value === null) return 'null';
       const maker: unknown = (value as { constructor?: unknown }).constructor;
-      if (maker === Object && !hasPlainPrototype(value)) return 'an object with a prototype of its own';
+      if (maker === Object && !hasPlainPrototype(value)) return 'an object with a custom prototype';
       return typeof maker === 'function' && maker.name !== '' ? `an instance of ${maker.name}` : 'an exotic object';
     }
     default:
@@ -250,15 +258,24 @@ function describe(value: unknown): string {
   }
 }
 
-/** Turns a problem met while walking `root` into a finding that says where: `what` is e.g. `n1's message Vote`. */
+/**
+ * Converts an error from traversing `root` into a violation that includes the path to the offending value.
+ * @param what describes `root`, such as `n1's message Vote`
+ */
 export function locateProblem(problem: unknown, root: unknown, what: string): unknown {
   if (isOutlived(problem))
-    return new ProtocolFault('plain-data', `${what} holds, at ${pathOfProblem(root) ?? 'its top'}, ${OUTLIVED}`);
+    return new ProtocolFault(
+      'plain-data',
+      `${what}, at ${pathOfProblem(root) ?? 'the top level'}, contains ${OUTLIVED}`,
+    );
   if (!(problem instanceof ContentProblem)) return problem;
-  return new ProtocolFault('plain-data', `${what} holds ${problem.message} at ${pathOfProblem(root) ?? 'its top'}`);
+  return new ProtocolFault(
+    'plain-data',
+    `${what} must be plain data, but contains ${problem.message} at ${pathOfProblem(root) ?? 'the top level'}`,
+  );
 }
 
-/** Is it a draft whose step is over? Then no field of it can be read. */
+/** True if the value is a draft whose step has ended. Reading any field of such a draft throws. */
 function isOutlivedDraft(value: object): boolean {
   try {
     void (value as { readonly size?: unknown }).size;
@@ -268,7 +285,7 @@ function isOutlivedDraft(value: object): boolean {
   }
 }
 
-/** The path of the first thing that is no plain data. */
+/** Returns the path of the first value that is not plain data. */
 function pathOfProblem(root: unknown): string | undefined {
   const open = new Set<object>();
   const visit = (value: unknown, path: string): string | undefined => {
@@ -300,7 +317,7 @@ function pathOfProblem(root: unknown): string | undefined {
   return path === '' ? undefined : path;
 }
 
-/** Equality of plain data, order of keys aside. */
+/** Compares two plain values deeply, ignoring the order of keys. */
 export function plainEquals(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;

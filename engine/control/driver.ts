@@ -1,37 +1,36 @@
 import { ProtocolFault } from '../errors.js';
 import type { System } from '../system.js';
 import { NONE } from '../trace/log.js';
-import { Hand } from './hand.js';
+import { ManualActions } from './hand.js';
 import type { Intervention } from './intervention.js';
 import { RunLoop } from './run-loop.js';
-import type { Aim } from './snapshots.js';
+import type { Target } from './snapshots.js';
 
-/** An intervention that had no effect, and why. */
+/** An intervention that had no effect, with the reason. */
 export interface UnusedIntervention {
   readonly intervention: Intervention;
   readonly why: string;
 }
 
-/** Takes a run from where it stands to where it is wanted, and makes the planned interventions on the way. */
+/** Advances a run to a target position and applies the planned interventions along the way. */
 export class Driver {
   readonly loop: RunLoop;
-  /** How many of the planned interventions have been made. */
+  /** The number of planned interventions applied so far. */
   made = 0;
   readonly unused: UnusedIntervention[] = [];
-  private readonly hand: Hand;
+  private readonly hand: ManualActions;
 
   constructor(private readonly system: System) {
     this.loop = new RunLoop(system);
-    this.hand = new Hand(system);
+    this.hand = new ManualActions(system);
   }
 
   /**
-   * Goes on until so many events have happened, or until everything up to a time has. An intervention at just that event is still to come
-   * then; one at that time has been made.
-   *
-   * @returns false when the run has ended
+   * Advances until `aim.events` events have happened, or until all events up to `aim.time` have. An intervention
+   * planned after exactly that event is not applied yet; an intervention planned at that time is.
+   * @returns false if the run has ended
    */
-  advance(aim: Aim, planned: readonly Intervention[]): boolean {
+  advance(aim: Target, planned: readonly Intervention[]): boolean {
     const { kernel } = this.system;
     for (;;) {
       const next = planned[this.made];
@@ -44,7 +43,7 @@ export class Driver {
     }
   }
 
-  /** @returns why it had no effect; null where it had one */
+  /** @returns the reason why the intervention had no effect, or null if it had one */
   intervene(intervention: Intervention): string | null {
     const { kernel } = this.system;
     const { afterTime } = intervention;
@@ -53,7 +52,7 @@ export class Driver {
     return this.hand.act(intervention);
   }
 
-  /** Makes the next of the planned interventions here. */
+  /** Applies the next planned intervention now. */
   makeNext(planned: readonly Intervention[]): void {
     this.guarded(() => {
       const intervention = planned[this.made]!;
@@ -68,7 +67,7 @@ export class Driver {
     return afterEvent === undefined ? kernel.queue.peekTime() > afterTime : kernel.events >= afterEvent;
   }
 
-  /** Protocol code also runs outside of handlers: where a role is asked for, a state made. */
+  /** Records violations from protocol code that runs outside a handler, such as `role` or a state initializer. */
   private guarded(body: () => boolean): boolean {
     try {
       return body();

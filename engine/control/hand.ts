@@ -7,18 +7,18 @@ import type { HandAction, Intervention } from './intervention.js';
 import { nodeIndex } from './looks.js';
 import { messagesInFlight, type MessageInFlight } from './messages-in-flight.js';
 
-/** A timer that sets itself again at once would fire for ever. */
+/** Stops a timer that restarts itself with no delay from firing forever. */
 const TIMERS_MAX = 10_000;
-/** The shape of a message's name. */
+/** Matches a message name, such as `n2>n4 Vote#1`. */
 const NAMED = /^\S+>\S+ .+#\d+$/;
 
-/** Does what a person asks for by hand, to a run that stands still between two events. */
-export class Hand {
+/** Applies manual actions to a run that is paused between two events. */
+export class ManualActions {
   constructor(private readonly system: System) {}
 
   /**
-   * @returns null; or why there was nothing to do, which is so where an edited run goes another way
-   * @throws UsageError for what can be done in no run of this configuration
+   * @returns null, or the reason why the action had no effect, which can happen when an edited run diverges
+   * @throws UsageError if the action is impossible in any run of this configuration
    */
   act(intervention: Intervention): string | null {
     const { kernel, clients, faults } = this.system;
@@ -30,7 +30,7 @@ export class Hand {
         return null;
       case 'reseed':
         kernel.choices.fork(action.seed);
-        // The network keeps the generators of known links at hand.
+        // The network caches the random generators of its links.
         kernel.network.links.changed();
         return null;
       case 'tick':
@@ -48,74 +48,82 @@ export class Hand {
         if (kernel.config.disk === undefined)
           throw new UsageError(
             'no-disk',
-            'the nodes of this run have perfect disks',
-            'give its configuration a `disk`',
+            'cannot inject a disk fault, because this run does not simulate disks',
+            'add `disk` to the configuration',
           );
         break;
       default:
     }
     const place = afterEvent === undefined ? `at ${afterTime}` : `after ${afterEvent}`;
-    return faults.strikeByHand(action as Fault, `by hand ${place}`);
+    return faults.injectManually(action as Fault, `by hand ${place}`);
   }
 
   private tick(name: string, by: Micros): void {
     const { kernel, timers, dispatcher, faults } = this.system;
     const { clocks, recorder, now } = kernel;
     const node = nodeIndex(kernel, name);
-    if (!clocks.areByHand)
+    if (!clocks.areManual)
       throw new UsageError(
         'tick',
-        'the clocks of this run go by themselves',
-        'give its configuration `clocks: { byHand: true }`',
+        'cannot tick, because the clocks of this run advance automatically',
+        'add `clocks: { byHand: true }` to the configuration',
       );
     if (!(Number.isSafeInteger(by) && by >= 0))
-      throw new UsageError('tick', `a clock goes on by ${by} µs (a whole number ≥ 0 was expected)`);
-    faults.noteByHand(`by hand: the clock of ${name} goes on by ${formatDuration(by)}`, [node]);
+      throw new UsageError('tick', `tick: expected a whole number of microseconds ≥ 0, got ${by}`);
+    faults.recordManualAction(`by hand: the clock of ${name} goes on by ${formatDuration(by)}`, [node]);
     const end = clocks.monotonic(node, now) + by;
     for (let fired = 0; !recorder.stopping; fired++) {
       const timer = timers.takeNext(node, end);
       if (timer === NONE) break;
       if (fired === TIMERS_MAX)
-        throw new UsageError('tick', `the timers of ${name} fire without end within ${formatDuration(by)}`);
+        throw new UsageError(
+          'tick',
+          `the timers of ${name} keep firing without end during a tick of ${formatDuration(by)}`,
+        );
       dispatcher.dispatch(timer);
     }
-    clocks.goOn(node, end - clocks.monotonic(node, now));
+    clocks.advance(node, end - clocks.monotonic(node, now));
   }
 
   private withMessage(name: string, act: (message: MessageInFlight) => string | null): string | null {
     if (!NAMED.test(name))
-      throw new UsageError('message-name', `a message named ${JSON.stringify(name)}`, 'as in n2>n4 Vote#1');
+      throw new UsageError(
+        'message-name',
+        `invalid message name ${JSON.stringify(name)}`,
+        'expected a name such as n2>n4 Vote#1',
+      );
     const all = messagesInFlight(this.system);
     const message = all.find((one) => one.name === name);
     if (message !== undefined) return act(message);
     const names = all.slice(0, 6).map((one) => one.name);
-    const others = names.length === 0 ? 'no message is' : `others are: ${names.join(', ')}`;
-    return `${name} is not on its way (${others})`;
+    const others = names.length === 0 ? 'no messages are in flight' : `in flight: ${names.join(', ')}`;
+    return `cannot find the message ${name} (${others})`;
   }
 
   private deliver(message: MessageInFlight): string | null {
     const first = this.firstOnConnection(message);
     if (first !== null && first.name !== message.name)
-      return `${message.link} keeps its order: ${first.name} comes first`;
+      return `${message.link} delivers in order, and ${first.name} must arrive first`;
     if (message.entry === null) return staysHeld(message);
-    this.tell(message, 'is delivered');
+    this.record(message, 'is delivered');
     this.system.dispatcher.dispatch(this.system.kernel.pending.detach(message.entry));
     return null;
   }
 
   private lose(message: MessageInFlight): string | null {
     if (this.firstOnConnection(message) !== null)
-      return `${message.link} is a connection, which loses no single message: cut the link instead`;
+      return `${message.link} is a connection and cannot lose a single message; partition the link instead`;
     if (message.entry === null) return staysHeld(message);
-    this.tell(message, 'is lost');
+    this.record(message, 'is lost');
     this.system.receiver.drop(this.system.kernel.pending.detach(message.entry), 'lost by hand');
     return null;
   }
 
   private double(message: MessageInFlight): string | null {
-    if (this.firstOnConnection(message) !== null) return `${message.link} is a connection, which doubles no message`;
+    if (this.firstOnConnection(message) !== null)
+      return `${message.link} is a connection and cannot duplicate a message`;
     if (message.entry === null || message.time === null) return staysHeld(message);
-    this.tell(message, 'is doubled');
+    this.record(message, 'is doubled');
     this.system.sender.double(message.entry, message.time);
     return null;
   }
@@ -126,11 +134,11 @@ export class Hand {
       const now = formatDuration(kernel.now);
       throw new UsageError(
         'delay',
-        `a message is delayed until ${until} µs (from ${now} on, in whole µs, was expected)`,
+        `cannot delay a message until ${until} µs: expected a whole number of microseconds, no earlier than ${now}`,
       );
     }
     if (message.entry === null) return staysHeld(message);
-    this.tell(message, `arrives at ${formatDuration(until)}`);
+    this.record(message, `arrives at ${formatDuration(until)}`);
     for (const one of this.inOrder(message)) {
       const time = one === message ? until : Math.max(until, one.time!);
       kernel.queue.push(time, kernel.pending.detach(one.entry!));
@@ -140,7 +148,7 @@ export class Hand {
     return null;
   }
 
-  /** The message, and on a connection those behind it, which cannot overtake it. */
+  /** Returns the message and, on a connection, the later messages that cannot overtake it. */
   private inOrder(message: MessageInFlight): readonly MessageInFlight[] {
     if (this.firstOnConnection(message) === null) return [message];
     return messagesInFlight(this.system).filter(
@@ -149,18 +157,18 @@ export class Hand {
     );
   }
 
-  /** The first message on the same connection; null on links that keep no order. */
+  /** Returns the oldest message in flight on the same connection, or null on a datagram link. */
   private firstOnConnection({ from, to, link }: MessageInFlight): MessageInFlight | null {
     if (this.system.kernel.network.links.link(from, to).connection === null) return null;
     const same = messagesInFlight(this.system).filter((one) => one.link === link);
     return same.reduce((first, one) => (one.number < first.number ? one : first));
   }
 
-  private tell(message: MessageInFlight, what: string): void {
-    this.system.faults.noteByHand(`by hand: ${message.name} ${what}`, [message.from, message.to]);
+  private record(message: MessageInFlight, what: string): void {
+    this.system.faults.recordManualAction(`by hand: ${message.name} ${what}`, [message.from, message.to]);
   }
 }
 
 function staysHeld({ name }: MessageInFlight): string {
-  return `a rule holds ${name} on its link: end that fault instead`;
+  return `${name} is held by a link fault; end that fault instead`;
 }

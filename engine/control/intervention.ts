@@ -3,13 +3,16 @@ import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 
 /**
- * What can be done by hand to a run that stands still. A message is named by its link, its type and its number there, as choices are:
- * `n2>n4 Vote#1` is the first `Vote` that n2 sent to n4.
+ * A manual action on a paused run. Messages are named like choices, by link, type and ordinal: `n2>n4 Vote#1` is the
+ * first `Vote` that n2 sent to n4.
  */
 export type HandAction =
-  /** Any fault. With `for` it ends by itself. */
+  /** Injects a fault. With `for`, the fault ends automatically. */
   | (Action & { readonly for?: Micros })
-  /** A client (`c1`, …, or one more than there are) asks something, of `target` or of the node that it would ask anyway. */
+  /**
+   * Issues a client request, to `target` or to the node that the target policy picks. Using the next unused client name
+   * adds a client.
+   */
   | {
       readonly do: 'request';
       readonly client: string;
@@ -17,24 +20,28 @@ export type HandAction =
       readonly args?: Plain;
       readonly target?: string;
     }
-  /** The message arrives now. */
+  /** Delivers the message now. */
   | { readonly do: 'deliver'; readonly message: string }
-  /** The message never arrives. */
+  /** Drops the message. */
   | { readonly do: 'lose'; readonly message: string }
-  /** The message arrives twice, the second time right after the first. */
+  /** Duplicates the message. The copy arrives right after the original. */
   | { readonly do: 'double'; readonly message: string }
-  /** The message arrives at this time. */
+  /** Delays the message until the given time. */
   | { readonly do: 'delay'; readonly message: string; readonly until: Micros }
-  /** Where clocks go by hand: this node's clock goes on by so much, and its timers fire as they come due. All other clocks stand still. */
+  /**
+   * With manual clocks: advances this node's clock by `by` and fires the timers that become due. Other clocks do not
+   * move.
+   */
   | { readonly do: 'tick'; readonly node: string; readonly by: Micros }
-  /** Chance goes another way from here on. */
+  /** Reseeds all random streams from this point on. */
   | { readonly do: 'reseed'; readonly seed: string };
 
 /**
- * Something done by hand, and where. It is data: a configuration with the same `interventions` gives the same run again.
+ * A manual action and the point in the run at which it is applied. Interventions are plain data: a configuration with
+ * the same `interventions` reproduces the run.
  *
- * `afterEvent` is the place right after so many events. `afterTime` is the moment at which everything up to that time has happened: for
- * a place at which nothing happens.
+ * `afterEvent` applies the action right after that many events. `afterTime` applies it once all events up to that time
+ * have happened, which also allows times at which there is no event.
  */
 export type Intervention = HandAction & (AfterEvent | AfterTime);
 

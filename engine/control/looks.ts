@@ -1,6 +1,6 @@
-import type { EventId, PendingPlace } from '../kernel/numbers.js';
+import type { EventId, PendingIndex } from '../kernel/numbers.js';
 import { UsageError } from '../errors.js';
-import { CALL, CALL_SAYS, PENDING } from '../kernel/events.js';
+import { CALL, CALL_DESCRIPTIONS, PENDING } from '../kernel/events.js';
 import type { LinkRule } from '../network/links.js';
 import type { Plain } from '../protocol/shape.js';
 import type { System } from '../system.js';
@@ -8,41 +8,44 @@ import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 import { messagesInFlight, type MessageInFlight } from './messages-in-flight.js';
 
-/** Something that is yet to come. */
+/** A pending event, as returned by `Simulation.pendingEvents`. */
 export interface PendingLook {
   readonly kind: 'message' | 'timer' | 'disk' | 'client' | 'fault' | 'connection' | 'node';
-  /** The name of a message, as interventions take it; of anything else what will happen, in words. */
+  /** For a message, the name that interventions use. For other events, a short description. */
   readonly what: string;
-  /** When it is due; null where it waits for something else than a time. */
+  /** The time at which the event is due, or null if it is waiting for something other than time. */
   readonly time: Micros | null;
-  /** Of a timer where clocks go by hand: when it is due on its node's clock. */
+  /** For a timer with manual clocks: the due time on its node's clock. */
   readonly onClock?: Micros;
-  /** The node or client that it happens to. */
+  /** The node or client at which the event happens. */
   readonly at: string | null;
-  /** The event that brought it about; 0: the configuration did. */
+  /** The event that scheduled this one, or 0 if the configuration did. */
   readonly cause: EventId;
-  /** A message's content, a timer's payload. */
+  /** The content of a message or the payload of a timer. */
   readonly body?: Plain;
-  /** Why it would not happen if it were due now. */
+  /** The reason why the event could not happen if it were due now, or null. */
   readonly obstacle: string | null;
 }
 
-/** What happens to messages from one endpoint to another. */
+/** The current state of the link from one endpoint to another. */
 export interface LinkLook {
-  /** The partition that parts them, by its name. */
+  /** The name of the partition that separates the endpoints, or null. */
   readonly cut: string | null;
   readonly rule: LinkRule;
-  /** Is there a connection now? Null where links carry datagrams. */
+  /** True if the connection is open. Null for datagram links. */
   readonly connected: boolean | null;
 }
 
-/** A node's clocks; null as long as the node has not used them, as they are drawn then. */
+/**
+ * A node's current clock readings. Null until the node first uses a clock, because its offset and drift are drawn then.
+ */
 export type ClockLook = { readonly wall: Micros; readonly monotonic: Micros; readonly driftPpm: number } | null;
 
+/** The current state of a node's simulated disk. */
 export interface DiskLook {
-  /** The durable state that a crash cannot take, as far as the disk tells the truth. */
+  /** The durable state that survives a crash, unless the disk lied about a sync. */
   readonly synced: Plain;
-  /** How many later states are on their way to the disk. */
+  /** The number of later states that have not been synced yet. */
   readonly unsynced: number;
   readonly syncing: boolean;
   readonly full: boolean;
@@ -62,7 +65,7 @@ const CALL_KINDS: Readonly<Record<number, PendingLook['kind']>> = {
   [CALL.turnComes]: 'node',
 };
 
-/** Everything that is pending, first what is due soonest; at the end what waits for no time. */
+/** Lists all pending events by due time, followed by the events that have no due time. */
 export function pendingOf(system: System): PendingLook[] {
   const others = system.kernel.queue.list().flatMap(({ time, item }) => lookAt(system, item, time));
   const all = [...messagesInFlight(system).map((message) => ofMessage(system, message)), ...others];
@@ -71,11 +74,11 @@ export function pendingOf(system: System): PendingLook[] {
 
 function ofMessage({ kernel, receiver }: System, message: MessageInFlight): PendingLook {
   const { name: what, time, to, cause, body, entry } = message;
-  const obstacle = entry === null ? 'a rule holds it on its link' : receiver.obstacle(entry);
+  const obstacle = entry === null ? 'a link fault is holding it' : receiver.obstacle(entry);
   return { kind: 'message', what, time, at: kernel.endpointName(to), cause, body, obstacle };
 }
 
-function lookAt({ kernel, nodes, timers, clients }: System, entry: PendingPlace, time: Micros): PendingLook[] {
+function lookAt({ kernel, nodes, timers, clients }: System, entry: PendingIndex, time: Micros): PendingLook[] {
   const { pending } = kernel;
   const kind = pending.kindOf(entry);
   if (kind === PENDING.deliver) return [];
@@ -90,13 +93,13 @@ function lookAt({ kernel, nodes, timers, clients }: System, entry: PendingPlace,
     const { name, key, due, payload, cause: setBy } = timer;
     const what = `timer ${name}${key === undefined ? '' : ` ${key}`}`;
     const body = payload === undefined ? {} : { body: payload };
-    const when = kernel.clocks.areByHand ? { time: null, onClock: due } : { time: due };
+    const when = kernel.clocks.areManual ? { time: null, onClock: due } : { time: due };
     return [{ kind: 'timer', what, ...when, at, cause: setBy, ...body, obstacle }];
   }
-  if (kind === PENDING.sync) return [{ kind: 'disk', what: 'a sync ends', time, at, cause, obstacle: null }];
-  if (kind === PENDING.wake) return [{ kind: 'node', what: 'has finished its step', time, at, cause, obstacle: null }];
+  if (kind === PENDING.sync) return [{ kind: 'disk', what: 'a disk sync completes', time, at, cause, obstacle: null }];
+  if (kind === PENDING.wake) return [{ kind: 'node', what: 'finishes its step', time, at, cause, obstacle: null }];
   const call = pending.subjectOf(entry);
-  const says = CALL_SAYS[call];
+  const says = CALL_DESCRIPTIONS[call];
   if (says === undefined) return [];
   const operation = pending.peerOf(entry);
   const isMoot = operation !== NONE && !clients.awaits(node - nodes.count, operation, pending.messageOf(entry));
@@ -132,7 +135,7 @@ export function diskOf({ kernel, nodes }: System, name: string): DiskLook | null
 export function nodeIndex(kernel: System['kernel'], name: string): number {
   const index = endpoint(kernel, name);
   if (index < kernel.nodes.count) return index;
-  throw new UsageError('unknown-node', `${name} is a client, which has no clock and no disk`);
+  throw new UsageError('unknown-node', `${name} is a client, and clients have no clock or disk`);
 }
 
 function endpoint({ nodes, clientNames }: System['kernel'], name: string): number {
@@ -141,5 +144,5 @@ function endpoint({ nodes, clientNames }: System['kernel'], name: string): numbe
   const client = clientNames.indexOf(name);
   if (client >= 0) return nodes.count + client;
   const known = [...nodes.ids.slice(0, 8), ...clientNames.slice(0, 8)].join(', ');
-  throw new UsageError('unknown-node', `there is no node or client ${JSON.stringify(name)}`, `there are ${known}`);
+  throw new UsageError('unknown-node', `unknown node or client ${JSON.stringify(name)}`, `known names: ${known}`);
 }

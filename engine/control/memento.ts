@@ -1,17 +1,15 @@
-/**
- * Implemented by an object that can tell its past itself, more cheaply than by a copy of all it has.
- */
-export interface KeepsItsPast {
-  /** @returns what brings the object back to where it is now, as often as it is called */
+/** An object that can save its own state more cheaply than a generic copy could. */
+export interface Restorable {
+  /** @returns a function that restores the current state, and may be called repeatedly */
   save(depth: Depth): () => void;
 }
 
-/** `whole`: everything. `light`: without the memories of invariants, which grow with the run. */
+/** `whole` saves everything. `light` omits the memories of invariants, which grow with the run. */
 export type Depth = 'whole' | 'light';
 
 /**
- * What a class says of fields that need no copy. `itself`: the content never changes. `items`: the collection does, and its items
- * never do.
+ * Declares the fields of a class that snapshots need not copy. `itself`: the value never changes. `items`: the
+ * collection changes, but its items never do.
  */
 export type Immutable = Readonly<Record<string, 'itself' | 'items'>>;
 
@@ -19,10 +17,11 @@ type Fields = Record<string, unknown>;
 type Restore = () => void;
 
 /**
- * Remembers a graph of objects by a shallow copy of each, and writes the copies back into the same objects. So every reference between
- * them stays right, and so does what a closure holds: no part of the engine needs code of its own to go back in time.
+ * Saves an object graph by making a shallow copy of each object. Restoring writes the copies back into the same
+ * objects, so all references stay valid, including those held by closures. As a result, engine classes need no code of
+ * their own to support rewinding.
  *
- * Left out are functions, frozen objects, what a class declares as `static immutable`, and everything in `fixed`.
+ * Functions, frozen objects, fields declared in `static immutable` and the objects in `fixed` are skipped.
  */
 export function takeMemento(roots: readonly object[], fixed: ReadonlySet<object>, depth: Depth): Restore {
   const copies = new Copies(fixed, depth);
@@ -30,7 +29,7 @@ export function takeMemento(roots: readonly object[], fixed: ReadonlySet<object>
   return copies.finish();
 }
 
-/** Every object that can be reached from these. */
+/** Returns every object that is reachable from `roots`. */
 export function reachableFrom(roots: readonly unknown[]): Set<object> {
   const seen = new Set<object>();
   const open: unknown[] = [...roots];
@@ -49,7 +48,7 @@ export function reachableFrom(roots: readonly unknown[]): Set<object> {
 class Copies {
   private readonly seen = new Set<object>();
   private readonly open: object[] = [];
-  /** Objects and their copies, in the same order. */
+  /** Pairs of an object and its copy. */
   private readonly views: [ArrayBufferView, ArrayBufferView][] = [];
   private readonly arrays: [unknown[], unknown[]][] = [];
   private readonly maps: [Map<unknown, unknown>, Map<unknown, unknown>][] = [];
@@ -87,7 +86,7 @@ class Copies {
     };
   }
 
-  /** @param follows also what it holds? */
+  /** @param follows true to also copy the objects that `value` contains */
   private copy(value: object, follows: boolean): void {
     if (Object.isFrozen(value)) return;
     if (ArrayBuffer.isView(value)) {
@@ -104,7 +103,7 @@ class Copies {
       const copy = new Set(value as ReadonlySet<unknown>);
       this.sets.push([value, copy]);
       if (follows) for (const item of copy) this.add(item);
-    } else if (keepsItsPast(value)) {
+    } else if (isRestorable(value)) {
       this.restores.push(value.save(this.depth));
     } else {
       this.record(value as Fields);
@@ -131,8 +130,8 @@ class Copies {
   }
 }
 
-function keepsItsPast(value: object): value is KeepsItsPast {
-  return typeof (value as Partial<KeepsItsPast>).save === 'function';
+function isRestorable(value: object): value is Restorable {
+  return typeof (value as Partial<Restorable>).save === 'function';
 }
 
 function refill(array: unknown[], copy: readonly unknown[]): void {
@@ -141,7 +140,7 @@ function refill(array: unknown[], copy: readonly unknown[]): void {
 }
 
 function rewrite(record: Fields, keys: readonly string[], values: readonly unknown[]): void {
-  // Fields that came later go; most objects have none.
+  // Delete fields that were added after the snapshot. Most objects have none.
   if (Object.keys(record).length !== keys.length) {
     for (const key of Object.keys(record)) if (!keys.includes(key)) delete record[key];
   }

@@ -1,4 +1,4 @@
-import type { Endpoint, EventId, PendingPlace } from '../kernel/numbers.js';
+import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
 import { PENDING } from '../kernel/events.js';
 import type { Plain } from '../protocol/shape.js';
 import type { System } from '../system.js';
@@ -6,26 +6,28 @@ import type { Micros } from '../time.js';
 
 /** A message that was sent and has not been handled yet. */
 export interface MessageInFlight {
-  /** Link, type and number there: `n2>n4 Vote#1`. */
+  /** The link, type and ordinal, such as `n2>n4 Vote#1`. */
   readonly name: string;
-  /** `n2>n4` */
+  /** For example, `n2>n4`. */
   readonly link: string;
-  /** Indices of its ends. */
+  /** The endpoint indices of the sender and the receiver. */
   readonly from: Endpoint;
   readonly to: Endpoint;
-  /** Its number among all messages of the run. */
+  /** The message's number within the run. */
   readonly number: number;
   readonly type: string;
   readonly body: Plain;
-  /** The event of its sending. */
+  /** The send event. */
   readonly cause: EventId;
-  /** When it arrives; null where it waits for its node, or for a rule to end. */
+  /** The arrival time, or null if the message is waiting in an inbox or held by a link rule. */
   readonly time: Micros | null;
-  /** Its place among the pending events; null where a rule holds it on its link. */
-  readonly entry: PendingPlace | null;
+  /** The message's index among the pending events, or null if a link rule holds it. */
+  readonly entry: PendingIndex | null;
 }
 
-/** All messages in flight: first those that are due at a time, in that order; then those that wait for a node; then the held ones. */
+/**
+ * Lists all messages in flight: scheduled messages in order of arrival, then messages in inboxes, then held messages.
+ */
 export function messagesInFlight({ kernel, nodes, sender }: System): MessageInFlight[] {
   const { pending, types, queue } = kernel;
   const described = (
@@ -37,7 +39,7 @@ export function messagesInFlight({ kernel, nodes, sender }: System): MessageInFl
     const { from, to, message: number } = ids;
     return { name: `${link} ${type}#${ids.ordinal}`, link, from, to, number, type, ...rest };
   };
-  const ofEntry = (entry: PendingPlace, time: Micros | null): MessageInFlight[] => {
+  const ofEntry = (entry: PendingIndex, time: Micros | null): MessageInFlight[] => {
     if (pending.kindOf(entry) !== PENDING.deliver) return [];
     const ids = {
       from: pending.peerOf(entry),

@@ -8,17 +8,17 @@ const EVENTS_MAX = 10_000_000;
 const PER_INSTANT_MAX = 100_000;
 const PER_INSTANT_AND_NODE_MAX = 20;
 const QUEUE_MAX = 10_000_000;
-const LOOK_EVERY = 4_096;
+const HOST_CHECK_INTERVAL = 4_096;
 
-/** Takes what is pending, one after the other, and looks at the budget. */
+/** Dispatches pending events in order and enforces the budget. */
 export class RunLoop {
-  /** How the run has ended; null while it goes on. */
+  /** How the run ended, or null while it is running. */
   ending: Ending | null = null;
-  /** Says more of endings that a budget or an observer brought about. */
+  /** Details of the ending, if a budget or an observer caused it. */
   message = '';
   private instantEvents = 0;
   private popped = 0;
-  /** Real milliseconds that are left, where the budget has a limit and the host lends a clock. */
+  /** The remaining real time in milliseconds. Infinite unless the budget sets a limit and the host provides a clock. */
   private wallLeft: number;
 
   constructor(private readonly system: System) {
@@ -27,9 +27,8 @@ export class RunLoop {
   }
 
   /**
-   * Goes on until so many events have happened since the beginning, or until everything up to `time` has.
-   *
-   * @returns false when the run has ended
+   * Advances until the run has `events` events in total, or until all events up to `time` have happened.
+   * @returns false if the run has ended
    */
   advance(events: number, time: Micros): boolean {
     if (this.ending !== null) return false;
@@ -47,7 +46,7 @@ export class RunLoop {
     const { until, budget } = config;
     const eventsMax = budget?.events ?? EVENTS_MAX;
     const queueMax = budget?.queue ?? QUEUE_MAX;
-    // Where clocks are alike, many nodes have much to do at one instant, and yet come to an end.
+    // With synchronized clocks, a large system can legitimately have many events at one instant.
     const perInstantMax = budget?.eventsPerInstant ?? Math.max(PER_INSTANT_MAX, PER_INSTANT_AND_NODE_MAX * nodes.count);
     while (!recorder.stopping) {
       if (recorder.events >= eventsWanted) return true;
@@ -67,11 +66,11 @@ export class RunLoop {
       }
       const isOwn = pending.kindOf(entry) > PENDING.timer;
       dispatcher.dispatch(entry);
-      // After a step the follow-up does it.
+      // For messages and timers, the post-step hook already does this.
       if (isOwn) faults.flush();
       if (recorder.events >= eventsMax) return this.exhausted('events-exhausted', `${eventsMax} events`);
       if (queue.size > queueMax) return this.exhausted('queue-full', `${queueMax} pending events`);
-      if ((++this.popped & (LOOK_EVERY - 1)) !== 0) continue;
+      if ((++this.popped & (HOST_CHECK_INTERVAL - 1)) !== 0) continue;
       config.host?.reached?.(time);
       if (deadline !== null && config.host!.now!() > deadline)
         return this.exhausted('wall-exhausted', `${budget!.wallMs} ms`);
@@ -79,7 +78,7 @@ export class RunLoop {
     return this.stopped();
   }
 
-  /** @returns false, as `advance` does then */
+  /** Ends the run. Returns false so that `advance` can return the result directly. */
   end(ending: Ending, message = ''): false {
     this.ending = ending;
     this.message = message;

@@ -1,35 +1,35 @@
 import type { Intervention } from './intervention.js';
 import type { Micros } from '../time.js';
 
-/** A moment of a run that one can return to. */
+/** A saved point in a run that can be restored. */
 export interface Snapshot {
-  /** How many events had happened, and when the last of them did. */
+  /** The number of events so far, and the time of the last one. */
   readonly events: number;
   readonly time: Micros;
-  /** What had been done by hand until then. */
+  /** The interventions applied up to this point. */
   readonly interventions: readonly Intervention[];
   readonly restore: () => void;
-  /** The number of events that it was due at. */
+  /** The event count at which this snapshot was due. */
   readonly due: number;
 }
 
-/** Where one wants to be: after so many events, or when everything up to a time has happened. */
-export interface Aim {
+/** A target position in a run: after a number of events, or after all events up to a time. */
+export interface Target {
   readonly events: number;
   readonly time: Micros;
 }
 
-export function afterEvents(events: number): Aim {
+export function afterEvents(events: number): Target {
   return { events, time: Infinity };
 }
 
-export function afterTime(time: Micros): Aim {
+export function afterTime(time: Micros): Target {
   return { events: Infinity, time };
 }
 
 /**
- * Snapshots of a run at even distances. When there are too many, every second one goes, and new ones are taken half as often: so their
- * number, and with it the memory that they take, stays the same however long the run is.
+ * Evenly spaced snapshots of a run. When there are too many, every second one is dropped and the spacing doubles, so
+ * their number stays bounded however long the run is.
  */
 export class Snapshots {
   private all: Snapshot[] = [];
@@ -39,12 +39,12 @@ export class Snapshots {
     private readonly most: number,
   ) {}
 
-  /** The number of events at which the next one is due, after so many. */
+  /** Returns the event count at which the next snapshot is due. */
   dueAfter(events: number): number {
     return (Math.floor(events / this.spacing) + 1) * this.spacing;
   }
 
-  /** Is there one of this place already, from an earlier time that the run was here? */
+  /** True if an earlier visit to this point already took a snapshot. */
   has(events: number, interventions: readonly Intervention[]): boolean {
     return this.all.some((one) => one.events === events && sameList(one.interventions, interventions));
   }
@@ -57,19 +57,21 @@ export class Snapshots {
     }
   }
 
-  /** The last one on the way to `aim`, where these interventions are made on the way. */
-  before(aim: Aim, interventions: readonly Intervention[]): Snapshot | undefined {
+  /** Returns the latest snapshot before `aim` on the branch with these interventions. */
+  before(aim: Target, interventions: readonly Intervention[]): Snapshot | undefined {
     let best: Snapshot | undefined;
     for (const one of this.all) {
-      if (one.events > aim.events || one.time > aim.time || !isOnTheWay(one, interventions)) continue;
+      if (one.events > aim.events || one.time > aim.time || !isOnBranch(one, interventions)) continue;
       if (best === undefined || one.events >= best.events) best = one;
     }
     return best;
   }
 }
 
-/** Were the first of these interventions made before the snapshot, and must all others come after it? */
-function isOnTheWay({ events, time, interventions: made }: Snapshot, planned: readonly Intervention[]): boolean {
+/**
+ * True if the snapshot's interventions are a prefix of `planned`, and the remaining ones all come after the snapshot.
+ */
+function isOnBranch({ events, time, interventions: made }: Snapshot, planned: readonly Intervention[]): boolean {
   if (!made.every((one, i) => planned[i] === one)) return false;
   const next = planned[made.length];
   if (next === undefined) return true;

@@ -4,11 +4,11 @@ import type { Micros } from '../time.js';
 import type { Driver } from './driver.js';
 import type { HandAction, Intervention } from './intervention.js';
 import { reachableFrom, takeMemento, type Depth } from './memento.js';
-import { afterEvents, Snapshots, type Aim, type Snapshot } from './snapshots.js';
+import { afterEvents, Snapshots, type Target, type Snapshot } from './snapshots.js';
 
-/** One way that a run has gone: what was done by hand, and how far it has been followed. */
+/** One branch of a live run: its interventions and how far it has been run. */
 export interface Future {
-  /** From 0, in the order in which they began. */
+  /** Branches are numbered from 0 in order of creation. */
   readonly number: number;
   readonly interventions: readonly Intervention[];
   readonly events: number;
@@ -16,30 +16,31 @@ export interface Future {
 }
 
 type Followed = { -readonly [K in keyof Future]: Future[K] } & {
-  /** The last place at which the run stood with its invariants judged, and none of them broken. */
+  /** The furthest point at which the invariants are known to hold. */
   sound: { readonly events: number; readonly time: Micros };
 };
 
-/** A snapshot is taken every so many events at first; and how many there may be. */
+/** The initial number of events between snapshots, and the maximum number of snapshots. */
 const LIGHT = { spacing: 50, most: 500 } as const;
 const WHOLE = { spacing: 800, most: 16 } as const;
 
 /**
- * Takes a run back in time: to the last snapshot before the place, and on from there. Each way that the run has gone stays, as a future
- * that one can return to.
+ * Rewinds a run by restoring the last snapshot before the target and running forward from there. Every branch is kept
+ * and can be revisited.
  *
- * The memories of invariants grow with the run, so that only few snapshots have them. The others lead to a run whose invariants are behind.
- * It may be looked at, and go on as far as no invariant was broken before; where more is wanted, they catch up first.
+ * Invariant memories grow with the run, so only a few snapshots include them. After any other snapshot is restored, the
+ * invariants are out of date. The run can still be inspected, and can advance as far as the invariants are already
+ * known to hold. Beyond that point, the invariants must catch up first.
  */
 export class TimeTravel {
   readonly futures: Followed[] = [];
   private future: Followed;
   private readonly light = new Snapshots(LIGHT.spacing, LIGHT.most);
   private readonly whole = new Snapshots(WHOLE.spacing, WHOLE.most);
-  /** What the configuration holds never changes. */
+  /** Objects reachable from the configuration. They never change, so snapshots skip them. */
   private readonly fixed: ReadonlySet<object>;
-  /** Where the run stands. */
-  private place: Aim = afterEvents(0);
+  /** The current position in the run. */
+  private place: Target = afterEvents(0);
 
   constructor(
     private readonly system: System,
@@ -55,43 +56,43 @@ export class TimeTravel {
     return this.future;
   }
 
-  /** The present instant: a run that waits at a time at which nothing happens is there all the same. */
+  /** The current virtual time. It can be later than the last event if the run was moved to a time without events. */
   get now(): Micros {
     return this.place.time === Infinity ? this.system.kernel.now : Math.max(this.place.time, this.system.kernel.now);
   }
 
-  /** @returns false when the run ends before */
-  goTo(aim: Aim, number = this.future.number): boolean {
+  /** @returns false if the run ends before the target */
+  goTo(aim: Target, number = this.future.number): boolean {
     const future = this.futures[number];
     if (future === undefined) {
       const last = this.futures.length - 1;
-      throw new UsageError('unknown-future', `there is no future ${number}`, `there are 0 to ${last}`);
+      throw new UsageError('unknown-future', `unknown branch ${number}`, `the branches are numbered 0 to ${last}`);
     }
-    const isAhead = future === this.future && !this.isBehindUs(aim);
+    const isAhead = future === this.future && !this.needsRewind(aim);
     this.future = future;
     const isKnown = isSound(future, aim);
     const nearest = this.lastBefore(aim, isKnown);
-    // On the way forward a snapshot is a short cut.
+    // When moving forward, a snapshot can save work too.
     if (!isAhead || nearest.events > this.system.kernel.events) nearest.restore();
     else if (!isKnown) this.catchUp();
     return this.follow(aim);
   }
 
   /**
-   * Does something here. What was ahead stays, as the future that it belongs to.
-   *
-   * @throws UsageError where it cannot be done, or would have no effect; then nothing has changed
+   * Applies a manual action at the current position. If the run had already gone further, that part is kept and a new
+   * branch starts here.
+   * @throws UsageError if the action is impossible or would have no effect; the run is then unchanged
    */
   intervene(action: HandAction): Intervention {
     if (this.driver.loop.ending !== null)
-      throw new UsageError('ended', 'the run has ended, so nothing can be done to it any more', 'go back first');
+      throw new UsageError('ended', 'cannot intervene, because the run has ended', 'rewind it first');
     this.catchUp();
     const { driver, future, place } = this;
     const { events } = this.system.kernel;
     const intervention: Intervention =
       place.time === Infinity ? { ...action, afterEvent: events } : { ...action, afterTime: place.time };
     const made = future.interventions.slice(0, driver.made);
-    const isAtTheFront =
+    const isAtBranchEnd =
       made.length === future.interventions.length && events === future.events && this.now >= future.time;
     const undo = this.save('whole');
     try {
@@ -101,26 +102,26 @@ export class TimeTravel {
       undo();
       throw error;
     }
-    if (!isAtTheFront) this.future = this.begin([]);
+    if (!isAtBranchEnd) this.future = this.begin([]);
     this.future.interventions = [...made, intervention];
     this.place = afterEvents(this.system.kernel.events);
     this.noteProgress();
     return intervention;
   }
 
-  /** Brings the memories of the invariants to where the run stands. */
+  /** Brings the invariant memories up to the current position. */
   catchUp(): void {
     const { invariants } = this.system;
-    if (!invariants.areBehind) return;
+    if (!invariants.areStale) return;
     const { place, driver } = this;
     const { made } = driver;
     this.lastBefore(place, false).restore();
     this.follow(place);
     while (driver.made < made) driver.makeNext(this.future.interventions);
-    assert(!invariants.areBehind, 'invariants that have caught up are still behind');
+    assert(!invariants.areStale, 'the invariants are still out of date after catching up');
   }
 
-  /** Calls `body`, and undoes what it does to the run. */
+  /** Calls `body` and then undoes its effects on the run. */
   undoing<T>(body: () => T): T {
     const undo = this.save('whole');
     try {
@@ -137,11 +138,11 @@ export class TimeTravel {
     return future;
   }
 
-  private follow(aim: Aim): boolean {
+  private follow(aim: Target): boolean {
     const { kernel, invariants } = this.system;
     for (;;) {
       const light = this.light.dueAfter(kernel.events);
-      const whole = invariants.areBehind ? Infinity : this.whole.dueAfter(kernel.events);
+      const whole = invariants.areStale ? Infinity : this.whole.dueAfter(kernel.events);
       const stop = { events: Math.min(aim.events, light, whole), time: aim.time };
       const goesOn = this.driver.advance(stop, this.future.interventions);
       this.place = goesOn ? aim : { events: Infinity, time: Infinity };
@@ -159,12 +160,12 @@ export class TimeTravel {
     const { events, now: time } = kernel;
     future.events = Math.max(events, future.events);
     future.time = Math.max(this.now, future.time);
-    const isSoundHere = !invariants.areBehind && kernel.recorder.violations.length === 0;
+    const isSoundHere = !invariants.areStale && kernel.recorder.violations.length === 0;
     if (isSoundHere && events > future.sound.events) future.sound = { events, time };
   }
 
-  /** Does the run have to go back to get there? */
-  private isBehindUs(aim: Aim): boolean {
+  /** True if reaching `aim` requires a rewind. */
+  private needsRewind(aim: Target): boolean {
     const { place } = this;
     const { events, now } = this.system.kernel;
     if (this.driver.loop.ending !== null) return aim.events < Infinity || aim.time < Infinity;
@@ -172,17 +173,20 @@ export class TimeTravel {
     return aim.events < events || (aim.events === events && place.time < Infinity);
   }
 
-  /** The last snapshot on the way to a place. @param mayBeLight may the invariants be behind? */
-  private lastBefore(aim: Aim, mayBeLight: boolean): Snapshot {
+  /**
+   * Returns the latest snapshot before `aim`.
+   * @param mayBeLight true if a snapshot without invariant memories is acceptable
+   */
+  private lastBefore(aim: Target, mayBeLight: boolean): Snapshot {
     const { interventions } = this.future;
     const whole = this.whole.before(aim, interventions);
     const light = mayBeLight ? this.light.before(aim, interventions) : undefined;
     const last = light !== undefined && (whole === undefined || light.events > whole.events) ? light : whole;
-    assert(last !== undefined, 'the snapshot of the beginning is missing');
+    assert(last !== undefined, 'the initial snapshot is missing');
     return last;
   }
 
-  /** @param due the number of events at which the snapshot was to be taken */
+  /** @param due the event count at which the snapshot was due */
   private keep(depth: Depth, due: number): void {
     const { events, now: time } = this.system.kernel;
     const interventions = this.future.interventions.slice(0, this.driver.made);
@@ -195,7 +199,7 @@ export class TimeTravel {
   }
 }
 
-/** Is it known that no invariant is broken on the way there? */
-function isSound({ sound }: Followed, aim: Aim): boolean {
+/** True if the invariants are known to hold all the way to `aim`. */
+function isSound({ sound }: Followed, aim: Target): boolean {
   return aim.events <= sound.events || aim.time < sound.time;
 }

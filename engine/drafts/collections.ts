@@ -1,8 +1,9 @@
 import { isObject, Part, PART, PRINTED, printed } from './part.js';
 
 /**
- * Goes along a Map or Set that the handler may change meanwhile. The first change makes a copy: there the walk goes on, and so meets what
- * is added and misses what is taken away.
+ * An iterator over a Map or Set that the handler may modify during iteration. The first modification copies the
+ * collection, and iteration continues in the copy. Like a native iterator, it therefore visits added entries and skips
+ * deleted ones.
  */
 class Walk implements IterableIterator<unknown> {
   declare [Symbol.iterator]: () => this;
@@ -19,7 +20,7 @@ class Walk implements IterableIterator<unknown> {
     return next.done === true ? next : { done: false, value: this.valueOf(next.value) };
   }
 
-  goOnIn(copy: Iterator<unknown>): void {
+  continueIn(copy: Iterator<unknown>): void {
     for (let i = 0; i < this.passed; i++) copy.next();
     this.keys = copy;
   }
@@ -30,7 +31,7 @@ abstract class CollectionPart<Whole extends Map<unknown, unknown> | Set<unknown>
 
   override changing(): Whole {
     const copy = super.changing();
-    for (const walk of this.walks ?? []) walk.goOnIn(copy.keys());
+    for (const walk of this.walks ?? []) walk.continueIn(copy.keys());
     this.walks = null;
     return copy;
   }
@@ -73,7 +74,7 @@ export class MapPart extends CollectionPart<Map<unknown, unknown>> {
   }
 }
 
-/** Members of a Set are texts and numbers, so none of them is ever a draft. */
+/** Set members are strings and numbers, so they never need drafts. */
 export class SetPart extends CollectionPart<Set<unknown>> {
   protected copyOf(original: Set<unknown>): Set<unknown> {
     return new Set(original);
@@ -84,8 +85,8 @@ export class SetPart extends CollectionPart<Set<unknown>> {
 }
 
 /**
- * A Map to handlers and to `instanceof`, without a Map's own memory: a method that is missing here, as a later JavaScript may bring, throws
- * and does not take the Map for empty.
+ * Behaves like a Map, including for `instanceof`, but has no internal Map storage. If a future JavaScript version adds
+ * a method that is missing here, calling it throws instead of treating the map as empty.
  */
 export class DraftMap {
   readonly [PART]: MapPart;
@@ -140,7 +141,7 @@ export class DraftMap {
   }
 }
 
-/** As `DraftMap`. */
+/** The Set counterpart of `DraftMap`. */
 export class DraftSet {
   readonly [PART]: SetPart;
 
@@ -190,7 +191,10 @@ export class DraftSet {
   }
 }
 
-/** What all iterators have: `Symbol.iterator`, and in later editions of JavaScript `map`, `filter` and the like. */
+/**
+ * The prototype of all built-in iterators. It provides `Symbol.iterator` and, in newer runtimes, helpers such as `map`
+ * and `filter`.
+ */
 const ITERATOR = Object.getPrototypeOf(Object.getPrototypeOf([][Symbol.iterator]())) as object;
 Object.setPrototypeOf(Walk.prototype, ITERATOR);
 for (const [kind, like] of [

@@ -4,25 +4,28 @@ import { ListPart } from './list.js';
 import { partOf, PRINTED, printed, type AnyPart, type Step } from './part.js';
 
 /*
- * Drafts: a handler changes plain data in place, and the data from before the step stays as it was.
+ * Copy-on-write drafts: a handler mutates its state in place, while the state from before the step stays intact. They
+ * do the same job as immer's drafts, only faster; `bench/drafts.ts` measures the difference.
  *
- * A draft reads from the original. The first change copies the object that changes, and those that contain it; all else is shared by
- * the states before and after. So a step that only reads copies nothing, and a state in which nothing changed is the same object.
- * Example: of `{ log: [a, b], votes: {} }` a handler calls `log.push(c)`. The new state has a new list, with the old `a` and `b`,
- * and the old `votes`.
+ * A draft reads from the original. The first write copies the modified object and its ancestors, and the old and new
+ * states share everything else. A step that only reads copies nothing and returns the same state object. For example,
+ * if the state is `{ log: [a, b], votes: {} }` and a handler calls `log.push(c)`, the new state has a new array but
+ * shares `a`, `b` and `votes` with the old one.
  *
- * Lists and records are proxies. JavaScript defines the methods of lists by reads and writes of single elements, so that they work through
- * a proxy as they are. `list.ts` has those that handlers call most, since a proxy takes a third of a microsecond for an element.
+ * Arrays and objects are proxies. JavaScript defines array methods in terms of element reads and writes, so they work
+ * through a proxy unchanged. `list.ts` reimplements the most common ones, because a proxy costs about 0.3 µs per
+ * element.
  *
- * What a handler puts into its state is changed in place until the step ends, as it belongs to no earlier state.
+ * An object that a handler adds to its state belongs to no earlier state, so it is mutated in place until the step
+ * ends.
  */
 
-/** Begins a step that may change `state`. */
+/** Creates the draft of `state` for one step. */
 export function createDraft<T extends object>(state: T): T {
   return draftOf(state, null, { over: false, draftOf }) as T;
 }
 
-/** Ends the step. Returns the state after it, which is the original itself where nothing changed. */
+/** Ends the step and returns the new state, or the original if nothing changed. */
 export function finishDraft<T extends object>(draft: T): T {
   const part = partOf(draft)!;
   try {
@@ -38,12 +41,12 @@ function draftOf(value: object, parent: AnyPart | null, step: Step): object {
   if (value instanceof Set) return new DraftSet(new SetPart(value, parent, step));
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype) return new Proxy(RECORD, new FieldsPart(value, parent, step));
-  // (`record.__proto__` leads to `Object.prototype`, which has no prototype either.)
+  // Exclude `Object.prototype`, which `record.__proto__` returns and which also has a null prototype.
   if (prototype === null && value !== Object.prototype) return new Proxy(BARE, new FieldsPart(value, parent, step));
-  // No plain data: the end of the run reports it.
+  // This is not plain data, which is reported at the end of the run.
   return value;
 }
 
-/** Targets of proxies: they tell the prototype, and how it is printed. The part tells all else. */
+/** The proxy targets supply only the prototype and the console representation. The handler supplies everything else. */
 const RECORD: object = { [PRINTED]: printed };
 const BARE = Object.assign(Object.create(null) as object, RECORD);

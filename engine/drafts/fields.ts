@@ -2,7 +2,7 @@ import { isObject, Part, PART } from './part.js';
 
 type Fields = Record<PropertyKey, unknown>;
 
-/** A record, and the handler of its proxy. */
+/** The draft state of a plain object, and the handler of its proxy. */
 export class FieldsPart extends Part<object, PropertyKey> implements ProxyHandler<object> {
   protected copyOf(original: object): object {
     const isBare = Object.getPrototypeOf(original) === null;
@@ -17,7 +17,9 @@ export class FieldsPart extends Part<object, PropertyKey> implements ProxyHandle
     (whole as Fields)[key] = value;
   }
 
-  /** JavaScript looks for the trap at every read, and finds a field of the handler sooner than a method of its class. */
+  /**
+   * The trap is looked up on every read, and an own property of the handler is found faster than a prototype method.
+   */
   readonly get = this.lookUp;
 
   protected lookUp(_: object, key: PropertyKey): unknown {
@@ -50,7 +52,7 @@ export class FieldsPart extends Part<object, PropertyKey> implements ProxyHandle
     return { value: this.get(target, key), writable: true, enumerable: true, configurable: true };
   }
 
-  // Where one of these is refused, JavaScript throws a TypeError.
+  // Returning false from these traps makes JavaScript throw a TypeError.
 
   defineProperty(): boolean {
     return false;

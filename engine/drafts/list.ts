@@ -4,18 +4,18 @@ import { isObject, PRINTED, printed, type AnyPart, type Step } from './part.js';
 type List = unknown[];
 type Visit<Result> = (item: unknown, index: number, list: object) => Result;
 
-/** The target of all proxies of lists: it tells that they are lists, and how they are printed. */
+/** The shared target of all array proxies. It makes `Array.isArray` true and supplies the console representation. */
 const TARGET: object = Object.assign([], { [PRINTED]: printed });
 
 /**
- * A list, and the handler of its proxy.
+ * The draft state of an array, and the handler of its proxy.
  *
- * The methods here do what JavaScript's own do, without a detour through the proxy for each element. They differ from those in speed
- * alone; a test runs random programs with both.
+ * The methods here behave exactly like the built-in ones, but avoid going through the proxy for each element. A test
+ * runs random programs against both.
  */
 export class ListPart extends FieldsPart {
   readonly draft: object;
-  /** The method that a step calls again and again. */
+  /** Cached because a step often calls `at` many times. */
   private boundAt: ListPart['at'] | null = null;
 
   constructor(original: List, parent: AnyPart | null, step: Step) {
@@ -27,7 +27,7 @@ export class ListPart extends FieldsPart {
     return (original as List).slice();
   }
 
-  // The same as for records, but apart from them: code that meets only lists is faster.
+  // These duplicate the object versions so that the JIT compiler sees only arrays here, which is faster.
 
   protected override read(list: object, key: PropertyKey): unknown {
     return (list as List)[key as number];
@@ -53,7 +53,7 @@ export class ListPart extends FieldsPart {
 
   override getOwnPropertyDescriptor(target: object, key: PropertyKey): PropertyDescriptor | undefined {
     const descriptor = super.getOwnPropertyDescriptor(target, key);
-    // A property that is fixed in the target of a proxy must be fixed here, too.
+    // A property that is non-configurable on the proxy's target must be reported as non-configurable.
     return key === 'length' ? { ...descriptor, enumerable: false, configurable: false } : descriptor;
   }
 
@@ -89,7 +89,7 @@ export class ListPart extends FieldsPart {
     for (let i = 0; i < this.list.length; i++) yield this.item(i);
   }
 
-  /** The first index whose item passes, of those that are there. */
+  /** Returns the index of the first element that passes `test`, skipping holes, or -1. */
   private search(test: Visit<unknown>, self: unknown): number {
     const { length } = this.list;
     for (let i = 0; i < length; i++) if (i in this.list && test.call(self, this.item(i), i, this.draft)) return i;
@@ -126,7 +126,10 @@ export class ListPart extends FieldsPart {
   }
 }
 
-/** A proxy is told of `list[5]` with the text "5". Any other key stays as it is. */
+/**
+ * Converts an index key to a number, since a proxy receives `list[5]` as the string "5". Other keys are returned
+ * unchanged.
+ */
 function asIndex(key: PropertyKey): PropertyKey {
   if (typeof key !== 'string') return key;
   const index = Number(key) >>> 0;
@@ -138,7 +141,7 @@ const { push, slice, values, some, every, forEach, filter, map } = ListPart.prot
   string,
   Method
 >;
-/** By the names that handlers use. */
+/** The reimplemented array methods, by name. */
 const METHODS = Object.assign(Object.create(null) as object, {
   push,
   slice,

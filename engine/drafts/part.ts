@@ -1,13 +1,13 @@
 import { OutlivedDraft } from '../errors.js';
 
-/** Its drafts work until it is over. */
+/** The lifetime of a set of drafts. They are valid until `over` is set. */
 export interface Step {
   over: boolean;
-  /** A draft of a member of `parent`. */
+  /** Creates a draft for a member of `parent`. */
   readonly draftOf: (value: object, parent: AnyPart | null, step: Step) => object;
 }
 
-/** One object of a state, as far as another part needs to know it. */
+/** The interface through which parts of any type refer to each other. */
 export interface AnyPart {
   readonly step: Step;
   latest(): object;
@@ -15,7 +15,7 @@ export interface AnyPart {
   result(): object;
 }
 
-/** Under this key a draft has its part. Nothing else has anything there. */
+/** The key under which a draft stores its `Part`. No other object has this key. */
 export const PART = Symbol('part');
 
 export function partOf(value: object): AnyPart | undefined {
@@ -26,31 +26,36 @@ export function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
-/** The data behind a draft, as the step has left it so far; its members may be drafts. What is no draft comes back as it is. */
+/**
+ * Returns the current data behind a draft, whose members may themselves be drafts. Other objects are returned
+ * unchanged.
+ */
 export function behindDraft(value: object): object {
   return partOf(value)?.latest() ?? value;
 }
 
-/** A draft of a member, and those that were made before it. */
+/** A linked list of member drafts, newest first. */
 interface Drafted<Key> {
   readonly key: Key;
   readonly draft: object;
   readonly before: Drafted<Key> | null;
-  /** How many these are. */
+  /** The length of the list. */
   readonly count: number;
 }
 
-/** Most steps look at a few members of an object. To go through these takes less time than to make a Map. */
+/**
+ * Most steps access only a few members of an object. Up to this many, a linear search is faster than building a Map.
+ */
 const FEW = 8;
 
-/** A list, record, Map or Set of the state: the original and, once something in it has changed, a copy. */
+/** The draft state of one array, object, Map or Set: the original and, after the first write, a copy. */
 export abstract class Part<Whole extends object, Key> implements AnyPart {
   private copy: Whole | null = null;
-  /** Drafts of members, as long as there is no copy to put them into. */
+  /** Drafts of members, kept here until there is a copy to store them in. */
   private drafts: Drafted<Key> | null = null;
-  /** The same by key, where they are more than a few. */
+  /** An index of `drafts` by key, built once there are more than `FEW`. */
   private manyDrafts: Map<Key, object> | null = null;
-  /** Where the copy may have drafts, or new objects with drafts in them. */
+  /** The keys at which the copy may contain drafts, either directly or inside new objects. */
   private places: Key[] | null = null;
 
   constructor(
@@ -72,7 +77,7 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
     return this.copy ?? this.original;
   }
 
-  /** The copy, to be changed. */
+  /** Returns the writable copy, creating it if necessary. */
   changing(): Whole {
     if (this.copy !== null) return this.copy;
     this.parent?.changing();
@@ -88,7 +93,10 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
     return copy;
   }
 
-  /** For the handler: a draft of what `latest` has at a key, or what the step has put there. */
+  /**
+   * Returns a member for the handler to use: a draft if the value comes from the original, or the value itself if this
+   * step stored it.
+   */
   protected member(key: Key, value: object): object {
     const { copy, original, step } = this;
     if (copy !== null) {
@@ -122,7 +130,7 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
     this.manyDrafts.set(key, draft);
   }
 
-  /** Would it change nothing to put `value` there? */
+  /** True if storing `value` at `key` would change nothing. */
   protected isThere(key: Key, value: unknown): boolean {
     return Object.is(this.read(this.latest(), key), value) || (isObject(value) && this.draftAt(key) === value);
   }
@@ -147,7 +155,7 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
   }
 }
 
-/** @param met new objects that were looked at: they may contain one another. */
+/** @param met the new objects already visited, because they may form cycles */
 function resultOf(value: object, met: Set<object>): object {
   const part = partOf(value);
   if (part !== undefined) return part.result();
@@ -169,7 +177,10 @@ function resultOf(value: object, met: Set<object>): object {
   return value;
 }
 
-/** What Node calls to print an object: `console.log(node.durable)` shows the data, and not how a draft is made. */
+/**
+ * Node's hook for printing an object. With it, `console.log(node.durable)` shows the data instead of the draft's
+ * internals.
+ */
 export const PRINTED = Symbol.for('nodejs.util.inspect.custom');
 
 export function printed(this: object): object {

@@ -1,6 +1,6 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import { familyOf, type Fault, type Trigger } from './fault.js';
-import { tellFault, tellRule } from './fault-sentence.js';
+import { describeFault, describeLinkRule } from './fault-sentence.js';
 import type { FaultNote } from '../trace/record.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
@@ -23,17 +23,20 @@ import { ascending, resolveWhom, type WhomContext } from './whom.js';
 interface Waiting {
   readonly fault: Fault;
   readonly number: number;
-  /** The mark, and the types of message, that it waits for. They are read at every event, and a trigger has no fixed shape. */
+  /**
+   * The mark and message types that trigger the fault. They are copied here because they are read on every event, and
+   * trigger objects vary in shape, which makes access slow.
+   */
   readonly mark: string | undefined;
   readonly sent: string | undefined;
   readonly delivered: string | undefined;
-  /** Events of this kind, at any node. */
+  /** The number of matching events at any node. */
   came: number;
   seen: number;
   left: number;
 }
 
-interface Noticed {
+interface Triggered {
   readonly fault: Fault;
   readonly number: number;
   readonly subject: Endpoint;
@@ -41,12 +44,12 @@ interface Noticed {
   readonly event: EventId;
 }
 
-/** A fault that has begun. */
-interface Began {
+/** A fault that has been injected. */
+interface Injection {
   readonly event: EventId;
   readonly sentence: string;
   readonly nodes: readonly number[];
-  /** The fields of the fault that name nodes and links, as they were meant now. */
+  /** The fault's selector fields, resolved to names at the time of injection. */
   readonly meant: object;
   readonly end: End;
 }
@@ -58,24 +61,27 @@ export interface FaultDriverOptions {
   readonly survivable: boolean;
 }
 
-/** Carries out a fault plan: waits for the times and events that it names, begins each fault, and ends it when its time is over. */
+/** Executes a fault plan: injects each fault at its time or trigger event, and ends it when its duration has passed. */
 export class FaultDriver {
   private readonly waiting: Waiting[] = [];
-  private noticed: Noticed[] = [];
+  private noticed: Triggered[] = [];
   private readonly partitions: Partition[] = [];
   private readonly survival: Survival;
   private readonly nodeFaults: NodeFaults;
   private strikes = 0;
-  /** Numbers of the faults whose moment came. */
+  /** The plan indices of faults whose time or trigger occurred. */
   private readonly tried = new Set<number>();
-  /** Numbers of the faults that struck at least one node or link. */
+  /** The plan indices of faults that matched at least one node or link. */
   private readonly struck = new Set<number>();
-  /** How often each fault of the plan struck, by its place in it; a strike that a survivable plan left out does not count. */
-  readonly struckTimes: number[];
-  /** Every strike as a fault of its own. */
+  /**
+   * The number of injections of each fault, by plan index. Injections skipped to keep the plan survivable are not
+   * counted.
+   */
+  readonly injectionCounts: number[];
+  /** Every injection, as an explicit fault. */
   readonly struckFaults: Fault[] = [];
   private readonly missing = new MissingRoles();
-  /** When the last fault began or ended: since then the system has been left in peace. */
+  /** The time at which the last fault began or ended. */
   quietSince: Micros = 0;
 
   constructor(
@@ -88,37 +94,37 @@ export class FaultDriver {
   ) {
     this.survival = new Survival(kernel, world);
     this.nodeFaults = new NodeFaults(kernel, lifecycle, timers, this.survival, options.versions);
-    this.struckTimes = options.faults.map(() => 0);
+    this.injectionCounts = options.faults.map(() => 0);
     options.faults.forEach((fault, number) => this.plan(fault, number));
     if (this.waiting.length > 0) {
       kernel.recorder.watch((kind, node, peer, name, event) => this.notice(kind, node, peer, name, event));
     }
   }
 
-  /** The faults that never struck anybody. */
+  /** Returns the faults that were never injected. */
   idle(): IdleFault[] {
     return this.options.faults.flatMap((fault, number) => {
       const waited = this.waiting.find((waiting) => waiting.number === number);
       if (this.struck.has(number) || (waited === undefined && (fault.at ?? 0) + (fault.after ?? 0) > this.kernel.now))
         return [];
       const stage = this.tried.has(number) ? 'nobody' : waited?.left === (fault.times ?? 1) ? 'waiting' : 'ahead';
-      return [{ fault, number, came: waited?.came ?? null, stage, ...this.missing.told() }];
+      return [{ fault, number, came: waited?.came ?? null, stage, ...this.missing.summary() }];
     });
   }
 
-  /** Strikes for the events noticed in the step that has just ended. */
+  /** Injects the faults triggered by the step that just ended. */
   flush(): void {
-    if (this.noticed.length > 0) this.strikeNoticed();
+    if (this.noticed.length > 0) this.injectTriggered();
   }
 
-  private strikeNoticed(): void {
+  private injectTriggered(): void {
     while (this.noticed.length > 0) {
       const noticed = this.noticed;
       this.noticed = [];
       for (const { fault, number, subject, peer, event } of noticed) {
         const after = fault.after ?? 0;
-        if (after === 0) this.strike(fault, number, event, subject, peer);
-        else this.begins(this.kernel.now + after, event, () => this.strike(fault, number, event, subject, peer));
+        if (after === 0) this.inject(fault, number, event, subject, peer);
+        else this.begins(this.kernel.now + after, event, () => this.inject(fault, number, event, subject, peer));
       }
     }
   }
@@ -132,7 +138,7 @@ export class FaultDriver {
     }
     const first = (fault.at ?? 0) + (fault.after ?? 0);
     for (let i = 0; i < times; i++) {
-      this.begins(first + i * (fault.every ?? 0), 0, () => this.strike(fault, number, 0, NONE, NONE));
+      this.begins(first + i * (fault.every ?? 0), 0, () => this.inject(fault, number, 0, NONE, NONE));
     }
   }
 
@@ -162,39 +168,38 @@ export class FaultDriver {
   }
 
   /**
-   * Strikes now, and spares nothing for the sake of a majority.
-   *
-   * @param scope keys what is drawn, e.g. which half of the nodes
-   * @returns null; or why nothing was struck
+   * Injects a fault immediately, even if that leaves no majority.
+   * @param scope the scope for the fault's random choices, such as how to split the nodes
+   * @returns null, or the reason why nothing was injected
    */
-  strikeByHand(fault: Fault, scope: string): string | null {
+  injectManually(fault: Fault, scope: string): string | null {
     const strike = ++this.strikes;
     const began = this.begin(fault, strike, 0, this.context(scope, NONE, NONE), false);
-    if (typeof began === 'string') return `${fault.do}: nothing is there to strike`;
+    if (typeof began === 'string') return `${fault.do}: the selector matches no node`;
     this.endLater(fault, strike, began);
     return null;
   }
 
-  /** Notes what was done by hand to something else than a node, a link or a clock. */
-  noteByHand(sentence: string, endpoints: readonly number[]): void {
+  /** Records a manual action that is not a fault, such as delivering a message. */
+  recordManualAction(sentence: string, endpoints: readonly number[]): void {
     this.note('begin', ++this.strikes, { do: 'link', rule: {} }, sentence, endpoints, 0);
   }
 
-  private strike(fault: Fault, number: number, cause: EventId, subject: Endpoint, peer: Endpoint): void {
+  private inject(fault: Fault, number: number, cause: EventId, subject: Endpoint, peer: Endpoint): void {
     const strike = ++this.strikes;
     this.tried.add(number);
     const context = this.context(`${number + 1}`, subject, peer);
     const began = this.begin(fault, strike, cause, context, this.options.survivable);
     if (began !== 'nobody') this.struck.add(number);
     if (began === 'nobody' || began === 'spared') return;
-    this.struckTimes[number]!++;
-    // A strike upon an event comes after all that happened before it at that instant.
+    this.injectionCounts[number]!++;
+    // A triggered fault came after other events at this instant, so its explicit form is scheduled 1 µs later.
     const at = this.kernel.now + (cause === 0 ? 0 : 1);
     this.struckFaults.push(struckFault(fault, at, began.meant));
     this.endLater(fault, strike, began);
   }
 
-  private endLater(fault: Fault, strike: number, began: Began): void {
+  private endLater(fault: Fault, strike: number, began: Injection): void {
     if (fault.for === undefined) return;
     this.kernel.call(this.kernel.now + fault.for, began.event, CALL.faultEnds, NONE, () => {
       const event = this.note('end', strike, fault, began.sentence, began.nodes, began.event);
@@ -202,14 +207,14 @@ export class FaultDriver {
     });
   }
 
-  /** @param spares must a majority stay whole? */
+  /** @param spares true if a majority must stay available */
   private begin(
     fault: Fault,
     strike: number,
     cause: EventId,
     context: WhomContext,
     spares: boolean,
-  ): Began | 'nobody' | 'spared' {
+  ): Injection | 'nobody' | 'spared' {
     if (fault.do === 'partition') return this.beginPartition(fault, strike, cause, context, spares);
     if (fault.do === 'heal') return this.heal(fault, strike, cause);
     if (fault.do === 'link') return this.beginLink(fault, strike, cause, context);
@@ -220,7 +225,7 @@ export class FaultDriver {
         'skipped',
         strike,
         fault,
-        `${tellFault(fault, this.names(asked))} is left out: no majority would be left`,
+        `${describeFault(fault, this.names(asked))} is left out: no majority would be left`,
         asked,
         cause,
       );
@@ -230,7 +235,7 @@ export class FaultDriver {
       return 'nobody';
     }
     if (nodes.length === 0) return 'spared';
-    const sentence = tellFault(fault, this.names(nodes));
+    const sentence = describeFault(fault, this.names(nodes));
     const event = this.note('begin', strike, fault, sentence, nodes, cause);
     const ends = nodes.map((node) => this.nodeFaults.begin(node, fault, event));
     const meant = { whom: namesOf(this.names(nodes)) };
@@ -243,7 +248,7 @@ export class FaultDriver {
     cause: EventId,
     context: WhomContext,
     spares: boolean,
-  ): Began | 'nobody' | 'spared' {
+  ): Injection | 'nobody' | 'spared' {
     const { kernel } = this;
     const partition = makePartition(fault.shape, fault.name ?? 'partition', context, (i) => kernel.endpointName(i));
     const sentence = `partition ${partition.sentence}`;
@@ -274,7 +279,7 @@ export class FaultDriver {
     this.lifecycle.connectionsChanged(event);
   }
 
-  private heal(fault: Extract<Fault, { do: 'heal' }>, strike: number, cause: EventId): Began {
+  private heal(fault: Extract<Fault, { do: 'heal' }>, strike: number, cause: EventId): Injection {
     const sentence = fault.name === undefined ? 'all partitions heal' : `partition ${fault.name} heals`;
     const event = this.note('begin', strike, fault, sentence, [], cause);
     for (const partition of [...this.partitions]) {
@@ -288,7 +293,7 @@ export class FaultDriver {
     strike: number,
     cause: EventId,
     context: WhomContext,
-  ): Began | 'nobody' {
+  ): Injection | 'nobody' {
     const { kernel } = this;
     const from = fault.from === undefined ? undefined : new Set(resolveWhom(fault.from, context));
     const to = fault.to === undefined ? undefined : new Set(resolveWhom(fault.to, context));
@@ -304,10 +309,10 @@ export class FaultDriver {
       set === undefined ? 'all' : `{${[...set].map((i) => kernel.endpointName(i)).join(' ')}}`;
     const arrow = fault.bothWays === true ? '↔' : '→';
     const which = fault.types === undefined ? '' : ` (${fault.types.join(', ')})`;
-    const sentence = `links ${name(from)} ${arrow} ${name(to)}${which}: ${tellRule(fault.rule)}`;
+    const sentence = `links ${name(from)} ${arrow} ${name(to)}${which}: ${describeLinkRule(fault.rule)}`;
     const event = this.note('begin', strike, fault, sentence, nodes, cause);
     for (const rule of rules) kernel.network.links.addRule(rule);
-    // A rule may also end a hold.
+    // A new rule can also release held messages.
     this.sender.releaseHeld();
     const meant = {
       ...(from === undefined ? {} : { from: namesOf(this.names([...from])) }),

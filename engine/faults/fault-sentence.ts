@@ -2,8 +2,8 @@ import type { Fault } from './fault.js';
 import type { ScopedRule } from '../network/links.js';
 import { formatDuration } from '../time.js';
 
-/** A fault of these nodes in words, for the trace and the story of a run. */
-export function tellFault(fault: Fault, struck: readonly string[]): string {
+/** Describes a fault on the given nodes, for the trace. The text is part of the digest, so it must not change. */
+export function describeFault(fault: Fault, struck: readonly string[]): string {
   const names = struck.join(' ');
   switch (fault.do) {
     case 'crash':
@@ -21,8 +21,8 @@ export function tellFault(fault: Fault, struck: readonly string[]): string {
   }
 }
 
-/** A rule for links in words. */
-export function tellRule(rule: ScopedRule['rule']): string {
+/** Describes a link rule. The text is part of the digest, so it must not change. */
+export function describeLinkRule(rule: ScopedRule['rule']): string {
   const parts: string[] = [];
   if (rule.hold === true) parts.push('held');
   if (rule.loss !== undefined) parts.push(`loss ${percent(rule.loss)}`);

@@ -5,52 +5,61 @@ import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 
 /**
- * Whom a fault strikes: a node's or client's name, a role (`leader`: every node in that role now), `all` nodes, `subject` and
- * `peer` (of the event that triggered the fault), a zone, so many drawn by chance, everybody else.
+ * Selects the targets of a fault. A string is one of:
+ *
+ * - the name of a node, a client or a zone
+ * - a role, such as `leader`, which selects every running node that currently has that role
+ * - `all` for all nodes, or `clients` for all clients
+ * - `subject` or `peer`, the two ends of the event that triggered the fault
+ *
+ * A list selects the union of its items, and `{ not }` selects all other nodes.
  */
 export type Whom =
   | string
   | readonly Whom[]
   | { readonly role: string }
   | { readonly zone: string }
-  /** So many nodes, drawn; `of` narrows the choice (default: all running nodes). */
+  /** This many nodes, chosen at random from `of` (default: all running nodes). */
   | { readonly random: number; readonly of?: Whom }
   | { readonly not: Whom };
 
-/** Ways to part a cluster. */
+/** The shape of a network partition. */
 export type PartitionShape =
-  /** The groups that can still talk among themselves. Nodes in no group talk to all. */
+  /** Nodes can communicate only within their group. Nodes in no group can reach everyone. */
   | { readonly groups: readonly Whom[] }
-  /** Nothing gets from one to the other; the way back is open. */
+  /** A one-way partition: messages from `from` to `to` are dropped, and the reverse direction works. */
   | { readonly from: Whom; readonly to: Whom }
-  /** These on one side, every other node on the other. */
+  /** Separates the selected nodes from all others. */
   | { readonly isolate: Whom }
-  /** Two halves drawn by chance, the larger one with `with` in it, where given. */
+  /** Two random halves. The nodes in `with`, if given, are in the larger half. */
   | { readonly halves: true; readonly with?: Whom }
-  /** Every node sees a majority, and no two see the same. */
+  /** Overlapping majorities: every node can reach a majority, and no two nodes reach the same one. */
   | { readonly ring: 'majorities' }
-  /** Two halves that only one node can reach both of. */
+  /** Two halves that are connected only through the selected node. */
   | { readonly bridge: Whom }
-  /** Only `hub` is connected to everybody, all other pairs are cut (quorum loss). */
+  /** `hub` can reach every node, and all other links are down (quorum loss). */
   | { readonly hub: Whom }
-  /** `hub` is connected to everybody; `leader` has lost all but `hub` (constrained election). */
+  /** `hub` can reach every node, and `leader` can reach only `hub` (constrained election). */
   | { readonly constrained: { readonly leader: Whom; readonly hub: Whom } }
-  /** Each node reaches only its neighbours in the order of names. */
+  /** Each node can reach only its neighbours in node order. */
   | { readonly chain: true };
 
-/** A fault. `do` names its kind, the other fields say which nodes or links it strikes and how. */
+/**
+ * The action of a fault. `do` selects the kind, and the other fields specify the affected nodes or links. A crash loses
+ * volatile state and unsynced writes; with `disk: 'wiped'` it loses synced data too.
+ */
 export type Action =
   | { readonly do: 'crash'; readonly whom: Whom; readonly disk?: 'kept' | 'wiped' }
   | { readonly do: 'restart'; readonly whom: Whom }
-  /** As if the machine froze: timers and messages wait. */
+  /** Freezes the node. Its timers and messages wait until it resumes. */
   | { readonly do: 'pause'; readonly whom: Whom }
   | { readonly do: 'resume'; readonly whom: Whom }
-  /** Each handler takes this long. */
+  /** Makes each handler take `processing` microseconds. */
   | { readonly do: 'slow'; readonly whom: Whom; readonly processing: Distribution }
-  /** Leaves for good, or joins: a node of the scenario that was not started at the beginning. */
+  /** `stop` removes a node from the system. `start` starts a standby or stopped node. */
   | { readonly do: 'stop'; readonly whom: Whom }
   | { readonly do: 'start'; readonly whom: Whom }
-  /** Restarts with other options, or another version of the protocol that the scenario names. */
+  /** Restarts the node with new options, or with one of the protocol's `versions`. */
   | {
       readonly do: 'upgrade';
       readonly whom: Whom;
@@ -58,7 +67,7 @@ export type Action =
       readonly version?: string;
     }
   | { readonly do: 'partition'; readonly shape: PartitionShape; readonly name?: string }
-  /** Ends the partition of this name, or all. */
+  /** Heals the named partition, or all partitions if no name is given. */
   | { readonly do: 'heal'; readonly name?: string }
   | {
       readonly do: 'link';
@@ -66,7 +75,7 @@ export type Action =
       readonly to?: Whom;
       readonly types?: readonly string[];
       readonly rule: LinkRule;
-      /** Also from `to` to `from`. */
+      /** Also applies the rule from `to` to `from`. */
       readonly bothWays?: boolean;
     }
   | { readonly do: 'clock'; readonly whom: Whom; readonly driftPpm?: number; readonly jump?: Micros }
@@ -74,43 +83,66 @@ export type Action =
       readonly do: 'disk';
       readonly whom: Whom;
       readonly how: 'corrupt' | 'misdirected' | 'unreadable' | 'full' | 'slow';
-      /** The field of the durable state that is damaged, or an element of it. Default: a field that is drawn. */
+      /** The field of the durable state to damage; for an array, one element is damaged. Default: a random field. */
       readonly field?: string;
-      /** Does the node's checksum notice? Default true. */
+      /** True if the node's checksum detects the damage. Default true. */
       readonly noticed?: boolean;
       readonly syncLatency?: Distribution;
     };
 
-/** When something of the protocol happens: the `nth` time (default 1), not before `from` and, when given, at `node`. */
+/** Triggers a fault on a protocol event: a mark, a send or a delivery. */
 export interface Trigger {
-  /** A mark that protocol code makes. */
+  /** The name of a mark made with `node.mark`. */
   readonly mark?: string;
-  /** A message of this type is sent, or handled. */
+  /** A message type. The fault triggers when such a message is sent. */
   readonly sent?: string;
+  /** A message type. The fault triggers when such a message is handled. */
   readonly delivered?: string;
+  /** Counts only events at these nodes. */
   readonly node?: Whom;
+  /** Counts only messages whose other end is one of these nodes. */
   readonly peer?: Whom;
+  /** Triggers from the n-th matching event onwards. Default 1. */
   readonly nth?: number;
+  /** Ignores events before this time. */
   readonly from?: Micros;
 }
 
-/** One line of a fault plan. */
+/**
+ * One entry of a fault plan: an action, and when to inject it.
+ * @example
+ * ```ts
+ * import { defineProtocol, ms, Simulation, type Fault } from 'splitbrain';
+ *
+ * const protocol = defineProtocol({ name: 'idle' });
+ * const faults: Fault[] = [
+ *   { do: 'crash', whom: 'n1', at: ms(100), for: ms(50), times: 2, every: ms(200) },
+ *   { do: 'partition', shape: { isolate: 'n2' }, at: ms(500), for: ms(100) },
+ * ];
+ * new Simulation({ protocol, nodes: 3, seed: '1', until: ms(1000), faults }).run().strikes; // => [2, 1]
+ * ```
+ */
 export type Fault = Action & {
-  /** At this time … */
+  /** The time of injection. Default 0. */
   readonly at?: Micros;
-  /** … or upon this event … */
+  /** Injects the fault on this event instead of at a fixed time. */
   readonly when?: Trigger;
-  /** … and so much later. */
+  /** An extra delay after `at` or `when`. */
   readonly after?: Micros;
-  /** Ends by itself after this long: a crashed node restarts, a partition heals. */
+  /** Ends the fault after this duration: a crashed node restarts, a partition heals. Default: the fault lasts. */
   readonly for?: Micros;
-  /** Happens this often, each time anew, `every` apart or upon each such event. Default 1. */
+  /**
+   * The number of injections, either `every` apart or once per trigger event. Selectors are resolved again each time.
+   * Default 1.
+   */
   readonly times?: number;
+  /** The interval between repeated injections of a timed fault. */
   readonly every?: Micros;
 };
 
-/** Families, which a swarm turns on or off as wholes. */
+/** Fault families. A swarm enables or disables each family as a whole. */
 export const FAULT_FAMILIES = ['crash', 'pause', 'partition', 'link', 'clock', 'disk', 'membership'] as const;
+/** A group of related fault kinds. For example, `crash` covers both `crash` and `restart`. */
 export type FaultFamily = (typeof FAULT_FAMILIES)[number];
 
 export function familyOf(action: Action): FaultFamily {

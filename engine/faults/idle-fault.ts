@@ -1,21 +1,24 @@
 import type { Fault } from './fault.js';
 
-/** A fault of the plan that never struck; one that waits for a time is none while that time has not come. */
+/** A fault in the plan that was never injected. A timed fault does not count if the run ended before its time. */
 export interface IdleFault {
   readonly fault: Fault;
-  /** Its place in the plan, from 0. */
+  /** The fault's zero-based index in the plan. */
   readonly number: number;
-  /** How many events of the kind that it waits for there were, at any node; null where it waits for a time. */
+  /** The number of events, at any node, of the kind that triggers the fault. Null for a timed fault. */
   readonly came: number | null;
-  /** How far it got: it still waited for its event; its `after` was not over when the run ended; it found no node to strike. */
+  /**
+   * `waiting`: the trigger never fired. `ahead`: the run ended during the `after` delay. `nobody`: the selector matched
+   * no node.
+   */
   readonly stage: 'waiting' | 'ahead' | 'nobody';
-  /** Roles that faults looked for when no node was in them. */
+  /** Roles that faults selected at a time when no node had them. */
   readonly missing: readonly string[];
-  /** The roles that nodes were in at those moments. */
+  /** The roles that nodes had at those times. */
   readonly roles: readonly string[];
 }
 
-/** Remembers which roles were looked for in vain, and which there were instead. */
+/** Records the roles that selectors failed to match, and the roles that existed instead. */
 export class MissingRoles {
   private readonly missing = new Set<string>();
   private readonly seen = new Set<string>();
@@ -25,7 +28,7 @@ export class MissingRoles {
     for (const name of roles) this.seen.add(name);
   };
 
-  told(): Pick<IdleFault, 'missing' | 'roles'> {
+  summary(): Pick<IdleFault, 'missing' | 'roles'> {
     return { missing: [...this.missing], roles: [...this.seen] };
   }
 }

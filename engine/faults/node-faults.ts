@@ -10,10 +10,10 @@ import type { Survival } from './survival.js';
 
 const SLOW_SYNC: Distribution = { constant: 100_000 };
 
-/** How a fault ends, once it has begun. */
+/** Ends an injected fault. Null if there is nothing to undo. */
 export type End = ((event: EventId) => void) | null;
 
-/** Faults of single nodes, their clocks and their disks: how each begins and how it ends. */
+/** Injects and ends the faults that affect a single node, its clock or its disk. */
 export class NodeFaults {
   private readonly layers = new Map<string, unknown[]>();
 
@@ -25,7 +25,7 @@ export class NodeFaults {
     private readonly versions: Readonly<Record<string, Runtime>>,
   ) {}
 
-  /** Strikes one node. */
+  /** Injects a fault into one node. */
   begin(node: Endpoint, fault: Fault, event: EventId): End {
     const { lifecycle, kernel } = this;
     switch (fault.do) {
@@ -66,7 +66,10 @@ export class NodeFaults {
     }
   }
 
-  /** A node that is down already cannot crash; and when it lives again by other means, this crash need not end. */
+  /**
+   * Crashes a node. No restart is scheduled if it was already down, and the restart is skipped if something else has
+   * restarted it in the meantime.
+   */
   private crash(node: Endpoint, fault: Extract<Action, { do: 'crash' }>, event: EventId): End {
     const { lifecycle, kernel } = this;
     const wasUp = kernel.nodes.isUp(node);
@@ -90,9 +93,8 @@ export class NodeFaults {
   }
 
   /**
-   * Faults that overlap on one thing, e.g. two drifts of one clock: the one that began last is in force.
-   *
-   * @param apply called when one ends, with the value that is in force from then on; undefined for none
+   * Stacks overlapping faults on the same target, such as two drifts of one clock. The most recent one is in effect.
+   * @param apply called when a fault ends, with the value now in effect, or undefined if none remains
    */
   private layer<T>(key: string, value: T, apply: (top: T | undefined, event: EventId) => void): NonNullable<End> {
     const layers = (this.layers.get(key) ?? []) as { readonly value: T }[];
@@ -137,8 +139,8 @@ export class NodeFaults {
       const known = Object.keys(this.versions).join(', ') || 'none';
       throw new UsageError(
         'unknown-version',
-        `the scenario has no version ${JSON.stringify(name)} to upgrade to`,
-        `known: ${known}`,
+        `cannot upgrade to the unknown version ${JSON.stringify(name)}`,
+        `known versions: ${known}`,
       );
     }
     return runtime;

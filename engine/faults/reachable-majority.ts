@@ -3,10 +3,12 @@ import type { Endpoint } from '../kernel/numbers.js';
 import { STATUS } from '../nodes/nodes.js';
 
 /**
- * Do the faults now in force leave a majority that clients can reach? In a system of several groups, one such group is enough.
+ * True if the active faults leave a majority that clients can reach. In a system with several groups, one such group is
+ * enough.
  *
- * The definition is the weakest one under which a consensus protocol can work, so that it excuses as little as possible: some running
- * node exchanges messages with a majority, itself included ("quorum-connected"; Ng et al., Omni-Paxos, EuroSys 2023).
+ * This uses the weakest condition under which a consensus protocol can work, so that it excuses as few failures as
+ * possible: some running node can exchange messages with a majority, itself included ("quorum-connected"; Ng et al.,
+ * Omni-Paxos, EuroSys 2023).
  */
 export function hasReachableMajority(kernel: Kernel): boolean {
   const { groups } = kernel.nodes;
@@ -20,7 +22,7 @@ function hasMajorityIn(kernel: Kernel, from: Endpoint, to: Endpoint): boolean {
   const standby = new Set(config.standby);
   const founders = all.filter((node) => !standby.has(nodes.ids[node]!));
   const present = all.filter((node) => nodes.status[node] === STATUS.up || nodes.status[node] === STATUS.down);
-  // A node that was stopped for good still counts as a member, unless a standby node has taken its place.
+  // A stopped node still counts as a member, unless a standby node has replaced it.
   const majority = Math.floor(Math.max(founders.length, present.length) / 2) + 1;
   const running = present.filter((node) => isSparedByFaults(kernel, node));
   if (running.length < majority) return false;
@@ -33,7 +35,9 @@ function hasMajorityIn(kernel: Kernel, from: Endpoint, to: Endpoint): boolean {
   });
 }
 
-/** A node that halts itself on a healthy disk counts as running: the protocol has made it unavailable, not a fault. */
+/**
+ * A node that halted itself on a healthy disk counts as running, because the protocol made it unavailable, not a fault.
+ */
 function isSparedByFaults({ nodes }: Kernel, node: Endpoint): boolean {
   const disk = nodes.disks[node]?.disk;
   if (disk?.full === true || nodes.isPaused(node)) return false;

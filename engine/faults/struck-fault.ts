@@ -4,9 +4,9 @@ import type { Fault } from './fault.js';
 const TIMING: ReadonlySet<string> = new Set(['at', 'when', 'after', 'times', 'every']);
 
 /**
- * One strike as a fault of its own: at this time, with all that was chosen by chance, by role or by zone replaced by names.
- *
- * @param meant the fields that name nodes and links, as they were meant at that moment
+ * Converts one injection into an explicit fault with a fixed time, in which random, role and zone selectors are
+ * replaced by names.
+ * @param meant the fault's selector fields, as resolved at the time of injection
  */
 export function struckFault(fault: Fault, at: Micros, meant: object): Fault {
   const struck: Record<string, unknown> = {};
@@ -14,7 +14,7 @@ export function struckFault(fault: Fault, at: Micros, meant: object): Fault {
   return Object.assign(struck, meant, { at }) as unknown as Fault;
 }
 
-/** Names of nodes or clients, as a person would write them. */
+/** Returns a selector for these names: a string for one name, otherwise the list. */
 export function namesOf(names: readonly string[]): string | readonly string[] {
   return names.length === 1 ? names[0]! : names;
 }

@@ -6,9 +6,9 @@ import type { World } from '../protocol/node.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 
 /**
- * Keeps a fault plan survivable: at every moment a majority of nodes is up, connected, and has not lost what it had synced.
- * A loss lasts until the protocol says that the node has recovered; where it cannot say, for ever. Where nothing is durable
- * and nodes recover from one another, every crash is such a loss.
+ * Keeps a fault plan survivable: a majority of nodes must always be up, connected and in possession of their synced
+ * data. Data loss lasts until the protocol's `recovered` hook returns true, or forever if there is no such hook. In a
+ * diskless protocol whose nodes recover from each other, every crash counts as data loss.
  */
 export class Survival {
   private readonly lastingLosses = new Set<number>();
@@ -18,12 +18,12 @@ export class Survival {
     private readonly world: World<object>,
   ) {}
 
-  /** A node has lost durable data. */
+  /** Records that a node has lost durable data. */
   lost(node: Endpoint): void {
     this.lastingLosses.add(node);
   }
 
-  /** Those of the nodes that may be struck, in order, while a majority stays whole. */
+  /** Returns the nodes, in order, that the fault can be injected into while a majority stays healthy. */
   allowed(action: Action, nodes: readonly number[]): readonly number[] {
     if (!nodes.some((node) => takesAway(action) || (restarts(action) && this.isDiskless(node)))) return nodes;
     const impaired = this.impaired();
@@ -38,7 +38,7 @@ export class Survival {
     return allowed;
   }
 
-  /** Would a majority be left that is whole and mutually connected? */
+  /** True if a healthy, fully connected majority would remain after this partition. */
   allowsCut(cut: Cut): boolean {
     const impaired = this.impaired();
     for (const node of this.outsiders(impaired, cut)) impaired.add(node);
@@ -55,11 +55,11 @@ export class Survival {
     for (let i = 0; i < nodes.count; i++) {
       const disk = nodes.disks[i]?.disk;
       if (disk?.lostSynced === true) {
-        // Its disk had lied about a sync.
+        // The disk lied about a sync, and the data is now lost.
         disk.lostSynced = false;
         this.lost(i);
       }
-      // A node with a full disk stops at its next write.
+      // A node with a full disk halts at its next write.
       if (!nodes.isUp(i) || nodes.isPaused(i) || disk?.full === true || this.stillLost(i) || this.recovers(i))
         impaired.add(i);
     }
@@ -71,14 +71,14 @@ export class Survival {
     if (!this.lastingLosses.has(node)) return false;
     const { nodes } = this.kernel;
     const { protocol } = nodes.runtimes[node]!;
-    // A running node does not see damage on its disk before its next start: until then it speaks from memory.
+    // A running node serves from memory and does not notice disk damage until it restarts.
     if (nodes.disks[node]?.disk.isDamaged === true) return true;
     const recovered = nodes.isUp(node) && this.saysRecovered(protocol, node);
     if (recovered) this.lastingLosses.delete(node);
     return !recovered;
   }
 
-  /** Does nothing of this node survive a crash, and is that meant to be so? */
+  /** True if the node has no durable state by design, and recovers from its peers. */
   private isDiskless(node: Endpoint): boolean {
     const { durables, runtimes } = this.kernel.nodes;
     return Object.keys(durables[node] ?? {}).length === 0 && runtimes[node]!.protocol.recovered !== undefined;
@@ -95,7 +95,7 @@ export class Survival {
     return nodes.code.call(`${protocol.name}'s recovered`, says, ` of ${nodes.ids[node]}`);
   }
 
-  /** Nodes that are not in the largest set around one node that can talk both ways with it. */
+  /** Returns the healthy nodes outside the largest fully connected set, which is found greedily around each node. */
   private outsiders(impaired: ReadonlySet<number>, extra: Cut | null): readonly number[] {
     const { nodes, network } = this.kernel;
     const whole = Array.from({ length: nodes.count }, (_, i) => i).filter((i) => !impaired.has(i));
@@ -107,7 +107,7 @@ export class Survival {
     let best: readonly number[] = [];
     for (const centre of whole) {
       const around = whole.filter((other) => talks(centre, other));
-      // All of them must reach one another too: a hub with cut spokes is no majority that can work.
+      // The nodes must also reach each other. A hub whose spokes cannot communicate is not a working majority.
       const clique = around.filter((a, i) => around.every((b, j) => j >= i || talks(a, b)));
       if (clique.length > best.length) best = clique;
     }

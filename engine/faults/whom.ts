@@ -1,34 +1,36 @@
 import type { Endpoint } from '../kernel/numbers.js';
-import { DULL, toInteger, type Choices } from '../random/choices.js';
+import { DEFAULT_CHOICE, toInteger, type Choices } from '../random/choices.js';
 import { UsageError } from '../errors.js';
 import type { Whom } from './fault.js';
 import type { NodeTable } from '../nodes/nodes.js';
 
-/** The nodes, clients and zones that a selector can name. */
+/** The nodes, clients and zones that a selector can refer to. */
 export interface WhomContext {
   readonly nodes: NodeTable;
   readonly clients: readonly string[];
   readonly zones: Readonly<Record<string, readonly string[]>>;
   readonly choices: Choices;
-  /** The event that triggered the fault, where one did. */
+  /** The endpoint of the triggering event, if there was one. */
   readonly subject?: number;
   readonly peer?: Endpoint;
-  /** Keys the draws of `random`. */
+  /** The scope of the choices made by `random` selectors. */
   readonly scope: string;
-  /** Told of a role that no node is in now, and of the roles that there are. */
+  /** Called with a role that no node currently has, and with the roles that nodes do have. */
   readonly nobody?: (role: string, roles: readonly string[]) => void;
 }
 
 /**
- * The endpoints that a selector means at this moment, in ascending order.
- *
- * @throws UsageError for a name that is nothing.
+ * Returns the endpoints that a selector currently matches, in ascending order.
+ * @throws UsageError for an unknown node, client or zone
  */
 export function resolveWhom(whom: Whom, context: WhomContext): readonly number[] {
   return ascending(resolve(whom, context));
 }
 
-/** The same where a selector is names of nodes and nothing else, and so means the same at every moment; null where it is not. */
+/**
+ * Resolves a selector that consists only of node names, whose result cannot change during a run. Returns null for any
+ * other selector.
+ */
 export function nodesByName(whom: Whom, nodes: NodeTable): readonly number[] | null {
   const names = typeof whom === 'string' ? [whom] : isList(whom) ? whom : [];
   const indices = names.map((name) => (typeof name === 'string' ? nodes.index(name) : -1));
@@ -36,7 +38,7 @@ export function nodesByName(whom: Whom, nodes: NodeTable): readonly number[] | n
   return ascending(indices);
 }
 
-/** Each endpoint once, in ascending order. */
+/** Sorts endpoints and removes duplicates. */
 export function ascending(endpoints: readonly number[]): readonly number[] {
   return endpoints.length < 2 ? endpoints : [...new Set(endpoints)].sort((a, b) => a - b);
 }
@@ -73,7 +75,7 @@ function named(name: string, context: WhomContext): number[] {
   if (/^[a-z]\d+$/.test(name)) {
     throw new UsageError(
       'unknown-node',
-      `there is no node or client ${JSON.stringify(name)}`,
+      `unknown node or client ${JSON.stringify(name)}`,
       `nodes: ${range(nodes.ids)}`,
     );
   }
@@ -106,14 +108,14 @@ function inRole(role: string, context: WhomContext): number[] {
 
 function zone(name: string, context: WhomContext): number[] {
   const members = Object.hasOwn(context.zones, name) ? context.zones[name] : undefined;
-  if (members === undefined) throw new UsageError('unknown-zone', `there is no zone ${JSON.stringify(name)}`);
+  if (members === undefined) throw new UsageError('unknown-zone', `unknown zone ${JSON.stringify(name)}`);
   return members.flatMap((member) => named(member, context));
 }
 
 function drawn(count: number, from: readonly number[], context: WhomContext): number[] {
   const left = [...from];
   const picked: number[] = [];
-  const stream = context.choices.sharedStream('fault.whom', context.scope, DULL.first);
+  const stream = context.choices.sharedStream('fault.whom', context.scope, DEFAULT_CHOICE.first);
   while (picked.length < count && left.length > 0) {
     picked.push(...left.splice(toInteger(context.choices.draw(stream), 0, left.length - 1), 1));
   }

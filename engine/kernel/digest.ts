@@ -1,7 +1,7 @@
 /**
- * A running 64-bit hash of everything that happens: two 32-bit lanes, multiplied and rotated as in MurmurHash3 (Austin Appleby,
- * public domain; its end is ours, too), by integer operations alone, so that it is the same in every engine. It shows
- * differences; it keeps no secrets.
+ * A running 64-bit hash of everything that happens in a run. It uses two 32-bit lanes with the multiply-rotate steps
+ * and the finalizer of MurmurHash3 (Austin Appleby, public domain). Only integer operations are used, so every
+ * JavaScript engine gives the same result. It is not a cryptographic hash.
  */
 export class Digest {
   private high = 0x2f0b4c47;
@@ -13,9 +13,10 @@ export class Digest {
   }
 
   /**
-   * Mixes in two 32-bit integers, in the time that one takes: each lane takes one and then some of the other lane. Every
-   * step can be undone, so that what differs once stays different. No more is done to a word than that, as there are a dozen
-   * in every message: each multiplication spreads it upwards, each rotation brings the upper half down for the next one.
+   * Mixes in two 32-bit integers for the cost of one: each lane takes one integer and is then combined with the other
+   * lane. Every step is invertible, so two hashes that differ stay different on equal input. The mixing is minimal
+   * because each message contributes about a dozen words: the multiplication spreads bits upwards, and the rotation
+   * brings the upper half down for the next round.
    */
   pair(first: number, second: number): void {
     const a = Math.imul(this.high ^ first, 0xcc9e2d51);
@@ -27,11 +28,12 @@ export class Digest {
 
   /** Mixes in a safe integer, such as a time. */
   integer(value: number): void {
-    // ToInt32 keeps the low 32 bits of any safe integer; the rest is exact too, as the division is by a power of two.
+    // ToInt32 keeps the low 32 bits of any safe integer. The high part is exact too, because the divisor is a power of
+    // two.
     this.pair(value | 0, (value * TWO_TO_MINUS_32) | 0);
   }
 
-  /** Mixes in any double by its bits; both zeros count as one. */
+  /** Mixes in the bits of a double. -0 is treated as 0. */
   double(value: number): void {
     doubleView[0] = value === 0 ? 0 : value;
     this.pair(wordView[littleEndian]!, wordView[1 - littleEndian]!);
@@ -41,7 +43,7 @@ export class Digest {
     const length = value.length;
     let first = length;
     let i = 0;
-    // Two characters a word, two words at a time; the length, which comes first, tells what the last zeros stand for.
+    // Pack two characters per word and mix two words at a time. The length goes first, so zero padding is unambiguous.
     for (; i + 3 < length; i += 4) {
       this.pair(first, (value.charCodeAt(i) << 16) | value.charCodeAt(i + 1));
       first = (value.charCodeAt(i + 2) << 16) | value.charCodeAt(i + 3);
@@ -52,12 +54,12 @@ export class Digest {
     if (i < length) this.word(value.charCodeAt(i));
   }
 
-  /** The state of both lanes, e.g. to compare two runs event by event. */
+  /** The state of both lanes, for comparing two runs event by event. */
   get lanes(): readonly [number, number] {
     return [this.high, this.low];
   }
 
-  /** 16 hexadecimal digits. */
+  /** Returns the digest as 16 hexadecimal digits. */
   toString(): string {
     return hex(finish(this.high ^ this.low)) + hex(finish(Math.imul(this.low, 0x9e3779b1) ^ this.high));
   }
@@ -68,7 +70,7 @@ const TWO_TO_MINUS_32 = 1 / 4_294_967_296;
 const doubleView = new Float64Array(1);
 const wordView = new Int32Array(doubleView.buffer);
 doubleView[0] = 1;
-// The word that holds a double's low half: 1.0 has an empty one.
+// The index of the word that holds a double's low half, which is zero for 1.0.
 const littleEndian = wordView[0] === 0 ? 0 : 1;
 
 function finish(word: number): number {

@@ -1,4 +1,4 @@
-import type { EventId, PendingPlace } from './numbers.js';
+import type { EventId, PendingIndex } from './numbers.js';
 import { PENDING } from './events.js';
 import type { Kernel } from './kernel.js';
 import type { Lifecycle } from '../nodes/lifecycle.js';
@@ -6,9 +6,9 @@ import type { MessageReceiver } from '../network/message-receiver.js';
 import type { NodeTimers } from '../nodes/node-timers.js';
 import type { StepRunner } from '../nodes/step-runner.js';
 
-/** Knows what each kind of pending event means, and hands it to the part that handles it. */
+/** Routes each pending event to the component that handles its kind. */
 export class Dispatcher {
-  /** By timer name: the number of the same text among the types. */
+  /** Maps a timer name's index to the index of the same string in `kernel.types`. */
   private readonly timerTypes: number[] = [];
 
   constructor(
@@ -19,8 +19,8 @@ export class Dispatcher {
     private readonly lifecycle: Lifecycle,
   ) {}
 
-  /** Handles a pending event that is due now, or that has waited in a node's inbox. */
-  dispatch(entry: PendingPlace): void {
+  /** Handles an event that is due now, or that has been waiting in a node's inbox. */
+  dispatch(entry: PendingIndex): void {
     const { pending } = this.kernel;
     const kind = pending.kindOf(entry);
     if (kind === PENDING.deliver) this.receiver.arrive(entry);
@@ -28,8 +28,8 @@ export class Dispatcher {
     else this.dispatchOwn(entry, kind);
   }
 
-  /** An event of the engine's own. */
-  private dispatchOwn(entry: PendingPlace, kind: number): void {
+  /** Handles an internal engine event. */
+  private dispatchOwn(entry: PendingIndex, kind: number): void {
     const { pending } = this.kernel;
     const node = pending.nodeOf(entry);
     const cause = pending.causeOf(entry);
@@ -41,17 +41,17 @@ export class Dispatcher {
     else this.lifecycle.synced(node, incarnation, cause);
   }
 
-  private timerDue(entry: PendingPlace): void {
+  private timerDue(entry: PendingIndex): void {
     const { kernel, timers } = this;
     const { nodes, pending, types, timerNames } = kernel;
     const node = pending.nodeOf(entry);
-    // The timers of a paused node do not fire. They will as soon as it goes on.
+    // The timers of a paused node fire when it resumes.
     if (kernel.defer(node, entry)) return;
     if (!timers.fires(entry, node)) return;
     const { name, key, cause, payload } = timers.fired;
     const type = (this.timerTypes[name] ??= types.index(timerNames.text(name)));
     const event = kernel.recorder.recordTimer(node, cause, type, key);
-    // A timer may have the name of a message: below zero, it is a timer's.
+    // A timer can share its name with a message type, so timer names are passed as negative numbers.
     this.steps.run(node, event, nodes.runtimes[node]!.onTimer[name]!, payload, key, ~type);
   }
 }

@@ -1,18 +1,18 @@
-import type { Endpoint, EventId, PendingPlace } from './numbers.js';
+import type { Endpoint, EventId, PendingIndex } from './numbers.js';
 import type { Immutable } from '../control/memento.js';
 
 /** Kinds of pending events. */
 export const PENDING = {
   deliver: 0,
   timer: 1,
-  /** A node that was busy can go on. */
+  /** A busy node becomes free. */
   wake: 2,
   sync: 3,
-  /** Something of the engine's own, in `body`: a client's or a fault's next step. */
+  /** An internal callback, stored in `body`, such as the next action of a client or a fault. */
   call: 4,
 } as const;
 
-/** What a pending `call` is going to do: the subject of its event. */
+/** The purposes of `call` events, stored as the event's subject. */
 export const CALL = {
   startAll: 0,
   faultBegins: 1,
@@ -24,91 +24,94 @@ export const CALL = {
   clientAsksAgain: 7,
   clientGivesUp: 8,
   turnComes: 9,
-  /** What was to happen here was put elsewhere by hand. */
+  /** A placeholder for an event that an intervention has moved. */
   nothing: 10,
 } as const;
 
-/** The same in words, for people who look at what is pending. */
-export const CALL_SAYS: Readonly<Record<number, string>> = {
+/** Descriptions of the `CALL` values, for `Simulation.pendingEvents`. */
+export const CALL_DESCRIPTIONS: Readonly<Record<number, string>> = {
   [CALL.startAll]: 'all nodes start',
   [CALL.faultBegins]: 'a fault begins',
   [CALL.faultEnds]: 'a fault ends',
-  [CALL.resetIsNoticed]: 'a broken connection is noticed',
-  [CALL.connectionOpens]: 'a connection opens again',
-  [CALL.diskAnswers]: 'the disk answers',
-  [CALL.clientAsks]: 'begins its next operation',
-  [CALL.clientAsksAgain]: 'asks again',
-  [CALL.clientGivesUp]: 'gives its operation up',
-  [CALL.turnComes]: 'has its turn',
+  [CALL.resetIsNoticed]: 'a connection reset is detected',
+  [CALL.connectionOpens]: 'a connection reopens',
+  [CALL.diskAnswers]: 'the disk responds',
+  [CALL.clientAsks]: 'starts its next operation',
+  [CALL.clientAsksAgain]: 'retries its request',
+  [CALL.clientGivesUp]: 'times out',
+  [CALL.turnComes]: 'handles a queued event',
 };
 
 const FIRST_CAPACITY = 256;
 const GROWTH_BY_HALF_MAX = 1 << 16;
 
-/** Words of an event: its kind and subject, its node, its peer, its message. */
+/** Each event takes four words: kind and subject, node, peer, and message number. */
 const WORDS = 4;
 const KIND_BITS = 3;
 const KIND_MASK = (1 << KIND_BITS) - 1;
 
 const NO_PLACE = -1;
 
-/** Pending events: a few numbers each, side by side in memory, and a body. The queue holds their indices. */
+/** Stores pending events as a few words each in a typed array, plus a body. The queue holds their indices. */
 export class PendingEvents {
   readonly body: unknown[] = [];
   private words = new Int32Array(FIRST_CAPACITY * WORDS);
   private cause: Int32Array | null;
-  /** Only once one is not 0: with perfect disks and datagrams none is. */
+  /** Allocated on the first non-zero epoch. With perfect disks and datagram links, there is none. */
   private epoch: Int32Array | null = null;
-  /** Only in a run that is driven by hand, which names messages by it. */
+  /** Allocated only in interactive runs, which use ordinals to name messages. */
   private ordinal: Int32Array | null = null;
   private capacity = FIRST_CAPACITY;
-  /** Free places, linked through their first word. */
+  /** The head of the free list, which is linked through each slot's first word. */
   private free = NO_PLACE;
   private used = 0;
   static readonly immutable: Immutable = { body: 'items' };
 
-  /** @param causes are causes kept? Only a trace shows them. */
+  /** @param causes true to store the cause of each event, which only traces and live runs need */
   constructor(causes: boolean) {
     this.cause = causes ? new Int32Array(FIRST_CAPACITY) : null;
   }
 
-  kindOf(at: PendingPlace): number {
+  kindOf(at: PendingIndex): number {
     return this.words[at * WORDS]! & KIND_MASK;
   }
 
   /** A message's type, or a timer's slot. */
-  subjectOf(at: PendingPlace): number {
+  subjectOf(at: PendingIndex): number {
     return this.words[at * WORDS]! >> KIND_BITS;
   }
 
-  nodeOf(at: PendingPlace): Endpoint {
+  nodeOf(at: PendingIndex): Endpoint {
     return this.words[at * WORDS + 1]!;
   }
 
-  peerOf(at: PendingPlace): Endpoint {
+  peerOf(at: PendingIndex): Endpoint {
     return this.words[at * WORDS + 2]!;
   }
 
-  messageOf(at: PendingPlace): number {
+  messageOf(at: PendingIndex): number {
     return this.words[at * WORDS + 3]!;
   }
 
-  /** The event that brought it about; 0 where causes are not kept. */
-  causeOf(at: PendingPlace): EventId {
+  /** Returns the event that scheduled this one, or 0 if causes are not stored. */
+  causeOf(at: PendingIndex): EventId {
     return this.cause === null ? 0 : this.cause[at]!;
   }
 
   /** A connection's epoch, or a node's incarnation. */
-  epochOf(at: PendingPlace): number {
+  epochOf(at: PendingIndex): number {
     return this.epoch === null ? 0 : this.epoch[at]!;
   }
 
-  /** The message is the so many-th of its type on its link, from 1; 0 where messages are not counted. */
-  ordinalOf(at: PendingPlace): number {
+  /**
+   * Returns the message's one-based position among the messages of its type on its link, or 0 if messages are not
+   * counted.
+   */
+  ordinalOf(at: PendingIndex): number {
     return this.ordinal === null ? 0 : this.ordinal[at]!;
   }
 
-  setOrdinal(at: PendingPlace, ordinal: number): void {
+  setOrdinal(at: PendingIndex, ordinal: number): void {
     (this.ordinal ??= new Int32Array(this.capacity))[at] = ordinal;
   }
 
@@ -123,7 +126,7 @@ export class PendingEvents {
     body: unknown,
   ): number {
     let at = this.free;
-    if (at < 0) at = this.room();
+    if (at < 0) at = this.allocate();
     const words = this.words;
     this.free = words[at * WORDS]!;
     this.body[at] = body;
@@ -137,12 +140,14 @@ export class PendingEvents {
     return at;
   }
 
-  setEpoch(at: PendingPlace, epoch: number): void {
+  setEpoch(at: PendingIndex, epoch: number): void {
     (this.epoch ??= new Int32Array(this.capacity))[at] = epoch;
   }
 
-  /** Moves an event to a new place, which nothing leads to yet. Whatever leads to the old one will find nothing to do there. */
-  detach(at: PendingPlace): PendingPlace {
+  /**
+   * Moves an event to a new, unscheduled slot. The old slot becomes a no-op, so existing references to it are harmless.
+   */
+  detach(at: PendingIndex): PendingIndex {
     const moved = this.add(
       this.kindOf(at),
       this.nodeOf(at),
@@ -159,14 +164,14 @@ export class PendingEvents {
     return moved;
   }
 
-  release(at: PendingPlace): void {
+  release(at: PendingIndex): void {
     this.body[at] = undefined;
     this.words[at * WORDS] = this.free;
     this.free = at;
   }
 
-  /** A place that was never used. */
-  private room(): number {
+  /** Allocates a new slot. */
+  private allocate(): number {
     const at = this.used++;
     if (at === this.capacity) this.grow();
     this.body.push(undefined);
@@ -175,7 +180,7 @@ export class PendingEvents {
   }
 
   private grow(): void {
-    // In small steps where there are many, so that a million messages in flight stay near what they need.
+    // Grow large tables in small steps, so that a million messages in flight do not waste much memory.
     const capacity = Math.ceil(this.capacity * (this.capacity < GROWTH_BY_HALF_MAX ? 1.5 : 1.125));
     this.capacity = capacity;
     this.words = enlarge(this.words, capacity * WORDS);
@@ -186,7 +191,7 @@ export class PendingEvents {
 }
 
 function doNothing(): void {
-  // The event that was here has been moved.
+  // The event in this slot has been moved.
 }
 
 function enlarge(old: Int32Array, capacity: number): Int32Array<ArrayBuffer> {

@@ -1,17 +1,17 @@
-import type { TextNumber } from './numbers.js';
+import type { InternedString } from './numbers.js';
 
-/** Strings as small integers, in the order in which they were first seen. */
+/** Maps strings to small integers in order of first use. */
 export class Interner {
   private readonly indices = new Map<string, number>();
   private readonly strings: string[] = [];
-  /** Hears of every string that is seen for the first time. */
+  /** Called once for each new string. */
   onNew: ((text: string) => void) | null = null;
 
   private latest = '';
   private latestIndex = -1;
 
-  index(text: string): TextNumber {
-    // The same text comes again and again, mostly as the same string.
+  index(text: string): InternedString {
+    // The same string is often looked up several times in a row.
     if (text === this.latest && this.latestIndex >= 0) return this.latestIndex;
     let index = this.indices.get(text);
     if (index === undefined) {
@@ -24,11 +24,11 @@ export class Interner {
     return index;
   }
 
-  text(index: TextNumber): string {
+  text(index: InternedString): string {
     return this.strings[index]!;
   }
 
-  /** The same strings, which grow no further with these. */
+  /** Returns an independent copy. */
   copy(): Interner {
     const copy = new Interner();
     for (const text of this.strings) copy.index(text);

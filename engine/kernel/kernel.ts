@@ -1,6 +1,6 @@
 import { freeze } from 'immer';
 import { assert } from '../errors.js';
-import type { Endpoint, EventId, PendingPlace } from './numbers.js';
+import type { Endpoint, EventId, PendingIndex } from './numbers.js';
 import { Choices } from '../random/choices.js';
 import { Clocks } from '../nodes/clock.js';
 import type { SimulationConfig } from '../config.js';
@@ -18,7 +18,7 @@ import { Recorder } from './recorder.js';
 import type { Micros } from '../time.js';
 import { NONE, TraceLog } from '../trace/log.js';
 
-/** Totals that a summary shows. */
+/** Totals for a run: handler steps, messages sent, delivered and dropped, bytes sent, and disk syncs. */
 export interface Statistics {
   steps: number;
   sent: number;
@@ -29,8 +29,8 @@ export interface Statistics {
 }
 
 /**
- * The parts that a whole run shares: the present instant, the pending events, the record of what happened, and the columns of nodes,
- * links and clocks. It schedules and records. The `Dispatcher` knows what each due event means.
+ * The state shared by a whole run: the current time, the pending events, the recorder, and the tables of nodes, links
+ * and clocks. The kernel schedules and records events, and the `Dispatcher` executes them.
  */
 export class Kernel {
   private readonly instant = new Float64Array(1);
@@ -44,19 +44,24 @@ export class Kernel {
   readonly recorder: Recorder;
   readonly notUnderstood = new Map<string, number>();
   readonly statistics: Statistics = { steps: 0, sent: 0, delivered: 0, dropped: 0, bytes: 0, syncs: 0 };
-  /** The recorded speed: what leaves a node is frozen. */
+  /** True in recorded mode, in which every value that leaves a node is frozen. */
   readonly recorded: boolean;
-  /** Are states immutable values, so that each can be looked at, and returned to, later? */
+  /** True if states are immutable values that can be inspected and restored later. */
   readonly valueStates: boolean;
-  /** Do handlers work on drafts: of whole states, where those are values; else of durable ones, where a disk keeps images of them? */
+  /**
+   * True if handlers work on drafts: of the whole state if `valueStates` is set, otherwise of the durable state, so
+   * that the disk can keep earlier versions.
+   */
   readonly drafts: boolean;
-  /** Are messages numbered by link and type, so that a hand can name them? */
+  /** True if messages are numbered per link and type, so that interventions can name them. */
   readonly countsMessages: boolean;
-  /** Of the configuration, which is slow to read in every step: each run's has another hidden class. */
+  /**
+   * Copied from the configuration, which is slow to read on every step because its hidden class differs between runs.
+   */
   readonly bug: string | undefined;
   readonly syncsBeforeSend: boolean;
   readonly walker: ContentWalker | ContentCopier;
-  /** The event whose step is under way; 0 between steps. */
+  /** The event whose step is running, or 0 between steps. */
   current = 0;
 
   constructor(
@@ -68,7 +73,7 @@ export class Kernel {
     network: NetworkOptions,
   ) {
     this.choices = new Choices(config.seed, config.choices, () => this.now);
-    // The changes of a step can only be told where states are values.
+    // State changes can be traced only if states are immutable values.
     this.recorded = config.speed === 'recorded' || config.trace === 'states';
     this.valueStates = this.recorded || config.live === true;
     this.countsMessages = config.live === true || (config.interventions ?? []).some((one) => 'message' in one);
@@ -85,13 +90,13 @@ export class Kernel {
         : new ContentWalker(this.digest, this.drafts, this.trace?.tape ?? null, this.recorded);
     this.network = new Network(network, this.choices, nameOf, (type) => types.text(type));
     this.clocks = new Clocks(nodes.count, config.clocks ?? {}, this.choices, nameOf);
-    // Events are hashed with the numbers of their names; so the names are hashed, each once.
+    // Events are hashed with the indices of their names, so each name is hashed once, when it is first interned.
     for (let i = 0; i < types.size; i++) this.digest.text(types.text(i));
     types.onNew = (text) => this.digest.text(text);
     this.pending = new PendingEvents(isTraced || config.live === true);
   }
 
-  /** The present instant. */
+  /** The current virtual time. */
   get now(): Micros {
     return this.instant[0]!;
   }
@@ -105,26 +110,25 @@ export class Kernel {
     return index < this.nodes.count ? this.nodes.ids[index]! : this.clientNames[index - this.nodes.count]!;
   }
 
-  /** Time moves on to the next instant at which something happens. */
+  /** Advances time to the next instant at which an event happens. */
   advance(to: Micros): void {
-    assert(to > this.instant[0]!, 'time does not go on');
+    assert(to > this.instant[0]!, 'time must advance');
     this.instant[0] = to;
     this.digest.integer(to);
     if (this.trace !== null) this.trace.setTime(to);
   }
 
-  /** Nothing more happens until then. */
+  /** Advances time to the end of the run, without affecting the digest. */
   rest(until: Micros): void {
     this.instant[0] = until;
     if (this.trace !== null) this.trace.setTime(until);
   }
 
   /**
-   * Schedules something of the engine's own.
-   *
+   * Schedules an internal callback.
    * @param what one of `CALL`
-   * @param endpoint the node or client that it is about, or `NONE`
-   * @param operation a client's operation that it is about, and its attempt, or `NONE`
+   * @param endpoint the node or client concerned, or `NONE`
+   * @param operation the sequence number of the client operation concerned, or `NONE`
    */
   call(
     at: Micros,
@@ -140,17 +144,16 @@ export class Kernel {
   }
 
   /**
-   * Puts an event of a node that is paused or busy into the node's inbox.
-   *
-   * @returns false when the node is neither, and can take the event now
+   * Moves an event to the node's inbox if the node is paused or busy.
+   * @returns false if the node can handle the event now
    */
-  defer(node: Endpoint, entry: PendingPlace): boolean {
+  defer(node: Endpoint, entry: PendingIndex): boolean {
     if (this.nodes.paused[node] === 0) return false;
     (this.nodes.inboxes[node] ??= []).push(entry);
     return true;
   }
 
-  /** Runs `action` now; on a node that is paused or busy, when its turn comes, unless the node crashes before that. */
+  /** Runs `action` now, or queues it if the node is paused or busy. A queued action is dropped if the node crashes. */
   inTurn(node: Endpoint, cause: EventId, action: (cause: EventId) => void): void {
     if (this.nodes.paused[node] === 0) {
       action(cause);
@@ -163,10 +166,14 @@ export class Kernel {
     this.defer(node, this.pending.add(PENDING.call, node, NONE, CALL.turnComes, NONE, cause, 0, late));
   }
 
-  /** Copies and hashes a content. `what` names it when it is no plain data. @param kind the same for contents that are likely to be alike */
+  /**
+   * Copies and hashes a value.
+   * @param kind a cache hint that is equal for values of similar shape
+   * @param what describes the value, for the error if it is not plain data
+   */
   copy(value: unknown, kind: string, what: () => string): Plain {
     try {
-      // A number below zero is no message's type: it only tells the walker which contents are alike.
+      // A negative number is not a message type and serves only as a cache hint.
       const copy = this.walker.copy(value, ~kind.length);
       return this.recorded ? freeze(copy, true) : copy;
     } catch (problem) {

@@ -1,18 +1,18 @@
-declare const stands: unique symbol;
+declare const brand: unique symbol;
 
 /**
- * A number that stands for something. One that stands for a thing of another kind does not fit in its place: an event's id where a node is
- * expected does not compile. Plain numbers fit, so columns and loops need no casts.
+ * A weakly branded number. Passing one kind where another is expected, such as an event id for a node, does not
+ * compile. Plain numbers are accepted, so typed arrays and loops need no casts.
  */
-type NumberOf<Kind extends string> = number & { readonly [stands]?: Kind };
+type NumberOf<Kind extends string> = number & { readonly [brand]?: Kind };
 
-/** A node or a client: nodes come first, then clients. */
+/** The index of a node or a client. Nodes come first. */
 export type Endpoint = NumberOf<'endpoint'>;
-/** A client, counted from 0 among the clients. */
+/** A zero-based index among the clients. */
 export type ClientIndex = NumberOf<'client'>;
-/** An event that has happened, from 1. As a cause, 0 stands for the configuration. */
+/** The one-based id of a recorded event. As a cause, 0 means the configuration. */
 export type EventId = NumberOf<'event'>;
-/** The place of something among the pending events. */
-export type PendingPlace = NumberOf<'pending'>;
-/** A text that the run has met: a type of message, the name of a timer or mark, a reason. */
-export type TextNumber = NumberOf<'text'>;
+/** An index into `PendingEvents`. */
+export type PendingIndex = NumberOf<'pending'>;
+/** The index of an interned string, such as a message type, a timer or mark name, or a reason. */
+export type InternedString = NumberOf<'text'>;

@@ -2,26 +2,27 @@ import { InternalError } from '../errors.js';
 import type { Micros } from '../time.js';
 
 /*
- * The pending events, in two parts.
+ * The queue has two parts.
  *
- * *Near*: what comes before `nearLimit`, a short sorted array. A queue of a few dozen items is nothing else.
+ * *Near* holds the items before `nearLimit` in a short sorted array. A queue of a few dozen items needs nothing else.
  *
- * *Far*: the rest, in the multi-level buckets of Denardo and Fox (1979), with the redistribution around the minimum of the
- * radix heap (Ahuja, Mehlhorn, Orlin and Tarjan 1990). Every time is read as eleven digits of five bits. An item lies on
- * the level of the highest digit in which its time differs from `base`, in the slot of its own digit there. A slot is a
- * list in push order. So
- * - equal times always share a slot, and ties pop in push order without any sequence number;
- * - the next items are in the lowest level in use, there in the lowest slot in use: two bit scans, no ticks;
- * - when near is used up, that slot moves there if it is small; otherwise it is dealt out anew around its minimum, so
- *   that an item moves at most ten times in its life, in practice once or twice;
- * - a slot of level 0 is one single instant: however many items it has, they pop from its head.
+ * *Far* holds the rest in the multi-level buckets of Denardo and Fox (1979), with the radix heap's redistribution
+ * around the minimum (Ahuja, Mehlhorn, Orlin and Tarjan 1990). A time is read as eleven five-bit digits. An item's
+ * level is the highest digit in which its time differs from `base`, and its slot is the value of that digit. Each slot
+ * is a list in push order. As a result:
  *
- * What keeps the parts together: far items are filed correctly as seen from every time in [time, nearLimit), so that near
- * may spill back into far with `time` as the new base (`spill`); and near is filled in `pop` only, when time moves into
- * the slot that is taken (`popFar`).
+ * - Equal times always share a slot, so ties pop in push order without sequence numbers.
+ * - The next items are in the lowest used slot of the lowest used level, which two bit scans find.
+ * - When near is empty, that slot moves to near if it is small. Otherwise it is redistributed around its minimum. An
+ *   item moves at most ten times, and in practice once or twice.
+ * - A slot on level 0 is a single instant, so its items pop from the head however many there are.
  *
- * Chosen over the ladder queue (Tang, Goh and Thng 2005): the worst case does not depend on how times are spread.
- * bench/queue.ts measures it.
+ * Two invariants connect the parts. Far items are filed correctly for any base in [time, nearLimit), so near can spill
+ * back into far with `time` as the new base (`spill`). Near is refilled only by `pop`, when time moves into the slot
+ * being loaded (`popFar`).
+ *
+ * This design was chosen over the ladder queue (Tang, Goh and Thng 2005) because its worst case does not depend on the
+ * distribution of times. bench/queue.ts measures it.
  */
 
 const DIGIT_BITS = 5;
@@ -34,33 +35,33 @@ const LOW_LEVELS = LOW_BITS / DIGIT_BITS;
 const HIGH_UNIT_INVERSE = 1 / (1 << LOW_BITS);
 const TIME_MAX = Number.MAX_SAFE_INTEGER;
 const LEVELS = 11;
-/** Microseconds that a slot spans, by level. */
+/** The time span of a slot in microseconds, by level. */
 const SPANS = powers(SLOTS);
 const SPANS_INVERSE = powers(1 / SLOTS);
 
-// Lower levels and slots have higher bits, so that the count of leading zeros finds the lowest.
+// Lower levels and slots use higher bits, so counting leading zeros finds the lowest one.
 const LEVEL_0_BIT = 29;
 const LEVEL_ZEROS = 31 - LEVEL_0_BIT;
 const SLOT_0 = 1 << 31;
 
 /** Near spills when it has this many items. */
 const NEAR_MAX = 64;
-/** Its array is longer, so that it must be shifted to the front now and then only. */
-const NEAR_ROOM = 256;
-/** A slot of up to this many items moves to near as it is. */
+/** The near array has spare capacity, so its items rarely need to be shifted to the front. */
+const NEAR_CAPACITY = 256;
+/** A slot with at most this many items moves to near without redistribution. */
 const LOAD_MAX = 24;
-/** Slots are taken until near has this many. */
+/** Slots are loaded until near has this many items. */
 const LOAD_ENOUGH = 8;
 
-/** What a far item takes in memory: its time (8 bytes), itself (4) and its successor (4), side by side. */
+/** A far item stores its time (8 bytes), its value (4) and its successor (4) contiguously. */
 const RECORD_BYTES = 16;
 const CAPACITY_INITIAL = 64;
-/** Beyond this, memory grows by a quarter and not by doubling, so that it stays below 20 bytes an item. */
+/** Beyond this capacity, memory grows by a quarter instead of doubling, to stay below 20 bytes per item. */
 const CAPACITY_DOUBLING_MAX = 1 << 16;
 const CAPACITY_MAX = 1 << 28;
 const NONE = -1;
 
-/** The level by the number of leading zeros of (time XOR base), within a half. */
+/** Maps the number of leading zeros of (time XOR base) to the level within one half. */
 const LEVEL_BY_ZEROS = Uint8Array.from({ length: 33 }, (_, zeros) => Math.floor(Math.max(0, 31 - zeros) / DIGIT_BITS));
 
 function powers(factor: number): Float64Array {
@@ -70,66 +71,59 @@ function powers(factor: number): Float64Array {
 }
 
 /**
- * Pending events in the order of (time, order of pushing): of equal times, what was pushed first pops first, always.
+ * A priority queue ordered by time. Items with equal times always pop in the order in which they were pushed.
  *
- * Times are whole microseconds in [0, 2^53), never earlier than the one popped last. Items are integers in [0, 2^31),
- * for instance indices into a table of events. Both operations take constant time on average for any times; a
- * single `pop` may have to deal out a whole slot, a single `push` to enlarge the memory. Memory: 16 to 20 bytes per item
- * of the highest number ever pending (up to 32 below 100,000, and 12 kB for the rest); `clear` gives it back.
- *
- * @example
- * const queue = new EventQueue();
- * queue.push(150, 7);
- * queue.push(20, 8);
- * queue.pop(); // 8, and queue.time is 20
+ * Times are whole microseconds in [0, 2^53) and must not precede the last popped time. Items are integers in [0, 2^31),
+ * such as indices into an event table. Both operations take amortized constant time for any distribution of times: a
+ * single `pop` may redistribute a whole slot, and a single `push` may grow the memory. The queue uses 12 kB plus 16 to
+ * 20 bytes per item at its peak size (up to 32 bytes below 100,000 items). `clear` releases the memory.
  */
 export class EventQueue {
-  /** Time popped last, and the time from which on items are far. */
+  /** The last popped time, and the time from which items go to far. */
   private readonly now = new Float64Array(1);
   private readonly nearLimit = new Float64Array(1).fill(Infinity);
-  private readonly nearTimes = new Float64Array(NEAR_ROOM);
-  private readonly nearItems = new Int32Array(NEAR_ROOM);
-  /** Near's first item, and the place behind its last. */
+  private readonly nearTimes = new Float64Array(NEAR_CAPACITY);
+  private readonly nearItems = new Int32Array(NEAR_CAPACITY);
+  /** The near items are at the indices [nearHead, nearEnd). */
   private nearHead = 0;
   private nearEnd = 0;
 
   private farCount = 0;
   private baseLow = 0;
   private baseHigh = 0;
-  /** Bit 29 − l: level l is in use. */
+  /** Bit 29 − l is set if level l is in use. */
   private levelsInUse = 0;
-  /** Per level, bit 31 − s: slot s is in use. */
+  /** For each level, bit 31 − s is set if slot s is in use. */
   private readonly slotsInUse = new Int32Array(LEVELS);
-  // Per slot of all levels. Undefined while it is not in use.
+  // One entry per slot of every level. The entries of unused slots are meaningless.
   private readonly heads = new Int32Array(LEVELS * SLOTS);
   private readonly tails = new Int32Array(LEVELS * SLOTS);
   private readonly counts = new Int32Array(LEVELS * SLOTS);
   private readonly earliest = new Float64Array(LEVELS * SLOTS);
 
-  // One buffer seen as doubles and as integers: record i has its time in times[2i], its item in words[4i + 2] and the
-  // index of its successor (in its slot, or in the list of released records) in words[4i + 3]. One cache line an item.
+  // Two views of one buffer. Record i has its time in times[2i], its item in words[4i + 2], and the index of its
+  // successor (in its slot or in the free list) in words[4i + 3]. Accessing an item touches one cache line.
   private times = new Float64Array(0);
   private words = new Int32Array(0);
   private capacity = 0;
-  /** First record of the list of released ones; records from `fresh` on were never used. */
+  /** The head of the free list. Records from index `fresh` onwards have never been used. */
   private released = NONE;
   private fresh = 0;
 
-  /** How many items are pending. */
+  /** The number of pending items. */
   get size(): number {
     return this.farCount + this.nearEnd - this.nearHead;
   }
 
-  /** Time of the item popped last; 0 before the first, and after `clear`. */
+  /** The time of the last popped item, or 0 if none has been popped since construction or `clear`. */
   get time(): Micros {
     return this.now[0]!;
   }
 
   /**
    * Adds an item.
-   *
-   * @throws InternalError when `time` is earlier than the time popped last or no integer in [0, 2^53), when `item` is
-   * no integer in [0, 2^31), or when 2^28 items are pending.
+   * @throws InternalError if `time` precedes the last popped time or is not an integer in [0, 2^53), if `item` is not
+   *   an integer in [0, 2^31), or if 2^28 items are pending
    */
   push(time: Micros, item: number): void {
     if (!(time >= this.now[0]!) || Math.floor(time) !== time || time > TIME_MAX) this.refuseTime(time);
@@ -139,7 +133,7 @@ export class EventQueue {
   }
 
   private pushNear(time: number, item: number): void {
-    if (this.nearEnd === NEAR_ROOM) this.shiftNear();
+    if (this.nearEnd === NEAR_CAPACITY) this.shiftNear();
     const end = this.nearEnd;
     this.nearTimes[end] = time + 0; // never -0
     this.nearItems[end] = item;
@@ -149,7 +143,7 @@ export class EventQueue {
     if (end - this.nearHead >= NEAR_MAX) this.spill();
   }
 
-  /** Removes the first item. @returns it, or -1 when nothing is pending. */
+  /** Removes and returns the first item, or returns -1 if the queue is empty. */
   pop(): number {
     const head = this.nearHead;
     if (head === this.nearEnd) return this.popFar();
@@ -158,7 +152,7 @@ export class EventQueue {
     return this.nearItems[head]!;
   }
 
-  /** @returns the time of the first item, Infinity when nothing is pending. */
+  /** Returns the time of the first item, or Infinity if the queue is empty. */
   peekTime(): Micros {
     if (this.nearHead !== this.nearEnd) return this.nearTimes[this.nearHead]!;
     if (this.levelsInUse === 0) return Infinity;
@@ -166,7 +160,7 @@ export class EventQueue {
     return this.earliest[level * SLOTS + Math.clz32(this.slotsInUse[level]!)]!;
   }
 
-  /** Everything that is pending, in the order in which it will pop. */
+  /** Lists all pending items in the order in which they will pop. */
   list(): { readonly time: Micros; readonly item: number }[] {
     const all: { time: Micros; item: number }[] = [];
     for (let i = this.nearHead; i < this.nearEnd; i++) all.push({ time: this.nearTimes[i]!, item: this.nearItems[i]! });
@@ -178,11 +172,11 @@ export class EventQueue {
         record = this.words[4 * record + 3]!;
       }
     }
-    // Equal times share a slot, in which they lie in the order of pushing, and the sort keeps that.
+    // Items with equal times share a slot in push order, and the sort is stable.
     return all.sort((a, b) => a.time - b.time);
   }
 
-  /** Forgets everything, the time popped last too: as if new. */
+  /** Resets the queue to its initial state, including the last popped time. */
   clear(): void {
     this.now[0] = 0;
     this.nearLimit[0] = Infinity;
@@ -198,7 +192,7 @@ export class EventQueue {
     this.fresh = 0;
   }
 
-  /** Near's last item is pushed to its place, behind items of the same time. */
+  /** Moves the last near item to its sorted position, after any items with the same time. */
   private moveUp(last: number): void {
     const times = this.nearTimes;
     const items = this.nearItems;
@@ -222,7 +216,7 @@ export class EventQueue {
     this.nearHead = 0;
   }
 
-  /** Near has become too long to be kept sorted: all of it goes far, as seen from now. */
+  /** Moves all near items to far, with the current time as the base. Called when near is too long to keep sorted. */
   private spill(): void {
     this.setBase(this.now[0]!);
     this.nearLimit[0] = this.now[0]!;
@@ -235,7 +229,7 @@ export class EventQueue {
     this.nearEnd = 0;
   }
 
-  /** Pops when near is used up. */
+  /** Pops an item when near is empty. */
   private popFar(): number {
     this.nearHead = 0;
     this.nearEnd = 0;
@@ -253,7 +247,7 @@ export class EventQueue {
         return this.popInstant(slot, digit);
       } else {
         this.unlink(level, digit);
-        this.dealOut(slot);
+        this.redistribute(slot);
       }
     }
     if (this.levelsInUse === 0) this.nearLimit[0] = Infinity;
@@ -280,7 +274,7 @@ export class EventQueue {
       nearItems[i] = words[4 * record + 2]!;
       record = words[4 * record + 3]!;
     }
-    // The slot's whole list becomes released records.
+    // Move the slot's whole list to the free list.
     words[4 * this.tails[slot]! + 3] = this.released;
     this.released = this.heads[slot]!;
     this.farCount -= count;
@@ -290,7 +284,7 @@ export class EventQueue {
     this.nearLimit[0] = (Math.floor(time * SPANS_INVERSE[level]!) + 1) * SPANS[level]!;
   }
 
-  /** Pops from the head of a long slot of level 0. */
+  /** Pops from the head of a long slot on level 0. */
   private popInstant(slot: number, digit: number): number {
     const words = this.words;
     const head = this.heads[slot]!;
@@ -308,12 +302,12 @@ export class EventQueue {
     return words[4 * head + 2]!;
   }
 
-  /** Files the items of an unlinked slot anew, as seen from the earliest of them. */
-  private dealOut(slot: number): void {
+  /** Redistributes the items of an unlinked slot, with their earliest time as the new base. */
+  private redistribute(slot: number): void {
     const earliest = this.earliest[slot]!;
     const count = this.counts[slot]!;
     let record = this.heads[slot]!;
-    this.setBase(earliest); // nearLimit follows when a slot is loaded, in this same pop
+    this.setBase(earliest); // nearLimit is updated later in this pop, when a slot is loaded
     for (let n = 0; n < count; n++) {
       const next = this.words[4 * record + 3]!;
       const time = this.times[2 * record]!;
@@ -322,7 +316,7 @@ export class EventQueue {
     }
   }
 
-  /** Puts a record at the end of the slot that its time belongs to. */
+  /** Appends a record to the slot for its time. */
   private file(record: number, time: number, low: number, high: number): void {
     let level: number;
     let digit: number;
@@ -379,7 +373,7 @@ export class EventQueue {
   private grow(): void {
     const factor = this.capacity < CAPACITY_DOUBLING_MAX ? 2 : 1.25;
     const capacity = Math.max(CAPACITY_INITIAL, Math.floor(this.capacity * factor));
-    if (capacity > CAPACITY_MAX) throw new InternalError(`${this.size} events are pending, which is the limit`);
+    if (capacity > CAPACITY_MAX) throw new InternalError(`the event queue is full: ${this.size} events are pending`);
     const buffer = new ArrayBuffer(capacity * RECORD_BYTES);
     const words = new Int32Array(buffer);
     words.set(this.words);
@@ -392,10 +386,10 @@ export class EventQueue {
     if (time < this.time) {
       throw new InternalError(`an event at ${time} µs was pushed after time had reached ${this.time} µs`);
     }
-    throw new InternalError(`an event at ${time} µs was pushed: a time is an integer in [0, 2^53)`);
+    throw new InternalError(`invalid event time ${time} µs: expected an integer in [0, 2^53)`);
   }
 }
 
 function refuseItem(item: number): never {
-  throw new InternalError(`item ${item} was pushed: an item is an integer in [0, 2^31)`);
+  throw new InternalError(`invalid queue item ${item}: expected an integer in [0, 2^31)`);
 }

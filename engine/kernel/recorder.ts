@@ -1,4 +1,4 @@
-import type { Endpoint, EventId, TextNumber } from './numbers.js';
+import type { Endpoint, EventId, InternedString } from './numbers.js';
 import type { ObservedEvent, SimulationConfig } from '../config.js';
 import { assert } from '../errors.js';
 import type { Digest } from './digest.js';
@@ -10,57 +10,57 @@ import type { Micros } from '../time.js';
 import { KIND, KINDS, NONE, taped as tapedAt, type TraceLog, why as whyOf } from '../trace/log.js';
 import { OBSERVED_KINDS, type Violation } from '../trace/record.js';
 
-/** Told of every event where a fault of the plan waits for one. Numbers as in the columns of the trace. */
-export type EventWatcher = (kind: number, node: Endpoint, peer: Endpoint, name: TextNumber, event: EventId) => void;
+/** Called for every event if the fault plan has triggers. The arguments are encoded as in the trace's columns. */
+export type EventWatcher = (kind: number, node: Endpoint, peer: Endpoint, name: InternedString, event: EventId) => void;
 
-/** By the number of a kind. */
+/** Indexed by event kind. */
 const IS_OBSERVED = KINDS.map((kind) => (OBSERVED_KINDS as readonly string[]).includes(kind));
 
-/** The columns of an event besides its kind, node and cause; what an event leaves out is `NONE`, or no body. */
+/** The fields of an event other than its kind, node and cause. Omitted numbers default to `NONE`. */
 interface Columns {
   readonly peer?: Endpoint;
   readonly message?: number;
-  /** Number of a text among the types. */
-  readonly name?: TextNumber;
+  /** The index of an interned string. */
+  readonly name?: InternedString;
   readonly body?: Plain;
-  /** Where the body is on the trace's tape, if it is there. */
+  /** The offset of the body on the trace's tape, if it is stored there. */
   readonly taped?: number;
-  /** Number of the text that gives the reason. */
+  /** The index of the interned reason. */
   readonly why?: number;
   readonly place?: number;
 }
 
-/** Where a message was lost. */
+/** The point at which a message was dropped. */
 export const LOST_WHEN = { sent: 0, delivered: 1 } as const;
 
-/** A message as its events name it: indices of both ends, the number of its type, and its own number. */
+/** Identifies a message in events: its endpoints, its interned type and its number. */
 export interface MessageIds {
   readonly from: Endpoint;
   readonly to: Endpoint;
-  readonly type: TextNumber;
+  readonly type: InternedString;
   readonly message: number;
 }
 
 /**
- * Gives every event its number and adds it to the digest and, where there is one, to the trace; one method a kind of event.
- * Observers and faults that wait for an event are told from here. Each method returns the event's id, which is the `cause` of what
- * follows from it.
+ * Assigns each event an id and adds it to the digest and to the trace, if there is one. It also notifies observers and
+ * fault triggers. There is one method per event kind. Each returns the event's id, which later events use as their
+ * `cause`.
  */
 export class Recorder {
-  /** Events so far; the id of the last one. */
+  /** The number of events so far, which is also the id of the last one. */
   events = 0;
   readonly violations: Violation[] = [];
-  /** How often protocol code came by each of its marks. */
+  /** The number of times each mark was reached. */
   readonly marks = new Map<string, number>();
-  /** Is the run to end after this event? */
+  /** True if the run must end after the current event. */
   stopping = false;
-  /** Did an observer ask for that? */
+  /** True if an observer requested the stop. */
   stopped = false;
   private readonly compare: boolean;
   private readonly observer: SimulationConfig['observer'];
   private watcher: EventWatcher | null = null;
-  /** Must anybody be told of events: a watcher, an observer, a comparison? */
-  private isHeard: boolean;
+  /** True if there is a watcher or an observer, or if digests are stored for comparison. */
+  private hasListeners: boolean;
 
   constructor(
     private readonly config: SimulationConfig,
@@ -72,28 +72,31 @@ export class Recorder {
   ) {
     this.compare = config.compare === true;
     this.observer = config.observer;
-    this.isHeard = this.compare || config.observer !== undefined;
+    this.hasListeners = this.compare || config.observer !== undefined;
   }
 
-  /** Has `watcher` told of every event from now on. */
+  /** Registers a watcher for all subsequent events. */
   watch(watcher: EventWatcher): void {
     this.watcher = watcher;
-    this.isHeard = true;
+    this.hasListeners = true;
   }
 
-  // Lives of nodes.
+  // Node lifecycle.
 
   recordStart(node: Endpoint, cause: EventId, reason: StartReason, damage: readonly Damage[]): EventId {
     const body = damage.length === 0 ? undefined : (damage as unknown as Plain);
     return this.add(KIND.start, node, cause, { body, why: this.types.index(reason) });
   }
 
-  /** @param lost how many unsynced writes the disk lost */
+  /** @param lost the number of unsynced writes that were lost */
   recordCrash(node: Endpoint, cause: EventId, lost: number, reason: string | undefined): EventId {
     return this.add(KIND.crash, node, cause, this.ending(lost, reason));
   }
 
-  /** The node stopped itself, or was stopped. @param lost how many unsynced writes the disk lost */
+  /**
+   * Records that a node halted itself or was stopped.
+   * @param lost the number of unsynced writes that were lost
+   */
   recordHalt(node: Endpoint, cause: EventId, lost: number, reason: string | undefined): EventId {
     return this.add(KIND.halt, node, cause, this.ending(lost, reason));
   }
@@ -115,7 +118,7 @@ export class Recorder {
 
   // Messages.
 
-  /** @param taped where the content is on the trace's tape; `NONE`: the trace keeps `body` itself */
+  /** @param taped the offset of the content on the trace's tape, or `NONE` to store `body` directly */
   recordSend({ from, to, type, message }: MessageIds, cause: EventId, body: Plain, taped: number): number {
     if (taped === NONE && this.trace !== null)
       return this.add(KIND.send, from, cause, { peer: to, message, name: type, body });
@@ -126,7 +129,6 @@ export class Recorder {
     return this.addMessage(KIND.deliver, to, cause, from, message, type, NONE);
   }
 
-  /** The network makes a second copy. */
   recordDuplicate({ from, to, type, message }: MessageIds, cause: EventId): number {
     return this.add(KIND.duplicate, from, cause, { peer: to, message, name: type });
   }
@@ -136,7 +138,7 @@ export class Recorder {
     return this.add(KIND.corrupt, from, cause, { peer: to, message, name: type, body });
   }
 
-  /** A loss belongs to the sender where it was judged at sending, and to the receiver where it was judged on arrival. */
+  /** A drop is attributed to the sender if it happened on sending, and to the receiver if it happened on arrival. */
   recordDrop({ from, to, type, message }: MessageIds, cause: EventId, reason: string, place: number): number {
     const isAtSender = place === LOST_WHEN.sent;
     const columns = { peer: isAtSender ? to : from, message, name: type, why: this.types.index(reason), place };
@@ -149,34 +151,40 @@ export class Recorder {
 
   // Timers and disks.
 
-  /** @param name number of the timer's name among the types */
-  recordTimer(node: Endpoint, cause: EventId, name: TextNumber, key: string | undefined): EventId {
+  /** @param name the interned name of the timer */
+  recordTimer(node: Endpoint, cause: EventId, name: InternedString, key: string | undefined): EventId {
     return this.add(KIND.timer, node, cause, { name, body: key });
   }
 
-  /** @param handler number of the name of the handler that is told of it; `NONE` for the sync itself */
+  /** @param handler the interned name of the handler being notified, or `NONE` for the sync itself */
   recordSync(node: Endpoint, cause: EventId, handler = NONE): EventId {
     return this.add(KIND.sync, node, cause, { name: handler });
   }
 
-  /** A disk fault acted on a node. @param how `wiped`, `corrupt`, `full`, … */
+  /**
+   * Records the effect of a disk fault on a node.
+   * @param how `wiped`, `corrupt`, `full`, …
+   */
   recordDisk(node: Endpoint, cause: EventId, how: string, reason?: string): EventId {
-    // The reason first: texts are numbered as they are met, and digests depend on that.
+    // Intern the reason first. Strings are numbered in order of first use, and digests depend on those numbers.
     const why = reason === undefined ? NONE : this.types.index(reason);
     return this.add(KIND.disk, node, cause, { name: this.types.index(how), why });
   }
 
-  // Clients, protocol code, faults, properties.
+  // Clients, marks, faults and violations.
 
-  /** What a client sees. @param node the one that answered, or `NONE` */
+  /**
+   * Records a history event.
+   * @param node the node that replied, or `NONE`
+   */
   recordOperation(client: number, node: Endpoint, cause: EventId, event: HistoryEvent): EventId {
     const columns = { peer: node, name: this.types.index(event.f), body: event as unknown as Plain };
     return this.add(KIND[event.type], client, cause, columns);
   }
 
   /**
-   * @param taped where the detail is on the trace's tape
-   * @param why is for readers alone, and in no digest
+   * @param taped the offset of the detail on the trace's tape
+   * @param why an explanation that is not part of the digest
    */
   recordMark(node: Endpoint, cause: EventId, name: string, detail: Plain, taped: number, why?: string): EventId {
     this.marks.set(name, (this.marks.get(name) ?? 0) + 1);
@@ -208,13 +216,13 @@ export class Recorder {
     return event;
   }
 
-  // The columns behind them.
+  // Shared helpers.
 
   private add(kind: number, node: Endpoint, cause: EventId, columns: Columns): number {
     const { peer = NONE, message = NONE, name = NONE, body, taped = NONE, why = NONE, place = NONE } = columns;
     const id = ++this.events;
     assert(cause < id, 'an event was caused by a later one');
-    // Each part has its own multiplier, so that no two that differ a little can stand for one another.
+    // Each field has its own multiplier, so small differences in two fields cannot cancel out.
     this.digest.pair(
       ((node << 5) | kind) ^ Math.imul(name + 1, 0x9e3779b1),
       peer ^ Math.imul(message + 1, 0x85ebca6b) ^ Math.imul(why + 1, 0xc2b2ae35),
@@ -223,35 +231,35 @@ export class Recorder {
       this.trace.add(kind, node, cause, peer, message, name, why === NONE ? tapedAt(taped) : whyOf(why), place);
       if (body !== undefined && taped === NONE) this.trace.addBody(body);
     }
-    if (this.isHeard) this.tell(id, kind, node, peer, name, body);
+    if (this.hasListeners) this.notify(id, kind, node, peer, name, body);
     return id;
   }
 
-  /** `add` for the two commonest events: columns as arguments cost less than an object. */
+  /** A version of `add` for the two most common events, which avoids allocating a `Columns` object. */
   private addMessage(
     kind: number,
     node: Endpoint,
     cause: EventId,
     peer: Endpoint,
     message: number,
-    name: TextNumber,
+    name: InternedString,
     taped: number,
   ): number {
     const id = ++this.events;
     assert(cause < id, 'an event was caused by a later one');
     this.digest.pair(((node << 5) | kind) ^ Math.imul(name + 1, 0x9e3779b1), peer ^ Math.imul(message + 1, 0x85ebca6b));
     if (this.trace !== null) this.trace.add(kind, node, cause, peer, message, name, tapedAt(taped), NONE);
-    if (this.isHeard) this.tell(id, kind, node, peer, name, undefined);
+    if (this.hasListeners) this.notify(id, kind, node, peer, name, undefined);
     return id;
   }
 
-  private tell(id: number, kind: number, node: Endpoint, peer: Endpoint, name: TextNumber, body: Plain): void {
+  private notify(id: number, kind: number, node: Endpoint, peer: Endpoint, name: InternedString, body: Plain): void {
     if (this.compare) this.trace!.addLanes(...this.digest.lanes);
     if (this.watcher !== null) this.watcher(kind, node, peer, name, id);
     if (this.observer !== undefined && IS_OBSERVED[kind]!) this.observe(id, kind, node, name, body);
   }
 
-  private observe(id: number, kind: number, node: Endpoint, name: TextNumber, body: Plain): void {
+  private observe(id: number, kind: number, node: Endpoint, name: InternedString, body: Plain): void {
     const seen: Writable<ObservedEvent> = {
       id,
       time: this.now(),

@@ -4,41 +4,40 @@ import type { Endpoint } from '../kernel/numbers.js';
 export interface Connection {
   readonly a: number;
   readonly b: number;
-  /** Messages sent in an earlier epoch are lost with their connection. */
+  /** Incremented on each reset. Messages from an earlier epoch are lost. */
   epoch: number;
   open: boolean;
-  /** Is it being made again? */
+  /** True while the connection is being re-established. */
   opening: boolean;
-  /** The epochs that its ends know of: one that has not had its turn to hear of a reset still speaks into the old one. */
+  /** The epoch that each end knows about. An end that has not yet handled a reset still sends on the old connection. */
   knownToA: number;
   knownToB: number;
 }
 
-/** Told of connections that break. It knows which endpoints run. */
+/** Reports which endpoints are running, and is notified of connection failures. */
 export interface ConnectionSupervisor {
   up(index: number): boolean;
-  /** A connection was wanted that cannot be made now. */
+  /** Called when a new connection cannot be established. */
   refused(connection: Connection): void;
-  /** A connection broke because a message was lost again and again, although nothing parts its ends. */
+  /** Called when a connection breaks because a message was lost repeatedly, with no partition between its ends. */
   gaveUp(connection: Connection): void;
 }
 
-/** The connections between nodes, each made when a link is first used; none where links carry datagrams. */
+/** The connections between nodes. Each is created when its link is first used. Datagram links have none. */
 export class Connections {
-  /** Knows which endpoints run, and hears of connections that could not be made or had to be given up. */
   supervisor: ConnectionSupervisor | null = null;
   private readonly all = new Map<string, Connection>();
 
   /**
-   * @param reachable do the cuts in force let messages through?
-   * @param broken both links of a connection owe nothing any more
+   * @param reachable returns true if no active partition blocks the direction
+   * @param broken called when a connection breaks, to reset the ordering state of its two links
    */
   constructor(
     private readonly reachable: (from: Endpoint, to: Endpoint) => boolean,
     private readonly broken: (a: number, b: number) => void,
   ) {}
 
-  /** The one connection between two nodes. */
+  /** Returns the connection between two nodes, creating it if necessary. */
   between(from: Endpoint, to: Endpoint): Connection {
     const [a, b] = from < to ? [from, to] : [to, from];
     const key = `${a} ${b}`;
@@ -55,13 +54,12 @@ export class Connections {
   }
 
   /**
-   * Closes the open connections that a cut or a crash has broken, and finds those that can be made again.
-   *
-   * @param opening is to call `open` when both ends have had the time to hear that the old one is gone
+   * Closes the connections that a partition or a crash has broken, and finds those that can be re-established.
+   * @param opening must call `open` once both ends have had time to notice the reset
    */
   update(broke: (c: Connection) => void, opening: (c: Connection) => void): void {
     for (const connection of this.all.values()) {
-      this.forgottenByThoseDown(connection);
+      this.skipResetForDownEnds(connection);
       const possible = this.possible(connection);
       if (connection.open && !possible) {
         this.break(connection);
@@ -73,39 +71,42 @@ export class Connections {
     }
   }
 
-  /** The delay that `opening` announced is over. @returns whether the connection is open now. */
+  /**
+   * Completes a reconnection.
+   * @returns true if the connection is now open
+   */
   open(connection: Connection): boolean {
     connection.opening = false;
     return (connection.open = this.possible(connection));
   }
 
-  /** An end hears that its connection is gone. */
+  /** Records that one end has learned of a reset. */
   heard(connection: Connection, end: number, epoch: number): void {
     if (end === connection.a) connection.knownToA = Math.max(connection.knownToA, epoch);
     else connection.knownToB = Math.max(connection.knownToB, epoch);
   }
 
-  /** A message was lost too often: the connection breaks, as later messages must not arrive without it. */
+  /** Breaks a connection after a message was lost too many times, because later messages must not arrive without it. */
   giveUp(connection: Connection): void {
     this.break(connection);
     this.supervisor?.gaveUp(connection);
   }
 
-  /** Messages on their way are lost, and no later connection delivers them. */
+  /** Messages in flight are lost, and no later connection delivers them. */
   private break(connection: Connection): void {
     connection.open = false;
     connection.epoch++;
-    this.forgottenByThoseDown(connection);
+    this.skipResetForDownEnds(connection);
     this.broken(connection.a, connection.b);
   }
 
-  /** The next life of an end has no connection to lose. */
-  private forgottenByThoseDown(connection: Connection): void {
+  /** A node that is down restarts without a connection, so it needs no reset notification. */
+  private skipResetForDownEnds(connection: Connection): void {
     if (!this.up(connection.a)) connection.knownToA = connection.epoch;
     if (!this.up(connection.b)) connection.knownToB = connection.epoch;
   }
 
-  /** May this end speak on it? */
+  /** True if this end can send on the connection. */
   speaks({ open, a, epoch, knownToA, knownToB }: Connection, end: number): boolean {
     return open && (end === a ? knownToA : knownToB) === epoch;
   }

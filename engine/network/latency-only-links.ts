@@ -1,4 +1,4 @@
-import type { Endpoint, TextNumber } from '../kernel/numbers.js';
+import type { Endpoint, InternedString } from '../kernel/numbers.js';
 import type { Choices, Stream } from '../random/choices.js';
 import type { Links } from './links.js';
 import { SIDE_MAX } from './links.js';
@@ -6,17 +6,17 @@ import type { Sampler } from '../random/distribution.js';
 import type { Micros } from '../time.js';
 
 /**
- * Short cuts through the network: of each type of message the links on which nothing but its latency can happen to it, each
- * with the generator that its latencies come from. One number a link, side by side, where a link and its route are five
- * objects: with a hundred nodes that all speak to all, only the numbers fit into a processor's cache.
+ * A fast path for links on which a message can only be delayed. For each message type, a flat array holds the latency
+ * generator of each such link. This takes one number per link instead of five objects, so a hundred fully connected
+ * nodes still fit in the CPU cache.
  *
- * All of it is forgotten whenever rules, cuts or the way of chance change.
+ * The cache is cleared whenever a rule or a partition changes, or the run is reseeded.
  */
 export class LatencyOnlyLinks {
-  /** By type, then by link: its generator + 1, or 0. */
+  /** Indexed by type, then by link. Holds the generator + 1, or 0 if the link is not cached. */
   private readonly generators: (Int32Array | undefined)[] = [];
   private version = 0;
-  /** The one distribution that all of them have: the first that was met since. */
+  /** The latency distribution shared by all cached links: the first one seen since the cache was cleared. */
   private sampler: Sampler | null = null;
   private readonly side: number;
 
@@ -28,8 +28,8 @@ export class LatencyOnlyLinks {
     this.side = Math.min(endpoints, SIDE_MAX);
   }
 
-  /** The latency of the next message, if the way is known; else -1. */
-  latency(from: Endpoint, to: Endpoint, type: TextNumber): Micros {
+  /** Returns the latency of the next message, or -1 if the link is not cached. */
+  latency(from: Endpoint, to: Endpoint, type: InternedString): Micros {
     const { side } = this;
     const generators = this.generators[type];
     if (generators === undefined || this.version !== this.links.version || from >= side || to >= side) return -1;
@@ -37,8 +37,8 @@ export class LatencyOnlyLinks {
     return generator === 0 ? -1 : this.sampler!.sample(this.choices.next(generator - 1));
   }
 
-  /** Notes a way on which nothing but its latency happens to a message. `latencies` has been drawn from. */
-  learn(from: Endpoint, to: Endpoint, type: TextNumber, sampler: Sampler, latencies: Stream): void {
+  /** Caches a link on which messages can only be delayed. `latencies` must already have been drawn from. */
+  learn(from: Endpoint, to: Endpoint, type: InternedString, sampler: Sampler, latencies: Stream): void {
     const { side } = this;
     if (!this.choices.plain || from >= side || to >= side) return;
     if (this.version !== this.links.version) this.forget();

@@ -1,24 +1,24 @@
-import type { Endpoint, TextNumber } from '../kernel/numbers.js';
+import type { Endpoint, InternedString } from '../kernel/numbers.js';
 import type { Choices, Stream } from '../random/choices.js';
 import { LinkNumbers } from './link-numbers.js';
 
 /**
- * The choices of latencies: a stream for each type of message on each link. In a large system most links carry a message or two
- * and nothing happens to them on the way. Such a link needs no objects, only the number of a generator: 50 bytes instead of 600.
+ * The latency streams, one per link and message type. In a large system, most links carry only one or two messages and
+ * see no faults. Such a link stores only a generator index instead of objects, which takes 50 bytes instead of 600.
  */
 export class LatencyStreams {
-  /** By type: the generators of links without objects. */
+  /** The generators of links that have no objects, by message type. */
   private generators: (LinkNumbers | undefined)[] = [];
   private generation = 0;
 
   constructor(
     private readonly choices: Choices,
-    /** The name of a type of message on a link: `n1>n2 AppendEntries`. */
-    private readonly scopeOf: (from: Endpoint, to: Endpoint, type: TextNumber) => string,
+    /** Returns the scope of a message type on a link, such as `n1>n2 AppendEntries`. */
+    private readonly scopeOf: (from: Endpoint, to: Endpoint, type: InternedString) => string,
   ) {}
 
-  /** The next choice for a link without objects; only where all choices are `plain`. */
-  next(from: Endpoint, to: Endpoint, type: TextNumber): number {
+  /** Draws the next choice for a link that has no objects. Valid only if `choices.plain` is true. */
+  next(from: Endpoint, to: Endpoint, type: InternedString): number {
     const { choices } = this;
     if (this.generation !== choices.generation) this.forget();
     const generators = (this.generators[type] ??= new LinkNumbers());
@@ -30,14 +30,17 @@ export class LatencyStreams {
     return choices.next(generator);
   }
 
-  /** The same as a stream, for a link that gets objects now. `next` is not asked about it any more. */
-  stream(from: Endpoint, to: Endpoint, type: TextNumber, dull: number): Stream {
+  /**
+   * Converts a link's generator to a full stream when the link gets objects. `next` must not be called for it
+   * afterwards.
+   */
+  stream(from: Endpoint, to: Endpoint, type: InternedString, dull: number): Stream {
     const stream = this.choices.stream('net.latency', this.scopeOf(from, to, type), dull);
     if (this.generation === this.choices.generation) stream.generator = this.generators[type]?.get(from, to) ?? -1;
     return stream;
   }
 
-  /** After a fork every stream begins anew. */
+  /** Discards all generators, because a fork reseeds every stream. */
   private forget(): void {
     this.generators = [];
     this.generation = this.choices.generation;

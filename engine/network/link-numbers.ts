@@ -1,19 +1,19 @@
 import type { Endpoint } from '../kernel/numbers.js';
 
-const FIRST_PLACES = 64;
-/** Words of a place: the sender + 1, or 0 if the place is free; the receiver; the link's number. */
+const INITIAL_SLOTS = 64;
+/** Each slot has three words: the sender + 1 (0 if the slot is free), the receiver, and the stored number. */
 const WORDS = 3;
 
 /**
- * A number for each of many links: a hash table with linear probing in one typed array. With millions of links, a `Map` would
- * take three times the memory.
+ * Maps links to integers, using a hash table with linear probing in one typed array. With millions of links, a `Map`
+ * would take three times the memory.
  */
 export class LinkNumbers {
-  private places = FIRST_PLACES;
-  private words = new Int32Array(FIRST_PLACES * WORDS);
+  private places = INITIAL_SLOTS;
+  private words = new Int32Array(INITIAL_SLOTS * WORDS);
   private used = 0;
 
-  /** @returns -1 for a link that has no number */
+  /** @returns -1 if the link is not in the table */
   get(from: Endpoint, to: Endpoint): number {
     const at = this.find(from, to);
     return this.words[at] === 0 ? -1 : this.words[at + 2]!;
@@ -22,7 +22,7 @@ export class LinkNumbers {
   set(from: Endpoint, to: Endpoint, number: number): void {
     let at = this.find(from, to);
     if (this.words[at] === 0) {
-      // At most two thirds are taken, so that a search is short.
+      // Keep the load factor at or below 2/3, so that probes stay short.
       if (++this.used * 3 > this.places * 2) {
         this.grow();
         at = this.find(from, to);
@@ -33,7 +33,7 @@ export class LinkNumbers {
     this.words[at + 2] = number;
   }
 
-  /** The first word of the link's place, or of the free place where it belongs. */
+  /** Returns the offset of the link's slot, or of the free slot where it would be inserted. */
   private find(from: Endpoint, to: Endpoint): number {
     const { words, places } = this;
     const hash = Math.imul(Math.imul(from + 1, 0x9e3779b1) ^ to, 0x85ebca6b);

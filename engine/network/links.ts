@@ -1,29 +1,32 @@
-import type { Endpoint, TextNumber } from '../kernel/numbers.js';
+import type { Endpoint, InternedString } from '../kernel/numbers.js';
 import type { Choices, Stream } from '../random/choices.js';
 import { Connections, type Connection } from './connections.js';
 import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import { LatencyStreams } from './latency-streams.js';
 import type { Micros } from '../time.js';
 
-/** What a link does to the messages on it. Every part may be left to the rule below it, down to the network's default. */
+/**
+ * The behaviour of a link. A field that is omitted is inherited from earlier rules, and ultimately from the network's
+ * default.
+ */
 export interface LinkRule {
-  /** One-way delay. */
+  /** The one-way delay in microseconds. Default: uniform from 1 to 10 ms. */
   readonly latency?: Distribution;
-  /** Probability that a message is lost. On a connection it is sent again after `retransmit` instead. */
+  /** The probability that a message is lost. On a connection, it is retransmitted after `retransmit` instead. */
   readonly loss?: number;
-  /** Probability that a second copy arrives, at a time of its own. Never on connections. */
+  /** The probability that a second copy arrives, with its own delay. Connections never duplicate messages. */
   readonly duplicate?: number;
-  /** Probability that the content arrives damaged. */
+  /** The probability that the content is corrupted. */
   readonly corrupt?: number;
-  /** Does the receiver's checksum notice damage, so that the message is dropped? Default true. */
+  /** True if the receiver's checksum detects corruption and drops the message. Default true. */
   readonly corruptionNoticed?: boolean;
-  /** Bytes per second; messages queue behind one another. 0 for unlimited. */
+  /** The bandwidth in bytes per second; messages queue behind each other. Default 0 (unlimited). */
   readonly bandwidth?: number;
-  /** Messages stay on the link until this ends; then they arrive in the order of sending. */
+  /** Holds messages on the link until the rule ends, and then delivers them in the order in which they were sent. */
   readonly hold?: boolean;
 }
 
-/** A rule and where it holds. Endpoints are indices; an absent set means all, an absent list of types every type. */
+/** A rule and the endpoints and message types that it applies to. An absent set matches everything. */
 export interface ScopedRule {
   readonly from?: ReadonlySet<number>;
   readonly to?: ReadonlySet<number>;
@@ -31,16 +34,16 @@ export interface ScopedRule {
   readonly rule: LinkRule;
 }
 
-/** Forbids messages from one endpoint to another while it lasts. */
+/** Blocks messages between certain endpoints while it is active. */
 export interface Cut {
   readonly name: string;
   blocks(from: Endpoint, to: Endpoint): boolean;
 }
 
-/** One type of message on one link: the rule in force, and the streams of its choices. */
+/** The effective rule and the choice streams for one message type on one link. */
 export interface Route {
   version: number;
-  /** The version in which the rules last changed. Cuts change more often, and leave the rule as it is. */
+  /** The version at which the rules last changed. Partitions change more often and do not affect the rule. */
   rulesVersion: number;
   sampler: Sampler;
   loss: number;
@@ -49,10 +52,10 @@ export interface Route {
   noticed: boolean;
   bandwidth: number;
   hold: boolean;
-  /** A datagram that nothing but its latency can happen to. */
+  /** True for a datagram route on which messages can only be delayed. */
   plain: boolean;
   readonly latencies: Stream;
-  // Made when first needed: most links never lose, double or damage anything.
+  // Created on first use, because most links never lose, duplicate or corrupt a message.
   losses: Stream | null;
   duplicates: Stream | null;
   corruptions: Stream | null;
@@ -64,13 +67,16 @@ export interface Link {
   readonly routes: (Route | undefined)[];
   version: number;
   cut: Cut | null;
-  /** When the last byte queued so far has left, for bandwidth. */
+  /** The time at which the last queued byte leaves, if bandwidth is limited. */
   busyUntil: Micros;
-  /** On a connection nothing overtakes what was sent before it; nor does anything that was held on a datagram link. */
+  /**
+   * The earliest allowed arrival time. It keeps messages in order on a connection, and keeps new datagrams behind held
+   * ones.
+   */
   lastArrival: Micros;
-  /** Messages that stay on the link. */
+  /** The number of messages held on the link. */
   held: number;
-  /** The last round of releases in which something had to stay: on a connection what follows must, too. */
+  /** The last release round in which a message stayed held. On a connection, later messages must then stay too. */
   stuckIn: number;
   readonly connection: Connection | null;
 }
@@ -79,37 +85,42 @@ export interface NetworkOptions {
   readonly transport: 'datagram' | 'connection';
   readonly base: LinkRule;
   readonly rules: readonly ScopedRule[];
-  /** On connections: how long until a lost segment is sent again. */
+  /** For connections: the delay before a lost segment is retransmitted. */
   readonly retransmit: Micros;
-  /** Endpoints from this index on are clients: they speak over connections, which do not duplicate. */
+  /** Endpoints from this index onwards are clients, whose messages are never duplicated. */
   readonly clientsFrom: number;
   readonly endpoints: number;
 }
 
-/** An endpoint's or a type's name by index, for labels. */
+/** Returns the name of an endpoint or a message type, for choice labels. */
 export type Names = (index: number) => string;
 
 export const DEFAULT_LATENCY: Distribution = { uniform: [1_000, 10_000] };
 
-/** So many endpoints have their links in flat tables. */
+/** Links between the first `SIDE_MAX` endpoints are stored in flat tables. */
 export const SIDE_MAX = 128;
 
-/** The links that are used, with the rules and cuts in force on each. What changes raises `version`: links follow when used. */
+/**
+ * The links in use, with their active rules and partitions. Each change increments `version`, and links update lazily
+ * when they are next used.
+ */
 export class Links {
   readonly connections = new Connections(
     (from, to) => this.reachable(from, to),
-    (a, b) => this.owesNothing(a, b),
+    (a, b) => this.resetOrdering(a, b),
   );
   version = 1;
   private rulesVersion = 1;
   readonly cuts: Cut[] = [];
   private readonly all: (Map<number, Link> | undefined)[] = [];
-  /** Links between the first endpoints, for small systems all there are: found without hashing. */
+  /**
+   * A flat table of the links between the first endpoints, which avoids hashing. In a small system it holds every link.
+   */
   private readonly near: (Link | undefined)[];
   private readonly side: number;
   private readonly samplers = new Map<Distribution, Sampler>();
   private readonly latencies: LatencyStreams;
-  /** By type, for this version of the rules: what `commonSampler` gives. */
+  /** Caches the result of `commonSampler` by message type, for the current version. */
   private common: { readonly version: number; readonly samplers: (Sampler | null | undefined)[] };
   private readonly baseRules: ScopedRule[];
   private readonly addedRules: ScopedRule[] = [];
@@ -127,17 +138,17 @@ export class Links {
     this.common = { version: 0, samplers: [] };
   }
 
-  /** The link, made on first use. */
+  /** Returns the link, creating it on first use. */
   link(from: Endpoint, to: Endpoint): Link {
     const { side } = this;
     return (from < side && to < side ? this.near[from * side + to] : undefined) ?? this.find(from, to);
   }
 
   /**
-   * The latency of a message beyond the first endpoints, on a link that needs no objects: nothing else can happen to the message,
-   * nor has to any before it. Otherwise -1.
+   * Fast path for links outside the flat table. Returns the message's latency if the link needs no objects, that is, if
+   * this message and all earlier ones could only be delayed. Otherwise returns -1.
    */
-  latencyOfFar(from: Endpoint, to: Endpoint, type: TextNumber): Micros {
+  latencyOfFar(from: Endpoint, to: Endpoint, type: InternedString): Micros {
     const { side } = this;
     if ((from < side && to < side) || !this.choices.plain || this.all[from]?.has(to) === true) return -1;
     const sampler = this.commonSampler(type);
@@ -145,23 +156,26 @@ export class Links {
     return sampler.sample(sampler.constant ? 0 : this.latencies.next(from, to, type));
   }
 
-  /** Something that is in force has changed, or the way of chance has. */
+  /** Invalidates cached routes after a change to the partitions or the random streams. */
   changed(): void {
     this.version++;
   }
 
-  /** The rule in force for a type of message on a link. */
-  route(link: Link, type: TextNumber): Route {
+  /** Returns the effective rule for a message type on a link. */
+  route(link: Link, type: InternedString): Route {
     const route = link.routes[type];
     return route !== undefined && route.version === this.version ? route : this.resolve(link, type);
   }
 
-  /** Is a message from one endpoint to the other let through by the cuts in force? */
+  /** True if no active partition blocks messages from one endpoint to the other. */
   reachable(from: Endpoint, to: Endpoint): boolean {
     return from === to || !this.cuts.some((cut) => cut.blocks(from, to));
   }
 
-  /** Can any message get from one endpoint to the other? Not across a partition, nor if a rule loses or holds all of them. */
+  /**
+   * True if some message can get from one endpoint to the other: there is no partition, and no rule drops or holds
+   * everything.
+   */
   delivers(from: Endpoint, to: Endpoint): boolean {
     if (from === to) return true;
     if (!this.reachable(from, to)) return false;
@@ -169,7 +183,7 @@ export class Links {
     return loss < 1 && !hold;
   }
 
-  /** The cut that parts the link's ends, or null. */
+  /** Returns the partition that blocks the link, or null. */
   cutOn(link: Link): Cut | null {
     if (link.version !== this.version) {
       link.version = this.version;
@@ -200,16 +214,16 @@ export class Links {
     if (at >= 0) this.addedRules.splice(at, 1);
   }
 
-  /** A stream of choices about one type of message on one link. */
-  stream(label: string, link: Link, type: TextNumber, dull: number): Stream {
+  /** Creates a choice stream for one message type on one link. */
+  stream(label: string, link: Link, type: InternedString, dull: number): Stream {
     return this.choices.stream(label, this.scopeOf(link.from, link.to, type), dull);
   }
 
-  private scopeOf(from: Endpoint, to: Endpoint, type: TextNumber): string {
+  private scopeOf(from: Endpoint, to: Endpoint, type: InternedString): string {
     return `${this.nameOf(from)}>${this.nameOf(to)} ${this.typeName(type)}`;
   }
 
-  /** What is in force from one endpoint to another; rules for single types count for that type only. */
+  /** Returns the current state of a link. Rules limited to certain message types apply only if `type` matches. */
   look(from: Endpoint, to: Endpoint, type?: string): Pick<Link, 'cut' | 'connection'> & { readonly rule: LinkRule } {
     const cut = this.cuts.find((one) => from !== to && one.blocks(from, to)) ?? null;
     const connection = this.all[from]?.get(to)?.connection ?? null;
@@ -241,16 +255,16 @@ export class Links {
     return link;
   }
 
-  private owesNothing(a: number, b: number): void {
+  private resetOrdering(a: number, b: number): void {
     for (const link of [this.all[a]?.get(b), this.all[b]?.get(a)]) {
       if (link === undefined) continue;
       link.lastArrival = 0;
-      // Held messages belong to the broken connection: no message of the next one waits behind them.
+      // Held messages belong to the broken connection, so messages on the next connection do not wait for them.
       link.held = 0;
     }
   }
 
-  private resolve(link: Link, type: TextNumber): Route {
+  private resolve(link: Link, type: InternedString): Route {
     const known = link.routes[type];
     const route = known?.rulesVersion === this.rulesVersion ? known : this.applyRules(link, type);
     const isCut = this.cutOn(link) !== null;
@@ -259,7 +273,7 @@ export class Links {
     return route;
   }
 
-  private applyRules(link: Link, type: TextNumber): Route {
+  private applyRules(link: Link, type: InternedString): Route {
     const rule = this.ruleFor(link, this.typeName(type));
     const sampler = this.sampler(rule.latency ?? DEFAULT_LATENCY);
     const { loss = 0, duplicate = 0, corrupt = 0, bandwidth = 0, hold = false } = rule;
@@ -291,8 +305,11 @@ export class Links {
     return route;
   }
 
-  /** How long messages of a type take, if that is the same on all links and nothing but a cut can happen to them; or null. */
-  private commonSampler(type: TextNumber): Sampler | null {
+  /**
+   * Returns the latency sampler for a message type if all links share it and only a partition can otherwise affect the
+   * message. Otherwise returns null.
+   */
+  private commonSampler(type: InternedString): Sampler | null {
     if (this.common.version !== this.version) this.common = { version: this.version, samplers: [] };
     const { samplers } = this.common;
     const known = samplers[type];
@@ -304,7 +321,7 @@ export class Links {
     return (samplers[type] = isCommon && hasOnlyLatency(rule) ? this.sampler(rule.latency ?? DEFAULT_LATENCY) : null);
   }
 
-  /** The last rule that says something about each part wins. */
+  /** Merges the matching rules. For each field, the last rule that sets it wins. */
   private ruleFor(link: Pick<Link, 'from' | 'to'>, type: string | undefined): LinkRule {
     const merged: LinkRule = {};
     for (const rules of [this.baseRules, this.addedRules]) {

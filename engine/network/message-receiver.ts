@@ -1,4 +1,4 @@
-import type { ClientIndex, Endpoint, EventId, PendingPlace } from '../kernel/numbers.js';
+import type { ClientIndex, Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { CHECKSUM } from './message-sender.js';
 import { STATUS } from '../nodes/nodes.js';
@@ -7,15 +7,18 @@ import { LOST_WHEN, type MessageIds } from '../kernel/recorder.js';
 import type { StepRunner } from '../nodes/step-runner.js';
 
 /**
- * In place of a connection's epoch: the message has arrived, and waits in the inbox of a paused or busy node. What happens to the
- * link from now on does not concern it.
+ * A special epoch value for a message that has arrived and is waiting in the inbox of a paused or busy node. Later
+ * changes to the link do not affect it.
  */
 const ARRIVED = -2;
 
-/** Takes a reply to the client that it is for. */
+/** Delivers a reply to a client. */
 export type ClientReceiver = (client: ClientIndex, type: string, body: Plain, from: Endpoint, event: EventId) => void;
 
-/** The second half of a message's way: it is judged again as it arrives, and handled by a node or handed to a client. */
+/**
+ * The receiving side of the network. It checks each message again on arrival, and then runs the node's handler or
+ * passes the message to a client.
+ */
 export class MessageReceiver {
   constructor(
     private readonly kernel: Kernel,
@@ -23,8 +26,8 @@ export class MessageReceiver {
     private readonly toClient: ClientReceiver,
   ) {}
 
-  /** A message is due at its receiver. */
-  arrive(entry: PendingPlace): void {
+  /** Handles a message whose arrival time has come. */
+  arrive(entry: PendingIndex): void {
     const { pending, nodes, network } = this.kernel;
     const to = pending.nodeOf(entry);
     const nothingInTheWay =
@@ -33,8 +36,11 @@ export class MessageReceiver {
     else this.judge(entry, to);
   }
 
-  /** The message may be for a client, its receiver down or held up, the message damaged, or its link cut meanwhile. */
-  private judge(entry: PendingPlace, to: Endpoint): void {
+  /**
+   * The slow path: the receiver may be a client, down or paused, the message may be corrupted, or the link may have
+   * been partitioned.
+   */
+  private judge(entry: PendingIndex, to: Endpoint): void {
     const { kernel } = this;
     const { pending, nodes } = kernel;
     const lost = this.whyLost(pending.peerOf(entry), to, pending.epochOf(entry));
@@ -44,8 +50,8 @@ export class MessageReceiver {
     else this.handle(entry, to);
   }
 
-  /** What would be in the way of a message if it were due now. */
-  obstacle(entry: PendingPlace): string | null {
+  /** Returns the reason why the message could not be handled if it arrived now, or null. */
+  obstacle(entry: PendingIndex): string | null {
     const { pending, nodes } = this.kernel;
     const to = pending.nodeOf(entry);
     const lost = this.whyLost(pending.peerOf(entry), to, pending.epochOf(entry));
@@ -61,7 +67,7 @@ export class MessageReceiver {
     return network.verdictAtDelivery(from, to, epoch);
   }
 
-  private handle(entry: PendingPlace, to: Endpoint): void {
+  private handle(entry: PendingIndex, to: Endpoint): void {
     const { nodes, pending, types, notUnderstood } = this.kernel;
     const type = pending.subjectOf(entry);
     const handler = nodes.runtimes[to]!.onMessage[type];
@@ -77,7 +83,7 @@ export class MessageReceiver {
     this.steps.run(to, event, handler, body, from < nodes.count ? nodes.ids[from] : undefined, type);
   }
 
-  private deliverToClient(entry: PendingPlace, to: Endpoint): void {
+  private deliverToClient(entry: PendingIndex, to: Endpoint): void {
     const { pending, nodes, types } = this.kernel;
     const type = types.text(pending.subjectOf(entry));
     const from = pending.peerOf(entry);
@@ -85,8 +91,8 @@ export class MessageReceiver {
     this.toClient(to - nodes.count, type, body, from, this.recordArrival(entry));
   }
 
-  /** The message leaves the pending events. */
-  private recordArrival(entry: PendingPlace): number {
+  /** Records the delivery and removes the message from the pending events. */
+  private recordArrival(entry: PendingIndex): number {
     const { pending, recorder, statistics } = this.kernel;
     const ids = this.idsOf(entry);
     const cause = pending.causeOf(entry);
@@ -95,8 +101,8 @@ export class MessageReceiver {
     return recorder.recordDeliver(ids, cause);
   }
 
-  /** The message is lost at its receiver. */
-  drop(entry: PendingPlace, reason: string): void {
+  /** Drops a message on arrival. */
+  drop(entry: PendingIndex, reason: string): void {
     const { pending, recorder, statistics } = this.kernel;
     const ids = this.idsOf(entry);
     const cause = pending.causeOf(entry);
@@ -105,7 +111,7 @@ export class MessageReceiver {
     recorder.recordDrop(ids, cause, reason, LOST_WHEN.delivered);
   }
 
-  private idsOf(entry: PendingPlace): MessageIds {
+  private idsOf(entry: PendingIndex): MessageIds {
     const { pending } = this.kernel;
     return {
       from: pending.peerOf(entry),

@@ -1,22 +1,21 @@
-import type { Endpoint, EventId, PendingPlace, TextNumber } from '../kernel/numbers.js';
+import type { Endpoint, EventId, PendingIndex, InternedString } from '../kernel/numbers.js';
 import { flip } from '../nodes/disk.js';
 import { PENDING } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
-import { HELD, MORE_HAPPENS } from './network.js';
+import { HELD, SLOW_PATH } from './network.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { LOST_WHEN, type MessageIds } from '../kernel/recorder.js';
 
-/** In place of a connection's epoch: the message is damaged, and its receiver's checksum will notice. */
+/** A special epoch value for a corrupted message that the receiver's checksum will reject. */
 export const CHECKSUM = -1;
 
-/** A message on its way. */
 interface SentMessage extends MessageIds {
-  /** It is the so many-th of its type on its link, from 1; 0 where messages are not counted. */
+  /** The one-based position among the messages of this type on this link, or 0 if messages are not counted. */
   readonly ordinal: number;
 }
 
-/** A message that stays on its link until a fault lets it go. */
+/** A message held on its link by a `hold` rule. */
 export interface HeldMessage {
   readonly ids: SentMessage;
   readonly cause: EventId;
@@ -25,24 +24,27 @@ export interface HeldMessage {
 }
 
 /**
- * The first half of a message's way: its sending is recorded, and the network says what becomes of it. It is lost at once, held
- * on its link, or pending until it arrives, where `MessageReceiver` takes over.
+ * The sending side of the network. It records each send and asks the network for the outcome: the message is dropped,
+ * held on its link, or scheduled to arrive at the `MessageReceiver`.
  */
 export class MessageSender {
   private messages = 0;
   private held: HeldMessage[] = [];
-  /** How many messages of each type were sent on each link, where that is counted. */
+  /** The number of messages sent per link and type, or null if messages are not counted. */
   private readonly sent: Map<string, number> | null;
 
   constructor(private readonly kernel: Kernel) {
     this.sent = kernel.countsMessages ? new Map() : null;
   }
 
-  /** Sends a message whose content is already fixed. @param taped where that is on the trace's tape, or `NONE` */
+  /**
+   * Sends a message whose content has already been copied.
+   * @param taped the content's offset on the trace's tape, or `NONE`
+   */
   send(
     from: Endpoint,
     to: Endpoint,
-    type: TextNumber,
+    type: InternedString,
     body: Plain,
     taped: number,
     bytes: number,
@@ -55,11 +57,11 @@ export class MessageSender {
     kernel.statistics.sent++;
     kernel.statistics.bytes += bytes;
     const latency = kernel.network.offer(from, to, type, bytes, kernel.now);
-    if (latency === MORE_HAPPENS) this.sendThroughFaults(ids, sent, body);
+    if (latency === SLOW_PATH) this.sendThroughFaults(ids, sent, body);
     else this.deliverAt(kernel.now + latency, ids, sent, 0, body);
   }
 
-  /** The network loses, damages, holds or doubles the message, or several of these, or it goes over a connection. */
+  /** The slow path, for a message that is lost, corrupted, held, duplicated or sent over a connection. */
   private sendThroughFaults(ids: SentMessage, cause: EventId, body: Plain): void {
     const { network, recorder, statistics } = this.kernel;
     if (network.lost !== null) {
@@ -86,13 +88,13 @@ export class MessageSender {
     }
   }
 
-  /** Makes a second copy of a message in flight. */
-  double(entry: PendingPlace, time: Micros): void {
+  /** Duplicates a message in flight. */
+  double(entry: PendingIndex, time: Micros): void {
     const { pending, recorder } = this.kernel;
     const ids = {
       from: pending.peerOf(entry),
       to: pending.nodeOf(entry),
-      type: pending.subjectOf(entry) as TextNumber,
+      type: pending.subjectOf(entry) as InternedString,
       message: pending.messageOf(entry),
       ordinal: pending.ordinalOf(entry),
     };
@@ -114,19 +116,18 @@ export class MessageSender {
     queue.push(time, entry);
   }
 
-  private count(from: Endpoint, to: Endpoint, type: TextNumber): number {
+  private count(from: Endpoint, to: Endpoint, type: InternedString): number {
     const link = `${from} ${to} ${type}`;
     const ordinal = (this.sent!.get(link) ?? 0) + 1;
     this.sent!.set(link, ordinal);
     return ordinal;
   }
 
-  /** Messages that stay on their links until a rule ends. */
   get heldMessages(): readonly HeldMessage[] {
     return this.held;
   }
 
-  /** Lets go of the messages that no rule holds any more. */
+  /** Schedules the held messages that no rule holds any longer. */
   releaseHeld(): void {
     const { network, now } = this.kernel;
     const held = this.held;
@@ -140,10 +141,10 @@ export class MessageSender {
     }
   }
 
-  /** The damaged content that will arrive. The fields that the engine itself adds to a message stay whole. */
+  /** Returns a corrupted copy of the content. Fields added by the engine are left intact. */
   private damaged({ from, to }: MessageIds, body: Plain, choice: number): Plain {
     const changed = this.flipped(from, to, body, choice);
-    this.kernel.copy(changed, 'damaged', () => 'a damaged message');
+    this.kernel.copy(changed, 'damaged', () => 'a corrupted message');
     return changed;
   }
 

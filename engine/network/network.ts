@@ -1,34 +1,34 @@
-import type { Endpoint, TextNumber } from '../kernel/numbers.js';
-import { DULL, type Choices } from '../random/choices.js';
+import type { Endpoint, InternedString } from '../kernel/numbers.js';
+import { DEFAULT_CHOICE, type Choices } from '../random/choices.js';
 import { LatencyOnlyLinks } from './latency-only-links.js';
 import { Links, type Link, type Names, type NetworkOptions, type Route } from './links.js';
 import { US_PER_SECOND, type Micros } from '../time.js';
 
-/** A connection gives up after this many losses of one message. */
+/** A connection breaks if one message needs more retransmissions than this. */
 const RETRANSMITS_MAX = 8;
 
 export const HELD = -1;
-/** The answer of `offer` for a message that is lost, damaged, doubled or held, or that goes over a connection. */
-export const MORE_HAPPENS = -2;
+/** Returned by `offer` for a message that is lost, corrupted, duplicated, held or sent over a connection. */
+export const SLOW_PATH = -2;
 
 /**
- * Decides the fate of messages. `offer` judges a message as it is sent, `verdictAtDelivery` as it arrives. Links, rules and cuts
- * are in `links`; only links that are used exist.
+ * Decides what happens to each message: `offer` at the time of sending, and `verdictAtDelivery` on arrival. Links,
+ * rules and partitions are kept in `links`.
  */
 export class Network {
   readonly links: Links;
   private readonly latencyOnly: LatencyOnlyLinks;
-  // Set by `offer` when it answers `MORE_HAPPENS`.
-  /** Why it is lost, or null. */
+  // These fields are set when `offer` returns `SLOW_PATH`.
+  /** The reason why the message is lost, or null. */
   lost: string | null = null;
-  /** When it arrives, or `HELD`. */
+  /** The arrival time, or `HELD`. */
   arrival: Micros = 0;
-  /** When a second copy arrives, or -1. */
+  /** The arrival time of a duplicate, or -1. */
   secondArrival: Micros = -1;
-  /** The choice that picks the damaged place, or -1. */
+  /** The choice that selects the value to corrupt, or -1. */
   damage = -1;
   damageNoticed = true;
-  /** The connection's epoch at sending; 0 on datagram links. */
+  /** The connection's epoch at the time of sending, or 0 on datagram links. */
   epoch = 0;
 
   private releases = 0;
@@ -44,17 +44,17 @@ export class Network {
   }
 
   /**
-   * Judges a message at sending.
-   *
-   * @returns its latency, where nothing else happens to it; or `MORE_HAPPENS`: then `lost` and the other fields tell its fate.
+   * Decides the outcome of a message at the time of sending.
+   * @returns the latency if the message is only delayed. Otherwise returns `SLOW_PATH`, and `lost` and the related
+   *   fields describe the outcome.
    */
-  offer(from: Endpoint, to: Endpoint, type: TextNumber, bytes: number, now: Micros): Micros {
+  offer(from: Endpoint, to: Endpoint, type: InternedString, bytes: number, now: Micros): Micros {
     const latency = this.latencyOnly.latency(from, to, type);
     return latency >= 0 ? latency : this.judge(from, to, type, bytes, now);
   }
 
-  /** `offer` for a link that is not known to have nothing but latency. */
-  private judge(from: Endpoint, to: Endpoint, type: TextNumber, bytes: number, now: Micros): Micros {
+  /** The slow path of `offer`, for links that are not in the latency-only cache. */
+  private judge(from: Endpoint, to: Endpoint, type: InternedString, bytes: number, now: Micros): Micros {
     if (from === to) return 0;
     const { links } = this;
     const far = links.latencyOfFar(from, to, type);
@@ -66,12 +66,12 @@ export class Network {
       this.latencyOnly.learn(from, to, type, route.sampler, route.latencies);
       return latency;
     }
-    this.lost = this.judgeWithFaults(link, route, type, bytes, now);
-    return MORE_HAPPENS;
+    this.lost = this.applyFaults(link, route, type, bytes, now);
+    return SLOW_PATH;
   }
 
-  /** @returns why it is lost, or null. */
-  private judgeWithFaults(link: Link, route: Route, type: TextNumber, bytes: number, now: Micros): string | null {
+  /** @returns the reason why the message is lost, or null */
+  private applyFaults(link: Link, route: Route, type: InternedString, bytes: number, now: Micros): string | null {
     this.secondArrival = -1;
     this.damage = -1;
     this.epoch = 0;
@@ -97,12 +97,12 @@ export class Network {
     if (route.corrupt > 0) {
       this.corrupted(route, link, type);
       if (connection !== null && this.damage >= 0 && this.damageNoticed) {
-        // A connection's checksum notices, and the segment is sent again.
+        // The connection's checksum detects the corruption, and the segment is retransmitted.
         this.damage = -1;
         departure += this.options.retransmit;
       }
     }
-    // On a connection a message that is not held waits behind one that is.
+    // On a connection, a message must also wait behind any held message.
     if (route.hold || (connection !== null && link.held > 0)) {
       link.held++;
       this.arrival = HELD;
@@ -118,7 +118,10 @@ export class Network {
     return null;
   }
 
-  /** Judges a message as it arrives: one that was in flight when the link was cut is lost. */
+  /**
+   * Returns the reason why a message is lost on arrival, or null. A message in flight when its link is partitioned is
+   * lost.
+   */
   verdictAtDelivery(from: Endpoint, to: Endpoint, epoch: number): string | null {
     const { links } = this;
     if (links.cuts.length === 0 && epoch === 0) return null;
@@ -130,22 +133,21 @@ export class Network {
     return null;
   }
 
-  /** Call it before the messages that are held are offered to `release`, one by one in the order of sending. */
+  /** Starts a release round. Call this before passing the held messages to `release` in sending order. */
   beginReleases(): void {
     this.releases++;
   }
 
   /**
-   * Judges a message that was held, in the order of sending.
-   *
-   * @param epoch the connection's at sending
-   * @returns the time of its arrival, which is not before that of an earlier message; or `HELD`.
+   * Tries to release a held message.
+   * @param epoch the connection's epoch at the time of sending
+   * @returns the arrival time, which never precedes that of an earlier message, or `HELD`
    */
-  release(from: Endpoint, to: Endpoint, type: TextNumber, epoch: number, now: Micros): Micros {
+  release(from: Endpoint, to: Endpoint, type: InternedString, epoch: number, now: Micros): Micros {
     const link = this.links.link(from, to);
     const route = this.links.route(link, type);
     const { connection } = link;
-    // Lost with its connection, which the receiving end finds out.
+    // The message was lost with its connection. The receiver detects this from the epoch.
     if (connection !== null && connection.epoch !== epoch) return now;
     if (route.hold || (connection !== null && link.stuckIn === this.releases)) {
       link.stuckIn = this.releases;
@@ -159,9 +161,9 @@ export class Network {
     return sampler.sample(sampler.constant ? 0 : this.choices.draw(latencies));
   }
 
-  /** How often a message is sent again before it gets through; -1 when it is lost. */
-  private losses(route: Route, link: Link, type: TextNumber): number {
-    const stream = (route.losses ??= this.links.stream('net.loss', link, type, DULL.last));
+  /** Returns the number of retransmissions before the message gets through, or -1 if it is lost. */
+  private losses(route: Route, link: Link, type: InternedString): number {
+    const stream = (route.losses ??= this.links.stream('net.loss', link, type, DEFAULT_CHOICE.last));
     if (link.connection === null) return this.choices.draw(stream) < route.loss ? -1 : 0;
     let times = 0;
     while (this.choices.draw(stream) < route.loss) if (++times > RETRANSMITS_MAX) return -1;
@@ -172,14 +174,14 @@ export class Network {
     return from < this.options.clientsFrom && to < this.options.clientsFrom;
   }
 
-  private duplicated(route: Route, link: Link, type: TextNumber, departure: Micros): void {
-    const stream = (route.duplicates ??= this.links.stream('net.duplicate', link, type, DULL.last));
+  private duplicated(route: Route, link: Link, type: InternedString, departure: Micros): void {
+    const stream = (route.duplicates ??= this.links.stream('net.duplicate', link, type, DEFAULT_CHOICE.last));
     if (this.choices.draw(stream) >= route.duplicate) return;
     this.secondArrival = departure + route.sampler.sample(this.choices.draw(stream));
   }
 
-  private corrupted(route: Route, link: Link, type: TextNumber): void {
-    const stream = (route.corruptions ??= this.links.stream('net.corrupt', link, type, DULL.last));
+  private corrupted(route: Route, link: Link, type: InternedString): void {
+    const stream = (route.corruptions ??= this.links.stream('net.corrupt', link, type, DEFAULT_CHOICE.last));
     if (this.choices.draw(stream) >= route.corrupt) return;
     this.damage = this.choices.draw(stream);
     this.damageNoticed = route.noticed;

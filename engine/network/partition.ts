@@ -1,21 +1,21 @@
-import { DULL, toInteger } from '../random/choices.js';
+import { DEFAULT_CHOICE, toInteger } from '../random/choices.js';
 import type { PartitionShape, Whom } from '../faults/fault.js';
 import type { Cut } from './links.js';
 import { resolveWhom, type WhomContext } from '../faults/whom.js';
 
-/** A partition in force: the links that it cuts, its sentence, and its groups for pictures. */
+/** An active partition, with a description for the trace and groups for the visualizer. */
 export interface Partition extends Cut {
-  /** Endpoints that can talk to one another, for pictures; endpoints may be in several (a bridge), or in none. */
+  /** Sets of endpoints that can reach each other. An endpoint may be in several groups (a bridge) or in none. */
   readonly groups: readonly (readonly number[])[];
-  /** `{n1 n2} | {n3 n4 n5}`. */
+  /** For example, `{n1 n2} | {n3 n4 n5}`. */
   readonly sentence: string;
-  /** The same cut with names in place of roles and chance. */
+  /** The same partition with its selectors resolved to names. */
   readonly shape: PartitionShape;
 }
 
 type NameOf = (index: number) => string;
 
-/** Builds the cut that a shape means at this moment. */
+/** Builds a partition by resolving the shape's selectors now. */
 export function makePartition(shape: PartitionShape, name: string, context: WhomContext, nameOf: NameOf): Partition {
   const who = (whom: Whom): readonly number[] => resolveWhom(whom, context);
   const all = who('all');
@@ -53,7 +53,7 @@ export function makePartition(shape: PartitionShape, name: string, context: Whom
   return groups(...all.slice(1).map((index, i) => [all[i]!, index]));
 }
 
-/** Endpoints in a common group can talk; so can those of which one is in no group. */
+/** Two endpoints can communicate if they share a group, or if either is in no group. */
 function groupPartition(groups: readonly (readonly number[])[], name: string, nameOf: NameOf): Partition {
   const shown = groups.filter((group) => group.length > 0);
   const groupsOf = new Map<number, Set<number>>();
@@ -87,11 +87,15 @@ function oneWay(from: readonly number[], to: readonly number[], name: string, na
   };
 }
 
-/** Each node reaches just enough neighbours on either side of a ring to see a majority; no two see the same. */
+/**
+ * Each node reaches just enough neighbours on both sides of a ring to see a majority, and no two nodes see the same
+ * one.
+ */
 function ring(all: readonly number[], name: string, nameOf: NameOf): Partition {
   const count = all.length;
   const reach = Math.ceil(Math.floor(count / 2) / 2);
-  // A ring of three has no second neighbour to cut off: opened, its ends see two of three, and the middle sees all.
+  // A closed ring of three is fully connected, so leave it open: each end sees two nodes, and the middle sees all
+  // three.
   const closed = count > 3;
   const place = new Map(all.map((index, i) => [index, i]));
   const near = (a: number, b: number): boolean => {
@@ -112,7 +116,7 @@ function ring(all: readonly number[], name: string, nameOf: NameOf): Partition {
 }
 
 function shuffled(items: readonly number[], context: WhomContext): number[] {
-  const stream = context.choices.sharedStream('fault.halves', context.scope, DULL.last);
+  const stream = context.choices.sharedStream('fault.halves', context.scope, DEFAULT_CHOICE.last);
   const order = [...items];
   for (let i = order.length - 1; i > 0; i--) {
     const j = toInteger(context.choices.draw(stream), 0, i);

@@ -1,48 +1,59 @@
-import { DULL, toInteger } from '../random/choices.js';
+import { DEFAULT_CHOICE, toInteger } from '../random/choices.js';
 import type { Distribution } from '../random/distribution.js';
 import type { Immutable } from '../control/memento.js';
 import { plainEquals } from '../content/plain.js';
 import type { Damage } from '../protocol/node.js';
 import type { Plain } from '../protocol/shape.js';
 
-/** Properties of the nodes' disks. Without a configuration disks are perfect: every write is synced at once. */
+/** Disk behaviour. Without this configuration, disks are perfect and every write is synced immediately. */
 export interface DiskConfig {
-  /** How long a sync takes. One sync is under way at a time and covers all that was written before it began. */
+  /**
+   * The duration of a sync in microseconds. One sync runs at a time and covers all writes made before it began. Default
+   * 0.
+   */
   readonly syncLatency?: Distribution;
-  /** At a crash, may writes that were not synced be lost? Default true. */
+  /** Allows a crash to lose unsynced writes. Default true. */
   readonly loseUnsynced?: boolean;
-  /** Probability that the first lost write of a crash is torn: some of its fields and appended elements are there. */
+  /**
+   * The probability that the first write lost in a crash is torn, so that only some of its fields and appended elements
+   * survive. Default 0.
+   */
   readonly torn?: number;
-  /** Probability that a sync reports success without syncing: the writes that it covered may be lost at the next crash. */
+  /**
+   * The probability that a sync reports success without syncing, so that the next crash may lose its writes. Default 0.
+   */
   readonly lyingSync?: number;
-  /** Do messages and replies wait for the sync of the changes they follow from? Default true; false is a bug to be found. */
+  /**
+   * Holds messages and replies until the durable changes made before them are synced. Default true; false simulates a
+   * common bug.
+   */
   readonly syncBeforeSend?: boolean;
 }
 
-/** The durable half of a node's state: one field per key. */
+/** The durable part of a node's state, by field. */
 export type Durable = Readonly<Record<string, Plain>>;
 
-/** A labelled draw in [0, 1), for the disk of one node. */
+/** Draws a labelled choice in [0, 1) for one node's disk. */
 export type Draw = (label: string, dull: number) => number;
 
 /**
- * One node's disk: the image that is really there, and the writes on their way to it. Durable states are immutable values;
- * a write is the state after it.
+ * One node's disk: the persisted image and the writes that are not yet persisted. Durable states are immutable, and a
+ * write is represented by the state that results from it.
  */
 export class Disk {
   static readonly immutable: Immutable = { image: 'itself', writes: 'items', spoiled: 'items' };
-  /** Has a crash taken writes that the disk had reported as synced? */
+  /** True if a crash lost writes that the disk had reported as synced. */
   lostSynced = false;
   private writes: Durable[] = [];
-  /** Is a sync under way? It may cover nothing, where the protocol asked for it. */
+  /** True while a sync is running. A sync that the protocol requested may cover no writes. */
   private active = false;
-  /** How many of `writes` the sync under way covers. */
+  /** The number of `writes` covered by the running sync. */
   private covered = 0;
-  /** Synced according to the disk, which lied: still first in `writes`. */
+  /** The number of `writes`, at the start of the list, that the disk falsely reported as synced. */
   private lied = 0;
   full = false;
-  /** Damaged places, each until something else is written there. */
-  private spoiled: Spoiled[] = [];
+  /** Damaged locations. Each stays damaged until it is overwritten. */
+  private spoiled: DamagedLocation[] = [];
 
   constructor(private image: Durable) {}
 
@@ -50,27 +61,27 @@ export class Disk {
     return this.active;
   }
 
-  /** The present content. */
+  /** The persisted content, including any damage. */
   get content(): Durable {
     return this.spoiled.reduce((image, one) => applied(one, image), this.image);
   }
 
-  /** Will the next start find something that is damaged? */
+  /** True if the next start will find damaged data. */
   get isDamaged(): boolean {
     return this.spoiled.some((one) => isThere(one, this.image));
   }
 
-  /** The last state that the disk has called synced, which is a lie where it lies. */
+  /** The last state that the disk reported as synced, truthfully or not. */
   get synced(): Durable {
     return this.lied > 0 ? this.writes[this.lied - 1]! : this.image;
   }
 
-  /** How many states are on their way to the disk. */
+  /** The number of writes not yet reported as synced. */
   get unsynced(): number {
     return this.writes.length - this.lied;
   }
 
-  /** Are there writes that no sync covers yet? */
+  /** True if there are writes that no sync covers yet. */
   get dirty(): boolean {
     return this.writes.length > Math.max(this.covered, this.lied);
   }
@@ -89,7 +100,7 @@ export class Disk {
     if (lies) {
       this.lied = this.covered;
     } else {
-      for (let i = 0; i < this.covered; i++) this.lay(this.writes[i]!);
+      for (let i = 0; i < this.covered; i++) this.persist(this.writes[i]!);
       this.writes = this.covered === this.writes.length ? [] : this.writes.slice(this.covered);
       this.lied = 0;
     }
@@ -97,9 +108,8 @@ export class Disk {
   }
 
   /**
-   * The node crashes: only the image and some prefix of the unsynced writes survive.
-   *
-   * @returns how many writes were lost.
+   * Simulates a crash: only the image and a random prefix of the unsynced writes survive.
+   * @returns the number of lost writes
    */
   crash(config: DiskConfig, draw: Draw): number {
     const pending = this.writes;
@@ -110,19 +120,21 @@ export class Disk {
     this.lied = 0;
     if (pending.length === 0) return 0;
     const survivors =
-      config.loseUnsynced === false ? pending.length : toInteger(draw('disk.survivors', DULL.last), 0, pending.length);
+      config.loseUnsynced === false
+        ? pending.length
+        : toInteger(draw('disk.survivors', DEFAULT_CHOICE.last), 0, pending.length);
     if (survivors < lied) this.lostSynced = true;
-    for (let i = 0; i < survivors; i++) this.lay(pending[i]!);
+    for (let i = 0; i < survivors; i++) this.persist(pending[i]!);
     const lost = pending[survivors];
-    if (lost !== undefined && config.torn !== undefined && draw('disk.torn', DULL.last) < config.torn) {
-      this.lay(this.tear(this.image, lost, draw));
+    if (lost !== undefined && config.torn !== undefined && draw('disk.torn', DEFAULT_CHOICE.last) < config.torn) {
+      this.persist(this.tear(this.image, lost, draw));
     }
     return pending.length - survivors;
   }
 
   /**
-   * The content that a restart finds, and its damage. Damage is reported at every start until that place is written anew and synced:
-   * the repair of a first restart may be lost, too.
+   * Returns the content and the damage that a restart finds. Damage is reported on every start until the location is
+   * overwritten and synced, because a repair can itself be lost in a crash.
    */
   recover(): { readonly durable: Durable; readonly damage: readonly Damage[] } {
     const found = this.spoiled.filter((one) => isThere(one, this.image));
@@ -136,17 +148,17 @@ export class Disk {
     this.spoiled = [];
   }
 
-  /** A write reaches the disk. */
-  private lay(image: Durable): void {
+  /** Persists a write. */
+  private persist(image: Durable): void {
     this.image = image;
     if (this.spoiled.length > 0) this.spoiled = this.spoiled.filter((one) => isThere(one, image));
   }
 
   /**
-   * Damages the content. The node notices at its next start, if ever, unless it has written that place anew.
-   *
-   * @param only this field; otherwise any, drawn
-   * @returns the damaged place in words, or null where there is none to damage.
+   * Damages the content. The node can detect this at its next start at the earliest, and not at all if it overwrites
+   * the location first.
+   * @param only the field to damage; by default a random one
+   * @returns the path of the damaged location, or null if there was nothing to damage
    */
   spoil(kind: 'corrupt' | 'misdirected' | 'unreadable', noticed: boolean, draw: Draw, only?: string): string | null {
     const unit = this.pickUnit(draw, kind === 'misdirected' ? 2 : 1, only);
@@ -156,9 +168,9 @@ export class Disk {
     const before = index === undefined ? this.image[field] : items[index];
     let after: Plain;
     if (kind === 'misdirected') after = items[(index! + 1) % items.length];
-    else after = kind === 'unreadable' ? blank(before) : flip(before, draw('disk.bit', DULL.middle));
+    else after = kind === 'unreadable' ? blank(before) : flip(before, draw('disk.bit', DEFAULT_CHOICE.middle));
     const damage = index === undefined ? { field, kind } : { field, index, kind };
-    // An unreadable place needs no checksum to be noticed.
+    // An unreadable location is detected even without a checksum.
     this.spoiled.push({ damage, before, after, noticed: noticed || kind === 'unreadable' });
     return index === undefined ? field : `${field}[${index}]`;
   }
@@ -177,7 +189,10 @@ export class Disk {
     return Array.isArray(value) ? { field, index: toInteger(draw('disk.element', 0), 0, value.length - 1) } : { field };
   }
 
-  /** The unit that tears is one field or one appended element: each is there or not, and the last element half. */
+  /**
+   * Tears a write. Each changed field is either written or not. Of an append, a prefix is written, followed by one
+   * half-written element.
+   */
   private tear(before: Durable, after: Durable, draw: Draw): Durable {
     const torn: Record<string, Plain> = { ...before };
     for (const field of Object.keys(after)) {
@@ -206,21 +221,24 @@ export class Disk {
   }
 }
 
-/** A damaged place and its value before. It stays damaged until another value is written there. */
-interface Spoiled {
+/**
+ * A damaged location, with its values before and after the damage. It stays damaged until a different value is written
+ * there.
+ */
+interface DamagedLocation {
   readonly damage: Damage;
   readonly before: Plain;
   readonly after: Plain;
   readonly noticed: boolean;
 }
 
-function isThere({ damage: { field, index }, before }: Spoiled, image: Durable): boolean {
+function isThere({ damage: { field, index }, before }: DamagedLocation, image: Durable): boolean {
   const value = image[field];
   if (index === undefined) return field in image && plainEquals(value, before);
   return Array.isArray(value) && index < value.length && plainEquals(value[index], before);
 }
 
-function applied(one: Spoiled, image: Durable): Durable {
+function applied(one: DamagedLocation, image: Durable): Durable {
   if (!isThere(one, image)) return image;
   const { field, index } = one.damage;
   if (index === undefined) return { ...image, [field]: one.after };
@@ -231,7 +249,10 @@ function isAppend(old: readonly Plain[], now: readonly Plain[]): boolean {
   return now.length > old.length && old.every((item, i) => item === now[i] || plainEquals(item, now[i]));
 }
 
-/** The same shape with nothing in it: an unreadable or half-written place reads like that in a protocol that does not check. */
+/**
+ * Returns a zeroed value of the same shape. A protocol that does not check for damage reads this from an unreadable or
+ * half-written location.
+ */
 function blank(value: Plain): Plain {
   switch (typeof value) {
     case 'number':
@@ -249,7 +270,7 @@ function blank(value: Plain): Plain {
   }
 }
 
-/** Damages one leaf of a content, chosen by `choice`: a bit of a number, a character of a string, a boolean. */
+/** Corrupts one leaf of a value, selected by `choice`: a bit of a number, a character of a string, or a boolean. */
 export function flip(value: Plain, choice: number): Plain {
   const leaves = countLeaves(value);
   if (leaves === 0) return value;

@@ -16,31 +16,34 @@ export const EFFECT = {
 } as const;
 
 /**
- * Effects that a handler asks for, in columns. They are carried out when its step has ended, in the order in which it asked. A column
- * that an effect does not use holds what an earlier step left there.
+ * The effects requested by a handler, stored in parallel arrays. They are executed in order when the step ends. Entries
+ * that an effect does not use hold stale values from earlier steps.
  */
 export class Effects {
   count = 0;
-  /** How many of them set or cancel a timer. A later one must wait as well, to keep the order. */
+  /**
+   * The number of queued effects that set or cancel a timer. If there are any, later timer calls must be queued too, to
+   * preserve their order.
+   */
   timersWaiting = 0;
   readonly kind: number[] = [];
-  /** A message, a timer's payload, a result, a reason, a redirection's target, a sync's token. */
+  /** The message, timer payload, result, reason, redirect target or sync token. */
   readonly body: unknown[] = [];
-  /** `send`: index of the receiver. */
+  /** For `send`: the receiver. */
   readonly to: Endpoint[] = [];
-  /** `reply`, `fail`, `redirect`: the request that is answered. */
+  /** For `reply`, `fail` and `redirect`: the request being answered. */
   readonly ref: string[] = [];
   readonly timerName: string[] = [];
   readonly timerKey: (string | undefined)[] = [];
   readonly timerAfter: Micros[] = [];
 
-  // Known once the contents are fixed.
+  // These are filled in when the contents are copied at the end of the step.
 
-  /** Number of a message's type; `NONE` for a content that is no message. */
+  /** The interned message type, or `NONE` if the content is not a message. */
   readonly type: number[] = [];
-  /** Where the content is on the trace's tape, or `NONE`. */
+  /** The content's offset on the trace's tape, or `NONE`. */
   readonly taped: number[] = [];
-  /** Size of the content. */
+  /** The size of the content. */
   readonly bytes: number[] = [];
 
   clear(): void {

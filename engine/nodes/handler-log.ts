@@ -5,15 +5,18 @@ import type { NodeTable } from './nodes.js';
 import { NAMELESS } from '../protocol/protocol-code.js';
 import { REQUEST_PREFIX } from '../protocol/runtime.js';
 
-/** How many steps back a livelock's cycle is looked for: a power of two. */
+/** The number of recent steps searched for a livelock cycle. It must be a power of two. */
 const RECENT = 64;
 
-/** The handlers that ran last, which show the cycle of a livelock, and the one that runs now, which may never return. */
+/** Tracks recent handlers, to describe a livelock, and the running handler, to identify it if it hangs. */
 export class HandlerLog {
   private steps = 0;
-  /** Of each of the last steps its node and its handler, as `run` was given them. */
+  /** A ring buffer of (node, handler name) pairs. */
   private readonly recent = new Int32Array(RECENT * 2);
-  /** Keys by node and handler, from 1: 0 says that no handler runs, and keys below zero are the host's own. */
+  /**
+   * The host's keys, by node and handler. They start at 1: 0 means that no handler is running, and the host reserves
+   * negative keys.
+   */
   private readonly keys: (number | undefined)[][] = [];
   private readonly progress: Int32Array | undefined;
 
@@ -25,27 +28,30 @@ export class HandlerLog {
     this.progress = host?.progress;
   }
 
-  /** @param name the number of a message type or a title; of a timer's name the complement, as it may be a message's too. */
+  /**
+   * @param name the interned message type or handler title. A timer name is passed as its bitwise complement, because
+   *   it may equal a message type.
+   */
   began(node: Endpoint, name: number): void {
     const at = (this.steps++ & (RECENT - 1)) * 2;
     this.recent[at] = node;
     this.recent[at + 1] = name;
-    if (this.progress !== undefined) this.tell(this.progress, node, name);
+    if (this.progress !== undefined) this.notify(this.progress, node, name);
   }
 
   ended(): void {
     if (this.progress !== undefined) this.progress[1] = 0;
   }
 
-  /** For another thread, which watches whether a handler ever returns. */
-  private tell(progress: Int32Array, node: Endpoint, name: number): void {
+  /** Publishes the running handler to the watchdog thread. */
+  private notify(progress: Int32Array, node: Endpoint, name: number): void {
     const own = (this.keys[node] ??= []);
     const which = name < 0 ? ~name * 2 + 1 : name * 2;
     progress[0] = this.steps;
     progress[1] = own[which] ??= this.host?.keyOf?.(this.nameOf(node, name)) ?? NAMELESS;
   }
 
-  /** A handler's name for people: `n2's onMessage.Vote`. */
+  /** Returns a handler's display name, such as `raft's onMessage.Vote at n2`. */
   nameOf(node: Endpoint, name: number): string {
     const { protocol } = this.nodes.runtimes[node]!;
     const text = this.types.text(name < 0 ? ~name : name);
@@ -56,7 +62,7 @@ export class HandlerLog {
     return `${protocol.name}'s ${title} at ${this.nodes.ids[node]!}`;
   }
 
-  /** Names of the handlers that ran last, oldest first. */
+  /** Returns the names of the most recent handlers, oldest first. */
   last(): string[] {
     const names: string[] = [];
     for (let i = Math.max(0, this.steps - RECENT); i < this.steps; i++) {

@@ -1,5 +1,5 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
-import { takeMemento, type Depth, type KeepsItsPast } from '../control/memento.js';
+import { takeMemento, type Depth, type Restorable } from '../control/memento.js';
 import { asProtocolFault, ProtocolFault } from '../errors.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { World } from '../protocol/node.js';
@@ -12,20 +12,20 @@ import { TableWorld } from './nodes.js';
 interface Checked {
   readonly invariant: Invariant<object>;
   readonly afterStep: Invariant<object>['afterStep'];
-  /** Is it the one that notes, for all that share its memory? */
+  /** True if this invariant calls `note` on behalf of all invariants that share its memory. */
   readonly notes: boolean;
-  /** Its name in messages, and its key for the thread that watches this one. */
+  /** The invariant's name in messages, and its key for the watchdog thread. */
   readonly title: string;
   readonly key: number;
   broken: boolean;
-  /** The reason why the options switch it off, or null. */
+  /** The reason why the options disable the invariant, or null. */
   disabled: string | null;
 }
 
-/** A group of nodes, which is a system of its own. */
+/** A group of nodes that forms an independent system. */
 interface Group {
   readonly world: World<object>;
-  /** What each invariant remembers of it, in their order. */
+  /** The memory of each invariant for this group, in invariant order. */
   readonly memories: readonly unknown[];
 }
 
@@ -53,10 +53,12 @@ function memoriesOf(all: readonly Checked[], code: ProtocolCode): unknown[] {
   });
 }
 
-/** Checks a protocol's invariants as the run goes. Each is told once. */
-export class Invariants implements KeepsItsPast {
-  /** Has the run gone back to a place for which their memories are not known? Then they are not checked. */
-  areBehind = false;
+/** Checks a protocol's invariants during a run. Each invariant is reported at most once. */
+export class Invariants implements Restorable {
+  /**
+   * True if the run was rewound to a snapshot without invariant memories. Invariants are not checked while this is set.
+   */
+  areStale = false;
   private readonly exist: boolean;
   private all: readonly Checked[] = [];
   private groups: readonly Group[] = [];
@@ -70,12 +72,14 @@ export class Invariants implements KeepsItsPast {
     this.exist = (protocol.invariants ?? []).length > 0;
   }
 
-  /** Is there anything to check? */
+  /** True if there are invariants to check. */
   get any(): boolean {
-    return this.exist && !this.areBehind;
+    return this.exist && !this.areStale;
   }
 
-  /** Makes their memories: a part of the run, as that is protocol code too. */
+  /**
+   * Creates the invariant memories. This runs protocol code, so it happens during the run and not in the constructor.
+   */
   begin(): void {
     const invariants = (this.protocol.invariants ?? []) as readonly Invariant<object>[];
     const { nodes } = this.kernel;
@@ -97,7 +101,7 @@ export class Invariants implements KeepsItsPast {
   }
 
   afterStep(node: Endpoint, event: EventId): void {
-    // A node that stopped in its step has no volatile state to look at; what it made durable shows when it starts again.
+    // A node that halted during its step has no volatile state. Its durable changes are checked when it restarts.
     if (!this.kernel.nodes.isUp(node)) return;
     const view = this.kernel.nodes.view(node);
     const { code, groups } = this.kernel.nodes;
@@ -124,15 +128,17 @@ export class Invariants implements KeepsItsPast {
     code.leave(before);
   }
 
-  /** What each invariant remembers now, by its name; of several groups of nodes, for the first. */
+  /**
+   * Returns each invariant's current memory, by name. With several groups of nodes, only the first group is included.
+   */
   memories(): ReadonlyMap<string, unknown> {
     return new Map(this.all.map(({ invariant }, i) => [invariant.name, this.groups[0]!.memories[i]]));
   }
 
   save(depth: Depth): () => void {
-    const { all, groups, exist, areBehind } = this;
+    const { all, groups, exist, areStale } = this;
     const states = all.map(({ broken, disabled }) => ({ broken, disabled }));
-    const remembers = exist && !areBehind && depth === 'whole';
+    const remembers = exist && !areStale && depth === 'whole';
     const restoreMemories = remembers ? takeMemento([groups.map(({ memories }) => memories)], new Set(), depth) : null;
     return () => {
       this.all = all;
@@ -140,13 +146,13 @@ export class Invariants implements KeepsItsPast {
       all.forEach((one, i) => Object.assign(one, states[i]));
       this.lastOptions = null;
       restoreMemories?.();
-      this.areBehind = exist && !remembers;
+      this.areStale = exist && !remembers;
     };
   }
 
   atEnd(): void {
     for (const { memories, world } of this.groups)
-      this.all.forEach((checked, i) => this.judgeEnd(checked, memories[i], world));
+      this.all.forEach((checked, i) => this.checkAtEnd(checked, memories[i], world));
   }
 
   /** The invariants that checked nothing in a run that has ended. `isFinished` is false if the run was cut short. */
@@ -171,7 +177,7 @@ export class Invariants implements KeepsItsPast {
     return reason;
   }
 
-  private judgeEnd(checked: Checked, memory: unknown, world: World<object>): void {
+  private checkAtEnd(checked: Checked, memory: unknown, world: World<object>): void {
     if (checked.broken || checked.disabled !== null) return;
     const message = this.callAtEnd(checked, () => checked.invariant.atEnd?.(memory, world));
     if (message !== null) this.broke(checked, NONE, this.kernel.events, message);

@@ -1,5 +1,5 @@
-import type { Endpoint, EventId, PendingPlace } from '../kernel/numbers.js';
-import { DULL } from '../random/choices.js';
+import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
+import { DEFAULT_CHOICE } from '../random/choices.js';
 import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import type { DiskConfig, Durable } from './disk.js';
 import { Disk } from './disk.js';
@@ -21,9 +21,9 @@ import { NONE } from '../trace/log.js';
 const NOTICE: Micros = US_PER_MS;
 const FIRST: Start = { reason: 'first', damage: [] };
 
-/** The life of nodes: they start, crash, restart, freeze, are slow, leave; and their disks sync. */
+/** Manages the lifecycle of nodes (start, crash, restart, pause, slowdown and stop) and their disk syncs. */
 export class Lifecycle {
-  /** Does some node take its time? Then `stepped` is to be called after every step. */
+  /** True if any node is slow, in which case `stepped` must be called after every step. */
   slows = false;
   private readonly nodes: NodeTable;
   private readonly processing = new Map<number, { readonly sampler: Sampler; readonly label: string }>();
@@ -36,7 +36,7 @@ export class Lifecycle {
     private readonly sender: MessageSender,
     private readonly timers: NodeTimers,
     /** Handles an event that waited in an inbox. */
-    private readonly dispatch: (entry: PendingPlace) => void,
+    private readonly dispatch: (entry: PendingIndex) => void,
     private readonly disk: DiskConfig | undefined,
     private readonly notice: Micros = NOTICE,
   ) {
@@ -44,9 +44,9 @@ export class Lifecycle {
     this.syncLatency = disk?.syncLatency === undefined ? null : compileDistribution(disk.syncLatency);
     kernel.network.links.connections.supervisor = {
       up: (index) => this.isRunning(index),
-      refused: (connection) => this.tellReset(connection, kernel.events),
+      refused: (connection) => this.notifyReset(connection, kernel.events),
       gaveUp: (connection) => {
-        this.tellReset(connection, kernel.events);
+        this.notifyReset(connection, kernel.events);
         kernel.call(kernel.now + this.notice, kernel.events, CALL.resetIsNoticed, NONE, (cause) =>
           this.connectionsChanged(cause),
         );
@@ -54,18 +54,18 @@ export class Lifecycle {
     };
   }
 
-  /** Starts all nodes but these, together: each is up before any of them acts. */
+  /** Starts all nodes except the standby ones. Every node is up before any `onStart` handler runs. */
   startAll(standby: ReadonlySet<string>): void {
     const { nodes, kernel } = this;
     const events = new Int32Array(nodes.count);
     for (let i = 0; i < nodes.count; i++) if (!standby.has(nodes.ids[i]!)) events[i] = this.boot(i, FIRST, 0);
     for (let i = 0; i < nodes.count && !kernel.recorder.stopping; i++) {
-      // One that was struck meanwhile has had its end.
+      // Skip a node that a fault has crashed in the meantime.
       if (events[i] !== 0 && nodes.isUp(i) && nodes.incarnation[i] === 0) this.begin(i, events[i]!, FIRST);
     }
   }
 
-  /** Starts a node that does not run, unless it has left for good. */
+  /** Starts a node, unless it is already running or has been stopped. */
   start(node: Endpoint, reason: StartReason, cause: EventId): void {
     const { nodes } = this;
     if (nodes.isUp(node) || nodes.status[node] === STATUS.left) return;
@@ -76,14 +76,14 @@ export class Lifecycle {
     this.begin(node, this.boot(node, start, cause), start);
   }
 
-  /** A node joins that has not run yet, or comes back although it had left. */
+  /** Starts a standby node or a stopped node. */
   join(node: Endpoint, cause: EventId): void {
     const { nodes } = this;
     if (nodes.status[node] === STATUS.left) nodes.status[node] = STATUS.down;
     this.start(node, nodes.status[node] === STATUS.unborn ? 'first' : 'restart', cause);
   }
 
-  /** The node is up, but has not acted yet. */
+  /** Marks the node as up, without running `onStart`. */
   private boot(node: Endpoint, { reason, damage }: Start, cause: EventId): number {
     const { nodes, kernel } = this;
     const { protocol } = nodes.runtimes[node]!;
@@ -100,7 +100,7 @@ export class Lifecycle {
     return event;
   }
 
-  /** A state as the protocol makes it. */
+  /** Creates an initial state by calling the protocol's `durable()` or `volatile()`. */
   private made(protocol: AnyProtocol, half: 'durable' | 'volatile'): object {
     return this.kernel.nodes.code.call(`${protocol.name}'s ${half}()`, () => protocol[half]() as object);
   }
@@ -112,8 +112,8 @@ export class Lifecycle {
   }
 
   /**
-   * The node loses its volatile state, its timers and the messages that waited for the disk. Its disk may lose writes that were not
-   * synced.
+   * Crashes a node. It loses its volatile state, its timers and the messages that were waiting for a sync. Its disk may
+   * lose unsynced writes.
    */
   crash(node: Endpoint, cause: EventId, kind: 'crash' | 'halt', why?: string): void {
     const { nodes, kernel } = this;
@@ -123,7 +123,7 @@ export class Lifecycle {
     if (state !== undefined) {
       lost = state.disk.crash(this.disk!, this.draw(node));
       nodes.disks[node] = idleState(state.disk);
-      // Only the content of its disk is left of the node.
+      // Only the content of the disk survives.
       nodes.durables[node] = state.disk.content;
     }
     nodes.status[node] = STATUS.down;
@@ -138,13 +138,13 @@ export class Lifecycle {
     this.connectionsChanged(event);
   }
 
-  /** The protocol stops its own node. */
+  /** Handles a call to `node.halt`. */
   halt(node: Endpoint, cause: EventId, reason: string): void {
     if (this.nodes.isUp(node)) this.nodes.haltedItself[node] = 1;
     this.crash(node, cause, 'halt', reason);
   }
 
-  /** Empties a node's disk: the node comes back as if it were new. */
+  /** Wipes a node's disk, so that the node restarts with its initial durable state. */
   wipe(node: Endpoint, cause: EventId): void {
     const { nodes, kernel } = this;
     const fresh = this.made(nodes.runtimes[node]!.protocol, 'durable') as Durable;
@@ -166,7 +166,7 @@ export class Lifecycle {
     this.drain(node);
   }
 
-  /** From now on each of the node's handlers takes this long; null ends it. */
+  /** Sets how long each of the node's handlers takes. Null makes them instantaneous again. */
   setProcessing(node: Endpoint, distribution: Distribution | null): void {
     if (distribution === null) this.processing.delete(node);
     else this.processing.set(node, { sampler: compileDistribution(distribution), label: 'node.processing' });
@@ -178,13 +178,13 @@ export class Lifecycle {
     else this.slowSyncs.set(node, compileDistribution(distribution));
   }
 
-  /** Leaves for good. */
+  /** Stops a node. Only a `start` fault can bring it back. */
   leave(node: Endpoint, cause: EventId): void {
     this.crash(node, cause, 'halt', 'stopped');
     this.nodes.status[node] = STATUS.left;
   }
 
-  /** Restarts with other options, or another version. */
+  /** Restarts a node with new options or a new protocol version. */
   upgrade(node: Endpoint, runtime: Runtime | null, options: object | null, cause: EventId): void {
     const wasUp = this.nodes.isUp(node);
     this.crash(node, cause, 'crash', 'upgrade');
@@ -195,7 +195,7 @@ export class Lifecycle {
     if (wasUp) this.start(node, 'upgrade', cause);
   }
 
-  /** To be called after every step: a slow node is then busy for a while. */
+  /** Called after every step. Marks a slow node as busy for its processing time. */
   stepped(node: Endpoint, event: EventId): void {
     const slow = this.processing.get(node);
     if (slow === undefined || !this.nodes.isUp(node)) return;
@@ -204,18 +204,18 @@ export class Lifecycle {
     this.push(PENDING.wake, node, event, this.kernel.now + takes);
   }
 
-  /** A busy node can go on. */
+  /** Ends a node's busy period. */
   wake(node: Endpoint, incarnation: number): void {
     if (this.nodes.incarnation[node] !== incarnation) return;
     this.nodes.paused[node]! &= ~HELD_UP.busy;
     this.drain(node);
   }
 
-  /** A handler asked for a sync, and is to be told of it with this token. */
+  /** Handles a call to `node.sync`. The token is passed to `onDisk` when the sync completes. */
   requestSync(node: Endpoint, token: Plain, event: EventId): void {
     const state = this.nodes.disks[node];
     if (state === undefined) {
-      // Without a configured disk everything is synced at once.
+      // Without a simulated disk, everything is synced immediately.
       this.answerSync(node, 'synced', token, undefined, event);
       return;
     }
@@ -223,7 +223,7 @@ export class Lifecycle {
     this.needSync(node, this.kernel.events);
   }
 
-  /** Tells of a sync that takes no time, in a step of its own: the one that asked for it is still under way. */
+  /** Reports the result of an instantaneous sync in a separate step, because the requesting step is still running. */
   private answerSync(
     node: Endpoint,
     how: 'synced' | 'failed',
@@ -234,11 +234,11 @@ export class Lifecycle {
     const { kernel, nodes } = this;
     const incarnation = nodes.incarnation[node];
     kernel.call(kernel.now, cause, CALL.diskAnswers, node, (at) => {
-      if (nodes.incarnation[node] === incarnation) this.tellOfSync(node, how, token, error, at);
+      if (nodes.incarnation[node] === incarnation) this.notifySync(node, how, token, error, at);
     });
   }
 
-  /** Begins to sync the writes that are not yet synced, unless a sync is under way. */
+  /** Starts a sync of the unsynced writes, unless one is already running. */
   needSync(node: Endpoint, cause: EventId): void {
     const state = this.nodes.disks[node];
     if (state === undefined || state.disk.syncing || !this.nodes.isUp(node)) return;
@@ -256,14 +256,14 @@ export class Lifecycle {
     this.push(PENDING.sync, node, cause, this.kernel.now + takes);
   }
 
-  /** The sync under way has ended: the messages that waited for it are sent. */
+  /** Completes the running sync and sends the messages that were waiting for it. */
   synced(node: Endpoint, incarnation: number, cause: EventId): void {
     const { nodes, kernel } = this;
     if (nodes.incarnation[node] !== incarnation || !nodes.isUp(node)) return;
     const state = nodes.disks[node]!;
-    assert(state.disk.syncing && state.covering <= state.written, 'a sync ends that covers more than was written');
+    assert(state.disk.syncing && state.covering <= state.written, 'a completed sync covers more than was written');
     const lying = this.disk!.lyingSync ?? 0;
-    const lies = lying > 0 && this.draw(node)('disk.lie', DULL.last) < lying;
+    const lies = lying > 0 && this.draw(node)('disk.lie', DEFAULT_CHOICE.last) < lying;
     state.disk.endSync(lies);
     state.synced = state.covering;
     kernel.statistics.syncs++;
@@ -280,13 +280,13 @@ export class Lifecycle {
     }
     const tokens = state.coveredTokens;
     state.coveredTokens = [];
-    for (const token of tokens) this.tellOfSync(node, 'synced', token, undefined, event);
+    for (const token of tokens) this.notifySync(node, 'synced', token, undefined, event);
     if (nodes.disks[node] !== state) return;
     if (state.held.length > 0 || state.tokens.length > 0 || this.owes(node, state)) this.needSync(node, event);
   }
 
-  /** Tells a protocol that drives its disk how a sync went. */
-  private tellOfSync(
+  /** Calls the protocol's `onDisk` handler with the result of a sync. */
+  private notifySync(
     node: Endpoint,
     how: 'synced' | 'failed',
     token: Plain,
@@ -303,7 +303,7 @@ export class Lifecycle {
     });
   }
 
-  /** A disk fault on a node: see `Disk.spoil`. */
+  /** Damages a node's disk; see `Disk.spoil`. */
   spoil(
     node: Endpoint,
     how: 'corrupt' | 'misdirected' | 'unreadable',
@@ -327,12 +327,15 @@ export class Lifecycle {
     this.kernel.recorder.recordDisk(node, cause, full ? 'full' : 'has room again');
   }
 
-  /** After a crash, a start, a cut or a heal: connections break or are made again, and both ends hear of it. */
+  /**
+   * Updates connections after a crash, a start, a partition or a heal, and notifies both ends of each reset or
+   * reconnection.
+   */
   connectionsChanged(cause: EventId): void {
     this.kernel.network.links.connections.update(
-      (connection) => this.tellReset(connection, cause),
+      (connection) => this.notifyReset(connection, cause),
       (connection) => {
-        // By then both ends have heard of the reset, so that neither takes a message of the new connection for one of the old.
+        // Wait until both ends have noticed the reset, so that neither confuses the new connection with the old one.
         this.kernel.call(this.kernel.now + this.notice, cause, CALL.connectionOpens, connection.a, () =>
           this.open(connection, cause),
         );
@@ -351,8 +354,11 @@ export class Lifecycle {
     return index >= this.nodes.count || this.nodes.isUp(index);
   }
 
-  /** Both ends hear of it a little later, unless they are down or in another life by then: that life never had it. */
-  private tellReset(connection: Connection, cause: EventId): void {
+  /**
+   * Notifies both ends of a reset after the `notice` delay. An end that has crashed by then is skipped, because its new
+   * incarnation never had the connection.
+   */
+  private notifyReset(connection: Connection, cause: EventId): void {
     const { kernel, nodes } = this;
     const ends = [
       [connection.a, connection.b],
@@ -387,7 +393,10 @@ export class Lifecycle {
     );
   }
 
-  /** A full disk: a protocol that drives it hears of it; any other stops, as it can keep no promise any more. */
+  /**
+   * Handles a full disk. A protocol with `onDisk` is notified. Any other protocol halts, because it can no longer
+   * guarantee durability.
+   */
   private refuseSync(node: Endpoint, state: DiskState, cause: EventId): void {
     const tokens = state.tokens;
     state.tokens = [];
@@ -398,14 +407,14 @@ export class Lifecycle {
     }
   }
 
-  /** Are there writes that must be synced and are not covered by a sync yet? */
+  /** True if the engine still has to sync writes on the protocol's behalf. */
   private owes(node: Endpoint, state: DiskState): boolean {
     return !this.nodes.runtimes[node]!.drivesDisk && state.synced < state.written;
   }
 
   /** Handles the events in the node's inbox, until the node is paused or busy again. */
   private drain(node: Endpoint): void {
-    // Looked up anew each time: a node that crashes on the way has no inbox any more.
+    // Look the inbox up on each iteration, because a crash removes it.
     while (this.nodes.paused[node] === 0 && !this.kernel.recorder.stopping) {
       const entry = this.nodes.inboxes[node]?.shift();
       if (entry === undefined) return;
@@ -417,7 +426,7 @@ export class Lifecycle {
     const inbox = this.nodes.inboxes[node];
     if (inbox === undefined) return;
     this.nodes.inboxes[node] = undefined;
-    // The node is down by now, so each is dropped with that reason.
+    // The node is already down, so dispatching drops each message with that reason.
     for (const entry of inbox) this.dispatch(entry);
   }
 
@@ -438,5 +447,5 @@ function idleState(disk: Disk): DiskState {
 }
 
 function nothing(): void {
-  // A protocol without onStart.
+  // The default `onStart` handler.
 }

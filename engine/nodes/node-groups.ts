@@ -1,8 +1,8 @@
 import type { ClientIndex, Endpoint } from '../kernel/numbers.js';
 
 /**
- * Nodes in groups, in the order of their names: n1 to n3, n4 to n6, … Each group is a system of its own, as the shards of a large store are.
- * Usually all nodes are one group.
+ * Divides the nodes into consecutive groups, such as n1 to n3 and n4 to n6. Each group is an independent system, like a
+ * shard of a large store. Most runs have a single group.
  */
 export class NodeGroups {
   readonly count: number;
@@ -18,12 +18,12 @@ export class NodeGroups {
     return this.count === 1 ? 0 : Math.floor(node / this.size);
   }
 
-  /** Clients are dealt out to the groups in turn. */
+  /** Clients are assigned to groups round-robin. */
   ofClient(client: ClientIndex): number {
     return client % this.count;
   }
 
-  /** The first node of a group, and the one after its last. */
+  /** Returns the half-open range of a group's node indices. */
   range(group: number): readonly [from: Endpoint, to: Endpoint] {
     return [group * this.size, Math.min((group + 1) * this.size, this.nodes)];
   }

@@ -6,7 +6,9 @@ import type { StepHost } from './step.js';
 import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 
-/** What a handler gets from the engine at once, while it runs: clocks, chance, names, timers and marks. */
+/**
+ * The engine services that take effect immediately while a handler runs: clocks, randomness, names, timers and marks.
+ */
 export class NodeServices implements StepHost {
   readonly choices: Kernel['choices'];
 

@@ -1,35 +1,35 @@
-import type { Endpoint, EventId, PendingPlace } from '../kernel/numbers.js';
+import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
 import { ProtocolFault } from '../errors.js';
 import { PENDING } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
-import { BY_HAND } from './clock.js';
+import { MANUAL_TIMER_BASE } from './clock.js';
 import { Timers } from './timers.js';
 import { NONE } from '../trace/log.js';
 
-/** The timer that fired last. One object that is used again for each. */
+/** The most recently fired timer. One object is reused to avoid allocation. */
 interface FiredTimer {
-  /** Number of its name among the timers' names. */
+  /** The index of the name in `kernel.timerNames`. */
   name: number;
   key: string | undefined;
-  /** The event that set it. */
+  /** The event that set the timer. */
   cause: EventId;
   payload: Plain;
 }
 
-/** A timer that runs. */
-export interface TimerLook {
+/** A running timer. */
+export interface RunningTimer {
   readonly name: string;
   readonly key: string | undefined;
-  /** On its node's clock, where clocks go by hand. */
+  /** With manual clocks, this is a time on the node's clock. */
   readonly due: Micros;
   readonly payload: Plain;
-  /** The event that set it. */
+  /** The event that set the timer. */
   readonly cause: EventId;
 }
 
-/** Sets and cancels timers, each on its node's clock, and says which of them fire. */
+/** Sets, cancels and fires timers, each on its node's clock. */
 export class NodeTimers {
   readonly fired: FiredTimer = { name: NONE, key: undefined, cause: 0, payload: undefined };
   private readonly timers: Timers;
@@ -48,21 +48,21 @@ export class NodeTimers {
   cancel(node: Endpoint, name: string, key: string | undefined): void {
     const slot = this.slot(node, name, key);
     this.timers.cancel(slot);
-    // A key may never come back: one that waits for nothing is forgotten.
+    // The key may never be used again, so free its slot.
     if (key !== undefined) this.timers.forget(slot);
   }
 
-  /** The node crashed: none of its timers will fire. */
+  /** Cancels all timers of a crashed node. */
   cancelAll(node: Endpoint): void {
     this.timers.cancelAll(node);
   }
 
-  /** Moves a node's running timers when its clock changes its pace: the time that each has left on the node's clock stays the same. */
+  /** Reschedules a node's timers after its drift changes, so that each has the same time left on the node's clock. */
   rescale(node: Endpoint, oldPpm: number): void {
     const { now, clocks } = this.kernel;
     const ratio = (1e6 + oldPpm) / (1e6 + clocks.driftOf(node));
     for (const { slot, due } of [...this.timers.running(node)]) {
-      // It has popped and waits for its node, which is paused or busy.
+      // The timer is already due and is waiting for its paused or busy node.
       if (due <= now) continue;
       const moved = now + Math.ceil((due - now) * ratio);
       if (this.timers.move(slot, moved)) this.push(slot, node, moved);
@@ -70,18 +70,17 @@ export class NodeTimers {
   }
 
   /**
-   * Where clocks go by hand: lets a node's clock go on to the timer that is due next, if that is by `until` on this clock. Of two that are
-   * due at once, the one that was set first comes first.
-   *
-   * @returns the timer as a pending event that is due now; `NONE` if no timer is due by then
+   * With manual clocks: advances a node's clock to its next timer, if that timer is due by `until` on that clock. Ties
+   * go to the timer that was set first.
+   * @returns the timer as a pending event that is due now, or `NONE`
    */
-  takeNext(node: Endpoint, until: Micros): PendingPlace {
+  takeNext(node: Endpoint, until: Micros): PendingIndex {
     const { clocks, now } = this.kernel;
     const { timers } = this;
     let next: { readonly slot: number; readonly due: Micros } | null = null;
     for (const one of timers.running(node)) {
-      // One that is due before `BY_HAND` has been taken already, and waits for its node, which is paused.
-      if (one.due < BY_HAND || one.due > BY_HAND + until) continue;
+      // A timer due before `MANUAL_TIMER_BASE` has already been taken and is waiting for its paused node.
+      if (one.due < MANUAL_TIMER_BASE || one.due > MANUAL_TIMER_BASE + until) continue;
       const isSooner =
         next === null ||
         one.due < next.due ||
@@ -89,17 +88,16 @@ export class NodeTimers {
       if (isSooner) next = one;
     }
     if (next === null) return NONE;
-    clocks.goOn(node, next.due - BY_HAND - clocks.monotonic(node, now));
+    clocks.advance(node, next.due - MANUAL_TIMER_BASE - clocks.monotonic(node, now));
     timers.move(next.slot, now);
     return this.entryFor(next.slot, node, now);
   }
 
   /**
-   * A timer's entry in the queue is due.
-   *
-   * @returns whether the timer fires, which `fired` then tells of. An entry may be too early: it is pushed again.
+   * Handles a timer's queue entry. If the timer was postponed, the entry is queued again.
+   * @returns true if the timer fires, in which case `fired` describes it
    */
-  fires(entry: PendingPlace, node: Endpoint): boolean {
+  fires(entry: PendingIndex, node: Endpoint): boolean {
     const { kernel, timers, fired } = this;
     const slot = kernel.pending.subjectOf(entry);
     kernel.pending.release(entry);
@@ -117,15 +115,15 @@ export class NodeTimers {
     return true;
   }
 
-  /** The timer behind an entry of the queue; null where it was cancelled, or set anew for an earlier time. */
-  look(entry: PendingPlace): TimerLook | null {
+  /** Returns the timer for a queue entry, or null if the timer was cancelled or moved to an earlier time. */
+  look(entry: PendingIndex): RunningTimer | null {
     const { kernel, timers } = this;
     const slot = kernel.pending.subjectOf(entry);
     const due = timers.dueOf(slot, entry);
     if (due === null) return null;
     const key = timers.key(slot);
     const name = kernel.timerNames.text(timers.name[slot]!);
-    const onItsClock = kernel.clocks.areByHand && due >= BY_HAND ? due - BY_HAND : due;
+    const onItsClock = kernel.clocks.areManual && due >= MANUAL_TIMER_BASE ? due - MANUAL_TIMER_BASE : due;
     return { name, key, due: onItsClock, payload: timers.payload(slot), cause: timers.cause[slot]! };
   }
 
@@ -145,7 +143,7 @@ export class NodeTimers {
     this.kernel.queue.push(due, this.entryFor(slot, node, due));
   }
 
-  private entryFor(slot: number, node: Endpoint, due: Micros): PendingPlace {
+  private entryFor(slot: number, node: Endpoint, due: Micros): PendingIndex {
     const entry = this.kernel.pending.add(PENDING.timer, node, NONE, slot, NONE, 0, 0, undefined);
     this.timers.pushed(slot, due, entry);
     return entry;

@@ -11,13 +11,13 @@ import type { Runtime } from '../protocol/runtime.js';
 import type { Micros } from '../time.js';
 
 export const STATUS = { unborn: 0, up: 1, down: 2, left: 3 } as const;
-/** Why a node takes nothing up: it is frozen, or it is slow and busy for a moment. Bits, as it may be both. */
+/** Bit flags for the reasons why a node defers events: it is paused, or it is slow and still busy. */
 export const HELD_UP = { paused: 1, busy: 2 } as const;
 
-/** A deferred event of a node that is paused or busy: an index into the pending events. */
+/** The deferred events of a paused or busy node, as indices into the pending events. */
 export type Inbox = number[];
 
-/** A message that a step sends, as `Messenger.transmit` takes it. */
+/** The arguments of a deferred call to `MessageSender.send`. */
 interface HeldSend {
   readonly to: Endpoint;
   readonly type: number;
@@ -26,27 +26,27 @@ interface HeldSend {
   readonly bytes: number;
 }
 
-/** Messages of a step that wait until so many writes are synced. */
+/** The messages of one step, held until write number `write` is synced. */
 export interface HeldOutbox {
   readonly write: number;
   readonly event: EventId;
   readonly sends: HeldSend[];
 }
 
-/** The disk of a node, and the messages and tokens that wait for it. */
+/** A node's disk, with the messages and sync tokens that are waiting for it. */
 export interface DiskState {
   readonly disk: Disk;
   written: number;
   synced: number;
-  /** The write that the sync under way covers. */
+  /** The last write covered by the running sync. */
   covering: number;
   held: HeldOutbox[];
-  /** Tokens of explicit syncs, waiting and under way. */
+  /** The tokens of requested syncs: those still waiting, and those covered by the running sync. */
   tokens: Plain[];
   coveredTokens: Plain[];
 }
 
-/** All nodes in columns. Clients have indices after them. */
+/** The state of all nodes, stored in parallel arrays. Client indices follow the node indices. */
 export class NodeTable {
   static readonly immutable: Immutable = {
     durables: 'items',
@@ -61,9 +61,9 @@ export class NodeTable {
   readonly paused: Uint8Array;
   /** 1 for a node whose last stop was its own `halt`, not a fault. */
   readonly haltedItself: Uint8Array;
-  /** Raised at every crash, so that a pending event of an earlier life does not reach a later one. */
+  /** Incremented on every crash, so that events scheduled for an earlier incarnation are ignored. */
   readonly incarnation: Int32Array;
-  // As long as they get: an array that grows leaves room for half as many again.
+  // Preallocated, because a growing array reserves 50% extra capacity.
   readonly durables: object[];
   readonly volatiles: object[];
   readonly runtimes: Runtime[];
@@ -78,7 +78,7 @@ export class NodeTable {
 
   constructor(
     readonly ids: readonly NodeId[],
-    /** Runs protocol code that is no handler. */
+    /** Runs protocol code other than handlers. */
     readonly code = new ProtocolCode(),
     readonly groups = new NodeGroups(ids.length, ids.length),
   ) {
@@ -99,9 +99,9 @@ export class NodeTable {
     }
   }
 
-  /** @returns -1 for a name that is no node's */
+  /** @returns -1 if there is no node with this name */
   index(id: string): number {
-    // A broadcast goes through the nodes in order, and a conversation names the same node again: try these two first.
+    // Broadcasts visit nodes in order, and conversations repeat the same node, so try those two cases first.
     const { ids, latest } = this;
     if (ids[latest] === id) return latest;
     const next = latest + 1 < this.count ? latest + 1 : 0;
@@ -115,7 +115,7 @@ export class NodeTable {
     return this.status[index] === STATUS.up;
   }
 
-  /** Is the node up and neither paused nor busy? Then it handles events at once. */
+  /** True if the node is up and neither paused nor busy, so that it handles events immediately. */
   isFree(index: Endpoint): boolean {
     return this.status[index] === STATUS.up && this.paused[index] === 0;
   }
@@ -133,7 +133,7 @@ export class NodeTable {
     this.peers[index] = undefined;
   }
 
-  /** The node from outside. One lasting object a node, which always shows the present. */
+  /** Returns a read-only view of a node. Each node has one view object, which always reflects its current state. */
   view(index: Endpoint): NodeView<object> {
     return (this.views[index] ??= new TableView(this, index));
   }
@@ -174,7 +174,7 @@ class TableView implements NodeView<object> {
   }
 }
 
-/** The nodes that have ever run, as invariants see them: all, or those of a group. */
+/** The `World` seen by invariants: all nodes that have ever started, optionally limited to one group. */
 export class TableWorld implements World<object> {
   constructor(
     private readonly table: NodeTable,

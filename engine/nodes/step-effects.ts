@@ -9,7 +9,7 @@ import type { StepHooks } from './step-hooks.js';
 
 import { NONE } from '../trace/log.js';
 
-/** The word for an effect's content in the message that it is no plain data, by kind. */
+/** Names the content of each kind of effect, for `plain-data` violations. */
 const CONTENT_WORDS = [
   'message',
   'message',
@@ -22,7 +22,7 @@ const CONTENT_WORDS = [
   '',
 ] as const;
 
-/** Carries out the effects of a step once it has ended, in the order in which the handler asked for them. */
+/** Executes the effects of a finished step in the order in which the handler requested them. */
 export class StepEffects {
   private readonly clientIndices = new Map<string, number>();
 
@@ -38,13 +38,13 @@ export class StepEffects {
     return CONTENT_WORDS[this.effects.kind[effect]!]!;
   }
 
-  /** Carries out the effects of a node with a perfect disk. */
+  /** Executes the effects of a node with a perfect disk. */
   perform(node: Endpoint, event: EventId, count: number): void {
     const halted = this.all(node, event, count, false);
     if (halted !== null) this.hooks.halted(node, halted, event);
   }
 
-  /** Carries out the effects of a node with a disk: its messages may have to wait for a sync. */
+  /** Executes the effects of a node with a simulated disk. Its messages may have to wait for a sync. */
   performOnDisk(node: Endpoint, event: EventId, count: number, durableChanged: boolean): void {
     const { kernel } = this;
     const disk = kernel.nodes.disks[node]!;
@@ -61,7 +61,7 @@ export class StepEffects {
     if (halted !== null) this.hooks.halted(node, halted, event);
   }
 
-  /** @returns the reason when the node halts. Effects that come after that are dropped. */
+  /** @returns the reason if the node halts, in which case the remaining effects are dropped */
   private all(node: Endpoint, event: EventId, count: number, waits: boolean): string | null {
     const { effects, sender } = this;
     for (let i = 0; i < count; i++) {
@@ -111,7 +111,7 @@ export class StepEffects {
     }
   }
 
-  /** A message waits until the disk has synced the durable changes of its effects. */
+  /** Sends a message, or holds it until the step's durable changes are synced. */
   private send(
     from: Endpoint,
     to: Endpoint,
@@ -138,7 +138,7 @@ export class StepEffects {
     if (client < 0) {
       throw new ProtocolFault(
         'known-requests',
-        `${kernel.endpointName(node)} answers the request ${JSON.stringify(ref)}, which no client made`,
+        `${kernel.endpointName(node)} replies to the request ${JSON.stringify(ref)}, which no client made`,
       );
     }
     const kind = effects.kind[i]!;
@@ -150,7 +150,7 @@ export class StepEffects {
     this.send(node, kernel.nodes.count + client, kernel.types.index(type), content, NONE, bytes, event, waits);
   }
 
-  /** The client that made a request (`c3#17.1` is c3's), or -1. */
+  /** Returns the index of the client that made a request (c3 for `c3#17.1`), or -1. */
   private clientOf(ref: string): number {
     const end = ref.indexOf('#');
     if (end < 0) return -1;

@@ -1,4 +1,5 @@
 import { freeze } from 'immer';
+import { formatPlain } from '../content/format-plain.js';
 import { asProtocolFault, assert, ProtocolFault } from '../errors.js';
 import { createDraft, finishDraft } from '../drafts/draft.js';
 import { EFFECT } from './effects.js';
@@ -19,21 +20,21 @@ import { NONE } from '../trace/log.js';
 import { StateChanges } from '../trace/changes.js';
 
 /**
- * One step: a handler runs to its end at one instant, on a draft of its node's state at the recorded speed and on the state
- * itself at the direct one. As the step ends, the contents of its messages are fixed by a copy; then they are sent.
+ * Runs steps. In a step, one handler runs to completion at one instant: on a draft of the node's state in recorded
+ * mode, and on the state itself in direct mode. When the step ends, its messages are copied and then sent.
  */
 export class StepRunner {
   readonly handlers: HandlerLog;
   private readonly step: StepNode;
   private readonly performer: StepEffects;
-  /** Of the whole state, where states are values. */
+  /** The draft of the whole state, if states are immutable values. */
   private draft: { durable: object; volatile: object } | null = null;
-  /** Durable states are immutable values wherever a disk may lose them. */
+  /** True with a simulated disk, which needs durable states to be immutable so that it can lose writes. */
   private readonly draftDurable: boolean;
   private readonly statesLevel: boolean;
   private readonly roles: (Role | undefined)[] = [];
   private readonly changes = new StateChanges();
-  /** Nodes whose next step is their start: the trace then holds their whole state. */
+  /** Nodes that are about to take their first step after a start. The trace records their whole state for that step. */
   private readonly fresh = new Set<number>();
 
   constructor(
@@ -50,26 +51,26 @@ export class StepRunner {
     this.performer = new StepEffects(kernel, this.step.effects, sender, timers, hooks);
   }
 
-  /** @param name the number of the handler's name, as `HandlerLog` takes it. */
+  /** @param name the handler's name, encoded as for `HandlerLog.began` */
   run(node: number, event: number, handler: AnyHandler, first: unknown, second: unknown, name: number): void {
     const { kernel, handlers } = this;
-    assert(kernel.current === 0, 'a step begins before the last one has ended');
+    assert(kernel.current === 0, 'a step began before the previous one ended');
     kernel.statistics.steps++;
     kernel.current = event;
     handlers.began(node, name);
     this.begin(node);
     try {
       const returned = handler(this.step, first, second);
-      if (returned !== undefined) this.refuseReturned(returned, node, name);
+      if (returned !== undefined) this.rejectReturnValue(returned, node, name);
       this.end(node, event);
     } catch (error) {
       this.abandon(node, event);
       this.handlerThrew(error, node, event, name);
     }
     kernel.current = 0;
-    // Outside of the `try`: an error of the hooks is a bug of ours, and no finding about the protocol.
+    // Outside the `try`, because an error in a hook is an engine bug and not a violation by the protocol.
     this.hooks.afterStep(node, event);
-    // After the invariants, which may loop for ever just as well.
+    // After the invariants, because they can hang too.
     handlers.ended();
   }
 
@@ -107,7 +108,7 @@ export class StepRunner {
       this.sendOnly(node, event);
       return;
     }
-    if (count > 0) this.fixContents(node, count);
+    if (count > 0) this.copyContents(node, count);
     if (drafts) {
       this.endDrafts(node, event, count);
       return;
@@ -116,7 +117,7 @@ export class StepRunner {
     if (count > 0) this.performer.perform(node, event, count);
   }
 
-  /** The commonest end of a step: one message, which so need not be put down in columns. */
+  /** A fast path for the most common case: a step whose only effect is one message. */
   private sendOnly(node: number, event: number): void {
     const { step } = this;
     const { walker } = this.kernel;
@@ -149,8 +150,11 @@ export class StepRunner {
     else if (count > 0) this.performer.perform(node, event, count);
   }
 
-  /** Copies everything that leaves the node, so that it shares no memory with a state. A message to several nodes is copied once. */
-  private fixContents(node: number, count: number): void {
+  /**
+   * Copies every value that leaves the node, so that it shares no memory with the node's state. A message sent to
+   * several nodes in a row is copied once.
+   */
+  private copyContents(node: number, count: number): void {
     const { kind, body, type, taped, bytes } = this.step.effects;
     const { walker, recorded } = this.kernel;
     let latest: unknown;
@@ -186,7 +190,7 @@ export class StepRunner {
     if (typeof type === 'string') return this.kernel.types.index(type);
     throw new ProtocolFault(
       'typed-messages',
-      `${this.kernel.endpointName(node)} sends a message without a type: ${JSON.stringify(message)}`,
+      `${this.kernel.endpointName(node)} sends a message without a type: ${formatPlain(message)}`,
     );
   }
 
@@ -206,11 +210,11 @@ export class StepRunner {
   private traceStates(node: number, event: number, durable: object, volatile: object): void {
     const { nodes, trace } = this.kernel;
     const { durables, volatiles } = nodes;
-    // A node starts with the protocol's initial state, or with the content of its disk: no earlier change leads there.
+    // A node starts from its initial state or from its disk, so there is no earlier state to compare with.
     const changes = this.fresh.delete(node)
       ? this.changes.whole(durables[node]!, volatiles[node]!)
       : this.changes.between(durable, volatile, durables[node]!, volatiles[node]!);
-    // A node that is about to halt may be in no state that has a role: it has found its disk unreadable, say.
+    // A node that is about to halt may not have a valid state, for example after finding its disk unreadable.
     const role = this.halts() ? undefined : nodes.role(node);
     const before = this.roles[node];
     const roleChanged = role !== undefined && (before?.name !== role.name || before.term !== role.term);
@@ -224,20 +228,20 @@ export class StepRunner {
     return false;
   }
 
-  /** The node has no state any more (it crashed), or a new one (it starts): the next change is told from there. */
+  /** Called when a node starts, so that its next step records its whole state and its role. */
   forgetRole(node: number): void {
     this.roles[node] = undefined;
     if (this.statesLevel) this.fresh.add(node);
   }
 
-  private refuseReturned(returned: unknown, node: number, name: number): never {
+  private rejectReturnValue(returned: unknown, node: number, name: number): never {
     const isPromise = typeof (returned as { then?: unknown } | null)?.then === 'function';
-    // Its later outcome does not concern this run: without a handler a rejection would end the process.
+    // The promise's outcome is irrelevant, but an unhandled rejection would terminate the process.
     if (isPromise) (returned as PromiseLike<unknown>).then(nothing, nothing);
     const what = isPromise ? 'a promise' : 'a value';
     throw new ProtocolFault(
       'no-waiting',
-      `${this.handlers.nameOf(node, name)} returned ${what}: handlers run to their end and return nothing`,
+      `${this.handlers.nameOf(node, name)} returned ${what}; handlers must be synchronous and return nothing`,
     );
   }
 
@@ -249,7 +253,10 @@ export class StepRunner {
     this.kernel.recorder.recordViolation(fault.property, `${fault.message}${where}`, node, event);
   }
 
-  /** A handler threw: its effects are dropped. Its changes stay, as they cannot be taken back at the direct speed. */
+  /**
+   * Cleans up after a handler threw. Its effects are dropped, but its state changes remain, because direct mode cannot
+   * undo them.
+   */
   private abandon(node: number, event: number): void {
     if (this.step.index < 0) return;
     this.step.index = -1;
@@ -260,11 +267,11 @@ export class StepRunner {
       this.finish(node);
       if (this.statesLevel) this.traceStates(node, event, durableBefore, volatileBefore);
     } catch {
-      // The fault that broke the state so that the draft cannot be finished has been reported already.
+      // The draft cannot be finished. The caller reports the original error.
     }
   }
 }
 
 function nothing(): void {
-  // The outcome of a promise that a handler returned by mistake.
+  // Ignores the outcome of a promise that a handler returned by mistake.
 }

@@ -1,5 +1,5 @@
 import type { Endpoint } from '../kernel/numbers.js';
-import { DULL, toInteger, type Choices, type Stream } from '../random/choices.js';
+import { DEFAULT_CHOICE, toInteger, type Choices, type Stream } from '../random/choices.js';
 import type { Immutable } from '../control/memento.js';
 import { ProtocolFault } from '../errors.js';
 import type { Node, Random } from '../protocol/node.js';
@@ -7,11 +7,11 @@ import type { NodeId, Plain, RequestRef } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { Effects } from './effects.js';
 
-/** Services that a handler gets at once, while it runs. */
+/** The engine services that a handler can call while it runs. */
 export interface StepHost {
   readonly choices: Choices;
   endpointName(index: number): string;
-  /** The index of a node, or -1. */
+  /** Returns the index of a node, or -1. */
   nodeIndex(id: string): number;
   monotonic(node: Endpoint): Micros;
   wall(node: Endpoint): Micros;
@@ -24,13 +24,16 @@ export interface StepHost {
 }
 
 /**
- * The one `Node` that handlers see, pointed at the node that steps. It collects effects, which are carried out when the step has ended.
- * One for all nodes, as only one ever steps: a million nodes need no million facades.
+ * The `Node` that handlers receive. It collects effects, which are executed when the step ends. Only one node steps at
+ * a time, so a single instance is shared by all nodes.
  */
 export class StepNode implements Node<object> {
-  /** Between steps they are left over from the last one. */
+  /** Between steps these fields hold stale values, so snapshots skip them. */
   static readonly immutable: Immutable = { options: 'itself', durable: 'itself', volatile: 'itself' };
-  /** -1 when no step is under way: then every call is a handler that did not end when it should have. */
+  /**
+   * The node that is stepping, or -1 between steps. A call between steps means that a handler kept the node after
+   * returning.
+   */
   index = -1;
   id = '' as NodeId;
   options: object = {};
@@ -38,7 +41,6 @@ export class StepNode implements Node<object> {
   volatile: object = {};
   readonly random: Random;
 
-  /** Effects of this step. */
   readonly effects = new Effects();
 
   constructor(private readonly host: StepHost) {
@@ -66,7 +68,7 @@ export class StepNode implements Node<object> {
     if (index < 0) {
       throw new ProtocolFault(
         'known-receivers',
-        `${this.id} sends ${String(message?.type)} to ${JSON.stringify(to)}, which is no node`,
+        `${this.id} sends ${String(message?.type)} to the unknown node ${JSON.stringify(to)}`,
       );
     }
     this.effects.send(index, message);
@@ -80,9 +82,9 @@ export class StepNode implements Node<object> {
   setTimer(name: string, after: Micros, payload?: unknown, key?: string): void {
     this.check();
     if (!(after >= 0 && after <= Number.MAX_SAFE_INTEGER)) {
-      throw new ProtocolFault('timers', `${this.id} sets timer ${name} to ${after} µs (a number ≥ 0 was expected)`);
+      throw new ProtocolFault('timers', `${this.id} sets timer ${name} to ${after} µs (expected a number ≥ 0)`);
     }
-    // Without a payload there is nothing that could still change until the step ends.
+    // Without a payload there is nothing to copy at the end of the step, so the timer can be set immediately.
     if (payload === undefined && this.effects.timersWaiting === 0) {
       this.host.setTimer(this.index, name, Math.round(after), undefined, key);
     } else {
@@ -147,15 +149,12 @@ export class StepNode implements Node<object> {
 
   private check(): void {
     if (this.index < 0) {
-      throw new ProtocolFault(
-        'no-waiting',
-        `a handler used its node after it had returned: handlers run to their end at once`,
-      );
+      throw new ProtocolFault('no-waiting', `a handler used its node after returning; handlers must be synchronous`);
     }
   }
 }
 
-/** A node's labelled draws: one stream per node and label. */
+/** Implements `node.random`, with one stream per node and label. */
 class NodeRandom implements Random {
   private readonly streams: (Map<string, Stream> | undefined)[] = [];
 
@@ -168,29 +167,29 @@ class NodeRandom implements Random {
     if (!(Number.isSafeInteger(min) && Number.isSafeInteger(max) && min <= max)) {
       throw new ProtocolFault(
         'random',
-        `${this.node.id} draws "${label}" from ${min} to ${max} (integers with min ≤ max were expected)`,
+        `${this.node.id} draws "${label}" from ${min} to ${max} (expected integers with min ≤ max)`,
       );
     }
-    return toInteger(this.draw(label, DULL.middle), min, max);
+    return toInteger(this.draw(label, DEFAULT_CHOICE.middle), min, max);
   }
 
   chance(label: string, probability: number): boolean {
-    // The dull end is 0, "it did not happen": that is what shrinking prefers.
-    return this.draw(label, DULL.first) >= 1 - probability;
+    // The default choice, 0, gives false, so shrinking prefers runs in which the event does not happen.
+    return this.draw(label, DEFAULT_CHOICE.first) >= 1 - probability;
   }
 
   pick<T>(label: string, items: readonly T[]): T {
     if (items.length === 0) throw new ProtocolFault('random', `${this.node.id} picks "${label}" from an empty list`);
-    return items[toInteger(this.draw(label, DULL.first), 0, items.length - 1)]!;
+    return items[toInteger(this.draw(label, DEFAULT_CHOICE.first), 0, items.length - 1)]!;
   }
 
   unit(label: string): number {
-    return this.draw(label, DULL.first);
+    return this.draw(label, DEFAULT_CHOICE.first);
   }
 
   private draw(label: string, dull: number): number {
     const index = this.node.index;
-    if (index < 0) throw new ProtocolFault('no-waiting', `a handler drew "${label}" after it had returned`);
+    if (index < 0) throw new ProtocolFault('no-waiting', `a handler drew the random value "${label}" after returning`);
     const own = (this.streams[index] ??= new Map());
     let stream = own.get(label);
     if (stream === undefined) own.set(label, (stream = this.host.choices.stream(`node.${label}`, this.node.id, dull)));

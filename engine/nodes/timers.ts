@@ -1,4 +1,4 @@
-import type { Endpoint, EventId, PendingPlace } from '../kernel/numbers.js';
+import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
 import type { Immutable } from '../control/memento.js';
 import { NONE } from '../trace/log.js';
 import type { Plain } from '../protocol/shape.js';
@@ -9,38 +9,40 @@ const DOUBLING_MAX = 1 << 16;
 const STOPPED = -1;
 
 /**
- * Every node's timers in columns. A timer that is set again and again (an election time-out at every heartbeat) keeps its one
- * entry in the queue: when that pops too early, it is pushed again. That is twice as fast as cancelling and pushing.
+ * The timers of all nodes, stored in parallel arrays. A timer that is reset often, such as an election timeout on every
+ * heartbeat, keeps its queue entry, and the entry is pushed again if it pops too early. This is twice as fast as
+ * cancelling and pushing each time.
  */
 export class Timers {
   static readonly immutable: Immutable = { payloads: 'items' };
   node = new Int32Array(FIRST_CAPACITY);
   name = new Int32Array(FIRST_CAPACITY);
-  /** The event that set it last. */
+  /** The event that last set the timer. */
   cause = new Int32Array(FIRST_CAPACITY);
-  /** When it is due in true time; `STOPPED` when it does not run. */
+  /** The due time in true time, or `STOPPED`. */
   private due = new Float64Array(FIRST_CAPACITY);
-  /** The time of its entry in the queue, and which entry; `NONE` when there is none. */
+  /** The time and index of the timer's queue entry. The index is `NONE` if there is no entry. */
   private queuedAt = new Float64Array(FIRST_CAPACITY);
   private entry = new Int32Array(FIRST_CAPACITY);
   private readonly keys = new Map<number, string>();
   private readonly payloads = new Map<number, Plain>();
   private slots = 0;
-  /** A node's unkeyed timers: `NONE` or slot + 1 at node × names + name; the keyed ones by node. */
+  /**
+   * The slots of unkeyed timers: index node × names + name holds slot + 1, or 0 if there is none. Keyed timers are in
+   * `keyed`.
+   */
   private plainSlots: Int32Array;
   private namesKnown: number;
   private readonly keyed: (Map<string, number> | undefined)[] = [];
   private readonly freed: number[] = [];
 
-  /**
-   * @param names how many timer names there are in all versions of the protocol
-   */
+  /** @param names the number of timer names in all versions of the protocol */
   constructor(nodes: number, names: number) {
     this.namesKnown = names;
     this.plainSlots = new Int32Array(nodes * names);
   }
 
-  /** The slot of a node's timer, made on first use. */
+  /** Returns the slot of a node's timer, creating it on first use. */
   slot(node: Endpoint, name: number, key: string | undefined): number {
     if (key !== undefined) return this.keyedSlot(node, name, key);
     const at = node * this.namesKnown + name;
@@ -53,8 +55,7 @@ export class Timers {
 
   /**
    * Sets a timer.
-   *
-   * @returns true when an entry has to be pushed at `due`: report it with `pushed`.
+   * @returns true if the caller must push a queue entry at `due` and then call `pushed`
    */
   set(slot: number, due: Micros, payload: Plain, cause: EventId): boolean {
     this.due[slot] = due;
@@ -64,13 +65,13 @@ export class Timers {
     return this.entry[slot] === NONE || this.queuedAt[slot]! > due;
   }
 
-  /** Changes when a running timer is due. @returns as `set` does. */
+  /** Changes the due time of a running timer. The return value is as for `set`. */
   move(slot: number, due: Micros): boolean {
     this.due[slot] = due;
     return this.entry[slot] === NONE || this.queuedAt[slot]! > due;
   }
 
-  pushed(slot: number, at: Micros, entry: PendingPlace): void {
+  pushed(slot: number, at: Micros, entry: PendingIndex): void {
     this.queuedAt[slot] = at;
     this.entry[slot] = entry;
   }
@@ -81,11 +82,11 @@ export class Timers {
   }
 
   /**
-   * An entry of this slot pops.
-   *
-   * @returns `fire`, `ignore` (cancelled, or an entry that a nearer one replaced), or the time at which to push it again.
+   * Handles a queue entry for this slot.
+   * @returns `fire`, `ignore` (the timer was cancelled or has an earlier entry), or the time at which to push the entry
+   *   again
    */
-  popped(slot: number, entry: PendingPlace, now: Micros): 'fire' | 'ignore' | Micros {
+  popped(slot: number, entry: PendingIndex, now: Micros): 'fire' | 'ignore' | Micros {
     if (this.entry[slot] !== entry) return 'ignore';
     this.entry[slot] = NONE;
     const due = this.due[slot]!;
@@ -98,7 +99,7 @@ export class Timers {
     return 'fire';
   }
 
-  /** Takes the payload of a timer that fires. */
+  /** Removes and returns the payload of a timer that is firing. */
   takePayload(slot: number): Plain {
     if (this.payloads.size === 0) return undefined;
     const payload = this.payloads.get(slot);
@@ -110,8 +111,8 @@ export class Timers {
     return this.payloads.get(slot);
   }
 
-  /** When the timer of this entry is due; null where the entry leads to no running timer. */
-  dueOf(slot: number, entry: PendingPlace): Micros | null {
+  /** Returns the due time of the entry's timer, or null if the entry is stale. */
+  dueOf(slot: number, entry: PendingIndex): Micros | null {
     const due = this.due[slot]!;
     return this.entry[slot] !== entry || due === STOPPED ? null : due;
   }
@@ -120,7 +121,7 @@ export class Timers {
     return this.keys.size === 0 ? undefined : this.keys.get(slot);
   }
 
-  /** After a timer fired: a keyed one that was not set again is forgotten, as its key may never come back. */
+  /** Frees the slot of a keyed timer that is neither running nor queued, because its key may never be used again. */
   forget(slot: number): void {
     const key = this.key(slot);
     if (key === undefined || this.entry[slot] !== NONE || this.due[slot] !== STOPPED) return;
@@ -130,7 +131,7 @@ export class Timers {
     this.freed.push(slot);
   }
 
-  /** A node's timers that run. */
+  /** Yields a node's running timers. */
   *running(node: Endpoint): Generator<{ readonly slot: number; readonly due: Micros }> {
     for (let name = 0; name < this.namesKnown; name++) {
       const slot = this.plainSlots[node * this.namesKnown + name]! - 1;
@@ -141,7 +142,6 @@ export class Timers {
     }
   }
 
-  /** The node crashed: none of its timers will fire. */
   cancelAll(node: Endpoint): void {
     for (const { slot } of [...this.running(node)]) this.cancel(slot);
   }

@@ -1,3 +1,4 @@
+import { formatValue } from '../content/format-plain.js';
 import { UsageError } from '../errors.js';
 import type { AnyProtocol } from './protocol.js';
 import { describeRule, optionRuleOf, satisfiesRule } from './valid-options.js';
@@ -11,7 +12,8 @@ export function mergedOptions(protocol: AnyProtocol, given: Readonly<Record<stri
   const defaults = protocol.options as object;
   if (given === undefined) return defaults;
   for (const [name, value] of Object.entries(given)) checkOption(protocol, name, value);
-  // Two spreads would give the options of each run a hidden class of their own, and handlers read them all the time.
+  // Using two spreads would give each run's options a different hidden class, which slows down the handlers that read
+  // them.
   const merged = Object.assign({}, defaults, given);
   const conflict = protocol.optionConflict?.(merged);
   if (typeof conflict === 'string') throw new UsageError('bad-option', `options of ${protocol.name}: ${conflict}`);
@@ -22,15 +24,19 @@ function checkOption(protocol: AnyProtocol, name: string, value: unknown): void 
   const defaults = protocol.options as object;
   if (!Object.hasOwn(defaults, name)) {
     const known = Object.keys(defaults).join(', ') || 'none';
-    throw new UsageError('unknown-option', `${protocol.name} has no option ${JSON.stringify(name)}`, `known: ${known}`);
+    throw new UsageError(
+      'unknown-option',
+      `${protocol.name} has no option ${JSON.stringify(name)}`,
+      `known options: ${known}`,
+    );
   }
-  // The type of the default is no rule here: a program may pass any member of a union type, such as `number | null`.
+  // Do not check against the type of the default: a program may pass any member of a union type, such as `number |
+  // null`.
   if (!Object.hasOwn(protocol.validOptions ?? {}, name)) return;
   const rule = optionRuleOf(protocol, name);
   if (rule === undefined || satisfiesRule(value, rule)) return;
-  const found = typeof value === 'number' ? String(value) : JSON.stringify(value);
   throw new UsageError(
     'bad-option',
-    `option ${name} of ${protocol.name} is ${found} (${describeRule(rule)} was expected)`,
+    `option ${name} of ${protocol.name}: expected ${describeRule(rule)}, got ${formatValue(value)}`,
   );
 }

@@ -16,32 +16,40 @@ import type {
 } from './shape.js';
 import type { Micros } from '../time.js';
 
-/** Labelled draws. The label names the decision; the same label on the same node is one stream. */
+/**
+ * The only source of randomness for handlers. Each call takes a label that names the decision, such as
+ * `election-timeout`. Each label has its own stream on each node, so choices can be recorded, replayed and shrunk
+ * independently.
+ */
 export interface Random {
-  /** An integer in [min, max]. */
+  /**
+   * Returns a uniform integer in [min, max]. Bounds that are not integers with min ≤ max cause a `random` violation.
+   */
   integer(label: string, min: number, max: number): number;
-  /** True with this probability. */
+  /** Returns true with the given probability, from 0 to 1. */
   chance(label: string, probability: number): boolean;
-  /** One of the items, evenly. */
+  /** Returns a uniformly chosen item. An empty list causes a `random` violation. */
   pick<T>(label: string, items: readonly T[]): T;
-  /** A number in [0, 1). */
+  /** Returns a uniform number in [0, 1). */
   unit(label: string): number;
 }
 
-/** Something on the disk that a checksum shows to be wrong, or that cannot be read. */
+/** A location in the durable state that failed its checksum or could not be read. */
 export interface Damage {
+  /** The damaged field of the durable state. */
   readonly field: string;
-  /** The element, where the field is an array and one element is damaged. */
+  /** The index of the damaged element, if the field is an array. */
   readonly index?: number;
   readonly kind: 'torn' | 'corrupt' | 'misdirected' | 'unreadable';
 }
 
+/** Why a node is starting: for the first time, after a crash or a stop, or because of an upgrade. */
 export type StartReason = 'first' | 'restart' | 'upgrade';
 
-/** Why a node starts, and what its disk looked like. */
+/** The argument of `onStart`: why the node is starting, and any damage found on its disk. */
 export interface Start {
   readonly reason: StartReason;
-  /** Empty unless the disk's checksums found something. */
+  /** Empty unless damage was detected. */
   readonly damage: readonly Damage[];
 }
 
@@ -49,75 +57,152 @@ type TimerArguments<T> = [T] extends [void]
   ? [payload?: undefined, key?: string]
   : [payload: DeepReadonly<T>, key?: string];
 
-/** The node that a handler runs on. Valid until the handler returns. */
+/**
+ * The interface through which a handler reads and changes its node and acts on the rest of the system.
+ *
+ * A handler runs atomically at one virtual instant. Messages, replies and `halt` take effect, in order, after it
+ * returns. The object is valid only until then: using it later causes a `no-waiting` violation.
+ * @example
+ * ```ts
+ * import { defineProtocol, ms, Simulation, type Node } from 'splitbrain';
+ *
+ * interface Heartbeat {
+ *   volatile: { received: number };
+ *   messages: { Beat: { sentAt: number } };
+ *   timers: { beat: void };
+ * }
+ *
+ * function beat(node: Node<Heartbeat>): void {
+ *   node.broadcast({ type: 'Beat', sentAt: node.wall() });
+ *   node.setTimer('beat', ms(100));
+ * }
+ *
+ * const protocol = defineProtocol<Heartbeat>({
+ *   name: 'heartbeat',
+ *   volatile: () => ({ received: 0 }),
+ *   onStart: beat,
+ *   onTimer: { beat },
+ *   onMessage: {
+ *     Beat(node) {
+ *       node.volatile.received += 1;
+ *     },
+ *   },
+ * });
+ * const simulation = new Simulation({ protocol, nodes: 2, seed: '1', until: ms(250) });
+ * simulation.run();
+ * simulation.node('n1')?.volatile; // => { received: 3 }
+ * ```
+ */
 export interface Node<P = Shape> {
+  /** This node's name. */
   readonly id: NodeId;
-  /** The configuration that this node was started with, itself included, in a fixed order. */
+  /** The members that this node was started with, including itself, in a fixed order. */
   readonly members: readonly NodeId[];
   /** `members` without this node. */
   readonly peers: readonly NodeId[];
-  /** Is there a node of this name, even one that stands by or is down? A name that comes from a client may be none. */
+  /**
+   * True if a node with this name exists, even if it is down or on standby. Use it to validate names that come from
+   * clients.
+   */
   isNode(name: string): name is NodeId;
+  /** The protocol's default options, with the run's overrides for this node applied. */
   readonly options: DeepReadonly<OptionsOf<P>>;
-  /** Change it in place. */
+  /**
+   * The state that survives a crash. Modify it in place; the engine writes it to disk when the step ends. It must be
+   * plain data.
+   */
   readonly durable: DurableOf<P>;
-  /** Change it in place. */
+  /**
+   * The state that is lost in a crash and recreated by the protocol's `volatile()` on each start. Modify it in place.
+   * It must be plain data.
+   */
   readonly volatile: VolatileOf<P>;
 
-  /** Sends when the step has ended and its durable changes are synced. */
+  /**
+   * Sends a copy of the message once the step has ended and its durable changes are synced. A protocol with `onDisk`
+   * does not wait for the sync. The message must be plain data. An unknown receiver causes a `known-receivers`
+   * violation.
+   */
   send(to: NodeId, message: Message<P>): void;
-  /** Sends to every peer, in the order of `peers`. */
+  /** Sends the message to every peer, in the order of `peers`. */
   broadcast(message: Message<P>): void;
 
-  /** (Re)starts the timer of this name (and key, where several may run): it fires once, after this long on this node's clock. */
+  /**
+   * Starts a one-shot timer, or restarts it if it is running. It calls `onTimer[name]` after `after` microseconds on
+   * this node's clock. A crash cancels all timers.
+   * @param rest the payload for the handler, and a key that lets several timers with the same name run at once
+   */
   setTimer<K extends TimerName<P>>(name: K, after: Micros, ...rest: TimerArguments<TimersOf<P>[K]>): void;
+  /** Cancels the timer with this name and key. Does nothing if it is not running. */
   cancelTimer(name: TimerName<P>, key?: string): void;
 
-  /** Answers a client's request. A second answer to the same request is ignored, as the client has gone on. */
+  /** Completes a client's request successfully. The client ignores any further reply to the same request. */
   reply<K extends RequestName<P>>(ref: RequestRef<P, K>, result: DeepReadonly<ResultOf<P, K>>): void;
-  /** Tells the client that the request surely had no effect, and never will. */
+  /** Rejects a client's request. Use it only if the request definitely had no effect and never will. */
   fail(ref: RequestRef<P>, reason: string): void;
-  /** Tells the client to ask another node (or any other, when unknown). The request surely had no effect here. */
+  /**
+   * Tells the client to retry at the node `to`, or at any other node if `to` is null. The request must have had no
+   * effect here.
+   */
   redirect(ref: RequestRef<P>, to: NodeId | null): void;
 
-  /** Asks the disk to sync what `durable` holds now; `onDisk.synced` answers. Only in protocols that have `onDisk`. */
+  /**
+   * Asks the disk to sync the current `durable` state. The token is passed to `onDisk.synced` or `onDisk.failed`. Only
+   * for protocols that define `onDisk`.
+   */
   sync(token?: Plain): void;
 
-  /** This node's monotonic clock, which drifts but never jumps, in microseconds since it started to run. */
+  /**
+   * Reads this node's monotonic clock, in microseconds from an arbitrary origin. It may drift but never jumps. Readings
+   * from different nodes are not comparable.
+   */
   monotonic(): Micros;
-  /** This node's wall clock, which may be wrong and may jump, even to before 0. */
+  /** Reads this node's wall clock, in microseconds. It may be offset, drift or jump, and can be negative. */
   wall(): Micros;
 
+  /** Seeded random choices. Use this instead of `Math.random`. */
   readonly random: Random;
-  /** False nearly always; marks a branch that fuzzing should take more often than nature would. */
+  /**
+   * Returns true with a small probability (0.001 by default; see `ChoicesOptions.rarely`). Use it to make fuzzing take
+   * a branch that would otherwise almost never run.
+   */
   rarely(label: string): boolean;
   /**
-   * Says that something worth counting happened here: shown in the story, counted per run and campaign.
-   *
-   * @param why names the rule by which the node refuses something; explanations and the page repeat it. No digest depends on it.
+   * Records that something notable happened, such as `became-leader`. Marks appear in traces, are counted per run and
+   * per campaign, and can trigger faults.
+   * @param detail plain data that is stored in the trace and included in the digest
+   * @param why explains the mark, typically by naming the rule under which the node rejects something. It is shown in
+   *   explanations and in the visualizer, and is not part of the digest.
    */
   mark(name: string, detail?: Plain, why?: string): void;
-  /** Stops this node as if it had crashed: the fail-stop answer to a state that must not be acted on. */
+  /** Stops this node as if it had crashed (fail-stop). Effects requested later in the same step are dropped. */
   halt(reason: string): void;
-  /** Is this planted bug switched on? */
+  /** True if this planted bug is enabled in the run. */
   bug(name: BugOf<P>): boolean;
 }
 
-/** A node as an invariant, a role or a page sees it: from outside, read-only. */
+/** A read-only view of a node, for invariants, `role` and inspection. It always reflects the node's current state. */
 export interface NodeView<P = Shape> {
   readonly id: NodeId;
   readonly members: readonly NodeId[];
   readonly options: DeepReadonly<OptionsOf<P>>;
   readonly durable: DeepReadonly<DurableOf<P>>;
-  /** `durable` as far as the disk has called it synced. No other node knows the rest yet, and a crash may take it. */
+  /**
+   * The part of `durable` that the disk has reported as synced. Later changes are not yet visible to other nodes, and a
+   * crash may lose them.
+   */
   readonly synced: DeepReadonly<DurableOf<P>>;
+  /** The volatile state. It is empty while the node is down. */
   readonly volatile: DeepReadonly<VolatileOf<P>>;
+  /** True if the node is running, even if it is paused. */
   readonly up: boolean;
 }
 
-/** Every node, for invariants that compare them. */
+/** A read-only view of all nodes that have started, for invariants that compare nodes. */
 export interface World<P = Shape> {
+  /** The true virtual time, unaffected by any node's clock error. */
   readonly now: Micros;
   readonly nodes: readonly NodeView<P>[];
+  /** Returns a node by name, or undefined if it does not exist or has never started. */
   node(id: NodeId): NodeView<P> | undefined;
 }

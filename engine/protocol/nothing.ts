@@ -1,2 +1,2 @@
-/** The state of a protocol that declares none: one for all nodes, and nothing can be put into it. */
+/** The state of a protocol that declares none. It is frozen and shared by all nodes. */
 export const NOTHING = Object.freeze({});

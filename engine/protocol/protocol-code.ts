@@ -1,12 +1,12 @@
 import type { HostServices } from '../config.js';
 import { asProtocolFault } from '../errors.js';
 
-/** The key of all code where the host gives none. */
+/** The key used for all code if the host does not assign keys. */
 export const NAMELESS = 1;
 
 /**
- * Runs the code of a protocol that is no handler: `durable()`, `volatile()`, `role`, `recovered`, its invariants. A function that
- * never returns can only be found from another thread, which learns here which one runs.
+ * Runs protocol code other than handlers: `durable()`, `volatile()`, `role`, `recovered` and invariants. Only another
+ * thread can detect a hung function, so this class publishes which one is running.
  */
 export class ProtocolCode {
   private readonly progress: Int32Array | undefined;
@@ -15,12 +15,12 @@ export class ProtocolCode {
     this.progress = host?.progress;
   }
 
-  /** The key under which the host knows this code. */
+  /** Returns the host's key for the named code. */
   keyOf(name: string): number {
     return this.host?.keyOf?.(name) ?? NAMELESS;
   }
 
-  /** @returns the key of the code that ran until now, for `leave` */
+  /** @returns the key of the previously running code, to be passed to `leave` */
   enter(key: number): number {
     const { progress } = this;
     if (progress === undefined) return 0;
@@ -34,9 +34,9 @@ export class ProtocolCode {
   }
 
   /**
-   * @param name in words: `raft's volatile()`
-   * @param about the subject of the call, for the message where it throws
-   * @throws ProtocolFault in place of any error that the code throws
+   * @param name describes the code, such as `raft's volatile()`
+   * @param about appended to the name in the violation message
+   * @throws ProtocolFault if the code throws
    */
   call<T>(name: string, code: () => T, about = ''): T {
     const before = this.enter(this.progress === undefined ? NAMELESS : this.keyOf(name));

@@ -21,43 +21,44 @@ import type {
 } from './shape.js';
 import type { ValidOptions } from './valid-options.js';
 
-/** The return type of handlers: `return helper()` compiles, an `async` handler does not. */
+/** The return type of handlers. It allows `return helper()` but rejects `async` handlers. */
 export type Nothing = void | undefined;
 
 /**
- * A property that holds at every moment of every run. A fold: it keeps a memory of its own (the run's ghost history) and
- * is called with the node that just stepped, so that its cost follows the change and not the size of the system.
+ * A safety property that must hold after every step of every run. An invariant keeps its own memory (ghost state) and
+ * is called with the node that just stepped, so its cost depends on the change and not on the size of the system.
  */
 export interface Invariant<P, Memory = unknown> {
+  /** The property name under which violations are reported. */
   readonly name: string;
-  /** One sentence for people. */
+  /** The property in one sentence, for reports. */
   readonly says: string;
-  /** Paper and section. */
+  /** The paper and section that state the property. */
   readonly source?: string;
+  /** Creates the invariant's initial memory. It is called once per run, or once per group of nodes. */
   memory(): Memory;
   /**
-   * Takes in the changes of a step, before any invariant judges it. Invariants of a protocol that have the very same function
-   * here share one memory, and it is called once a step for all of them.
+   * Updates the memory after a step, before `afterStep` is called. Invariants that use the same `note` function share
+   * one memory, and the function is called once per step for all of them.
    */
   note?(memory: Memory, node: NodeView<P>, world: World<P>): void;
   /**
-   * Called with the node that stepped, unless it stopped in that step.
-   *
-   * @returns a sentence that names the nodes and values that break it, or nothing.
+   * Checks the invariant after a step, unless the node halted during that step.
+   * @returns nothing if the invariant holds, or a message that names the offending nodes and values. The message is not
+   *   part of the digest.
    */
   afterStep(memory: Memory, node: NodeView<P>, world: World<P>): string | null | undefined;
-  /** Called once when the run has ended. */
+  /** Checks the invariant once, when the run finishes normally. The return value is as for `afterStep`. */
   atEnd?(memory: Memory, world: World<P>): string | null | undefined;
   /**
-   * Switches the invariant off for options under which the protocol does not promise it. If the options of any node disable it,
-   * `afterStep` and `atEnd` are no longer called, and reports list it as not checked.
-   *
-   * @returns the reason, such as `options.acks is "leader"`, or nothing if the invariant applies.
+   * Disables the invariant for options under which the protocol does not guarantee it. If any node's options disable
+   * it, `afterStep` and `atEnd` are no longer called, and reports list it as not checked.
+   * @returns the reason, such as `options.acks is "leader"`, or nothing if the invariant applies
    */
   disabled?(options: DeepReadonly<OptionsOf<P>>): string | null | undefined;
   /**
-   * Called when the run has ended, to find out whether the invariant held only because it had no input. Reports then list it as
-   * not checked. The verdict stays the same.
+   * Called when the run has ended, to find out whether the invariant held only because it had no input. Reports then
+   * list it as not checked. The verdict stays the same.
    *
    * @returns the reason, such as `no order was confirmed`, or nothing if the invariant compared something.
    */
@@ -65,53 +66,83 @@ export interface Invariant<P, Memory = unknown> {
 }
 
 /**
- * Declares an invariant. The type of its memory is inferred from `memory`, and its protocol from where the invariant goes.
- *
+ * Declares an invariant. The memory type is inferred from `memory`, and the protocol type from the context.
  * @example
- * const oneLeaderPerTerm: Invariant<Raft> = invariant({ name: 'One Leader', memory: () => new Map<number, NodeId>(), … });
+ * ```ts
+ * import { defineProtocol, invariant, ms, Simulation, type Invariant } from 'splitbrain';
+ *
+ * interface Lock {
+ *   volatile: { holds: boolean };
+ * }
+ *
+ * const mutualExclusion: Invariant<Lock> = invariant({
+ *   name: 'Mutual Exclusion',
+ *   says: 'At most one node holds the lock.',
+ *   memory: () => new Set<string>(),
+ *   afterStep(holders, node) {
+ *     if (node.volatile.holds) holders.add(node.id);
+ *     else holders.delete(node.id);
+ *     return holders.size > 1 ? `${[...holders].join(' and ')} hold the lock` : null;
+ *   },
+ * });
+ *
+ * const protocol = defineProtocol<Lock>({
+ *   name: 'broken-lock',
+ *   volatile: () => ({ holds: true }),
+ *   invariants: [mutualExclusion],
+ * });
+ * const { violations } = new Simulation({ protocol, nodes: 2, seed: '1', until: ms(1) }).run();
+ * violations[0]?.message; // => 'n1 and n2 hold the lock'
+ * ```
  */
 export function invariant<P, Memory>(definition: Invariant<P, Memory>): Invariant<P>;
-/** @deprecated One call is enough: `const mine: Invariant<Raft> = invariant({ … })`. */
+/** @deprecated Use a single call: `const mine: Invariant<Raft> = invariant({ … })`. */
 export function invariant<P>(): <Memory>(definition: Invariant<P, Memory>) => Invariant<P>;
 export function invariant(definition?: unknown): unknown {
   return definition ?? ((given: unknown) => given);
 }
 
-/** A published mistake, switched on by name. */
+/** A known implementation mistake that can be enabled by name. Handlers test for it with `node.bug`. */
 export interface PlantedBug {
-  /** The change, in one sentence. */
+  /** The mistake, in one sentence. */
   readonly summary: string;
-  /** The property that breaks: an invariant's name, or a consistency level such as `linearizable`. */
+  /** The property that the bug violates: an invariant's name, or a consistency level such as `linearizable`. */
   readonly property: string;
-  /** Where it was reported. */
+  /** The paper or report that describes the bug. */
   readonly source: string;
-  /** A scenario of the catalogue that shows it. */
+  /** A catalogue scenario that exposes the bug. */
   readonly scenario: string;
 }
 
-/** A node's present part in the protocol, such as `leader`, for pictures, selectors (`whom: leader`) and the story of a run. */
+/**
+ * A node's current role in the protocol, such as `leader`. Roles are used by fault selectors (`whom: leader`), reports
+ * and the visualizer.
+ */
 export interface Role {
   readonly name: string;
-  /** Term, view, epoch or ballot, where the protocol has one. */
+  /** The term, view, epoch or ballot, if the protocol has one. */
   readonly term?: number | string;
 }
 
 /**
- * Values of options, of which a seed of a swarm takes one for each. Options that depend on one another stand together: every combination
- * must be right, and a scenario that sets one of them keeps them all.
+ * Candidate values for a set of options; each seed of a swarm picks one value per option. Put options that depend on
+ * each other in the same set. Every combination must be valid, and if a scenario sets one of the options, none in the
+ * set is varied.
  */
 export type OptionsToTry<Options> = { readonly [K in keyof Options]?: readonly Options[K][] };
 
-// A part that the shape has is required, and one that it has not must stay empty.
+// A part is required if the shape declares it, and must be empty otherwise.
 type When<Condition, Key extends string, T, Absent = Record<string, never>> = Condition extends true
   ? { readonly [K in Key]: T }
   : { readonly [K in Key]?: Absent };
 type HasKeys<T> = [keyof T] extends [never] ? false : true;
 type HasBugs<P> = [BugOf<P>] extends [never] ? false : true;
 
+/** One handler per message type. Each receives the node, the read-only message and the sender. */
 export type MessageHandlers<P> = {
   readonly [K in MessageType<P>]: (node: Node<P>, message: MessageOfType<P, K>, from: NodeId) => Nothing;
 };
+/** One handler per timer name. Each receives the node, and the payload and key given to `setTimer`. */
 export type TimerHandlers<P> = {
   readonly [K in TimerName<P>]: (
     node: Node<P>,
@@ -119,53 +150,62 @@ export type TimerHandlers<P> = {
     key: string | undefined,
   ) => Nothing;
 };
+/** One handler per client request. Answer with `node.reply`, `node.fail` or `node.redirect`, now or in a later step. */
 export type RequestHandlers<P> = {
   readonly [K in RequestName<P>]: (node: Node<P>, request: Request<P, K>) => Nothing;
 };
 
-/** Answers from a disk that the protocol drives itself: sends then no longer wait for a sync. */
+/**
+ * Handlers for a protocol that syncs its disk explicitly with `node.sync`. Messages from such a protocol do not wait
+ * for syncs.
+ */
 export interface DiskHandlers<P> {
+  /** Called when a sync completes, with the token given to `node.sync`. */
   synced(node: Node<P>, token: Plain): Nothing;
-  /** The disk refused: none of the changes that were to be synced is safe. */
+  /** Called if the sync failed. None of its changes is guaranteed to be durable. */
   failed(node: Node<P>, token: Plain, error: 'full' | 'io'): Nothing;
 }
 
 interface ProtocolCore<P> {
   readonly name: string;
-  /** `datagram` (the default) or `connection`: in order, a prefix is delivered, a reset is notified. */
+  /**
+   * `datagram` (the default) may lose, duplicate and reorder messages. `connection` delivers a prefix of the messages
+   * in order, and reports resets to `onConnection`.
+   */
   readonly transport?: 'datagram' | 'connection';
+  /** Called each time the node starts, including after a crash. */
   onStart?(node: Node<P>, start: Start): Nothing;
+  /** Define this to control disk syncs explicitly with `node.sync`. */
   onDisk?: DiskHandlers<P>;
-  /** The connection to this peer was lost, or made again. Only with `transport: 'connection'`. */
+  /** Called when the connection to a peer is reset or re-established. Requires `transport: 'connection'`. */
   onConnection?: { reset?(node: Node<P>, peer: NodeId): Nothing; open?(node: Node<P>, peer: NodeId): Nothing };
+  /** Returns a running node's current role. */
   role?(node: NodeView<P>): Role;
-  /** What the protocol calls the `term` of a role, in pictures: `ballot`, `epoch`, `view`. Default: `term`. */
+  /** The protocol's name for `Role.term` in reports, such as `ballot`, `epoch` or `view`. Default `term`. */
   readonly termName?: string;
-  /** Every name that `role` gives. Where it is said, a scenario that names another one is refused. */
+  /** All names that `role` can return. If given, a scenario that selects any other role is rejected. */
   readonly roles?: readonly string[];
-  /** Every name that `node.mark` is given. Where it is said, a campaign tells which of them no run reached. */
+  /** All names passed to `node.mark`. If given, a campaign reports the marks that no run reached. */
   readonly marks?: readonly string[];
-  /** The arguments of each request. Where a protocol states them, a scenario with other arguments is refused. */
+  /** The arguments of each request. If given, a scenario that passes other arguments is rejected. */
   readonly requests?: RequestKinds<P>;
   /**
-   * Has a node that lost what it had synced (a wiped or damaged disk) got all of it back from the others? Where this is not
-   * given, such a loss lasts for ever, and a plan that must stay survivable counts it for ever. Of a protocol without durable
-   * state: has it got its state back since it started?
+   * Returns true if a node that lost synced data (through a wiped or damaged disk) has recovered all of it from its
+   * peers. Without this hook, a survivable fault plan treats such a loss as permanent. For a protocol without durable
+   * state, it returns true once the node has recovered its state after a start.
    */
   recovered?(node: NodeView<P>, world: World<P>): boolean;
+  /** The invariants to check after every step. */
   readonly invariants?: readonly Invariant<P>[];
   /**
-   * What fuzzing may try where a scenario says `swarm: { options: true }`. The protocol must keep all its promises with these values.
-   *
-   * @example
-   * optionsToTry: [{ snapshotAfter: [1, 2] }, { electionTimeoutMs: [100, 200], heartbeatMs: [25, 40] }]
+   * The option values that fuzzing may try if a scenario sets `swarm: { options: true }`. The protocol must keep all
+   * its guarantees with these values. For example: `[{ snapshotAfter: [1, 2] }, { electionTimeoutMs: [100, 200],
+   * heartbeatMs: [25, 40] }]`.
    */
   readonly optionsToTry?: readonly OptionsToTry<OptionsOf<P>>[];
   /**
-   * The valid values of options. Any other value is refused before the run starts.
-   *
-   * @example
-   * validOptions: { acks: ['leader', 'all'], minInSync: { min: 1, integer: true }, heartbeatMs: { above: 0 } }
+   * The valid values of each option. Any other value is rejected before the run starts. For example: `{ acks:
+   * ['leader', 'all'], minInSync: { min: 1, integer: true }, heartbeatMs: { above: 0 } }`.
    */
   readonly validOptions?: ValidOptions<OptionsOf<P>>;
   /**
@@ -176,11 +216,11 @@ interface ProtocolCore<P> {
   optionConflict?(options: DeepReadonly<OptionsOf<P>>): string | null | undefined;
 }
 
-/** What `defineProtocol` takes; which parts are required follows from the shape. */
+/** The argument of `defineProtocol`. The shape `P` determines which parts are required. */
 export type Definition<P> = ProtocolCore<P> & {
-  /** Paper, authors, year. */
+  /** The paper that describes the protocol, with its authors and year. */
   readonly source?: string;
-  /** One sentence for lists. */
+  /** A one-sentence description, shown in lists. */
   readonly summary?: string;
 } & When<HasKeys<OptionsOf<P>>, 'options', OptionsOf<P>> &
   When<HasKeys<DurableOf<P>>, 'durable', () => DurableOf<P>, () => Record<string, never>> &
@@ -190,13 +230,17 @@ export type Definition<P> = ProtocolCore<P> & {
   When<HasKeys<RequestsOf<P>>, 'onRequest', RequestHandlers<P>> &
   When<HasBugs<P>, 'bugs', { readonly [K in BugOf<P>]: PlantedBug }>;
 
-/** A protocol: `options` are the defaults that a scenario may override. */
+/**
+ * A complete protocol, as returned by `defineProtocol`. `options` holds the defaults, which a scenario may override.
+ */
 export interface Protocol<P = Shape> extends ProtocolCore<P> {
-  /** Empty where its author gave none, and so is `summary`. */
+  /** `source` and `summary` are empty if the definition omits them. */
   readonly source: string;
   readonly summary: string;
   readonly options: OptionsOf<P>;
+  /** Creates the durable state of a new node, or of a node whose disk was wiped. */
   durable(): DurableOf<P>;
+  /** Creates the volatile state on every start. */
   volatile(): VolatileOf<P>;
   readonly onMessage: MessageHandlers<P>;
   readonly onTimer: TimerHandlers<P>;
@@ -204,19 +248,43 @@ export interface Protocol<P = Shape> extends ProtocolCore<P> {
   readonly bugs: Readonly<Record<string, PlantedBug>>;
 }
 
-/** A protocol of any shape: the engine runs these. */
-// The engine stores protocols of every shape side by side; handlers are contravariant in it, so only `any` fits them all.
+/** A protocol of any shape, as accepted by the engine. */
+// Handlers are contravariant in the shape, so only `any` fits protocols of every shape.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 export type AnyProtocol = Protocol<any>;
 
 /**
- * Declares a protocol.
- *
+ * Declares a protocol. The type argument is its `Shape`, from which the types of all handlers are inferred. TypeScript
+ * then requires an initializer for each declared kind of state, and a handler for each message, timer and request.
+ * @returns the frozen protocol, with defaults for the omitted parts
  * @example
- * const ping = defineProtocol<Ping>({ name: 'ping', … });
+ * ```ts
+ * import { defineProtocol, ms, Simulation } from 'splitbrain';
+ *
+ * interface PingPong {
+ *   messages: { Ping: { n: number }; Pong: { n: number } };
+ * }
+ *
+ * const protocol = defineProtocol<PingPong>({
+ *   name: 'ping-pong',
+ *   onStart(node) {
+ *     node.broadcast({ type: 'Ping', n: 1 });
+ *   },
+ *   onMessage: {
+ *     Ping(node, { n }, from) {
+ *       node.send(from, { type: 'Pong', n });
+ *     },
+ *     Pong(node) {
+ *       node.mark('answered');
+ *     },
+ *   },
+ * });
+ * new Simulation({ protocol, nodes: 3, seed: '1', until: ms(100) }).run().marks.get('answered'); // => 6
+ * ```
  */
 export function defineProtocol<P extends object>(definition: Definition<P>): Protocol<P> {
-  // Definition<P> is conditional in P, which TypeScript cannot resolve here: the defaults are filled in untyped.
+  // TypeScript cannot resolve the conditional types in Definition<P> here, so the defaults are filled in through a
+  // cast.
   const given = definition as unknown as Partial<Protocol<P>> & ProtocolCore<P>;
   return Object.freeze({
     ...given,

@@ -1,11 +1,11 @@
 import type { DeepReadonly } from './shape.js';
 
-/** @deprecated The same as `part`: states are read as any other object. */
+/** @deprecated Returns its argument. Read the state directly. */
 export function readOnly<T>(part: T): DeepReadonly<T> {
   return part as DeepReadonly<T>;
 }
 
-/** @deprecated The same as `list[index]`. */
+/** @deprecated Use `list[index]`. */
 export function readItem<T>(
   list: readonly T[] | DeepReadonly<readonly T[]>,
   index: number,
@@ -13,7 +13,7 @@ export function readItem<T>(
   return list[index] as DeepReadonly<T> | undefined;
 }
 
-/** @deprecated The same as `record[key]`. */
+/** @deprecated Use `record[key]`. */
 export function readEntry<T>(
   record: Readonly<Record<string, T>> | DeepReadonly<Record<string, T>>,
   key: string,

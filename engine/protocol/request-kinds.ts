@@ -1,6 +1,9 @@
 import type { ArgsOf, RequestName } from './shape.js';
 
-/** The kind of an argument. A list has the only values of a text; a list in a list, what each item of a list may begin with. */
+/**
+ * The kind of a request argument. A list of strings enumerates the allowed values. A nested list describes an array of
+ * tuples and enumerates the allowed first elements.
+ */
 export type ArgumentKind =
   'string' | 'number' | 'boolean' | 'array' | 'any' | readonly string[] | readonly [readonly string[]];
 type KindOf<T> = [T] extends [string]
@@ -27,17 +30,15 @@ type KindsOf<A> = [A] extends [never]
         };
 
 /**
- * The arguments of requests as data, for checks at run time: the kind of each argument by its name, which ends in `?` where it may be
- * left out.
- *
- * @example
- * const requests: RequestKinds<Store> = { read: { key: 'string', 'level?': ['one', 'all'] }, write: { key: 'string', value: 'any' } };
+ * The arguments of each request as data, for validation at run time. Each argument name maps to its kind, and optional
+ * names end in `?`. For example: `{ read: { key: 'string', 'level?': ['one', 'all'] }, write: { key: 'string', value:
+ * 'any' } }`.
  */
 export type RequestKinds<P> = { readonly [K in RequestName<P>]: KindsOf<ArgsOf<P, K>> };
-/** The same for one request, its protocol forgotten. */
+/** The argument kinds of one request, independent of the protocol's type. */
 export type ArgumentKinds = ArgumentKind | { readonly [name: string]: ArgumentKind };
 
-/** The arguments of a request, where its protocol states them. */
+/** Returns the argument kinds of a request, if the protocol declares them. */
 export function kindsOf({ requests }: { readonly requests?: unknown }, request: string): ArgumentKinds | undefined {
   return (requests as Readonly<Record<string, ArgumentKinds>> | undefined)?.[request];
 }

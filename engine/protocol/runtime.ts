@@ -2,20 +2,22 @@ import { UsageError } from '../errors.js';
 import type { Interner } from '../kernel/interner.js';
 import type { AnyProtocol, PlantedBug } from './protocol.js';
 
-/** A handler of any kind: a node, and up to two things about the event. */
+/** A handler of any kind. It takes the node and up to two event-specific arguments. */
 export type AnyHandler = (node: unknown, first: unknown, second: unknown) => unknown;
 
 export const REQUEST_PREFIX = 'request:';
 
-/** A version of a protocol, prepared for running: handlers found by small integers. */
+/** A protocol version prepared for execution, with its handlers indexed by interned name. */
 export class Runtime {
-  /** By message type, `request:NAME` included. */
+  /** Indexed by message type, including `request:NAME`. */
   readonly onMessage: (AnyHandler | undefined)[] = [];
-  /** By timer name. */
+  /** Indexed by timer name. */
   readonly onTimer: (AnyHandler | undefined)[] = [];
-  /** Does the protocol drive its disk itself? Then nothing waits for syncs it did not ask for. */
+  /**
+   * True if the protocol defines `onDisk`. The engine then syncs only on request, and messages do not wait for syncs.
+   */
   readonly drivesDisk: boolean;
-  /** The name of its `role` function in messages. Made once, as every step needs it. */
+  /** The name of the `role` function in messages. It is precomputed because every step may need it. */
   readonly roleTitle: string;
 
   constructor(
@@ -37,7 +39,10 @@ function handlers(group: object): [string, AnyHandler][] {
   return Object.entries(group) as [string, AnyHandler][];
 }
 
-/** Checks a bug's name against what the protocol declares. */
+/**
+ * Looks up a planted bug by name.
+ * @throws UsageError if the protocol does not declare it
+ */
 export function checkBug(protocol: AnyProtocol, name: string | undefined): PlantedBug | undefined {
   if (name === undefined) return undefined;
   const bug = protocol.bugs[name];
@@ -46,7 +51,7 @@ export function checkBug(protocol: AnyProtocol, name: string | undefined): Plant
     throw new UsageError(
       'unknown-bug',
       `${protocol.name} has no planted bug "${name}"`,
-      known.length === 0 ? 'it has none' : `known: ${known.join(', ')}`,
+      known.length === 0 ? 'this protocol has no planted bugs' : `known bugs: ${known.join(', ')}`,
     );
   }
   return bug;

@@ -4,13 +4,14 @@ declare const requestRefBrand: unique symbol;
 /** A node's name, such as `n1`. */
 export type NodeId = string & { readonly [nodeIdBrand]: true };
 
+/** Casts a string to a `NodeId`. It does not check that the node exists; `Node.isNode` does. */
 export function nodeId(name: string): NodeId {
   return name as NodeId;
 }
 
 /**
- * States, messages and arguments are plain data, which can be copied, hashed, compared and written down.
- * No functions, class instances, typed arrays, bigints, NaN, infinities or cycles.
+ * Data that can be copied, hashed, compared and serialized. States, messages and arguments must be plain data, which
+ * excludes functions, class instances, typed arrays, bigints, NaN, infinities and cycles.
  */
 export type Plain =
   | null
@@ -23,10 +24,10 @@ export type Plain =
   | ReadonlyMap<string | number, Plain>
   | ReadonlySet<string | number>;
 
-/** For an object that is still being made. */
+/** Removes `readonly`, for an object that is still being built. */
 export type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The same type with every part read-only. A handler may not change a message: other nodes may have the same one. */
+/** A deeply read-only version of a type. Handlers must not modify a message, because other nodes may share it. */
 export type DeepReadonly<T> = T extends string | number | boolean | null | undefined
   ? T
   : T extends ReadonlyMap<infer K, infer V>
@@ -40,28 +41,34 @@ export type DeepReadonly<T> = T extends string | number | boolean | null | undef
           : T;
 
 /**
- * The one interface that a protocol writes down; all other types are inferred from it. Every part may be left out.
- *
+ * The one interface that a protocol author writes. All other types are inferred from it, and every part is optional.
  * @example
+ * ```ts
+ * import type { Message } from 'splitbrain';
+ *
  * interface Ping {
  *   options: { everyMs: number };
  *   volatile: { pongs: number };
  *   messages: { Ping: { n: number }; Pong: { n: number } };
  *   timers: { again: void };
  * }
+ *
+ * const message: Message<Ping> = { type: 'Pong', n: 1 };
+ * message.type; // => 'Pong'
+ * ```
  */
 export interface Shape {
-  /** Configuration, the same for a node's whole life. */
+  /** The node's configuration. It changes only on an upgrade. */
   options?: object;
-  /** Survives a crash, as far as the disk really has it. */
+  /** State that survives a crash, provided that it reached the disk. */
   durable?: object;
-  /** Rebuilt by `volatile()` at every start. */
+  /** State that `volatile()` recreates on every start. */
   volatile?: object;
   /** Message bodies by type. */
   messages?: object;
   /** Timer payloads by name; `void` for none. */
   timers?: object;
-  /** Requests that clients may make, by name. */
+  /** The requests that clients can make, by name, each as `{ args, result }`. */
   requests?: object;
   /** Names of the planted bugs, a union of string literals. */
   bugs?: string;
@@ -69,19 +76,26 @@ export interface Shape {
 
 type Part<P, K extends keyof Shape, Default> = P extends { [Key in K]: infer T } ? T : Default;
 
-// An empty object type is meant: a protocol without this part has nothing there.
+// The empty object type is intended: it represents a part that the protocol omits.
 type Empty = Record<never, never>;
 
+/** The options type of the protocol shape `P`. */
 export type OptionsOf<P> = Part<P, 'options', Empty>;
+/** The durable state type of the protocol shape `P`. */
 export type DurableOf<P> = Part<P, 'durable', Empty>;
+/** The volatile state type of the protocol shape `P`. */
 export type VolatileOf<P> = Part<P, 'volatile', Empty>;
+/** The union of the planted bug names of `P`. */
 export type BugOf<P> = Part<P, 'bugs', never> & string;
 export type MessagesOf<P> = Part<P, 'messages', Empty>;
 export type TimersOf<P> = Part<P, 'timers', Empty>;
 export type RequestsOf<P> = Part<P, 'requests', Empty>;
 
+/** The union of the message types of `P`. */
 export type MessageType<P> = keyof MessagesOf<P> & string;
+/** The union of the timer names of `P`. */
 export type TimerName<P> = keyof TimersOf<P> & string;
+/** The union of the request names of `P`. */
 export type RequestName<P> = keyof RequestsOf<P> & string;
 
 /** A message as it is sent: its body with `type` added. */
@@ -92,19 +106,24 @@ export type Message<P> = { [K in MessageType<P>]: MessageOfType<P, K> }[MessageT
 export type ArgsOf<P, K extends RequestName<P>> = RequestsOf<P>[K] extends { args: infer A } ? A : never;
 export type ResultOf<P, K extends RequestName<P>> = RequestsOf<P>[K] extends { result: infer R } ? R : never;
 
-/** Names a client's request. Plain data: it can wait in a node's state, and travel in a message. */
+/** Identifies a client's request. It is plain data, so it can be stored in a node's state or sent in a message. */
 export type RequestRef<P, K extends RequestName<P> = RequestName<P>> = string & {
   readonly [requestRefBrand]: { protocol: P; name: K };
 };
 
-/** Marks a request that may be a repetition: the same client and number mean the same operation (Raft's client sessions). */
+/**
+ * An idempotency key: requests with the same client and sequence number are retries of one operation, as in Raft's
+ * client sessions.
+ */
 export interface Session {
   readonly client: string;
-  /** Rising by one per operation of this client. */
+  /** Increases by one with each operation of the client. */
   readonly sequence: number;
 }
 
+/** A client request, as received by an `onRequest` handler. */
 export interface Request<P, K extends RequestName<P>> {
+  /** Pass this to `node.reply`, `node.fail` or `node.redirect`. */
   readonly ref: RequestRef<P, K>;
   readonly name: K;
   readonly args: DeepReadonly<ArgsOf<P, K>>;

@@ -1,3 +1,4 @@
+import { formatPlain } from '../content/format-plain.js';
 import type { Plain } from './shape.js';
 
 /** Bounds of a numeric option. `min` and `max` are inclusive; `above` and `below` are exclusive. */
@@ -11,7 +12,7 @@ export interface NumberRange {
 
 /** A rule for an option that is neither a number nor one of a few values, such as a list of node names. */
 export interface CustomOptionRule {
-  /** The valid values as a noun phrase, for error messages and `splitbrain list`: `a list of node names`. */
+  /** The valid values as a noun phrase, such as `a list of node names`, for error messages and `splitbrain list`. */
   readonly expected: string;
   accepts(value: unknown): boolean;
 }
@@ -34,7 +35,7 @@ const RULES_BY_TYPE: Readonly<Record<string, OptionRule>> = {
   string: { expected: 'a string', accepts: (value) => typeof value === 'string' },
 };
 
-/** The rule that a protocol declares for an option, or else the rule implied by the type of its default. */
+/** Returns the rule that a protocol declares for an option, or else the rule implied by the type of its default. */
 export function optionRuleOf({ options, validOptions }: WithOptions, name: string): OptionRule | undefined {
   const declared = (validOptions ?? {}) as Readonly<Record<string, OptionRule | undefined>>;
   const rule = Object.hasOwn(declared, name) ? declared[name] : undefined;
@@ -55,15 +56,15 @@ export function satisfiesRule(value: unknown, rule: OptionRule): boolean {
     value <= max &&
     (above === undefined || value > above) &&
     (below === undefined || value < below) &&
-    // Infinity is the usual way to lift a limit on a count.
+    // Allow Infinity, which is the usual way to remove a limit on a count.
     (!integer || Number.isInteger(value) || value === Infinity)
   );
 }
 
-/** A rule as a noun phrase: `one of leader, all`, `a whole number from 1`, `a number above 0 and up to 1`. */
+/** Describes a rule as a noun phrase, such as `a whole number from 1` or `a number above 0 and up to 1`. */
 export function describeRule(rule: OptionRule): string {
   if (isValueList(rule)) {
-    const values = rule.map((value) => (typeof value === 'string' ? value : JSON.stringify(value)));
+    const values = rule.map((value) => formatPlain(value));
     return values.length <= 2 ? values.join(' or ') : `one of ${values.join(', ')}`;
   }
   if ('accepts' in rule) return rule.expected;

@@ -1,23 +1,23 @@
 const FIRST_CAPACITY = 16;
-/** Beyond this, memory grows by a quarter and not by doubling. */
+/** Beyond this many generators, memory grows by a quarter instead of doubling. */
 const DOUBLING_MAX = 1 << 14;
-/** Three fractions and the carry. */
+/** A generator's state is three fractions and a carry. */
 const WORDS = 4;
 const MULTIPLIER = 2_091_639;
 const TWO_TO_32 = 4_294_967_296;
 const TWO_TO_MINUS_32 = 1 / TWO_TO_32;
 
 /**
- * Generators of Johannes Baagøe's Alea (2010) for streams that a run draws from again and again. They give the numbers that seedrandom's
- * do (`single-draw.ts`); a test holds them to that. Their states are columns: 32 bytes each instead of some 430, and the next number costs
- * no call through a closure.
+ * An inlined version of seedrandom's Alea generator (Johannes Baagøe, 2010), for the streams of a run. A test checks
+ * that both produce the same numbers. States are stored in one typed array, which takes 32 bytes per generator instead
+ * of about 430 and lets snapshots copy them. `bench/random.ts` measures the effect on campaigns.
  */
 export class AleaGenerators {
   private states = new Float64Array(FIRST_CAPACITY * WORDS);
   private used = 0;
   private readonly released: number[] = [];
 
-  /** Seeds a generator anew, or a new one if `which` is below 0. @returns which. */
+  /** Reseeds generator `which`, or allocates a new generator if `which` is negative. Returns the generator's index. */
   seed(which: number, seed: string): number {
     const generator = which < 0 ? (this.released.pop() ?? this.used++) : which;
     const at = generator * WORDS;
@@ -32,12 +32,12 @@ export class AleaGenerators {
     return generator;
   }
 
-  /** Its place is free for another one. */
+  /** Frees a generator for reuse. */
   release(generator: number): void {
     this.released.push(generator);
   }
 
-  /** The next number in [0, 1): a multiple of 2^-32. */
+  /** Returns the next number in [0, 1), which is a multiple of 2^-32. */
   next(generator: number): number {
     const states = this.states;
     const at = generator * WORDS;
@@ -59,8 +59,9 @@ export class AleaGenerators {
 }
 
 /**
- * Baagøe's Mash: a hash of a text that goes on from an earlier one. Half of the time of a short run is spent here; rounding by `>>> 0`, as
- * the original does, would take three times as long. Nothing here is negative or reaches 2^32, so `floor` gives the same.
+ * Baagøe's Mash string hash, continued from an earlier hash value. Seeding is a large part of a short run, and
+ * truncating with `>>> 0`, as the original does, takes three times as long. All values here are in [0, 2^32), so
+ * `floor` gives the same result.
  */
 function mash(text: string, before: number): number {
   let hash = before;
@@ -78,7 +79,7 @@ function fraction(hash: number): number {
   return (hash >>> 0) * TWO_TO_MINUS_32;
 }
 
-// Every seed goes on from three blanks.
+// Alea hashes three spaces before every seed, so that part is precomputed.
 const FIRST = mash(' ', 0xefc8249d);
 const SECOND = mash(' ', FIRST);
 const HASH_OF_BLANKS = mash(' ', SECOND);

@@ -3,41 +3,42 @@ import { ReplayMismatch } from '../errors.js';
 import type { Micros } from '../time.js';
 
 /**
- * The dull choice of a stream is the value with which nothing interesting happens. It depends on how the choice is used: a loss of
- * probability p happens when the choice is below p, so that its dull choice is the last one.
+ * Common default choices. A stream's default choice is its least eventful value, which depends on how the choice is
+ * used. For example, a loss with probability p happens if the choice is below p, so its default is `last`.
  */
-export const DULL = { first: 0, middle: 0.5, last: 0.999_999 } as const;
+export const DEFAULT_CHOICE = { first: 0, middle: 0.5, last: 0.999_999 } as const;
 
 /**
- * The one door for chance. Everything that could have gone otherwise is a number in [0, 1) drawn from a named stream. A choice is
- * known by its stream (the decision, and the node or link that it is for) and by its number in the stream: "the 3rd AppendEntries
- * from n1 to n2 is lost" stays the same choice when another message is removed.
+ * A named stream of random choices. All randomness in a run is drawn from such streams as numbers in [0, 1). A choice
+ * is identified by its stream and its position in that stream, so "the 3rd AppendEntries from n1 to n2 is lost" remains
+ * the same choice when some other message is removed.
  */
 export interface Stream {
-  /** The decision, e.g. `net.latency`. */
+  /** The kind of decision, such as `net.latency`. */
   readonly label: string;
-  /** The node, link or client that it is decided for, e.g. `n1>n2 AppendEntries`. */
+  /** The node, link or client that the decision applies to, such as `n1>n2 AppendEntries`. */
   readonly scope: string;
-  /** The value with which nothing interesting happens, e.g. "not lost": shrinking tries it first. */
+  /** The default choice, such as "not lost". The shrinker tries it first. */
   readonly dull: number;
-  /** `label scope`, once a choice of it was recorded, replayed or overridden. */
+  /** `label scope`. It is computed when a choice is first recorded, replayed or overridden. */
   name: string | undefined;
-  /** Choices drawn so far, counted where they are recorded, replayed or overridden. */
+  /** The number of choices drawn. It is maintained only if choices are recorded, replayed or overridden. */
   count: number;
-  /** Where its generator is, -1 before the first draw. */
+  /** The index of the stream's generator, or -1 before the first draw. */
   generator: number;
-  /** Streams made before a fork are seeded anew after it. */
+  /** The fork count at which the generator was seeded. After another fork, it is reseeded. */
   generation: number;
-  /** Index in the record's table of names, -1 until recorded. */
+  /** The index in `ChoiceLog.streams`, or -1 until a choice is recorded. */
   recorded: number;
 }
 
 /** A log of choices, in the order in which they were drawn. */
 export interface ChoiceLog {
-  /** Names of streams, `label scope`. */
+  /** The names of the streams, each as `label scope`. */
   readonly streams: string[];
-  /** Index into `streams`, one per choice. */
+  /** For each choice, the index of its stream in `streams`. */
   readonly which: number[];
+  /** The value of each choice, in [0, 1). */
   readonly values: number[];
 }
 
@@ -45,29 +46,45 @@ export function emptyChoiceLog(): ChoiceLog {
   return { streams: [], which: [], values: [] };
 }
 
+/** Controls the recording, replay and overriding of a run's random choices. */
 export interface ChoicesOptions {
-  /** Keeps a log of every choice. */
+  /** Logs every choice in `RunResult.choices`. */
   readonly record?: boolean;
-  /** Replays strictly: the same choices in the same order, or a `ReplayMismatch`. */
+  /** Replays a log strictly. The run throws `ReplayMismatch` unless it makes the same choices in the same order. */
   readonly replay?: ChoiceLog;
-  /** Values by key (`label scope#n`, n from 1), or `dull`. Every other choice is drawn as usual. */
+  /** Fixes individual choices by key (see `choiceKey`), each to a number in [0, 1) or to `dull`, the default choice. */
   readonly overrides?: ReadonlyMap<string, number | 'dull'>;
-  /** For choices that `overrides` does not name: drawn as usual, or the dull choice. */
+  /**
+   * How to make the choices that are not in `overrides`: `usual` draws them randomly, and `dull` uses the default
+   * choice. Default `usual`.
+   */
   readonly missing?: 'usual' | 'dull';
-  /** Hears of each choice that is not replayed, up to a fork, and returns the value that the run takes. @param stream its name: `label scope` */
+  /**
+   * Called for each choice that is not replayed, until the run forks. Returns the value to use.
+   * @param stream the stream's name, as `label scope`
+   */
   readonly revise?: (value: number, stream: string, dull: number, now: Micros) => number;
-  /** How many times likelier than its nature a branch marked with `node.rarely` is taken: probability, default 0.001. */
+  /** The probability that `node.rarely` returns true. Default 0.001. */
   readonly rarely?: number;
 }
 
 const RARELY = 0.001;
 
-/** Names a choice in a repro: `net.loss n1>n2 AppendEntries#3`. */
+/**
+ * Returns the key that identifies a choice in a repro or in `ChoicesOptions.overrides`.
+ * @param number the one-based position in the stream
+ * @example
+ * ```ts
+ * import { choiceKey } from 'splitbrain';
+ *
+ * choiceKey('net.loss', 'n1>n2 AppendEntries', 3); // => 'net.loss n1>n2 AppendEntries#3'
+ * ```
+ */
 export function choiceKey(label: string, scope: string, number: number): string {
   return keyIn(streamName(label, scope), number);
 }
 
-/** The same by the name of the stream. */
+/** Like `choiceKey`, but takes the stream's full name. */
 export function keyIn(stream: string, number: number): string {
   return `${stream}#${number}`;
 }
@@ -84,14 +101,14 @@ export class Choices {
   private readonly missingIsDull: boolean;
   private readonly revise: ChoicesOptions['revise'];
   private isForked = false;
-  /** Nothing is recorded, replayed or overridden: draw and be gone. */
+  /** True if nothing is recorded, replayed or overridden, which enables the fast paths. */
   readonly plain: boolean;
   private readonly used = new Set<string>();
-  /** By label and scope. */
+  /** Keyed by label, then by scope. */
   private readonly shared = new Map<string, Map<string, Stream>>();
   private readonly generators = new AleaGenerators();
   private position = 0;
-  /** How many forks there were. */
+  /** The number of forks so far. */
   generation = 0;
 
   constructor(
@@ -109,12 +126,12 @@ export class Choices {
     this.plain = this.log === null && this.replaying === null && !isChosen;
   }
 
-  /** Makes a stream. A caller that draws often keeps the stream. */
+  /** Creates a stream, which the caller keeps for later draws. */
   stream(label: string, scope: string, dull: number): Stream {
     return { label, scope, dull, name: undefined, count: 0, generator: -1, generation: this.generation, recorded: -1 };
   }
 
-  /** The one stream of this label and scope, for callers that keep no stream. */
+  /** Returns the cached stream for a label and scope, for callers that do not keep their own. */
   sharedStream(label: string, scope: string, dull: number): Stream {
     let streams = this.shared.get(label);
     if (streams === undefined) this.shared.set(label, (streams = new Map<string, Stream>()));
@@ -123,40 +140,46 @@ export class Choices {
     return stream;
   }
 
-  /** The next choice of the stream, in [0, 1). */
+  /** Returns the stream's next choice, in [0, 1). */
   draw(stream: Stream): number {
     return this.plain ? this.generate(stream) : this.choose(stream);
   }
 
-  /** Seeds the generator of a stream that is known by this number alone; or seeds `which` anew. */
+  /**
+   * Seeds a generator for a stream that has no `Stream` object, and returns its index. Pass `which` to reseed an
+   * existing generator.
+   */
   generator(label: string, scope: string, which = -1): number {
     return this.generators.seed(which, seedOfStream(this.seed, label, scope));
   }
 
-  /** `draw`, where all is `plain`, from a stream's generator itself; not across a fork. */
+  /**
+   * Draws directly from a generator. Valid only if `plain` is true and the run has not forked since the generator was
+   * seeded.
+   */
   next(generator: number): number {
     return this.generators.next(generator);
   }
 
-  /** Nothing will be drawn from this stream any more. */
+  /** Frees the generator of a stream that will not be used again. */
   retire(stream: Stream): void {
     if (stream.generator >= 0) this.generators.release(stream.generator);
     stream.generator = -1;
   }
 
-  /** From here on, all is drawn, and every stream goes another way: the what-if of a run. */
+  /** Reseeds every stream. From here on, all choices are random and overrides no longer apply. */
   fork(seed: string): void {
     this.isForked = true;
     this.seed = `${lengthPrefixed(this.seed)}fork${lengthPrefixed(seed)}`;
     this.generation++;
   }
 
-  /** Overrides that no choice of the run answered to, e.g. after an edit. */
+  /** Returns the override keys that matched no choice, which can happen after a repro is edited. */
   unusedOverrides(): readonly string[] {
     return this.overrides === null ? [] : [...this.overrides.keys()].filter((key) => !this.used.has(key));
   }
 
-  /** To be called when a strict replay has ended. */
+  /** Called at the end of a run. Throws if a strict replay did not use all of its choices. */
   finish(): void {
     const replaying = this.replaying;
     if (replaying !== null && this.position < replaying.values.length) {
@@ -164,7 +187,7 @@ export class Choices {
     }
   }
 
-  /** `draw` where choices are recorded, replayed or overridden. */
+  /** The slow path of `draw`, for choices that are recorded, replayed or overridden. */
   private choose(stream: Stream): number {
     stream.count++;
     const name = (stream.name ??= streamName(stream.label, stream.scope));
@@ -173,7 +196,7 @@ export class Choices {
       value = this.replayed(this.replaying, name);
     } else {
       const override = this.overrideOf(name, stream.count);
-      // The stream advances in any case, so that overriding one choice leaves the later ones as they are.
+      // Advance the stream even for an overridden choice, so that later choices stay the same.
       const drawn = this.missingIsDull && !this.isForked ? stream.dull : this.generate(stream);
       value = override === 'dull' ? stream.dull : (override ?? drawn);
       if (this.revise !== undefined && !this.isForked) value = this.revise(value, name, stream.dull, this.now());
@@ -201,7 +224,6 @@ export class Choices {
     return replaying.values[this.position++]!;
   }
 
-  /** The next number of the stream's own generator. */
   private generate(stream: Stream): number {
     if (stream.generator < 0 || stream.generation !== this.generation) {
       stream.generator = this.generator(stream.label, stream.scope, stream.generator);
@@ -211,7 +233,7 @@ export class Choices {
   }
 }
 
-/** Each part is prefixed with its length, so that no two streams share a seed. */
+/** Returns a stream's seed. Each part is prefixed with its length, so that no two streams share a seed. */
 export function seedOfStream(seed: string, label: string, scope: string): string {
   return lengthPrefixed(seed) + lengthPrefixed(label) + lengthPrefixed(scope);
 }
@@ -220,7 +242,7 @@ function lengthPrefixed(text: string): string {
   return `${text.length}:${text}`;
 }
 
-/** An integer in [min, max] from a choice. */
+/** Maps a choice in [0, 1) to an integer in [min, max]. */
 export function toInteger(choice: number, min: number, max: number): number {
   return min + Math.floor(choice * (max - min + 1));
 }

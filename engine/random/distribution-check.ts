@@ -1,64 +1,56 @@
+import { formatValue } from '../content/format-plain.js';
 import { UsageError } from '../errors.js';
 import type { Micros } from '../time.js';
 
 /**
- * A distribution of durations as plain data, all times in microseconds. `max`, which each may have, clamps: what would be
- * longer takes `max` exactly (it is not drawn again), so that quantiles below stay where they are.
+ * A probability distribution of durations, with all times in microseconds. The optional `max` clamps longer samples
+ * instead of redrawing them, so lower quantiles are unaffected.
  */
 export type Distribution = { readonly max?: Micros } & (
   | { readonly constant: Micros }
   /** Every whole microsecond in [min, max] is equally likely. */
   | { readonly uniform: readonly [min: Micros, max: Micros] }
-  /** Memoryless above `min` (0 when left out). `mean` is that of the whole, `min` included. */
+  /** An exponential distribution shifted to start at `min` (default 0). `mean` includes the shift. */
   | { readonly exponential: { readonly mean: number; readonly min?: Micros } }
-  /** The bell curve; what would be below `min` (0 when left out) takes `min`. */
+  /** A normal distribution, clamped below at `min` (default 0). */
   | { readonly normal: { readonly mean: number; readonly deviation: number; readonly min?: Micros } }
-  /** Its logarithm is normal with mean ln(median) and deviation sigma (no unit). */
+  /** The logarithm is normal, with mean ln(median) and standard deviation `sigma`, which has no unit. */
   | { readonly logNormal: { readonly median: number; readonly sigma: number } }
-  /** P(longer than x) = (min / x)^alpha for x ≥ min. */
+  /** P(X > x) = (min / x)^alpha for x ≥ min. */
   | { readonly pareto: { readonly min: number; readonly alpha: number } }
-  /** Quantiles from 0 to 1 with their values, both rising, linear in between. A quantile given twice is a gap. */
+  /**
+   * Pairs of a quantile, from 0 to 1, and its value. Both must be ascending, and values are interpolated linearly.
+   * Repeat a quantile to make a gap.
+   */
   | { readonly empirical: readonly (readonly [quantile: number, value: number])[] }
-  /** One of these, in proportion to the weights. */
+  /** Samples one of the parts, chosen in proportion to its weight. */
   | { readonly mixture: readonly { readonly weight: number; readonly of: Distribution }[] }
 );
 
-/** The longest duration that a distribution gives: 2^50 µs, nearly 36 years. Beyond it, samples are clamped. */
+/** The longest possible sample: 2^50 µs, or nearly 36 years. Longer samples are clamped. */
 export const DURATION_MAX: Micros = 1_125_899_906_842_624;
 
-/** Mixtures within mixtures. */
+/** The maximum nesting depth of mixtures. */
 const DEPTH_MAX = 8;
 const SIGMA_MAX = 20;
 
-/** A distribution that cannot be: names the field, what it holds and what was expected there. */
+/** Thrown for an invalid distribution. It names the field, its value and what was expected. */
 export class DistributionError extends UsageError {
   override readonly name = 'DistributionError';
   constructor(
-    /** Such as `mixture[1].of.exponential.mean`; `''` is the distribution itself. */
+    /** The path of the field, such as `mixture[1].of.exponential.mean`, or `''` for the distribution itself. */
     readonly path: string,
     readonly value: unknown,
-    /** Completes "expected …". */
+    /** A phrase that completes "expected …". */
     readonly expected: string,
   ) {
     super(
       'invalid-distribution',
-      `${path === '' ? 'distribution' : path} is ${show(value)}, expected ${expected}`,
+      `${path === '' ? 'distribution' : path} is ${formatValue(value)}, expected ${expected}`,
       'a distribution is one of: { constant }, { uniform: [min, max] }, { exponential: { mean, min? } }, ' +
         '{ normal: { mean, deviation, min? } }, { logNormal: { median, sigma } }, { pareto: { min, alpha } }, ' +
         '{ empirical: [[quantile, value], …] }, { mixture: [{ weight, of }, …] }; each may have a max; times in µs',
     );
-  }
-}
-
-function show(value: unknown): string {
-  if (value === undefined) return 'missing';
-  if (typeof value === 'number') return Object.is(value, -0) ? '-0' : String(value);
-  if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`;
-  try {
-    const text = typeof value === 'bigint' ? `${value}n` : JSON.stringify(value);
-    return text.length > 80 ? `${text.slice(0, 77)}…` : text;
-  } catch {
-    return 'something cyclic';
   }
 }
 
@@ -75,9 +67,8 @@ const KINDS: { readonly [kind: string]: (value: unknown, path: string, max: Micr
 const KIND_NAMES = Object.keys(KINDS);
 
 /**
- * Checks what may come from a file.
- *
- * @throws DistributionError at the first field that is wrong.
+ * Validates a distribution from an untrusted source, such as a file.
+ * @throws DistributionError for the first invalid field
  */
 export function checkDistribution(d: unknown, path = ''): asserts d is Distribution {
   check(d, path, 0);
@@ -91,7 +82,7 @@ function check(d: unknown, path: string, depth: number): void {
     throw new DistributionError(
       at(path, unknown),
       fields[unknown],
-      `no such field, but one of ${KIND_NAMES.join(', ')}`,
+      `one of these fields instead: ${KIND_NAMES.join(', ')}`,
     );
   }
   const kinds = keys.filter((key) => key !== 'max');
@@ -116,7 +107,13 @@ function checkUniform(value: unknown, path: string, max: Micros): void {
 function checkExponential(value: unknown, path: string, max: Micros): void {
   const fields = parameters(value, path, ['mean'], ['min']);
   const min = optionalMin(fields, path, max);
-  number(fields['mean'], at(path, 'mean'), min, DURATION_MAX, `a mean (the minimum included) of ${min} µs or more`);
+  number(
+    fields['mean'],
+    at(path, 'mean'),
+    min,
+    DURATION_MAX,
+    `a mean of at least ${min} µs, because the mean includes the minimum`,
+  );
 }
 
 function checkNormal(value: unknown, path: string, max: Micros): void {
@@ -150,17 +147,17 @@ function checkEmpirical(value: unknown, path: string, max: Micros): void {
     const first = i === 0;
     const last = i === value.length - 1;
     const wanted = first
-      ? '0 in the first pair: its value is the smallest there is'
+      ? '0, because the first pair gives the minimum'
       : last
-        ? '1 in the last pair: its value is the largest there is'
-        : `a quantile in [${quantile}, 1], as they rise`;
+        ? '1, because the last pair gives the maximum'
+        : `a quantile in [${quantile}, 1], because quantiles must be ascending`;
     quantile = number(pair[0], `${place}[0]`, last ? 1 : quantile, first ? 0 : 1, wanted);
     lowest = number(
       pair[1],
       `${place}[1]`,
       lowest,
       first ? max : DURATION_MAX,
-      first ? undefined : `a value of ${lowest} µs or more, as they rise`,
+      first ? undefined : `at least ${lowest} µs, because values must be ascending`,
     );
   }
 }
@@ -169,7 +166,7 @@ function checkMixture(value: unknown, path: string, _max: Micros, depth: number)
   if (!Array.isArray(value) || value.length === 0) {
     throw new DistributionError(path, value, 'an array of at least one { weight, of }');
   }
-  if (depth === DEPTH_MAX) throw new DistributionError(path, value, `at most ${DEPTH_MAX} mixtures within one another`);
+  if (depth === DEPTH_MAX) throw new DistributionError(path, value, `at most ${DEPTH_MAX} nested mixtures`);
   for (const [i, part] of (value as unknown[]).entries()) {
     const place = `${path}[${i}]`;
     const fields = parameters(part, place, ['weight', 'of'], []);
@@ -196,7 +193,7 @@ function parameters(value: unknown, path: string, required: readonly string[], o
   const fields = record(value, path, `an object ${shape}`);
   for (const key of Object.keys(fields)) {
     if (!required.includes(key) && !optional.includes(key)) {
-      throw new DistributionError(at(path, key), fields[key], `no such field, as the fields are ${shape}`);
+      throw new DistributionError(at(path, key), fields[key], `only the fields ${shape}`);
     }
   }
   return fields;
@@ -209,7 +206,7 @@ function wholeMicros(value: unknown, path: string, min: number, max: number = DU
 }
 
 function positive(value: unknown, path: string, max: number): number {
-  const expected = `a number above 0, up to ${max}`;
+  const expected = `a number above 0 and up to ${max}`;
   if (value === 0) throw new DistributionError(path, value, expected);
   return number(value, path, 0, max, expected);
 }

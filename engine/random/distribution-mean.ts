@@ -3,9 +3,9 @@ import { exp, ln, normalCdf, normalDensity, pow } from './math.js';
 import type { Micros } from '../time.js';
 
 /**
- * The mean of min(X, limit) in closed form, before rounding to whole microseconds.
- *
- * @returns null for a heavy tail that nothing but `DURATION_MAX` cuts off: its mean would be that limit's, not its own.
+ * Returns the mean of min(X, limit) in closed form, before rounding to whole microseconds.
+ * @returns null for a heavy tail that is bounded only by `DURATION_MAX`, because the result would depend on that
+ *   arbitrary limit
  */
 export function meanOf(d: Distribution, limit: Micros = DURATION_MAX): number | null {
   const max = Math.min(d.max ?? DURATION_MAX, limit);
@@ -19,7 +19,7 @@ export function meanOf(d: Distribution, limit: Micros = DURATION_MAX): number | 
   return empiricalMean(d.empirical, max);
 }
 
-/** Of whole numbers, each equally likely. */
+/** The mean of a discrete uniform distribution, clamped at `max`. */
 function uniformMean(low: number, high: number, max: number): number {
   const middle = low + (high - low) / 2;
   if (max >= high) return middle;
@@ -58,7 +58,7 @@ function paretoMean(min: number, alpha: number, max: number): number | null {
   return (min * (alpha - pow(min / max, alpha - 1))) / (alpha - 1);
 }
 
-/** The area below the table, what lies above `max` cut off. */
+/** Integrates the quantile function, clamped at `max`. */
 function empiricalMean(table: readonly (readonly [number, number])[], max: number): number {
   let area = 0;
   for (let i = 1; i < table.length; i++) {

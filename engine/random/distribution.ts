@@ -6,38 +6,43 @@ import type { Micros } from '../time.js';
 
 export { checkDistribution, DistributionError, DURATION_MAX, type Distribution } from './distribution-check.js';
 
-/** A quantile function: the duration at u in [0, 1). */
+/** A quantile function, which maps u in [0, 1) to a duration. */
 type Quantiles = (u: number) => Micros;
 
-/** A distribution that is ready to be drawn from. */
+/** A compiled distribution. */
 export class Sampler {
-  /** Of a uniform distribution, by far the commonest, which so costs no call: how many values there are; else 0. */
+  /**
+   * For a uniform distribution, the number of possible values; otherwise 0. Uniform is by far the most common kind, so
+   * it is sampled inline.
+   */
   private readonly values: number;
   private readonly low: Micros;
   private readonly quantiles: Quantiles;
 
   constructor(
     quantiles: Quantiles | UniformRange,
-    /** The u of a typical value: the median; of a mixture, the typical value of its heaviest part (the first of such). */
+    /**
+     * The default choice, which gives the median. For a mixture, it gives the default value of the first heaviest part.
+     */
     readonly dull: number,
-    /** The mean before rounding to whole microseconds, `min` and `max` applied; null where without a `max` there is none. */
+    /** The mean after clamping and before rounding, or null if it is unbounded without a `max`. */
     readonly mean: number | null,
-    /** Every u gives the same: there is nothing to draw. */
+    /** True if every sample has the same value, so that no choice needs to be drawn. */
     readonly constant: boolean,
   ) {
     const uniform = typeof quantiles !== 'function';
     this.values = uniform ? quantiles.values : 0;
     this.low = uniform ? quantiles.low : 0;
-    this.quantiles = uniform ? nowhere : quantiles;
+    this.quantiles = uniform ? noQuantiles : quantiles;
   }
 
-  /** The duration at u in [0, 1): whole microseconds, nearest, from 0 to `DURATION_MAX`. One u, one sample. */
+  /** Maps u in [0, 1) to a duration from 0 to `DURATION_MAX`, rounded to the nearest microsecond. */
   sample(u: number): Micros {
     return this.values > 0 ? this.low + ((u * this.values) | 0) : this.quantiles(u);
   }
 }
 
-/** Of durations that fit into 31 bits, none of which is clamped. */
+/** A uniform range of durations that fit in 31 bits and need no clamping. */
 interface UniformRange {
   readonly low: Micros;
   readonly values: number;
@@ -45,7 +50,7 @@ interface UniformRange {
 
 const UNIFORM_RANGE_MAX = 0x7fffffff;
 
-function nowhere(): never {
+function noQuantiles(): never {
   throw new InternalError('a uniform distribution has no quantile function');
 }
 
@@ -53,12 +58,9 @@ function nowhere(): never {
 const U_MAX = 1 - 1 / 9007199254740992;
 
 /**
- * Makes a sampler by inverting the distribution function: except in a mixture, a larger u never gives a shorter duration.
- *
- * @throws DistributionError with the field, its value and what was expected.
- * @example
- * const latency = compileDistribution({ exponential: { mean: 5_000, min: 500 }, max: 50_000 });
- * latency.sample(0.5); // 3619
+ * Compiles a distribution for inverse transform sampling. Except in a mixture, a larger u never gives a shorter
+ * duration.
+ * @throws DistributionError if the distribution is invalid
  */
 export function compileDistribution(d: Distribution): Sampler {
   checkDistribution(d);
@@ -95,28 +97,28 @@ function quantilesOf(d: Simple, max: Micros): Quantiles {
   if ('exponential' in d) {
     const { mean, min = 0 } = d.exponential;
     const above = mean - min;
-    return (u) => settle(min - above * ln(1 - u), max);
+    return (u) => roundAndClamp(min - above * ln(1 - u), max);
   }
   if ('normal' in d) {
     const { mean, deviation, min = 0 } = d.normal;
-    if (deviation === 0) return () => settle(Math.max(min, mean), max);
-    return (u) => settle(Math.max(min, mean + deviation * inverseNormal(u)), max);
+    if (deviation === 0) return () => roundAndClamp(Math.max(min, mean), max);
+    return (u) => roundAndClamp(Math.max(min, mean + deviation * inverseNormal(u)), max);
   }
   if ('logNormal' in d) {
     const { median, sigma } = d.logNormal;
-    if (sigma === 0) return () => settle(median, max);
-    return (u) => settle(median * exp(sigma * inverseNormal(u)), max);
+    if (sigma === 0) return () => roundAndClamp(median, max);
+    return (u) => roundAndClamp(median * exp(sigma * inverseNormal(u)), max);
   }
   if ('pareto' in d) {
     const { min, alpha } = d.pareto;
     const power = -1 / alpha;
-    return (u) => settle(min * exp(power * ln(1 - u)), max);
+    return (u) => roundAndClamp(min * exp(power * ln(1 - u)), max);
   }
   return tableLookup(d.empirical, max);
 }
 
-/** The nearest whole microsecond, `max` at most. */
-function settle(value: number, max: Micros): Micros {
+/** Rounds to the nearest microsecond and clamps at `max`. */
+function roundAndClamp(value: number, max: Micros): Micros {
   return value < max ? Math.floor(value + 0.5) : max;
 }
 
@@ -125,7 +127,7 @@ function tableLookup(table: readonly (readonly [number, number])[], max: Micros)
   const values = Float64Array.from(table, (pair) => pair[1]);
   const segments = table.length - 1;
   return (u) => {
-    // The last pair whose quantile is at most u, the very last one excepted.
+    // Find the last pair, other than the final one, whose quantile is at most u.
     let low = 0;
     let high = segments;
     while (high - low > 1) {
@@ -133,10 +135,11 @@ function tableLookup(table: readonly (readonly [number, number])[], max: Micros)
       if (quantiles[middle]! <= u) low = middle;
       else high = middle;
     }
-    // Never 0 / 0: of equal quantiles the last was taken, and u is below the 1 at the end. A slope could be infinite.
+    // This is never 0 / 0: the search takes the last of equal quantiles, and u is below the final 1. A precomputed
+    // slope could be infinite.
     const share = (u - quantiles[low]!) / (quantiles[low + 1]! - quantiles[low]!);
     const value = values[low]! + share * (values[low + 1]! - values[low]!);
-    return settle(Math.min(value, values[low + 1]!), max);
+    return roundAndClamp(Math.min(value, values[low + 1]!), max);
   };
 }
 
@@ -147,7 +150,7 @@ function mixtureSampler(
 ): Sampler {
   const samplers = parts.map((part) => build(part.of, max));
   const total = parts.reduce((sum, part) => sum + part.weight, 0);
-  // Part i takes the u from starts[i] up to starts[i + 1].
+  // Part i covers u in [starts[i], starts[i + 1]).
   const starts = new Float64Array(parts.length + 1);
   let sum = 0;
   for (const [i, part] of parts.entries()) {

@@ -1,12 +1,13 @@
 /*
- * Logarithm, exponential, power and normal quantile with the same bits on every machine: made of + − × ÷ √ and of the
- * bits of a double alone. The last digits of `Math.log` and `Math.exp` differ between JavaScript engines, as the language allows.
+ * Logarithm, exponential, power and normal quantile functions that give bit-identical results on every machine. They
+ * use only + − × ÷ √ and bit operations, because the language allows `Math.log` and `Math.exp` to differ between
+ * engines.
  *
- * The error bounds are observed, not proven: above the largest error seen against references of 160 bits, at 250,000 points
- * each for ln, exp and pow (0.86, 0.65 and 1.10 ulp) and 40,000 for the normal distribution.
+ * The error bounds are empirical, not proven. They exceed the largest errors seen against 160-bit references, at
+ * 250,000 points each for ln, exp and pow (0.86, 0.65 and 1.10 ulp) and at 40,000 points for the normal distribution.
  */
 
-/** A double and its bits. Whether the high word comes first is the machine's business: 1 has bits in that word only. */
+/** Two views of one double. The word order depends on the machine; for 1.0, only the high word is non-zero. */
 const double = new Float64Array([1]);
 const words = new Uint32Array(double.buffer);
 const HIGH = words[0] === 0 ? 1 : 0;
@@ -18,7 +19,7 @@ const ROOT_2_FRACTION_HIGH = 0x6a09e;
 const NORMAL_MIN = 2.2250738585072014e-308;
 const TWO_54 = 18014398509481984;
 
-/** All powers of two that are doubles, 2^(i − 1074) at i: reading one is faster than putting its bits together. */
+/** Every power of two that is a double, with 2^(i − 1074) at index i. A lookup is faster than assembling the bits. */
 const POWERS = powersOfTwo();
 const POWER_0 = 1074;
 
@@ -32,15 +33,15 @@ function powersOfTwo(): Float64Array {
   return powers;
 }
 
-/** ln 2 in two parts: the first has 40 bits, so that its product with an exponent is exact. */
+/** ln 2 split into two parts. The high part has 40 bits, so its product with an exponent is exact. */
 const LN_2_HIGH = 0.6931471805592082;
 const LN_2_LOW = 7.371002565167799e-13;
 const LN_2_INVERSE = 1.4426950408889634;
-/** Above it exp is Infinity; below the other one it is 0. */
+/** exp overflows to Infinity above `EXP_MAX` and underflows to 0 below `EXP_MIN`. */
 const EXP_MAX = 709.782712893384;
 const EXP_MIN = -745.1332191019412;
 
-/** The e for which x · 2^−e lies in [√½, √2), nearly; x is positive, finite and no subnormal. */
+/** Returns e such that x · 2^−e is approximately in [√½, √2). x must be positive, finite and normal. */
 function exponentOf(x: number): number {
   double[0] = x;
   const high = words[HIGH]!;
@@ -49,9 +50,11 @@ function exponentOf(x: number): number {
 }
 
 /**
- * Natural logarithm. Error below 0.9 ulp.
+ * A deterministic `Math.log`: the natural logarithm, with the same result in every JavaScript engine. The error is
+ * below 0.9 ulp.
  *
- * `ln(0)` is −Infinity, `ln(Infinity)` Infinity, of negative numbers and NaN it is NaN. Subnormals are exact arguments.
+ * Returns −Infinity for 0, Infinity for Infinity, and NaN for negative numbers and NaN. Subnormal arguments are
+ * supported.
  */
 export function ln(x: number): number {
   if (!(x > 0)) return x === 0 ? -Infinity : NaN;
@@ -61,18 +64,21 @@ export function ln(x: number): number {
   const scaledExponent = exponentOf(x);
   const exponent = scaledExponent - shift;
   const f = x * POWERS[POWER_0 - scaledExponent]! - 1; // exact
-  // ln(1 + f) = 2 artanh(s) = 2s + s·rest, s = f / (2 + f), and 2s = f − half + s·half with half = f²/2: the leading
-  // term is the exact f, what is rounded comes after it.
+  // ln(1 + f) = 2 artanh(s) = 2s + s·rest, where s = f / (2 + f), and 2s = f − half + s·half, where half = f²/2. The
+  // leading term f is exact, so only the smaller terms are rounded.
   const s = f / (2 + f);
   const half = 0.5 * f * f;
   const correction = exponent * LN_2_LOW - (half - s * (half + artanhRest(s * s)));
   if (exponent === 0) return f + correction;
   const scale = exponent * LN_2_HIGH;
   const sum = scale + f;
-  return sum + (f - (sum - scale) + correction); // |scale| > |f|: what the sum lost is exact
+  return sum + (f - (sum - scale) + correction); // |scale| > |f|, so the rounding error of the sum is exact
 }
 
-/** 2 · (z/3 + z²/5 + …), for z in [0, 0.0295]: Gregory's series, to z¹¹. Two chains, as they run side by side. */
+/**
+ * Computes 2 · (z/3 + z²/5 + …) up to z¹¹, for z in [0, 0.0295] (Gregory's series). The two chains can run in parallel
+ * on the CPU.
+ */
 function artanhRest(z: number): number {
   const w = z * z;
   const odd = 2 / 3 + w * (2 / 7 + w * (2 / 11 + w * (2 / 15 + w * (2 / 19 + w * (2 / 23)))));
@@ -81,19 +87,20 @@ function artanhRest(z: number): number {
 }
 
 /**
- * e^x. Error below 0.7 ulp where the result is a normal number, below 1.1 of the smallest double where it is subnormal.
+ * A deterministic `Math.exp`: e^x, with the same result in every JavaScript engine. The error is below 0.7 ulp for
+ * normal results, and below 1.1 times the smallest double for subnormal ones.
  *
- * `exp(-Infinity)` is 0, `exp(Infinity)` Infinity, `exp(NaN)` NaN; Infinity above 709.78…, 0 below −745.13….
+ * Returns Infinity above about 709.78, 0 below about −745.13, and NaN for NaN.
  */
 export function exp(x: number): number {
   return expOfSum(x, 0);
 }
 
-/** e^(x + low), |low| at most half an ulp of x. */
+/** Computes e^(x + low), where |low| is at most half an ulp of x. */
 function expOfSum(x: number, low: number): number {
   if (!(x <= EXP_MAX)) return x > EXP_MAX ? Infinity : NaN;
   if (x < EXP_MIN) return 0;
-  // x = k ln 2 + r + tail, |r| up to half of ln 2.
+  // x = k ln 2 + r + tail, where |r| ≤ (ln 2) / 2.
   const k = Math.floor(x * LN_2_INVERSE + 0.5);
   const reduced = x - k * LN_2_HIGH; // exact
   const subtracted = k * LN_2_LOW - low;
@@ -103,10 +110,13 @@ function expOfSum(x: number, low: number): number {
   const y = sum + (1 - sum + r + (r * r * expRest(r) + (tail + tail * r)));
   if (k > 1023) return y * 2 * POWERS[POWER_0 + 1023]!;
   if (k < -1074) return y * 0.5 * POWERS[0]!;
-  return y * POWERS[POWER_0 + k]!; // the one rounding of a subnormal result
+  return y * POWERS[POWER_0 + k]!; // a subnormal result is rounded only here
 }
 
-/** (e^r − 1 − r) / r² by Taylor's series to r¹², for |r| up to 0.35. Two chains, as they run side by side. */
+/**
+ * Computes (e^r − 1 − r) / r² by Taylor series up to r¹², for |r| ≤ 0.35. The two chains can run in parallel on the
+ * CPU.
+ */
 function expRest(r: number): number {
   const w = r * r;
   const even =
@@ -116,32 +126,32 @@ function expRest(r: number): number {
   return even + r * odd;
 }
 
-/** Of the last `multiply`: the product is exactly product + productLow, unless it over- or underflows. */
+/** The result of the last `multiply` is exactly product + productLow, barring overflow and underflow. */
 let product = 0;
 let productLow = 0;
-/** 2^27 + 1 cuts a double into two halves of 26 bits (Dekker 1971). */
-const CUT = 134217729;
+/** Multiplying by 2^27 + 1 splits a double into two 26-bit halves (Dekker 1971). */
+const SPLITTER = 134217729;
 
 function multiply(a: number, b: number): void {
   product = a * b;
-  const aCut = a * CUT;
+  const aCut = a * SPLITTER;
   const aHigh = aCut - (aCut - a);
   const aLow = a - aHigh;
-  const bCut = b * CUT;
+  const bCut = b * SPLITTER;
   const bHigh = bCut - (bCut - b);
   const bLow = b - bHigh;
   productLow = aHigh * bHigh - product + aHigh * bLow + aLow * bHigh + aLow * bLow;
 }
 
-/** Of the last `lnTwice`: the logarithm, to about 64 bits, is logarithm + logarithmLow. */
+/** The result of the last `lnDoubleDouble` is logarithm + logarithmLow, accurate to about 64 bits. */
 let logarithm = 0;
 let logarithmLow = 0;
 
 const THIRD = 0.3333333333333333;
 const THIRD_LOW = 1.850371707708594e-17;
 
-/** ln x of a positive finite x in two doubles. */
-function lnTwice(x: number): void {
+/** Computes ln x in double-double precision, for a positive finite x. */
+function lnDoubleDouble(x: number): void {
   const shift = x < NORMAL_MIN ? 54 : 0;
   if (shift !== 0) x *= TWO_54;
   const scaledExponent = exponentOf(x);
@@ -153,7 +163,7 @@ function lnTwice(x: number): void {
   const s = f / g;
   multiply(s, g);
   const sLow = (f - product - productLow - s * gLow) / g;
-  // z = s² and the cubic term s·z/3 in two parts, what follows in one.
+  // z = s² and the cubic term s·z/3 need two parts each. The remaining terms need only one.
   multiply(s, s);
   const z = product;
   const zLow = productLow + 2 * s * sLow;
@@ -167,7 +177,7 @@ function lnTwice(x: number): void {
   const odd = 1 / 5 + w * (1 / 9 + w * (1 / 13 + w * (1 / 17 + w * (1 / 21))));
   const even = 1 / 7 + w * (1 / 11 + w * (1 / 15 + w * (1 / 19 + w * (1 / 23))));
   const rest = w * s * (odd + z * even);
-  // exponent · ln 2 + 2 (s + third + rest), the largest first.
+  // Sum exponent · ln 2 + 2 (s + third + rest), starting with the largest terms.
   const sum = s + third;
   const sumLow = third - (sum - s) + (thirdLow + sLow + rest);
   const scale = exponent * LN_2_HIGH;
@@ -179,11 +189,10 @@ function lnTwice(x: number): void {
 }
 
 /**
- * x to the power of y. Error below 1.5 ulp where the result is a normal number, below 1.6 of the smallest double where it
- * is subnormal.
+ * A deterministic `Math.pow`: x^y, with the same result in every JavaScript engine. The error is below 1.5 ulp for
+ * normal results, and below 1.6 times the smallest double for subnormal ones.
  *
- * Special cases are those of `Math.pow`: anything to the power of 0 is 1; ±1 to the power of ±Infinity is NaN; a
- * negative x has a power for whole y only.
+ * Special cases match `Math.pow`: x^0 is 1, (±1)^±Infinity is NaN, and a negative x requires an integer y.
  */
 export function pow(x: number, y: number): number {
   if (y === 0) return 1;
@@ -206,13 +215,16 @@ export function pow(x: number, y: number): number {
   return negative && odd ? -power : power;
 }
 
-/** Beyond it every number but 1 over- or underflows, as a double next to 1 has a logarithm of 2^−53 at least. */
+/**
+ * With a larger exponent, every base other than 1 overflows or underflows, because its logarithm is at least 2^−53 in
+ * magnitude.
+ */
 const EXPONENT_LIMIT = 2 * TWO_54 * 1024;
 
 function positivePower(x: number, y: number): number {
   if (x === 1) return 1;
   if (Math.abs(y) > EXPONENT_LIMIT) return x > 1 === y > 0 ? Infinity : 0;
-  lnTwice(x);
+  lnDoubleDouble(x);
   const low = logarithmLow;
   multiply(y, logarithm);
   const sum = product + (productLow + y * low);
@@ -220,11 +232,11 @@ function positivePower(x: number, y: number): number {
 }
 
 /**
- * The quantile of the standard normal distribution: the z below which a share p of it lies. Algorithm AS 241, PPND16
- * (Wichura, Applied Statistics 37(3), 1988): rational approximations around the centre, for the tail, and for the far
- * tail. Relative error below 1e-15.
+ * Returns the quantile of the standard normal distribution: the z with P(Z < z) = p. It uses algorithm AS 241, PPND16
+ * (Wichura, Applied Statistics 37(3), 1988), which has rational approximations for the centre, the tail and the far
+ * tail. The relative error is below 1e-15.
  *
- * `inverseNormal(0)` is −Infinity, of 1 it is Infinity, outside [0, 1] and of NaN it is NaN.
+ * Returns −Infinity for 0, Infinity for 1, and NaN for NaN or any p outside [0, 1].
  */
 export function inverseNormal(p: number): number {
   const q = p - 0.5;
@@ -305,8 +317,9 @@ export function normalDensity(z: number): number {
 }
 
 /**
- * The share of the standard normal distribution below z, by the series of Marsaglia (Evaluating the Normal
- * Distribution, 2004). Absolute error below 2e-15. For set-up, not for hot paths: it may take a hundred terms.
+ * The cumulative distribution function of the standard normal distribution, computed with Marsaglia's series
+ * (Evaluating the Normal Distribution, 2004). The absolute error is below 2e-15. It may need a hundred terms, so avoid
+ * it in hot paths.
  */
 export function normalCdf(z: number): number {
   if (Number.isNaN(z)) return NaN;

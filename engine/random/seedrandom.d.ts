@@ -1,4 +1,4 @@
-// The package ships no types. The main entry draws Math.random when it is imported, so only Alea's own file is used.
+// The package ships no types. Its main entry point calls Math.random on import, so only the Alea file is used.
 declare module 'seedrandom/lib/alea.js' {
   interface AleaState {
     readonly s0: number;
@@ -9,7 +9,7 @@ declare module 'seedrandom/lib/alea.js' {
   interface Alea {
     /** A number in [0, 1) with 32 random bits. */
     (): number;
-    /** Where the generator is; there only when asked for. */
+    /** Returns the generator's state. Available only with the `state` option. */
     state(): AleaState;
   }
   export default function alea(seed: string, options?: { readonly state: true }): Alea;

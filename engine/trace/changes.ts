@@ -2,8 +2,8 @@ import type { Plain } from '../protocol/shape.js';
 import type { Change } from './record.js';
 
 /**
- * What differs between two states that share structure: parts that are the same object are skipped, so that the cost is that
- * of the change. Entries of maps and objects are told by key, those of arrays by index.
+ * Returns the differences between two states that share structure. Identical objects are skipped, so the cost depends
+ * on the size of the change. Map and object entries are compared by key, and array elements by index.
  */
 export function changesBetween(before: Plain, after: Plain): Change[] {
   const changes: Change[] = [];
@@ -12,16 +12,16 @@ export function changesBetween(before: Plain, after: Plain): Change[] {
 }
 
 /**
- * Tells the changes of two halves of a state, step after step. The fields of a state are the same ones again and again: their
- * paths are made once, and all changes of a field share one.
+ * Computes the changes to the durable and volatile state after each step. The same fields change repeatedly, so their
+ * paths are cached and shared.
  */
 export class StateChanges {
-  private readonly durable: Place = { path: ['durable'], fields: null };
-  private readonly volatile: Place = { path: ['volatile'], fields: null };
+  private readonly durable: Location = { path: ['durable'], fields: null };
+  private readonly volatile: Location = { path: ['volatile'], fields: null };
 
-  /** Of a state of which nothing was told before. */
+  /** Returns changes that set the whole state. */
   whole(durable: object, volatile: object): Change[] {
-    return finite([
+    return withDepthLimit([
       { path: this.durable.path, to: durable as Plain },
       { path: this.volatile.path, to: volatile as Plain },
     ]);
@@ -31,17 +31,20 @@ export class StateChanges {
     const changes: Change[] = [];
     collect(durable as Plain, durableNow as Plain, this.durable, changes);
     collect(volatile as Plain, volatileNow as Plain, this.volatile, changes);
-    return finite(changes);
+    return withDepthLimit(changes);
   }
 }
 
-/** As deep as a state may be. The run's end finds one that is deeper, as a cycle is; until then its trace has to be written. */
+/**
+ * The maximum depth of a state. A deeper or cyclic state is reported at the end of the run, but must be traceable until
+ * then.
+ */
 const DEPTH_MAX = 100;
-class EndlessState extends Error {}
+class StateTooDeep extends Error {}
 const TOO_DEEP = '… (a cycle, or nesting deeper than 100)';
 
-/** Puts a text in the place of what never ends. */
-function finite(changes: Change[]): Change[] {
+/** Replaces values that are cyclic or too deep with a placeholder string. */
+function withDepthLimit(changes: Change[]): Change[] {
   for (let i = 0; i < changes.length; i++) {
     const { path, to } = changes[i]!;
     if (typeof to === 'object' && isTooDeep(to, path.length)) changes[i] = { path, to: cut(to, path.length) };
@@ -59,15 +62,15 @@ function isTooDeep(value: Plain, depth: number): boolean {
   return false;
 }
 
-/** The same, with a text for each member that is too deep. */
+/** Returns the placeholder for a value that is too deep. */
 function cut(value: Plain, depth: number): Plain {
   const member = (item: Plain): Plain => (isTooDeep(item, depth + 1) ? TOO_DEEP : item);
-  // A state itself stays an object: readers expect its fields.
+  // A top-level state must stay an object, because readers expect its fields. Only its deep members are replaced.
   if (depth > 1 || value === null || typeof value !== 'object' || value instanceof Map) return TOO_DEEP;
   return Object.fromEntries(Object.entries(value as PlainRecord).map(([key, item]) => [key, member(item)]));
 }
 
-/** What is at a path, or `undefined`. */
+/** Returns the value at a path, or undefined. */
 export function valueAt(value: Plain, path: readonly (string | number)[]): Plain {
   let here: Plain = value;
   for (const part of path) {
@@ -78,23 +81,25 @@ export function valueAt(value: Plain, path: readonly (string | number)[]): Plain
   return here;
 }
 
-/** `durable.log[3].term` */
+/** Formats the path of a `Change`, for example as `durable.log[3].term`. */
 export function formatPath(path: readonly (string | number)[]): string {
   return path.map((part, at) => (typeof part === 'number' ? `[${part}]` : at === 0 ? part : `.${part}`)).join('');
 }
 
-/** Where in a state something is. */
-interface Place {
+/** A location in a state. */
+interface Location {
   readonly path: readonly (string | number)[];
-  /** Its fields, as far as they were met; null before the first. */
-  fields: Map<string, Place> | null;
+  /** The cached child locations, or null until the first is needed. */
+  fields: Map<string, Location> | null;
 }
 
-/** More fields than this are no fields, but keys of what is kept: those come and go. */
+/**
+ * An object with more keys than this is probably a dictionary whose keys come and go, so further keys are not cached.
+ */
 const FIELDS_MAX = 64;
 
-function fieldOf(place: Place, key: string): Place {
-  const fields = (place.fields ??= new Map<string, Place>());
+function fieldOf(place: Location, key: string): Location {
+  const fields = (place.fields ??= new Map<string, Location>());
   const known = fields.get(key);
   if (known !== undefined) return known;
   const field = itemOf(place, key);
@@ -102,11 +107,11 @@ function fieldOf(place: Place, key: string): Place {
   return field;
 }
 
-function itemOf({ path }: Place, key: string | number): Place {
+function itemOf({ path }: Location, key: string | number): Location {
   return { path: [...path, key], fields: null };
 }
 
-function collect(before: Plain, after: Plain, place: Place, changes: Change[]): void {
+function collect(before: Plain, after: Plain, place: Location, changes: Change[]): void {
   if (Object.is(before, after)) return;
   const kind = kindOf(after);
   if (kind === 'scalar' || kind === 'set' || kind !== kindOf(before)) {
@@ -114,7 +119,7 @@ function collect(before: Plain, after: Plain, place: Place, changes: Change[]): 
       changes.push({ path: place.path, to: after });
     return;
   }
-  if (place.path.length > DEPTH_MAX) throw new EndlessState();
+  if (place.path.length > DEPTH_MAX) throw new StateTooDeep();
   if (kind === 'array') {
     collectItems(before as readonly Plain[], after as readonly Plain[], place, changes);
     return;
@@ -126,7 +131,7 @@ function collect(before: Plain, after: Plain, place: Place, changes: Change[]): 
 type PlainMap = ReadonlyMap<string | number, Plain>;
 type PlainRecord = Readonly<Record<string, Plain>>;
 
-function collectEntries(before: PlainMap, after: PlainMap, place: Place, changes: Change[]): void {
+function collectEntries(before: PlainMap, after: PlainMap, place: Location, changes: Change[]): void {
   for (const [key, value] of after) {
     const old = before.get(key);
     if (old === undefined && !before.has(key)) changes.push({ path: [...place.path, key], to: value });
@@ -135,8 +140,8 @@ function collectEntries(before: PlainMap, after: PlainMap, place: Place, changes
   for (const key of before.keys()) if (!after.has(key)) changes.push({ path: [...place.path, key] });
 }
 
-/** Most fields are as they were, so nothing is made for them. */
-function collectFields(before: PlainRecord, after: PlainRecord, place: Place, changes: Change[]): void {
+/** Compares two objects without allocating anything for unchanged fields. */
+function collectFields(before: PlainRecord, after: PlainRecord, place: Location, changes: Change[]): void {
   for (const key in after) {
     const value = after[key];
     const old = before[key];
@@ -147,25 +152,25 @@ function collectFields(before: PlainRecord, after: PlainRecord, place: Place, ch
   for (const key in before) if (!Object.hasOwn(after, key)) changes.push({ path: fieldOf(place, key).path });
 }
 
-/** Two cycles differ without end: then the whole field of the state has changed. */
-function collectField(before: Plain, after: Plain, place: Place, changes: Change[]): void {
-  const told = changes.length;
+/** Comparing two cyclic values would never end. In that case, the whole top-level field is reported as changed. */
+function collectField(before: Plain, after: Plain, place: Location, changes: Change[]): void {
+  const changeCount = changes.length;
   try {
     collect(before, after, place, changes);
   } catch (error) {
-    if (!(error instanceof EndlessState) || place.path.length > 2) throw error;
-    changes.length = told;
+    if (!(error instanceof StateTooDeep) || place.path.length > 2) throw error;
+    changes.length = changeCount;
     changes.push({ path: place.path, to: after });
   }
 }
 
-function collectItems(before: readonly Plain[], after: readonly Plain[], place: Place, changes: Change[]): void {
+function collectItems(before: readonly Plain[], after: readonly Plain[], place: Location, changes: Change[]): void {
   const shared = Math.min(before.length, after.length);
-  // Not by `!==`, which looks into what it compares, as NaN is not itself.
+  // `Object.is` is faster here than `!==`, which must inspect each value to rule out NaN.
   for (let i = 0; i < shared; i++)
     if (!Object.is(before[i], after[i])) collect(before[i], after[i], itemOf(place, i), changes);
   for (let i = shared; i < after.length; i++) changes.push({ path: [...place.path, i], to: after[i] });
-  // From the end, so that removing one element after the other keeps the indices true.
+  // Remove from the end, so that the remaining indices stay valid.
   for (let i = before.length - 1; i >= shared; i--) changes.push({ path: [...place.path, i] });
 }
 

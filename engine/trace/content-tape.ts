@@ -7,7 +7,7 @@ const CHUNK_BITS = 15;
 const CHUNK_WORDS = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_WORDS - 1;
 
-/** A word's low bits say what it is; the others a size, or the number of a text. */
+/** The low bits of a word give its kind. The remaining bits hold a size or a string index. */
 const KIND_BITS = 4;
 const KIND_MASK = (1 << KIND_BITS) - 1;
 
@@ -15,9 +15,9 @@ const NULL = 1;
 const UNDEFINED = 2;
 const FALSE = 3;
 const TRUE = 4;
-/** The next word. */
+/** The value is in the next word. */
 const INTEGER = 5;
-/** The next two words. */
+/** The value is in the next two words. */
 const DOUBLE = 6;
 const STRING = 7;
 const ARRAY = 8;
@@ -25,24 +25,25 @@ const OBJECT = 9;
 const MAP = 10;
 const SET = 11;
 
-// A key is a word too: the number of its text, then one bit: does an integer follow, or a word that says what it is? A key
-// without a number is below zero, and its text follows.
+// A key takes one word: its number, and a low bit that says whether a raw integer or a tagged word follows. A key
+// without a number is written as `KEY_BY_TEXT`, followed by its string index.
 const INTEGER_FOLLOWS = 1;
 const KEY_BY_TEXT = -1;
 
 /**
- * The contents that a trace has, written one behind the other as they are copied and hashed: words, in chunks that never
- * move, and texts. If it kept the copies themselves, the collector of garbage would carry every message of a run along.
+ * Stores the message contents of a trace. Values are serialized into chunks of words and a string list while they are
+ * copied and hashed. Keeping the copied objects instead would make the garbage collector trace every message of the
+ * run.
  */
 export class ContentTape {
-  /** Where the next content begins. */
+  /** The offset at which the next value starts. */
   length = 0;
   private chunks: Int32Array<ArrayBuffer>[] = [];
   private chunk = new Int32Array(0);
   private readonly texts = new GrowingList<string>();
   private latest = '';
 
-  /** A value without parts: null, undefined, a boolean, a number or a string. */
+  /** Writes null, undefined, a boolean, a number or a string. */
   scalar(value: Plain): void {
     if (typeof value === 'number') this.number(value);
     else if (typeof value === 'string') this.string(value);
@@ -53,12 +54,12 @@ export class ContentTape {
     this.word((this.textIndex(value) << KIND_BITS) | STRING);
   }
 
-  /** So many items follow. */
+  /** Starts an array of `size` items. */
   array(size: number): void {
     this.word((size << KIND_BITS) | ARRAY);
   }
 
-  /** So many pairs of a key and a value follow. */
+  /** Starts a map of `size` key-value pairs. */
   map(size: number): void {
     this.word((size << KIND_BITS) | MAP);
   }
@@ -67,13 +68,13 @@ export class ContentTape {
     this.word((size << KIND_BITS) | SET);
   }
 
-  /** Keys and values follow. @returns what `endObject` takes. */
+  /** Starts an object, and returns the offset to pass to `endObject`. */
   beginObject(): number {
     this.word(OBJECT);
     return this.length - 1;
   }
 
-  /** A key, whose value follows. */
+  /** Writes a key. Its value must follow. */
   key(key: KnownKey): void {
     if (key.number >= 0) {
       this.word(key.number << 1);
@@ -83,7 +84,7 @@ export class ContentTape {
     this.word(this.textIndex(key.text));
   }
 
-  /** A key with an integer of 32 bits. */
+  /** Writes a key with a 32-bit integer value. */
   integerAt(key: KnownKey, value: number): void {
     if (key.number >= 0) {
       this.two((key.number << 1) | INTEGER_FOLLOWS, value);
@@ -93,7 +94,7 @@ export class ContentTape {
     this.number(value);
   }
 
-  /** A key with a string. */
+  /** Writes a key with a string value. */
   stringAt(key: KnownKey, value: string): void {
     if (key.number >= 0) {
       this.two(key.number << 1, (this.textIndex(value) << KIND_BITS) | STRING);
@@ -107,7 +108,7 @@ export class ContentTape {
     this.chunks[at >> CHUNK_BITS]![at & CHUNK_MASK]! |= keys << KIND_BITS;
   }
 
-  /** The content that begins there. */
+  /** Reads the value that starts at this offset. */
   read(at: number): Plain {
     const { chunks, texts } = this;
     let position = at;
@@ -168,7 +169,7 @@ export class ContentTape {
     return copy;
   }
 
-  /** Takes over what another tape has, which is not used any more. */
+  /** Takes over the contents of another tape, which must not be used afterwards. */
   become({ length, chunks, chunk, texts, latest }: ContentTape): void {
     this.length = length;
     this.chunks = chunks;
@@ -190,7 +191,7 @@ export class ContentTape {
   }
 
   private textIndex(text: string): number {
-    // The same text comes again and again: a type, the name of a node.
+    // The same string, such as a type or a node name, often repeats.
     if (text !== this.latest || this.texts.length === 0) {
       this.latest = text;
       this.texts.push(text);

@@ -1,3 +1,4 @@
+import { formatValue } from '../content/format-plain.js';
 import { emptyChoiceLog, type ChoiceLog } from '../random/choices.js';
 import { UsageError } from '../errors.js';
 import type { HistoryEvent } from '../history.js';
@@ -12,15 +13,17 @@ import {
 } from './record.js';
 
 /**
- * Trace files: JSON lines. First the header, then a line an event, then the log of choices in pieces, then the footer. Every
- * line ends in `"h"`, a checksum of itself and all lines before it, so that a cut, a swap or an edit is found where it is.
+ * Trace files are JSON Lines: the header, one line per event, the choice log in chunks, and the footer. Every line ends
+ * with `"h"`, a checksum of that line and all earlier ones, so a reader can locate any removed, reordered or edited
+ * line.
  */
 
 const CHOICES_PER_LINE = 1_000;
+const EXCERPT_CHARS = 60;
 const CHECKSUM = /,"h":"([0-9a-f]{8})"\}$/;
 const CHECKSUM_START = 0x811c9dc5;
 
-/** What is wrong with a trace file, and where. */
+/** Thrown for an invalid trace file. `line` is the one-based number of the offending line. */
 export class TraceFileError extends UsageError {
   override readonly name = 'TraceFileError';
   constructor(
@@ -33,7 +36,7 @@ export class TraceFileError extends UsageError {
   }
 }
 
-/** The lines of a trace file, without line ends. */
+/** Yields the lines of a trace file, without line endings. */
 export function* writeTrace(
   header: TraceHeader,
   events: Iterable<TraceEvent>,
@@ -77,20 +80,19 @@ function eventToJson(event: TraceEvent): object {
   };
 }
 
-/** What a trace file holds beside its events. */
+/** The contents of a trace file other than its events. */
 export interface TraceFrame {
   readonly header: TraceHeader;
   readonly footer: TraceFooter;
   readonly choices: ChoiceLog | null;
 }
 
-/** A trace file, read. */
+/** A parsed trace file. */
 export interface TraceFile extends RunRecord, TraceFrame {}
 
 /**
- * Reads a trace file.
- *
- * @throws TraceFileError for another format or version, a cut file, a line that was changed, anything that is no trace.
+ * Parses the lines of a trace file.
+ * @throws TraceFileError if the file is not a trace, has an unsupported version, is truncated or has been modified
  */
 export function readTrace(lines: Iterable<string>): TraceFile {
   const events: TraceEvent[] = [];
@@ -99,10 +101,9 @@ export function readTrace(lines: Iterable<string>): TraceFile {
 }
 
 /**
- * Reads a trace file that may be larger than the memory: its events are given one by one, and not kept.
- *
- * @param lines without line ends, or with what Windows leaves of them
- * @throws TraceFileError as `readTrace` does.
+ * Parses a trace file that may not fit in memory. Each event is passed to `take` and is not retained.
+ * @param lines the lines without `\n`; a trailing `\r` is ignored
+ * @throws TraceFileError in the same cases as `readTrace`
  */
 export function readTraceEvents(lines: Iterable<string>, take: (event: TraceEvent) => void): TraceFrame {
   let checksum = CHECKSUM_START;
@@ -113,10 +114,14 @@ export function readTraceEvents(lines: Iterable<string>, take: (event: TraceEven
   let events = 0;
   for (const line of lines) {
     number++;
-    const text = asWritten(line, number);
+    const text = stripEditorMarks(line, number);
     if (text.trim() === '') continue;
     if (footer !== null)
-      throw new TraceFileError('trace-tail', number, 'something follows the footer, which ends a trace');
+      throw new TraceFileError(
+        'trace-tail',
+        number,
+        'unexpected content after the footer, which must be the last line of a trace',
+      );
     const [content, next] = readLine(text, number, checksum, header === null);
     checksum = next;
     if (header === null) header = checkHeader(content, number);
@@ -125,24 +130,24 @@ export function readTraceEvents(lines: Iterable<string>, take: (event: TraceEven
     else take(toEvent(content, number, ++events));
   }
   if (header === null)
-    throw new TraceFileError('trace-empty', Math.max(1, number), 'the file is empty (a trace was expected)');
+    throw new TraceFileError('trace-empty', Math.max(1, number), 'the file is empty (expected a trace)');
   if (footer === null) {
     throw new TraceFileError(
       'trace-truncated',
       number,
-      'the file ends without a footer: it was cut off, or the run was killed',
+      'the footer is missing: the file was truncated, or the run was killed',
     );
   }
   return { header, footer, choices: choices.values.length === 0 ? null : choices };
 }
 
-/** Without the byte order mark and the line ends that some editors, and `git` on Windows, put in. */
-function asWritten(line: string, number: number): string {
+/** Strips the byte order mark and the carriage returns that some editors, and git on Windows, add. */
+function stripEditorMarks(line: string, number: number): string {
   const from = number === 1 && line.startsWith('\ufeff') ? 1 : 0;
   return line.slice(from, line.endsWith('\r') ? -1 : undefined);
 }
 
-/** The history is in the trace: what clients did and saw are events of the run. */
+/** Extracts the client history from the events of a trace. */
 export function historyOf(events: Iterable<TraceEvent>): HistoryEvent[] {
   const history: HistoryEvent[] = [];
   for (const event of events) {
@@ -153,29 +158,40 @@ export function historyOf(events: Iterable<TraceEvent>): HistoryEvent[] {
   return history;
 }
 
-/** Longer ones are no lines of a trace, and cost a multiple of their size to find that out. */
+/** Longer lines are rejected before parsing, which would need several times their size in memory. */
 const LINE_CHARS_MAX = 16 * 1024 * 1024;
 
 function readLine(text: string, number: number, checksum: number, first: boolean): [Record<string, unknown>, number] {
   if (text.length > LINE_CHARS_MAX) {
-    const found = `${text.length} characters, from ${excerpt(text)} on`;
-    throw new TraceFileError('trace-line', number, `${found} (at most ${LINE_CHARS_MAX} in a line were expected)`);
+    const found = `${text.length} characters, starting with ${formatValue(text, EXCERPT_CHARS)}`;
+    throw new TraceFileError(
+      'trace-line',
+      number,
+      `the line is too long: expected at most ${LINE_CHARS_MAX} characters, got ${found}`,
+    );
   }
   const match = CHECKSUM.exec(text);
   let content: unknown;
   try {
     content = JSON.parse(text);
   } catch (problem) {
-    // Every line ends in its checksum.
+    // A complete line always ends with its checksum.
     const isCut = match === null && text.startsWith('{');
-    const hint = isCut ? 'the line has no end: was the file cut off there?' : 'a trace has one JSON object a line';
-    throw new TraceFileError('trace-json', number, `${excerpt(text)} is no JSON (${(problem as Error).message})`, hint);
+    const hint = isCut
+      ? 'the line is incomplete; the file may have been truncated'
+      : 'a trace has one JSON object per line';
+    throw new TraceFileError(
+      'trace-json',
+      number,
+      `${formatValue(text, EXCERPT_CHARS)} is not valid JSON (${(problem as Error).message})`,
+      hint,
+    );
   }
   if (typeof content !== 'object' || content === null || Array.isArray(content)) {
-    throw new TraceFileError('trace-json', number, 'a JSON object was expected');
+    throw new TraceFileError('trace-json', number, 'expected a JSON object');
   }
   const fields = content as Record<string, unknown>;
-  // Before its checksum: another version may compute it differently.
+  // Check the version first, because another version may compute checksums differently.
   if (first) checkHeader(fields, number);
   const body = match === null ? text : `${text.slice(0, match.index)}}`;
   const next = chain(checksum, body);
@@ -183,20 +199,11 @@ function readLine(text: string, number: number, checksum: number, first: boolean
     throw new TraceFileError(
       'trace-changed',
       number,
-      'this line, or one before it, is not what was written',
-      'a trace is a record: to change a run, edit a repro or the scenario',
+      'checksum mismatch: this line or an earlier one was modified',
+      'traces cannot be edited; to change a run, edit a repro or the scenario',
     );
   }
   return [fields, next];
-}
-
-function excerpt(text: string): string {
-  return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text);
-}
-
-/** A value of the header, whose text may have any length. */
-function told(value: unknown): string {
-  return typeof value === 'string' ? excerpt(value) : excerpt(JSON.stringify(value) ?? 'missing').slice(1, -1);
 }
 
 function checkHeader(content: Record<string, unknown>, number: number): TraceHeader {
@@ -204,14 +211,14 @@ function checkHeader(content: Record<string, unknown>, number: number): TraceHea
     throw new TraceFileError(
       'trace-format',
       number,
-      `"format" is ${told(content['format'])} ("${TRACE_FORMAT}" was expected)`,
+      `"format": expected "${TRACE_FORMAT}", got ${formatValue(content['format'], EXCERPT_CHARS)}`,
     );
   }
   if (content['version'] !== TRACE_VERSION) {
     throw new TraceFileError(
       'trace-version',
       number,
-      `the trace has version ${told(content['version'])}, this splitbrain reads version ${TRACE_VERSION}`,
+      `the trace has version ${formatValue(content['version'], EXCERPT_CHARS)}, but this release of splitbrain reads version ${TRACE_VERSION}`,
       'run the scenario again with the same seed',
     );
   }
@@ -220,7 +227,7 @@ function checkHeader(content: Record<string, unknown>, number: number): TraceHea
 
 function toEvent(content: Record<string, unknown>, number: number, id: number): TraceEvent {
   if (content['id'] !== id || typeof content['kind'] !== 'string' || typeof content['time'] !== 'number') {
-    throw new TraceFileError('trace-event', number, `event ${id} was expected`);
+    throw new TraceFileError('trace-event', number, `expected event ${id}`);
   }
   const { h: _, body, changes, ...rest } = content;
   return {
@@ -238,14 +245,18 @@ function toEvent(content: Record<string, unknown>, number: number, id: number): 
 
 function addChoices(log: ChoiceLog, piece: ChoiceLog, number: number): void {
   if (!Array.isArray(piece.streams) || !Array.isArray(piece.which) || !Array.isArray(piece.values)) {
-    throw new TraceFileError('trace-choices', number, 'a piece of the log of choices was expected');
+    throw new TraceFileError(
+      'trace-choices',
+      number,
+      'expected "choices" to contain the arrays streams, which and values',
+    );
   }
   log.streams.push(...piece.streams);
   log.which.push(...piece.which);
   log.values.push(...piece.values);
 }
 
-/** FNV-1a over characters, continued from line to line. */
+/** FNV-1a over UTF-16 code units, continued from the previous line's checksum. */
 function chain(checksum: number, text: string): number {
   let hash = checksum;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);

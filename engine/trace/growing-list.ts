@@ -1,10 +1,10 @@
-import type { KeepsItsPast } from '../control/memento.js';
+import type { Restorable } from '../control/memento.js';
 
 const CHUNK_BITS = 10;
 const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 
-/** A list that is only appended to. Its items lie in chunks, so that a copy shares all but the last one. */
-export class GrowingList<T> implements KeepsItsPast {
+/** An append-only list. Items are stored in chunks, so a copy can share every chunk except the last. */
+export class GrowingList<T> implements Restorable {
   length = 0;
   private chunks: T[][] = [];
 
@@ -13,7 +13,7 @@ export class GrowingList<T> implements KeepsItsPast {
     else this.chunks[this.chunks.length - 1]!.push(item);
   }
 
-  /** The item at an index that the list has. */
+  /** Returns the item at `index`, which must be in range. */
   at(index: number): T {
     return this.chunks[index >> CHUNK_BITS]![index & CHUNK_MASK]!;
   }
@@ -34,14 +34,14 @@ export class GrowingList<T> implements KeepsItsPast {
     return () => this.become(past.copy());
   }
 
-  /** Takes over what another list has, which is not used any more. */
+  /** Takes over the contents of another list, which must not be used afterwards. */
   become({ length, chunks }: GrowingList<T>): void {
     this.length = length;
     this.chunks = chunks;
   }
 }
 
-/** Chunks of which only the last can still change. */
+/** Copies a list of chunks. Only the last chunk can still change, so the others are shared. */
 export function withLastCopied<C>(chunks: readonly C[], copy: (last: C) => C): C[] {
   return chunks.map((chunk, i) => (i === chunks.length - 1 ? copy(chunk) : chunk));
 }

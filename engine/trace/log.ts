@@ -1,4 +1,4 @@
-import type { KeepsItsPast } from '../control/memento.js';
+import type { Restorable } from '../control/memento.js';
 import type { Interner } from '../kernel/interner.js';
 import type { Role } from '../protocol/protocol.js';
 import type { Plain } from '../protocol/shape.js';
@@ -7,7 +7,10 @@ import { ContentTape } from './content-tape.js';
 import { withLastCopied } from './growing-list.js';
 import type { Change, TraceEvent, TraceKind } from './record.js';
 
-/** Kinds by number, as the columns and the digest hold them. Append only: digests depend on the order. */
+/**
+ * Event kinds by number, as stored in the trace and hashed into the digest. Only append to this list, because digests
+ * depend on the order.
+ */
 export const KINDS = [
   'start',
   'crash',
@@ -38,11 +41,14 @@ export const KIND = Object.fromEntries(KINDS.map((kind, i) => [kind, i])) as Rea
 export const NONE = -1;
 
 const PLACES = ['sending', 'delivery'] as const;
-/** A chunk holds so many events. */
+/** A chunk holds 2^CHUNK_BITS events. */
 const CHUNK_BITS = 10;
 const CHUNK_EVENTS = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_EVENTS - 1;
-/** Words of an event: kind, place and name; node; peer; cause; message; the low half of its time; its detail. */
+/**
+ * Each event takes seven words: kind, place and name (packed); node; peer; cause; message; the low half of the time;
+ * and a detail.
+ */
 const WORDS = 7;
 const KIND_BITS = 5;
 const KIND_MASK = (1 << KIND_BITS) - 1;
@@ -53,20 +59,20 @@ const NAME_SHIFT = KIND_BITS + PLACE_BITS;
 const TWO_TO_32 = 4_294_967_296;
 const TWO_TO_MINUS_32 = 1 / TWO_TO_32;
 
-/** A detail is a reason (the number of its text) or where the body is on the tape: no event has both. */
+/** The detail word holds either an interned reason or the body's offset on the tape. No event has both. */
 const IS_WHY = 1;
 
-/** The detail of an event with a reason. */
+/** Encodes an interned reason as a detail word. */
 export function why(reason: number): number {
   return (reason << 1) | IS_WHY;
 }
 
-/** The detail of an event whose body begins there on the tape; `NONE` if it is `NONE`. */
+/** Encodes a tape offset as a detail word. `NONE` stays `NONE`. */
 export function taped(at: number): number {
   return at === NONE ? NONE : at << 1;
 }
 
-/** So many events, side by side. What few events have is kept by id, from 1. */
+/** A block of consecutive events. Rare fields are stored in maps keyed by event id. */
 interface Chunk {
   readonly words: Int32Array;
   /** Bodies that are not on the tape. */
@@ -74,7 +80,7 @@ interface Chunk {
   /** Text that is not part of the digest: violation messages, and the reasons given with marks. */
   readonly explanations: Map<number, string>;
   readonly details: Map<number, { changes: readonly Change[]; role?: Role }>;
-  /** Lanes of the digest after each event, where two runs are to be compared. */
+  /** The digest's lanes after each event, if `compare` is set. */
   readonly lanes: number[];
 }
 
@@ -98,24 +104,27 @@ function copyOf({ words, bodies, explanations, details, lanes }: Chunk): Chunk {
   };
 }
 
-/** The events of a run: 28 bytes each, in chunks that never move. An event becomes an object when it is read. */
-export class TraceLog implements KeepsItsPast {
+/** The events of a run, stored compactly at 28 bytes each. `event` and `events` convert them to objects on demand. */
+export class TraceLog implements Restorable {
   private chunks: Chunk[] = [];
   private latest = emptyChunk();
-  /** The present time: its low half, and each value that its high half has had, with the first event of that value. */
+  /**
+   * The current time in two 32-bit halves. `highs` lists each value of the high half with the first event that has it.
+   */
   private timeLow = 0;
   private timeHigh = 0;
   private highs: { readonly from: number; readonly high: number }[] = [];
+  /** The number of events. */
   length = 0;
 
   constructor(
     private readonly endpointName: (index: number) => string,
     private readonly interner: Interner,
-    /** Where the contents of messages are kept. */
+    /** Stores the contents of messages. */
     readonly tape = new ContentTape(),
   ) {}
 
-  /** Sets the time of the events that are added from now on. */
+  /** Sets the time for subsequent events. */
   setTime(time: Micros): void {
     this.timeLow = time | 0;
     const high = Math.floor(time * TWO_TO_MINUS_32);
@@ -124,7 +133,10 @@ export class TraceLog implements KeepsItsPast {
     this.highs.push({ from: this.length + 1, high });
   }
 
-  /** Adds an event; its id is the new `length`. @param detail what `why` or `taped` gives, or `NONE` */
+  /**
+   * Adds an event, whose id is the new `length`.
+   * @param detail the result of `why` or `taped`, or `NONE`
+   */
   add(
     kind: number,
     node: number,
@@ -148,12 +160,12 @@ export class TraceLog implements KeepsItsPast {
     words[first + 6] = detail;
   }
 
-  /** The body of the event that was added last, where it is not on the tape. */
+  /** Sets the body of the last event, for a body that is not on the tape. */
   addBody(body: Plain): void {
     this.latest.bodies.set(this.length, body);
   }
 
-  /** Sets the `why` of the last event to a text that is not part of the digest. */
+  /** Sets the `why` of the last event to a string that is not part of the digest. */
   addExplanation(why: string): void {
     this.latest.explanations.set(this.length, why);
   }
@@ -166,14 +178,17 @@ export class TraceLog implements KeepsItsPast {
     this.latest.lanes.push(high, low);
   }
 
-  /** The first event after which the digests of two runs differ; null when one is all there is of the other. */
+  /**
+   * Returns the id of the first event at which two runs differ, or null if they are identical. Both runs need `compare:
+   * true`.
+   */
   firstDifference(other: TraceLog): number | null {
     const length = Math.min(this.length, other.length);
     for (let id = 1; id <= length; id++) if (!sameLanes(this.chunkOf(id), other.chunkOf(id), id)) return id;
     return this.length === other.length ? null : length + 1;
   }
 
-  /** The event with this id, from 1. */
+  /** Returns the event with this one-based id. */
   event(id: number): TraceEvent {
     const chunk = this.chunkOf(id);
     const at = (id - 1) & CHUNK_MASK;
@@ -201,14 +216,14 @@ export class TraceLog implements KeepsItsPast {
     };
   }
 
-  /** The high half of an event's time: 0 in the first 71 minutes. */
+  /** Returns the high half of an event's time, which is 0 for the first 71 minutes. */
   private highAt(id: number): number {
     let last = this.highs.length - 1;
     while (last >= 0 && this.highs[last]!.from > id) last--;
     return last < 0 ? 0 : this.highs[last]!.high;
   }
 
-  /** All events, or only those of some kinds: the others are then not made into objects. */
+  /** Yields all events, or only those of the given kinds, which avoids creating objects for the others. */
   *events(kinds?: readonly TraceKind[]): Generator<TraceEvent> {
     const wanted = kinds === undefined ? null : new Set(kinds.map((kind) => KIND[kind]));
     for (let id = 1; id <= this.length; id++) {
@@ -220,7 +235,7 @@ export class TraceLog implements KeepsItsPast {
     return this.chunkOf(id).words[((id - 1) & CHUNK_MASK) * WORDS]! & KIND_MASK;
   }
 
-  /** The log as it is now, with these names of endpoints and texts. */
+  /** Returns a snapshot of the log that resolves names with the given function and interner. */
   copy(endpointName = this.endpointName, interner = this.interner): TraceLog {
     const copy = new TraceLog(endpointName, interner, this.tape.copy());
     copy.length = this.length;

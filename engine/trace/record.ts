@@ -3,65 +3,77 @@ import type { Role } from '../protocol/protocol.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 
-/** The format's name and version in the first line of a trace file. A reader refuses other versions. */
+/** The format name and version in the first line of a trace file. Readers reject other versions. */
 export const TRACE_FORMAT = 'splitbrain-trace';
 export const TRACE_VERSION = 1;
 
-/** `off`: the digest only. `events`: what happened. `states`: and what every step changed (recorded speed). */
+/**
+ * How much a run records: `off` computes only the digest, `events` records every event, and `states` also records the
+ * changes made by each step, which implies recorded mode.
+ */
 export type TraceLevel = 'off' | 'events' | 'states';
 
+/** The kind of a trace event, which determines the meaning of its other fields. */
 export type TraceKind =
-  /** `node` starts; `why`: first, restart, upgrade; `body`: the damage its disk showed. */
+  /** `node` starts. `why` is first, restart or upgrade, and `body` lists any damage found on its disk. */
   | 'start'
-  /** `node` crashes (a fault); `body`: how many unsynced writes were lost. */
+  /** A fault crashes `node`. `body` is the number of unsynced writes lost. */
   | 'crash'
-  /** `node` stopped itself: `why`. */
+  /** `node` halts for the reason `why`. */
   | 'halt'
   | 'pause'
   | 'resume'
-  /** `node` sends message `msg` of type `name` and content `body` to `peer`. Clients' requests and replies are messages too. */
+  /**
+   * `node` sends message `msg` of type `name` with content `body` to `peer`. Client requests and replies are messages
+   * too.
+   */
   | 'send'
-  /** The network makes a second copy of `msg`. */
+  /** The network duplicates `msg`. */
   | 'duplicate'
-  /** The network damages `msg`; `body`: the content that will arrive. */
+  /** The network corrupts `msg`. `body` is the content that will arrive. */
   | 'corrupt'
   /** `msg` from `peer` arrives at `node` and is handled. */
   | 'deliver'
-  /** `msg` is lost; `why`. `place` says whether it was judged at sending or at delivery, and `node` is the one at that end. */
+  /**
+   * `msg` is lost for the reason `why`. `place` is `sending` or `delivery`, and `node` is the endpoint on that side.
+   */
   | 'drop'
-  /** A timer of `node` fires: `name`, and `body`: its key. */
+  /** The timer `name` fires at `node`. `body` is its key. */
   | 'timer'
   /** `node`'s disk has synced. */
   | 'sync'
-  /** A disk fault acted on `node`: `name`, `why`. */
+  /** The disk fault `name` affects `node`. `why` gives details. */
   | 'disk'
-  /** `node` lost (`reset`) or made (`open`: `name`) its connection to `peer`. */
+  /** The connection from `node` to `peer` is reset or reopened. `name` is `reset` or `open`. */
   | 'connection'
-  /** A client's view, as in the history: `node` is the client, `name` the operation, `body` the history event. */
+  /** A history event. `node` is the client, `name` is the operation, and `body` is the `HistoryEvent`. */
   | 'invoke'
   | 'ok'
   | 'fail'
   | 'info'
-  /** Protocol code marked `name` with detail `body`; `why` it refused something, in words that no digest depends on. */
+  /**
+   * Protocol code made the mark `name` with the detail `body`. The optional explanation `why` is not part of the
+   * digest.
+   */
   | 'mark'
-  /** A fault begins or ends (`name`); `why` is the sentence, `body` a `FaultNote`. */
+  /** A fault begins, ends or is skipped (`name`). `why` describes it, and `body` is a `FaultNote`. */
   | 'fault'
-  /** The property `name` is broken; `why` says how. */
+  /** The property `name` is violated. The message `why` is not part of the digest. */
   | 'violation';
 
-/** What a `fault` event carries, so that a picture can draw it as a band. */
+/** The body of a `fault` event. The visualizer uses it to draw the fault's extent. */
 export interface FaultNote {
-  /** Begin and end of one fault share it. */
+  /** The number of the injection, shared by its begin and end events. */
   readonly fault: number;
   readonly family: string;
   readonly nodes: readonly string[];
-  /** For partitions: the groups of nodes, each of which can still talk among itself. */
+  /** For a partition: the groups of nodes that can still communicate internally. */
   readonly groups?: readonly (readonly string[])[];
-  /** Of a partition that has one: a later fault may heal it by this name. */
+  /** For a named partition: the name by which a later fault can heal it. */
   readonly name?: string;
 }
 
-/** Events that an observer is told of: those that concern more than one message or timer. */
+/** The event kinds passed to observers. Frequent low-level events, such as messages and timers, are excluded. */
 export const OBSERVED_KINDS = [
   'start',
   'crash',
@@ -76,21 +88,25 @@ export const OBSERVED_KINDS = [
   'fault',
 ] as const satisfies readonly TraceKind[];
 
-/** One place of a node's state that a step changed. `to` is absent where it was removed. */
+/** One change that a step made to a node's state. `to` is the new value, and is absent if the value was removed. */
 export interface Change {
-  /** Begins with `durable` or `volatile`. Map keys and array indices are path elements; a set is told whole. */
+  /**
+   * Starts with `durable` or `volatile`. Map keys and array indices are path elements. A set is always replaced as a
+   * whole.
+   */
   readonly path: readonly (string | number)[];
   readonly to?: Plain;
 }
 
+/** One event of a run. See `TraceKind` for the meaning of the optional fields. */
 export interface TraceEvent {
-  /** 1, 2, 3, … in the order in which things happened. */
+  /** Events are numbered 1, 2, 3, … in the order in which they happened. */
   readonly id: number;
   readonly time: Micros;
   readonly kind: TraceKind;
-  /** The node or client where it happened; null for an event of the whole system. */
+  /** The node or client at which the event happened, or null for a system-wide event. */
   readonly node: string | null;
-  /** The event that led to it; 0 for none. */
+  /** The id of the event that caused this one, or 0. */
   readonly cause: number;
   readonly peer?: string;
   readonly msg?: number;
@@ -98,28 +114,32 @@ export interface TraceEvent {
   readonly body?: Plain;
   readonly why?: string;
   readonly place?: 'sending' | 'delivery';
-  /** At level `states`: what the step changed at `node`; a `start` gives the whole of `durable` and `volatile`. */
+  /**
+   * At level `states`: the changes that the step made at `node`. A `start` event contains all of `durable` and
+   * `volatile`.
+   */
   readonly changes?: readonly Change[];
-  /** At level `states`: the node's role, when the step changed it. */
+  /** At level `states`: the node's role, if the step changed it. */
   readonly role?: Role;
 }
 
+/** The first line of a trace file, which has everything needed to run the scenario again. */
 export interface TraceHeader {
   readonly format: typeof TRACE_FORMAT;
   readonly version: number;
-  /** Version of splitbrain that wrote it. */
+  /** The version of splitbrain that wrote the trace. */
   readonly by: string;
   readonly scenario: string;
-  /** The scenario's file, where it is none of the catalogue. */
+  /** The scenario's file, if it is not in the catalogue. */
   readonly file?: string;
   readonly protocol: string;
   readonly seed: string;
   readonly bug?: string;
-  /** What `--set` changed. */
+  /** The settings given with `--set`. */
   readonly settings: { readonly [key: string]: string };
-  /** Nodes, clients, operations and faults in place of the scenario's own, as a repro has them. */
+  /** The explicit plan of a repro, which replaces the scenario's nodes, clients, operations and faults. */
   readonly plan?: object;
-  /** What was added to the scenario, or stands in place of its own parts, e.g. by a swarm; as a scenario would write it. */
+  /** Additions to and overrides of the scenario, such as those made by a swarm, in scenario syntax. */
   readonly added?: {
     readonly nodes?: number;
     readonly options?: object;
@@ -139,20 +159,21 @@ export interface NotChecked {
   readonly reason: string;
 }
 
+/** A property that did not hold in a run. */
 export interface Violation {
-  /** An invariant's name or a consistency level. */
+  /** The violated property: an invariant's name or a consistency level. */
   readonly property: string;
-  /** One sentence that names nodes and values. */
+  /** A sentence that names the nodes and values involved. The wording may change between releases. */
   readonly message: string;
   readonly time?: Micros;
   readonly node?: string;
-  /** The trace event at which it was noticed. */
+  /** The id of the trace event at which the violation was detected. */
   readonly event?: number;
-  /** What a picture or another program needs, e.g. the operations that fit nowhere. */
+  /** Machine-readable details, such as the operations that cannot be linearized. */
   readonly evidence?: unknown;
 }
 
-/** How a run ended, whatever its verdict. */
+/** Why a run ended. This is independent of the checkers' verdict. */
 export type Ending =
   | 'finished'
   | 'violation'
@@ -163,6 +184,7 @@ export type Ending =
   | 'wall-exhausted'
   | 'stopped';
 
+/** The last line of a trace file: the outcome of the run. */
 export interface TraceFooter {
   readonly digest: string;
   readonly events: number;
@@ -175,7 +197,7 @@ export interface TraceFooter {
   readonly notChecked?: readonly NotChecked[];
 }
 
-/** A whole run, as the trace file holds it and as the page draws it. */
+/** A complete run, as stored in a trace file and shown in the visualizer. */
 export interface RunRecord {
   readonly header: TraceHeader;
   readonly events: readonly TraceEvent[];

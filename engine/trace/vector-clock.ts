@@ -1,15 +1,25 @@
 import type { TraceEvent } from './record.js';
 
-/** How many events of each endpoint happened before an event, itself included. Endpoints with none are left out. */
+/**
+ * For each endpoint, the number of its events in an event's causal past, including the event itself. Endpoints with no
+ * such events are omitted.
+ */
 export type VectorClock = Readonly<Record<string, number>>;
 
 /**
- * Vector clocks of a trace (Mattern 1989; Fidge 1988), computed on demand: an event's own endpoint counts up by one,
- * and an event that receives a message merges the clock that the sender had when it sent.
- *
- * @param events in the order of the trace. Events of no endpoint (faults) have no clock and are passed over.
+ * Lazily yields each event of a trace with its vector clock (Mattern 1989; Fidge 1988). An event increments its own
+ * endpoint's counter, and a delivery also merges the clock of the corresponding send.
+ * @param events the events in trace order. Events without an endpoint, such as faults, are skipped.
  * @example
- * for (const [event, clock] of vectorClocks(trace.events())) console.log(event.node, clock);
+ * ```ts
+ * import { defineProtocol, happenedBefore, ms, Simulation, vectorClocks } from 'splitbrain';
+ *
+ * const protocol = defineProtocol({ name: 'idle' });
+ * const { trace } = new Simulation({ protocol, nodes: 2, seed: '1', until: ms(1), trace: 'events' }).run();
+ * const clocks = [...vectorClocks(trace!.events())].map(([, clock]) => clock);
+ * clocks; // => [{ n1: 1 }, { n2: 1 }]
+ * happenedBefore(clocks[0]!, clocks[1]!); // => false
+ * ```
  */
 export function* vectorClocks(events: Iterable<TraceEvent>): Generator<readonly [TraceEvent, VectorClock]> {
   const clocks = new Map<string, VectorClock>();
@@ -33,7 +43,7 @@ function merged(a: VectorClock, b: VectorClock): VectorClock {
   return clock;
 }
 
-/** Did the event with the first clock happen before the one with the second? */
+/** True if the event with clock `a` happened before the event with clock `b`. */
 export function happenedBefore(a: VectorClock, b: VectorClock): boolean {
   const nodes = new Set([...Object.keys(a), ...Object.keys(b)]);
   let less = false;

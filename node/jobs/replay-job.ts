@@ -33,24 +33,24 @@ import { linesOf, TextPieces } from '../files/text-pieces.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
-/** Replays a trace strictly, or a repro by key. */
+/** Replays a trace, which must match choice by choice, or a repro, whose choices are looked up by key. */
 export async function executeReplay(job: ReplayJob, load: LoadScenario, host: HostServices): Promise<ReplayReport> {
   const text = job.source ?? new TextPieces(job.file);
   const [beginning = ''] = text;
   if (beginning.trim() === '')
-    throw new UsageError('replay', `${nameOf(job.file)} is empty (a trace or a repro was expected)`);
+    throw new UsageError('replay', `${nameOf(job.file)} is empty (expected a trace or a repro)`);
   const [firstLine = ''] = linesOf([beginning]);
   return firstLine.includes('splitbrain-trace') || !looksLikeRepro(beginning)
     ? replayTrace(job, text, load, host)
     : replayRepro(job, [...text].join(''), load, host);
 }
 
-/** A file's name in a message. */
+/** Returns a file's name for use in messages. */
 function nameOf(file: string): string {
   return file === '-' ? 'standard input' : file;
 }
 
-/** Is this the text of a repro, and of no trace? */
+/** True if the text appears to be a repro rather than a trace. */
 export function looksLikeRepro(text: string): boolean {
   return text.slice(0, 4_096).includes('splitbrain-repro');
 }
@@ -76,18 +76,18 @@ async function replayTrace(
     ...(footer.ending === 'stopped' ? { online: true } : {}),
   };
   const page = await forPage(scenario, job.htmlFile);
-  const outputs = judged(nameOf(job.file), null, () => drawableOutputs(outputsOf(job), scenario, common));
+  const outputs = withFileErrors(nameOf(job.file), null, () => drawableOutputs(outputsOf(job), scenario, common));
   const options = { ...common, ...outputLevel(outputs, job) };
   const record = job.traceFile !== undefined;
   const replay = trace.choices === null ? {} : { choices: { replay: trace.choices, record } };
   let run: ScenarioRun;
   let mismatch: string | null = null;
   try {
-    run = judged(nameOf(job.file), null, () => runScenario(scenario, { ...options, ...replay }));
+    run = withFileErrors(nameOf(job.file), null, () => runScenario(scenario, { ...options, ...replay }));
   } catch (error) {
     if (!(error instanceof ReplayMismatch)) throw error;
     mismatch = error.message;
-    // Without the record, to be able to say at which event the ways part.
+    // Run again without the recorded choices, to find the first event that differs.
     run = runScenario(scenario, options);
   }
   const isSame =
@@ -131,13 +131,13 @@ async function replayRepro(
   const known = await inFileLater(nameOf(job.file), () =>
     scenarioNamed(repro.file ?? repro.scenario, repro.settings ?? {}, load),
   );
-  const scenario = judged(nameOf(job.file), text, () => scenarioOf(known, repro));
+  const scenario = withFileErrors(nameOf(job.file), text, () => scenarioOf(known, repro));
   const common = { ...optionsOf(repro), host };
   const page = await forPage(scenario, job.htmlFile);
-  const outputs = judged(nameOf(job.file), text, () => drawableOutputs(outputsOf(job), scenario, common));
-  // A trace holds every choice, so that it can be replayed strictly.
+  const outputs = withFileErrors(nameOf(job.file), text, () => drawableOutputs(outputsOf(job), scenario, common));
+  // A written trace must contain every choice, so that it can be replayed strictly.
   const options = { host, ...outputLevel(outputs, job), choices: { record: job.traceFile !== undefined } };
-  const run = judged(nameOf(job.file), text, () => runRepro(known, repro, options));
+  const run = withFileErrors(nameOf(job.file), text, () => runRepro(known, repro, options));
   const failure = failureIn(run, repro.property);
   const shown = repro.property === undefined || failure === 'there';
   return {
@@ -146,7 +146,7 @@ async function replayRepro(
     same: shown,
     difference: shown
       ? null
-      : `the repro is there to show a violation of ${repro.property!}, and this run ${insteadOfIt(run)}`,
+      : `the repro expects a violation of ${repro.property!}, but this run ${describeOutcome(run)}`,
     failure,
     digest: run.result.digest,
     recorded: repro.digest ?? null,
@@ -161,8 +161,8 @@ async function replayRepro(
 }
 
 /**
- * What became of the failure that a repro is there to show. One that names a property is about that, whatever the scenario
- * expects; beside it, and in a repro that names none, a violation that the scenario expects is no failure.
+ * Determines whether a repro's failure still occurs. A violation of the property that the repro names always counts.
+ * Any other violation counts only if the scenario does not expect it.
  */
 function failureIn(run: ScenarioRun, property: string | undefined): ReplayReport['failure'] {
   if (run.verdict === 'undecided') return null;
@@ -171,10 +171,10 @@ function failureIn(run: ScenarioRun, property: string | undefined): ReplayReport
   return property === undefined ? 'there' : 'another';
 }
 
-function insteadOfIt({ verdict, violations }: ScenarioRun): string {
+function describeOutcome({ verdict, violations }: ScenarioRun): string {
   if (verdict === 'undecided') return 'is undecided';
   const broken = [...new Set(violations.map(({ property }) => property))];
-  return broken.length === 0 ? 'has none' : `has one of ${broken.join(', ')}`;
+  return broken.length === 0 ? 'has no violation' : `violates ${broken.join(', ')}`;
 }
 
 function commonOptions(
@@ -219,8 +219,8 @@ async function scenarioNamed(
   return withSettings(loaded, settings);
 }
 
-/** What only shows while running (a node that is none, a bug that is unknown) is the file's fault all the same. */
-function judged<T>(file: string, text: string | null, run: () => T): T {
+/** Attributes errors that surface only during the run, such as an unknown node or bug, to the input file. */
+function withFileErrors<T>(file: string, text: string | null, run: () => T): T {
   try {
     return run();
   } catch (error) {
@@ -249,7 +249,10 @@ function inFile<T>(file: string, read: () => T): T {
   }
 }
 
-/** Where a replay leaves the record, in a sentence; null when it does not. Only then are the events of the record needed, and read again. */
+/**
+ * Describes where a replay diverges from the trace. The trace's events are needed only in this case, so the file is
+ * read again.
+ */
 function differenceFrom(trace: TraceFrame, text: Iterable<string>, run: ScenarioRun, mismatch: string | null): string {
   const log = run.result.trace!;
   let difference: string | null = null;
@@ -257,13 +260,13 @@ function differenceFrom(trace: TraceFrame, text: Iterable<string>, run: Scenario
     if (difference !== null) return;
     const now = recorded.id > log.length ? null : log.event(recorded.id);
     if (now !== null && sameEvent(recorded, now)) return;
-    difference = `event ${recorded.id} differs: the trace has ${tell(recorded)}, this run has ${now === null ? 'ended' : tell(now)}`;
+    difference = `event ${recorded.id} differs: the trace has ${describeEvent(recorded)}, but this run has ${now === null ? 'ended' : describeEvent(now)}`;
   });
   const written = trace.header.by;
   return (
     difference ??
     mismatch ??
-    `every event is the same, yet the digests differ: contents changed (the trace was written by version ${written})`
+    `all events match but the digests differ, so a message or a state has changed (the trace was written by version ${written})`
   );
 }
 
@@ -279,7 +282,7 @@ function sameEvent(a: TraceEvent, b: TraceEvent): boolean {
   );
 }
 
-function tell({ time, kind, node, peer, name }: TraceEvent): string {
+function describeEvent({ time, kind, node, peer, name }: TraceEvent): string {
   const what = [node, kind, name, peer === undefined ? undefined : `(${peer})`].filter(
     (part) => part !== undefined && part !== null,
   );

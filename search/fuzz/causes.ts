@@ -2,7 +2,7 @@ import type { CampaignTally } from './campaign-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { causeIn } from '../shrink/cause.js';
 
-/** Failures with the same cause together, in the order in which the causes were found. */
+/** Groups failures by cause, in the order in which the causes were first found. */
 export function byCause<Failure extends Pick<SeedOutcome, 'property' | 'message'>>(
   failures: readonly Failure[],
 ): (readonly [Failure, ...Failure[]])[] {

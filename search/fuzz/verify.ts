@@ -11,44 +11,53 @@ import {
 import { changesBetween, valueAt } from '../../engine/trace/changes.js';
 import { simulationConfig, type Scenario } from '../../scenarios/index.js';
 
-/** Two runs that should have been one. */
+/** A difference between two runs that should have been identical. */
 export interface Difference {
-  /** What was compared, e.g. `direct, run twice`. */
+  /** Describes the two runs, for example `two runs in direct mode`. */
   readonly between: string;
-  /** The first event after which they differ; null when only the final states do. */
+  /** The first event at which the runs differ, or null if only their final states do. */
   readonly event: number | null;
   readonly left: TraceEvent | null;
   readonly right: TraceEvent | null;
-  /** Where only the final states differ: the first place that does, and what either run has there. */
+  /** If only the final states differ: the first differing location and its value in each run. */
   readonly state: StateDifference | null;
   readonly digests: readonly [string, string];
 }
 
+/** The first location at which the final states of two runs differ. */
 export interface StateDifference {
   readonly node: string;
-  /** Begins with `durable` or `volatile`. */
+  /** Starts with `durable` or `volatile`. */
   readonly path: Change['path'];
   readonly left: Plain;
   readonly right: Plain;
 }
 
+/** The result of `verifyScenario`. */
 export interface VerifyResult {
   readonly digest: string;
   readonly events: number;
+  /** Null if all three runs were identical. */
   readonly difference: Difference | null;
-  /** What handlers did that none may: used chance or time of their own, waited, sent what is no plain data. */
+  /**
+   * Violations of the rules for handlers, such as using ambient randomness or real time, returning a promise, or
+   * sending non-plain data.
+   */
   readonly findings: readonly Violation[];
 }
 
 const RULES: ReadonlySet<string> = new Set(['determinism', 'no-waiting', 'plain-data', 'no-exceptions']);
 
 /**
- * Runs a body with everything that would make a run depend on the outside made to throw. The host provides it, since no code
- * that runs in a simulation can even name those globals.
+ * Runs `body` with the nondeterministic globals, such as `Date` and `Math.random`, replaced by functions that throw.
+ * The host provides this, because simulation code is not allowed to refer to those globals.
  */
 export type Poison = <T>(body: () => T) => T;
 
-/** Runs a scenario twice at the direct speed and once recorded, globals poisoned: one digest, or the first event that differs. */
+/**
+ * Checks that a scenario is deterministic. It runs twice in direct mode and once in recorded mode, with the
+ * nondeterministic globals disabled, and reports the first difference.
+ */
 export function verifyScenario(
   scenario: Scenario,
   seed: string,
@@ -56,7 +65,7 @@ export function verifyScenario(
   options: { readonly bug?: string; readonly host?: HostServices } = {},
 ): VerifyResult {
   const config = simulationConfig(scenario, { seed, compare: true, trace: 'events', ...options });
-  // The recorded one as a page of the run has it: with all that each step changed, and every role.
+  // The recorded run traces states and roles, as it would for the visualizer.
   const run = (speed: SimulationConfig['speed'] & string): Outcome =>
     poison(() => {
       const trace = speed === 'recorded' ? 'states' : 'events';
@@ -66,8 +75,8 @@ export function verifyScenario(
   const first = run('direct');
   const { digest, events, violations } = first.result;
   const difference =
-    differenceBetween('the direct speed, run twice', first, run('direct')) ??
-    differenceBetween('the direct and the recorded speed', first, run('recorded'));
+    differenceBetween('two runs in direct mode', first, run('direct')) ??
+    differenceBetween('direct and recorded mode', first, run('recorded'));
   const findings = violations.filter(({ property }) => RULES.has(property));
   return { digest, events, difference, findings };
 }

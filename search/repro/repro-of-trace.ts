@@ -4,7 +4,7 @@ import { addedBy } from '../../scenarios/run/added.js';
 import type { Added, RunPlan } from '../../scenarios/index.js';
 import { reproOf, type Repro } from './repro.js';
 
-/** The repro of the run that a trace has recorded, as far as its choices were drawn from its seed. */
+/** Returns a repro for the run in a trace. It reproduces that run only if all choices were drawn from the seed. */
 export function reproOfTrace({ header, footer }: Pick<TraceFrame, 'header' | 'footer'>): Repro {
   const { scenario, file, seed, bug, settings, plan, added = {} } = header;
   const [violation] = footer.violations;
@@ -13,7 +13,7 @@ export function reproOfTrace({ header, footer }: Pick<TraceFrame, 'header' | 'fo
   return reproOf({ scenario: named, seed, bug, ...shown }, settings, addedBy(added as Added));
 }
 
-/** Every choice of a run by its key, as `overrides` takes them. */
+/** Converts a choice log to the form that `overrides` takes. */
 export function choicesByKey({ streams, which, values }: ChoiceLog): Record<string, number> {
   const counts = streams.map(() => 0);
   return Object.fromEntries(which.map((stream, i) => [keyIn(streams[stream]!, ++counts[stream]!), values[i]!]));

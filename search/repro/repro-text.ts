@@ -3,7 +3,7 @@ import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { RECOVERY_SEED } from '../../scenarios/schema/repro-schema.js';
 import type { Repro } from './repro.js';
 
-/** Fields that are times wherever they stand, but in the arguments of requests and the options of protocols. */
+/** Fields that hold times, except inside request arguments and protocol options. */
 const TIMES: ReadonlySet<string> = new Set([
   ...[
     'at',
@@ -37,22 +37,22 @@ const TIMES: ReadonlySet<string> = new Set([
   ],
 ]);
 const NO_TIMES: ReadonlySet<string> = new Set(['args', 'options', 'nodeOptions', 'overrides', 'settings']);
-/** Fields whose parts stand one on a line. */
+/** Fields whose items are written one per line. */
 const LINES: ReadonlySet<string> = new Set(['plan', 'faults', 'script', 'interventions', 'overrides', 'clients']);
 
-/** What a repro is about comes first, and faults and operations begin with their time. */
+/** Identifying fields come first, and faults and operations start with their time. */
 const FIRST: readonly string[] = [
   ...['format', 'version', 'scenario', 'file', 'seed', 'bug', 'settings', 'property', 'online', 'digest'],
   'at',
 ];
 const LAST: readonly string[] = ['others', 'overrides', 'for'];
 
-/** A repro as a person reads and edits it, in JSON: times with their units, and each operation and fault on a line of its own. */
+/** Formats a repro as editable JSON, with units on times and one line per operation and fault. */
 export function reproText(repro: Repro): string {
   return `${layout(readable(repro), '', true)}\n`;
 }
 
-/** The content of a repro's file: fields in their order, times with their units. */
+/** Returns the content of a repro file, with fields in canonical order and units on times. */
 export function readable(repro: Repro): object {
   return withUnits(withWrittenNames(repro), '') as object;
 }
@@ -71,7 +71,7 @@ function withWrittenNames(repro: Repro): object {
   };
 }
 
-/** Do the parts of this field stand one on a line? */
+/** True if the items of this field are written one per line. */
 export function isOpen(field: string): boolean {
   return LINES.has(field);
 }
@@ -81,8 +81,8 @@ function withUnits(value: unknown, field: string): unknown {
   if (typeof value !== 'object' || value === null || NO_TIMES.has(field)) return value;
   if (Array.isArray(value)) return value.map((item) => withUnits(item, field));
   if (field === 'clocks' && areExact(value)) return true;
-  const said = Object.entries(value).filter(([name, part]) => part !== undefined && !isEmptyList(name, part));
-  return Object.fromEntries(inOrder(said).map(([name, part]) => [name, withUnits(part, name)]));
+  const fields = Object.entries(value).filter(([name, part]) => part !== undefined && !isEmptyList(name, part));
+  return Object.fromEntries(inOrder(fields).map(([name, part]) => [name, withUnits(part, name)]));
 }
 
 function isEmptyList(field: string, part: unknown): boolean {
@@ -99,7 +99,7 @@ function areExact({ offsetMax, driftPpmMax, perNode }: ClockConfig & { readonly 
   return offsetMax === 0 && driftPpmMax === 0 && perNode === undefined;
 }
 
-/** Exact, unlike the times that reports tell. */
+/** Formats a time exactly. `formatDuration` cannot be used because it rounds. */
 function timeText(us: Micros): string | number {
   if (us === 0) return 0;
   if (Math.abs(us) >= US_PER_SECOND) return `${us / US_PER_SECOND} s`;
@@ -116,12 +116,15 @@ function layout(value: unknown, indent: string, isOpened: boolean): string {
   return items.length === 0 ? `${open}${close}` : `${open}\n${inner}${items.join(`,\n${inner}`)}\n${indent}${close}`;
 }
 
-/** A value on one line. @param told how a text or number is written */
-export function oneLine(value: unknown, told: (scalar: unknown) => string): string {
-  if (typeof value !== 'object' || value === null) return told(value);
-  if (Array.isArray(value)) return `[${value.map((item) => oneLine(item, told)).join(', ')}]`;
+/**
+ * Formats a value on one line.
+ * @param formatScalar formats a string or a number
+ */
+export function oneLine(value: unknown, formatScalar: (scalar: unknown) => string): string {
+  if (typeof value !== 'object' || value === null) return formatScalar(value);
+  if (Array.isArray(value)) return `[${value.map((item) => oneLine(item, formatScalar)).join(', ')}]`;
   const fields = Object.entries(value).filter(([, part]) => part !== undefined);
   return fields.length === 0
     ? '{}'
-    : `{ ${fields.map(([name, part]) => `${told(name)}: ${oneLine(part, told)}`).join(', ')} }`;
+    : `{ ${fields.map(([name, part]) => `${formatScalar(name)}: ${oneLine(part, formatScalar)}`).join(', ')} }`;
 }

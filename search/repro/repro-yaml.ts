@@ -3,9 +3,8 @@ import { isOpen, oneLine, readable } from './repro-text.js';
 import type { Repro } from './repro.js';
 
 /**
- * A repro as a person reads and edits it, in YAML: as `reproText`, with comments.
- *
- * @param schema where the JSON Schema of repros is, as seen from the file: editors then complete and check it
+ * Formats a repro as editable YAML. The content is the same as for `reproText`, with explanatory comments.
+ * @param schema the path of the JSON Schema relative to the file, which lets editors complete and validate it
  */
 export function reproYaml(repro: Repro, schema?: string): string {
   const first = schema === undefined ? [] : [`# yaml-language-server: $schema=${schema}`];
@@ -48,7 +47,7 @@ function flow(value: unknown): string {
   return oneLine(value, inFlow);
 }
 
-/** Words that YAML takes for a text, also within brackets: `request:txn#1`. */
+/** Matches strings that YAML accepts without quotes even in flow style, such as `request:txn#1`. */
 const PLAIN = /^\w[\w.>/#-]*(?::[\w.>/#-]+)*(?: [\w.>/-][\w.>/#-]*(?::[\w.>/#-]+)*)*$/;
 
 function inFlow(value: unknown): string {

@@ -5,41 +5,48 @@ import { parseWith } from '../../scenarios/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../scenarios/schema/repro-schema.js';
 
 /**
- * A failure in one small file that a person can read and edit: the scenario and seed, what was added to the scenario, and the
- * choices that were overridden by key (`net.loss n1>n2 AppendEntries#3`). What it does not say takes its usual way.
+ * A small, editable description of a failing run: the scenario and seed, any additions to the scenario, and the choices
+ * that are overridden by key (such as `net.loss n1>n2 AppendEntries#3`). Everything else behaves as in a normal run of
+ * the scenario.
  */
 export interface Repro extends Added {
   readonly format: typeof REPRO_FORMAT;
   readonly version: number;
   readonly scenario: string;
-  /** The scenario's file, where it is none of the catalogue. */
+  /** The scenario's file, if it is not in the catalogue. */
   readonly file?: string;
   readonly seed: string;
   readonly bug?: string;
   readonly settings?: Settings;
-  /** In place of the scenario's own. */
+  /** An explicit plan that replaces the scenario's nodes, clients, operations and faults. */
   readonly plan?: RunPlan;
+  /** Choices by key, each a number in [0, 1) or `dull` for the default choice. */
   readonly overrides?: Readonly<Record<string, number | 'dull'>>;
-  /** The choices that `overrides` does not name. Default: `usual`. */
+  /**
+   * How to make the choices that are not in `overrides`: `usual` draws them from the seed, and `dull` (written
+   * `default` in files) uses the default choice. Default `usual`.
+   */
   readonly others?: 'usual' | 'dull';
-  /** The run ends where its history is refuted. */
+  /** Stops the run as soon as its history shows a violation. */
   readonly online?: boolean;
-  /** What it shows; a replay that shows something else says so. */
+  /** The property that the run is expected to violate. A replay reports any other outcome. */
   readonly property?: string;
+  /** The digest of the run from which the repro was made. */
   readonly digest?: string;
 }
 
-/** What a run that ends badly leaves behind. */
-export interface Shown {
+/** The facts about a failed run that a repro records. */
+export interface FailedRun {
   readonly scenario: { readonly name: string; readonly file?: string | undefined; readonly plan?: RunPlan | undefined };
   readonly seed: string;
   readonly bug: string | undefined;
   readonly property: string | undefined;
-  /** Null for a run that never came to an end. */
+  /** Null if the run never ended. */
   readonly digest: string | null;
   readonly online?: boolean;
 }
 
+/** Creates a repro of a run. `settings` are the settings that were applied to its scenario. */
 export function makeRepro(run: ScenarioRun, settings: Settings): Repro {
   const { scenario, seed, bug, violations, result, added } = run;
   const shown = { property: violations[0]?.property, digest: result.digest, online: result.ending === 'stopped' };
@@ -47,7 +54,7 @@ export function makeRepro(run: ScenarioRun, settings: Settings): Repro {
 }
 
 export function reproOf(
-  { scenario, seed, bug, property, digest, online }: Shown,
+  { scenario, seed, bug, property, digest, online }: FailedRun,
   settings: Settings,
   added: Added,
 ): Repro {
@@ -67,7 +74,10 @@ export function reproOf(
   };
 }
 
-/** JSON with its `// …` comments blanked, so that everything stays in its place. YAML, which JSON is a part of, has other ones. */
+/**
+ * Replaces the `// …` comments in JSON with spaces, which preserves line and column numbers. The YAML parser does not
+ * understand such comments.
+ */
 function withoutComments(json: string): string {
   return json.replaceAll(/"[^"\\\n]*(?:\\.[^"\\\n]*)*"|\/\/.*/g, (found) =>
     found.startsWith('"') ? found : ' '.repeat(found.length),
@@ -75,9 +85,8 @@ function withoutComments(json: string): string {
 }
 
 /**
- * Reads a repro, in JSON or YAML; times in it come out as microseconds.
- *
- * @throws UsageError that names file, line, column, the field, its value and what was expected, for all that is wrong.
+ * Parses a repro in JSON or YAML. Times are converted to microseconds.
+ * @throws UsageError listing every problem, each with its file, line, column, field, value and what was expected
  */
 export function readRepro(text: string, file: string): Repro {
   const document = new LocatedDocument(text.trimStart().startsWith('{') ? withoutComments(text) : text);
@@ -93,7 +102,7 @@ export function readRepro(text: string, file: string): Repro {
   const { content } = document;
   const about = content as Readonly<Record<string, unknown>> | null;
   if (typeof about !== 'object' || about === null || about['format'] !== REPRO_FORMAT) {
-    return fail([{ line: 1, column: 1, message: `this is no repro ("format": "${REPRO_FORMAT}" was expected)` }]);
+    return fail([{ line: 1, column: 1, message: `this file is not a repro (expected "format": "${REPRO_FORMAT}")` }]);
   }
   const parsed = parseWith(reproSchema, content);
   if ('data' in parsed) return parsed.data as unknown as Repro;

@@ -5,12 +5,12 @@ import { withPlan } from '../../scenarios/run/plan.js';
 import { comparedSpeeds, DETERMINISM } from '../fuzz/determinism.js';
 import type { Repro } from './repro.js';
 
-/** The scenario that a repro runs: with its own plan, where it has one. */
+/** Returns the scenario that a repro runs, with the repro's explicit plan applied if it has one. */
 export function scenarioOf(scenario: Scenario, { plan }: Pick<Repro, 'plan'>): Scenario {
   return plan === undefined ? scenario : withPlan(scenario, plan);
 }
 
-/** What a repro says of its run, beside the scenario. */
+/** Returns the run options that a repro specifies. */
 export function optionsOf(repro: Repro): RunOptions & { readonly choices: ChoicesOptions } {
   const { seed, bug, online, overrides = {}, others } = repro;
   return {
@@ -24,7 +24,7 @@ export function optionsOf(repro: Repro): RunOptions & { readonly choices: Choice
   };
 }
 
-/** Runs a repro; one that is there to show that the two speeds differ, at both. */
+/** Runs a repro and checks the result. A repro of a `determinism` violation is run in both execution modes. */
 export function runRepro(scenario: Scenario, repro: Repro, options: Partial<RunOptions> = {}): ScenarioRun {
   const own = optionsOf(repro);
   const all = { ...own, ...options, choices: { ...own.choices, ...options.choices } };

@@ -1,23 +1,25 @@
 import type { ScenarioRun } from '../../scenarios/index.js';
 
 /**
- * A text that two runs share if they fail for the same cause: the property, and what is said of it without its names and numbers. So a
- * failure does not turn into another one of the same property while it shrinks. Null where nothing is broken.
+ * Returns a key that is equal for runs that fail for the same reason, or null if there is no violation. The key is the
+ * property plus the message with names and numbers masked. It keeps the shrinker from drifting to a different failure
+ * of the same property. It depends on wording, so it must never be stored.
  */
 export function causeOf({ verdict, violations }: ScenarioRun): string | null {
   const [first] = violations;
   return verdict !== 'violation' || first === undefined ? null : causeIn(first.property, first.message);
 }
 
+/** Returns the cause key of a violation: its property, and its message with names and numbers masked. */
 export function causeIn(property: string, message: string): string {
-  // Why the time began to count says nothing of why nothing succeeded.
+  // A progress message varies with what started the waiting period, which is irrelevant to the cause.
   if (property === 'progress') return property;
   return `${property}: ${withoutNames(message)}`;
 }
 
 /**
- * A cause up to the word that follows its first name or number: `Convergence: # has`. Where something is missing in the end, the rest
- * describes a state, and a smaller run has a smaller one.
+ * Truncates a cause after the word that follows its first name or number, as in `Convergence: # has`. In a liveness
+ * failure, the rest of the message describes a state, which changes as the run shrinks.
  */
 export function beginningOf(cause: string): string {
   return /^[^#]*#\W*\w+/.exec(cause)?.[0] ?? cause;

@@ -5,9 +5,9 @@ import type { Repro } from '../repro/repro.js';
 import { runRepro } from '../repro/run-repro.js';
 
 /**
- * Replays the run of a repro choice by choice, at the other speed.
- *
- * @returns its digest. Null where that is another run; or where it is the same, and the repro is there to show that it is not.
+ * Confirms a repro by running it and then replaying its choices strictly in recorded mode.
+ * @returns the digest, or null if the replay differs. For a repro of a `determinism` violation, returns null if that
+ *   violation does not occur.
  */
 export function confirmedDigest(scenario: Scenario, repro: Repro, host?: HostServices): string | null {
   const options = { evidence: false, ...(host === undefined ? {} : { host }) };

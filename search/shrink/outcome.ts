@@ -5,37 +5,39 @@ import { nodesOf } from '../../scenarios/schema/scenario.js';
 import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
 
-/** What a run did, as far as shrinking needs to know it. */
+/** The facts about a run that the shrinker needs. */
 export interface Outcome {
-  /** See `causeOf`; null where it did not fail. */
+  /** See `causeOf`. Null if the run did not fail. */
   readonly cause: string | null;
-  /** When it failed, or ended. */
+  /** The time at which the run failed or ended. */
   readonly at: Micros;
   /**
-   * Is something broken that should have happened by the end? It does not happen either where a partition lasts for ever, or a run ends too
-   * soon, and that would be another cause.
+   * True for a liveness failure, in which something should have happened by the end. The shrinker must take care with
+   * these: an endless partition or a shorter run causes the same symptom for a different reason.
    */
   readonly isMissing: boolean;
-  /** Where something is missing: since when the system had time for it. */
+  /** For a liveness failure: the start of the recovery period. */
   readonly peaceFrom: Micros;
-  /** The marks that protocol code made, each once. */
+  /** The distinct marks that the run reached. */
   readonly marks: readonly string[];
-  /** How long it was. */
+  /** The number of events in the run. */
   readonly events: number;
-  /** Of a candidate that took its choices from another run, and failed: those that it made. */
+  /** The choices made by a failing candidate that inherited its choices from another run. */
   readonly choices?: TimedChoices;
 }
 
+/** Summarizes a run for the shrinker. */
 export function outcomeOf(run: ScenarioRun): Outcome {
   const [first] = run.violations;
   const { marks, events, virtualTime } = run.result;
   const counted = { cause: causeOf(run), marks: [...marks.keys()], events };
   if (first !== undefined && isMissing(run, first)) {
-    // Replicas that have not converged are one failure, whichever values they have.
+    // A failure to converge is the same failure regardless of the replicas' values.
     const cause = counted.cause && (first.evidence === undefined ? beginningOf(counted.cause) : first.property);
-    return { ...counted, cause, isMissing: true, ...timeForIt(run, first) };
+    return { ...counted, cause, isMissing: true, ...recoveryPeriod(run, first) };
   }
-  // A history is refuted by its operations together, and some that confirm it may be answered later than those that are named.
+  // A history violation depends on several operations, some of which may complete after the ones it names, so keep the
+  // whole run.
   const isOfHistory = first?.evidence !== undefined && first.event === undefined;
   const at = (isOfHistory ? undefined : first?.time) ?? virtualTime;
   return { ...counted, isMissing: false, at, peaceFrom: at };
@@ -44,19 +46,22 @@ export function outcomeOf(run: ScenarioRun): Outcome {
 function isMissing({ scenario, weaker }: ScenarioRun, { property, node }: Violation): boolean {
   const { protocol, properties = [] } = scenario;
   const invariant = protocol.invariants?.find(({ name }) => name === property);
-  // An invariant that looks at the end as well may break before, by the step of a node.
+  // An invariant with an `atEnd` check can also fail earlier, in a node's step.
   if (invariant !== undefined) return invariant.atEnd !== undefined && node === undefined;
   const own = properties.filter((one) => (one.name ?? one.property) === property);
-  // What a single event breaks has happened. Anything else may still come.
+  // A property that a single event can violate is a safety property. Any other might still be satisfied later.
   if (own.length > 0) return !new OnlineProperties(own, nodesOf(scenario)).names.includes(property);
   if (property === 'progress') return true;
-  // Replicas may still come to agree; reads that contradict each other do so for good.
+  // Diverged replicas may still converge, but contradictory reads are permanent.
   const pattern = weaker?.levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
   return settleOf(scenario) !== undefined && pattern === 'Diverged';
 }
 
-/** The system had this stretch of time to recover: as long as the scenario allows, or all after the last fault and request. */
-function timeForIt(
+/**
+ * Returns the period that the system had for recovery: the time that the scenario allows, or else everything after the
+ * last fault and request.
+ */
+function recoveryPeriod(
   { scenario, result }: ScenarioRun,
   { property, time, evidence }: Violation,
 ): Pick<Outcome, 'peaceFrom' | 'at'> {
@@ -66,7 +71,7 @@ function timeForIt(
   return { peaceFrom: Math.max(result.quietSince, result.operations.at(-1)?.at ?? 0), at: result.virtualTime };
 }
 
-/** The time that the scenario's check gives replicas to agree. */
+/** Returns the time that the scenario's check allows for replicas to converge. */
 export function settleOf({ check }: Scenario): Micros | undefined {
   return check !== undefined && 'settle' in check ? check.settle : undefined;
 }

@@ -5,33 +5,33 @@ import type { Repro } from '../repro/repro.js';
 import type { Outcome } from './outcome.js';
 
 /*
- * Where something never happens, chance must not be dull to the end: a node that always compares its data with the same neighbour never hears
- * of the others', with or without a bug. But the harm is done before the system is left in peace. So chance is dull up to there, and goes on
- * as usual in the time that the system has to recover.
+ * When shrinking a liveness failure, default choices cannot be used for the whole run. A node would always gossip with
+ * the same peer and never converge, with or without the bug. The bug does its damage before the recovery period, so
+ * default choices are used until then, and random choices afterwards.
  */
 
 const SEED = RECOVERY_SEED.internal;
-/** The last fault or operation may need some messages to do its harm. */
+/** The last fault or operation may need a few more messages to trigger the bug. */
 const MARGIN: Micros = 100 * US_PER_MS;
 
-/** The latest time from which chance must go on as usual, for a run with this outcome to be fair. */
+/** Returns the latest time at which random choices must resume for a run with this outcome to be fair. */
 export function latestPeace({ peaceFrom }: Outcome): Micros {
   return (Math.floor(peaceFrom / MARGIN) + 2) * MARGIN;
 }
 
-/** From when a repro that is dull draws its choices as usual; undefined if it never does. */
+/** Returns the time at which a repro switches from default to random choices, or undefined if it never does. */
 export function peaceOf({ interventions = [] }: Repro): Micros | undefined {
-  return interventions.find(isPeace)?.afterTime;
+  return interventions.find(isRecoveryReseed)?.afterTime;
 }
 
-/** @param from undefined for a repro without such a time */
+/** Sets the time at which a repro switches to random choices. Pass undefined to remove the switch. */
 export function withPeace<T extends Repro>(repro: T, from: Micros | undefined): T {
   const { interventions: all = [], ...rest } = repro;
-  const interventions = all.filter((one) => !isPeace(one));
+  const interventions = all.filter((one) => !isRecoveryReseed(one));
   if (from !== undefined) interventions.push({ do: 'reseed', seed: SEED, afterTime: from });
   return (interventions.length === 0 ? rest : { ...rest, interventions }) as T;
 }
 
-function isPeace(intervention: Intervention): boolean {
+function isRecoveryReseed(intervention: Intervention): boolean {
   return intervention.do === 'reseed' && intervention.seed === SEED;
 }

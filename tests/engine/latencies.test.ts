@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LATENCY_PRECISION, LatencyHistogram } from '../../engine/clients/latency-histogram.js';
-import { usualWindow } from '../../engine/clients/latencies.js';
+import { defaultWindow } from '../../engine/clients/latencies.js';
 import { ms, seconds, Simulation, type SimulationConfig } from '../../engine/index.js';
 import { register, usual } from './register-probe.js';
 import { quiet } from './probe.js';
@@ -90,7 +90,7 @@ describe('the latencies of a run', () => {
   });
 
   it('have round windows, and at most 30 of them', () => {
-    expect([ms(4), seconds(4), seconds(60), seconds(365 * 86_400)].map(usualWindow)).toEqual([
+    expect([ms(4), seconds(4), seconds(60), seconds(365 * 86_400)].map(defaultWindow)).toEqual([
       ms(1),
       ms(200),
       seconds(2),

@@ -1,0 +1,11 @@
+// Compares the engine's own drafts with immer's. Drafts are used in recorded mode, and in every mode for the durable
+// state of a node with a simulated disk. Most campaigns give their nodes such disks.
+import { compareWithAlternative } from './swapped-module.js';
+
+await compareWithAlternative({
+  module: 'engine/drafts/draft.ts',
+  alternative: 'bench/drafts-immer.ts',
+  workloads: (['campaign', 'recorded'] as const).flatMap((mode) =>
+    ['raft', 'paxos', 'zab', 'two-phase-commit'].map((protocol) => ({ scenario: `${protocol}/stormy`, mode })),
+  ),
+});

@@ -1,6 +1,6 @@
 // Compares the engine's own drafts with immer's. Drafts are used in recorded mode, and in every mode for the durable
 // state of a node with a simulated disk. Most campaigns give their nodes such disks.
-import { compareWithAlternative } from './swapped-module.js';
+import { compareWithAlternative } from './random-and-drafts-harness.js';
 
 await compareWithAlternative({
   module: 'engine/drafts/draft.ts',

@@ -1,5 +1,5 @@
 // Compares campaigns that use the engine's inlined Alea generators with campaigns that use seedrandom's.
-import { compareWithAlternative } from './swapped-module.js';
+import { compareWithAlternative } from './random-and-drafts-harness.js';
 
 await compareWithAlternative({
   module: 'engine/random/alea-generators.ts',

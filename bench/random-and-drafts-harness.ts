@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Rolldown from 'rolldown';
 import type { Scenario } from '../scenarios/index.js';
-import type * as Entry from './swapped-entry.js';
+import type * as Entry from './random-and-drafts-entry.js';
 import { cpuClock } from './cpu-clock.js';
 import { table } from './report.js';
 
@@ -57,7 +57,7 @@ async function load(name: string, swaps: Readonly<Record<string, string>>): Prom
   const { build } = (await import(String(bundler))) as typeof Rolldown;
   const file = `${ROOT}dist/bench/swapped-${name}-${process.pid}.js`;
   await build({
-    input: `${ROOT}bench/swapped-entry.ts`,
+    input: `${ROOT}bench/random-and-drafts-entry.ts`,
     platform: 'node',
     external: /^(immer|seedrandom)\b/,
     treeshake: { moduleSideEffects: false },

@@ -13,8 +13,8 @@ const onScreen = (added: Added): string =>
     .map((line) => line.trim())
     .join(' ');
 
-describe('the report of a failure names what was added', () => {
-  it('nodes, options, faults by their family, late messages, network, disks, requests', () => {
+describe("the summary of a swarm's additions", () => {
+  it('lists nodes, options, faults by family, late messages, network and disk settings, and requests', () => {
     const mixture = [
       { weight: 95, of: { constant: 1_000 } },
       { weight: 5, of: { constant: 500_000 } },
@@ -42,16 +42,16 @@ describe('the report of a failure names what was added', () => {
       requests: { elect: 2 },
     });
     expect(onScreen(added)).toBe(
-      'added        3 nodes, snapshotAfter 1, readMode "lease", crash ×2, link ×1, late messages, network (17 % lost, 3 % doubled), disks (syncs up to 10 ms, 30 % torn), request elect ×2',
+      'added        3 nodes, snapshotAfter 1, readMode "lease", crash ×2, link ×1, late messages, network (17 % lost, 3 % duplicated), disks (syncs up to 10 ms, 30 % torn), request elect ×2',
     );
   });
 
-  it('and nothing where nothing was', () => {
+  it('is empty if nothing was added', () => {
     expect(addedReport({})).toBeUndefined();
     expect(onScreen({})).toBe('');
   });
 
-  it('with late messages only where a scenario asks for them', () => {
+  it('includes late messages only if the scenario enables them', () => {
     const stormy = named('raft/stormy');
     const late = (swarm: object): number =>
       Array.from({ length: 40 }, (_, seed) => addedReport(drawSwarm({ ...stormy, swarm }, `${seed}`).added)).filter(

@@ -11,18 +11,18 @@ import { packedPage, recordedRun, recordedSimulation } from '../visualizer/recor
 const record = recordedRun();
 const PAGE = '<html><script type="application/json" id="run"></script><script type="module">go()</script></html>';
 
-it('replaces the one place for a run, and does so again', () => {
+it('replaces a run that is already embedded', () => {
   const other = recordedRun({ seed: '5' });
   const second = embedRun(embedRun(PAGE, record), other);
   expect(second).toBe(embedRun(PAGE, other));
   expect(second.endsWith('<script type="module">go()</script></html>')).toBe(true);
 });
 
-it('refuses a page without a place for a run', () => {
+it('rejects a page without a run element', () => {
   expect(() => embedRun('<html></html>', record)).toThrow(/no <script type="application\/json" id="run">/);
 });
 
-it('lets nothing out of its element, whatever it holds', () => {
+it('keeps arbitrary strings inside the script element', () => {
   const nasty = fc.oneof(
     fc.string(),
     fc.constantFrom(
@@ -57,7 +57,7 @@ it('lets nothing out of its element, whatever it holds', () => {
   );
 });
 
-it('keeps maps, sets and large integers', () => {
+it('preserves maps, sets and bigints', () => {
   const body = {
     votes: new Set(['n1', 2]),
     next: new Map<string | number, unknown>([['n1', new Map([[1, { a: [null] }]])]]),
@@ -72,7 +72,7 @@ it('keeps maps, sets and large integers', () => {
   expect(fromJson(back.history[0].value)).toBe('12345678901234567890');
 });
 
-it('gives packed events back as they were, maps and sets included', async () => {
+it('round-trips packed events, including maps and sets', async () => {
   const { record } = recordedSimulation(named('message-queue/stormy'), { seed: '4' }, { until: '4s' });
   expect(record.events.length).toBeGreaterThan(2_048);
   const page = packedPage(PAGE, record);
@@ -105,7 +105,7 @@ it('gives packed events back as they were, maps and sets included', async () => 
   const told = ({ events }: PageRecord): unknown[][] =>
     events.map((event) => parts.map((part) => event[part as keyof typeof event]));
   expect(told(packed)).toEqual(told(plain));
-  // Saved by the page again, nothing is lost and nothing added.
+  // Saving the run again from the visualizer neither loses nor adds data.
   const saved = runToJson(packed);
   expect(told(read(JSON.parse(saved) as object))).toEqual(told(plain));
   expect(saved.length).toBeLessThan(1.1 * runToJson(record).length);

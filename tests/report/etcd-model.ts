@@ -1,6 +1,7 @@
 /*
- * What etcdraft.tla and Traceetcdraft.tla of etcd-io/raft (folder `tla`) allow, without changes of membership: each line must be an action that the
- * model can take, and must show the state that the model is then in. The names are those of the model.
+ * A TypeScript version of etcdraft.tla and Traceetcdraft.tla from etcd-io/raft (folder `tla`), without membership
+ * changes. Each trace line must be an enabled action of the model and must match the model's resulting state. Names
+ * follow the TLA+ model.
  */
 
 interface Message {
@@ -29,7 +30,7 @@ interface Server {
   currentTerm: number;
   state: string;
   votedFor: string;
-  /** The terms of the entries. */
+  /** The term of each log entry. */
   log: readonly number[];
   commitIndex: number;
   votesGranted: ReadonlySet<string>;
@@ -38,12 +39,12 @@ interface Server {
   durable: Pick<Server, 'currentTerm' | 'votedFor' | 'log' | 'commitIndex'>;
 }
 
-/** What the model knows of a message, with the terms of its entries. */
+/** A message in the model, with the terms of its entries. */
 interface Sent extends Omit<Message, 'entries'> {
   readonly entries: readonly number[];
 }
 
-/** @returns the first line that the model cannot follow, and why; null if it follows to the end. */
+/** @returns the first line that the model rejects, with the reason; null if it accepts the whole trace */
 export function firstDeparture(text: string): string | null {
   const model = new EtcdModel();
   for (const [at, line] of text.trimEnd().split('\n').entries()) {
@@ -62,7 +63,7 @@ class EtcdModel {
     const { name, nid, msg } = event;
     const known = this.#servers.get(nid);
     if (known === undefined) {
-      if (name !== 'InitState') return 'a server begins with its state';
+      if (name !== 'InitState') return 'the first event of a server must be InitState';
       const { term, vote, commit } = event.state;
       const durable = { currentTerm: term, votedFor: vote, log: Array<number>(event.log).fill(1), commitIndex: commit };
       this.#servers.set(nid, {
@@ -79,7 +80,7 @@ class EtcdModel {
     const isAnswer = name.endsWith('Response') && msg!.from !== msg!.to;
     if (isAnswer || name === 'BecomeFollower') return null;
     const why = this.#act(known, event);
-    // These two show the log before.
+    // These two events record the log as it was before the action.
     return why ?? (name === 'Replicate' || name === 'ChangeConf' ? null : differenceOf(known, event));
   }
 
@@ -96,7 +97,7 @@ class EtcdModel {
         });
         return null;
       case 'BecomeCandidate':
-        if (i.state === 'StateLeader') return 'a leader does not stand';
+        if (i.state === 'StateLeader') return 'a leader cannot become a candidate';
         Object.assign(i, {
           currentTerm: i.currentTerm + 1,
           state: 'StateCandidate',
@@ -110,7 +111,7 @@ class EtcdModel {
         return null;
       case 'Replicate':
       case 'ChangeConf':
-        if (i.state !== 'StateLeader') return 'only a leader appends';
+        if (i.state !== 'StateLeader') return 'only a leader can append entries';
         i.log = [...i.log, i.currentTerm];
         return null;
       case 'Commit': {
@@ -141,7 +142,7 @@ class EtcdModel {
     if (msg.type === 'MsgAppResp') Object.assign(expected, { index: i.log.length, reject: false });
     if (msg.type === 'MsgSnap') Object.assign(expected, { entries: entries.length });
     if (msg.type === 'MsgApp') {
-      if (msg.index < (i.matchIndex[msg.to] ?? 0)) return 'it sends what the follower has';
+      if (msg.index < (i.matchIndex[msg.to] ?? 0)) return 'the follower already has these entries';
       const commit = Math.min(i.commitIndex, msg.index + msg.entries);
       Object.assign(expected, { entries: entries.length, logTerm: i.log[msg.index - 1] ?? 0, commit });
     }
@@ -151,7 +152,7 @@ class EtcdModel {
 
   #receive(i: Server, msg: Message): string | null {
     const m = this.#messages.get(keyOf(msg, msg.entries))?.pop();
-    if (m === undefined) return `it was not sent ${JSON.stringify(msg)}`;
+    if (m === undefined) return `received a message that was never sent: ${JSON.stringify(msg)}`;
     if (m.term > i.currentTerm) Object.assign(i, { currentTerm: m.term, state: 'StateFollower', votedFor: '0' });
     const isOld = m.term < i.currentTerm;
     if (m.type === 'MsgVoteResp' && !isOld && !m.reject) i.votesGranted = new Set([...i.votesGranted, m.from]);
@@ -208,5 +209,7 @@ function differenceOf(i: Server, { state, role, log }: Event): string | null {
 function differentFields(model: object, line: object): string | null {
   const shown = line as Readonly<Record<string, unknown>>;
   const [first] = Object.entries(model).filter(([field, value]) => field in shown && shown[field] !== value);
-  return first === undefined ? null : `${first[0]} is ${String(shown[first[0]])}, and ${String(first[1])} in the model`;
+  return first === undefined
+    ? null
+    : `${first[0]} is ${String(shown[first[0]])} in the trace but ${String(first[1])} in the model`;
 }

@@ -26,7 +26,7 @@ faults:
   - { do: crash, whom: n1, at: 450ms, for: 7us }`),
 };
 
-/** The whole run, and stretches that start and end at an event or a few microseconds beside one. */
+/** Checks the whole run, and random time ranges whose ends are at or within microseconds of an event. */
 function forStretches(model: RunModel, check: (stretch: Stretch) => void): void {
   const times = model.events.filter(({ node }) => node !== null).map(({ time }) => time);
   const margin = fc.constantFrom(0, 1, 7, 500);
@@ -42,7 +42,7 @@ function forStretches(model: RunModel, check: (stretch: Stretch) => void): void 
 describe.each(Object.entries(RUNS))('a run with %s', (_, model) => {
   const isIn = ({ from, until }: Stretch, time: number): boolean => time >= from && time <= until;
 
-  it('ShiViz accepts every stretch, with all its events and their causal order', () => {
+  it('exports every time range as a valid ShiViz log that preserves events and causal order', () => {
     const whole = [...vectorClocks(model.events)];
     forStretches(model, (stretch) => {
       const file = EXPORTS.shiviz.text(model, stretch);
@@ -60,7 +60,7 @@ describe.each(Object.entries(RUNS))('a run with %s', (_, model) => {
     });
   });
 
-  it('Perfetto accepts every stretch, with a flow for each message within it', () => {
+  it('exports every time range as a valid Perfetto trace with a flow for each message', () => {
     const sentAt = (msg: number): number => model.timeOf(model.messages.sends.get(msg)!);
     forStretches(model, (stretch) => {
       const file = EXPORTS.perfetto.text(model, stretch);
@@ -81,7 +81,7 @@ it('Perfetto accepts hundreds of simultaneous events at one node', () => {
   expect(file).toMatch(/\d+ more at this time/);
 });
 
-it('the rules reject files that the tools reject', () => {
+it('the validators reject files that ShiViz and Perfetto reject', () => {
   const model = RUNS['messages microseconds apart'];
   const whole = { from: 0, until: model.endTime };
   const lines = EXPORTS.shiviz.text(model, whole).split('\n');

@@ -1,6 +1,7 @@
 /*
- * The rules by which ShiViz and Perfetto accept a file, restated from their sources (ShiViz: js/shiviz.js and js/model/modelGraph.js;
- * Perfetto: slice_tracker.cc and flow_tracker.cc). Each function returns the rules that a file breaks.
+ * Validators for ShiViz and Perfetto files, based on the tools' source code (ShiViz: js/shiviz.js and
+ * js/model/modelGraph.js; Perfetto: slice_tracker.cc and flow_tracker.cc). Each returns a list of the problems in a
+ * file.
  */
 
 export interface ShivizEvent {

@@ -7,8 +7,8 @@ const record = recordedRun();
 const model = buildRunModel(record);
 const whole = { from: 0, until: model.endTime };
 
-describe('a run for other programs', () => {
-  it('perfetto: has a thread for each place, and an arrow for each message that arrived', () => {
+describe('exporting a run', () => {
+  it('perfetto: has a thread for each node and client, and a flow for each delivered message', () => {
     const { traceEvents } = JSON.parse(EXPORTS.perfetto.text(model, whole)) as {
       traceEvents: readonly { ph: string; id?: number; tid: number; ts?: number; args?: { name: string } }[];
     };
@@ -20,7 +20,7 @@ describe('a run for other programs', () => {
     for (const { id, ts } of ends) expect(ts).toBeGreaterThanOrEqual(starts.get(id)!.ts!);
   });
 
-  it('mermaid: messages that arrived and that were lost, and what was done, but no heartbeats', () => {
+  it('mermaid: shows delivered and lost messages and faults, but no heartbeats', () => {
     const stretch = { from: 900_000, until: 1_300_000 };
     const lines = EXPORTS.mermaid.text(model, stretch).trimEnd().split('\n');
     const legs = model.messages.legs.filter((leg) => {
@@ -35,7 +35,7 @@ describe('a run for other programs', () => {
     expect(lines.join('\n')).toContain('partition');
   });
 
-  it('mermaid: says what it left out of a long run', () => {
+  it('mermaid: reports how many events it omitted from a long run', () => {
     const events = Array.from({ length: 200 }, (_, id) => ({
       ...record.events[0]!,
       id,
@@ -45,10 +45,10 @@ describe('a run for other programs', () => {
     const long = buildRunModel({ ...record, events });
     const lines = EXPORTS.mermaid.text(long, { from: 0, until: long.endTime }).trimEnd().split('\n');
     expect(lines.filter((line) => line.includes('crashes'))).toHaveLength(150);
-    expect(lines.at(-1)).toContain('more: take a shorter stretch');
+    expect(lines.at(-1)).toContain('more events omitted; export a shorter time range');
   });
 
-  it('svg: shows a stretch, and text of users stays text', () => {
+  it('svg: shows only the time range, and escapes user-supplied text', () => {
     const evil = '</text><script>alert(1)</script>\u0001';
     const hostile = buildRunModel({ ...record, header: { ...record.header, scenario: evil } });
     const picture = EXPORTS.svg.text(hostile, { from: 900_000, until: 1_300_000 });

@@ -7,7 +7,7 @@ import { multiplesOf, roundStep, scaleOf } from '../../report/html/scale.js';
 const EVIL = `</title></script><script>window.broken = 1</script>" onload="window.broken = 2" '&amp;`;
 
 describe('markup', () => {
-  it('has names and values as text, in elements and in attributes', () => {
+  it('escapes names and values in elements and attributes', () => {
     const markup = markupOf(
       <p title={EVIL} style={{ color: EVIL }}>
         {EVIL}
@@ -16,13 +16,13 @@ describe('markup', () => {
     expect(markup).not.toMatch(/<(?!\/?p\b)|"\s*onload/);
     expect(markup).toContain('&amp;amp;');
   });
-  it('has nothing that XML cannot hold', () => {
+  it('replaces characters that are invalid in XML', () => {
     expect(markupOf(<p>{'a\u0000\u001b[31m\ud800\uffff🙂\n'}</p>)).toBe('<p>a\ufffd\ufffd[31m\ufffd\ufffd🙂\n</p>');
   });
 });
 
 describe('a page', () => {
-  it('without a program allows none', () => {
+  it('forbids scripts if it has no program', () => {
     const html = pageText({ title: EVIL, style: 'p { color: red }', body: <p>{EVIL}</p> });
     expect(html).not.toMatch(/<script|script-src/);
     expect(html).toContain("default-src 'none'");
@@ -54,39 +54,39 @@ describe('a plot', () => {
     />,
   );
 
-  it('draws lines, the band around one, and bars before the whole that they are a part of', () => {
+  it('draws lines, confidence bands, and bars in front of their totals', () => {
     expect(markup.match(/class="plot-line"/g)).toHaveLength(2);
     expect(markup.match(/class="plot-band"/g)).toHaveLength(1);
     expect(markup.indexOf('plot-whole')).toBeLessThan(markup.indexOf('plot-bar'));
     const band = /class="plot-band" points="([^"]*)"/.exec(markup)![1]!.split(' ');
     expect(band).toHaveLength(6);
-    // There and back: it ends above or below where it began.
+    // The band's outline goes right and then back, so it ends at the x coordinate where it started.
     expect(band.at(-1)!.split(',')[0]).toBe(band[0]!.split(',')[0]);
   });
-  it('keeps everything inside', () => {
+  it('keeps all elements within its bounds', () => {
     const numbers = [...markup.matchAll(/\b(?:x|cx)="([^"]*)"/g)].map(([, x]) => Number(x));
     expect(numbers.length).toBeGreaterThan(10);
     for (const x of numbers) expect(x >= 0 && x <= 400).toBe(true);
     expect(markup).not.toMatch(/NaN|undefined|Infinity/);
   });
-  it('has round numbers on its axes, and says what they measure', () => {
+  it('has round tick values and axis labels', () => {
     const texts = [...markup.matchAll(/<text[^>]*>([^<]*)</g)].map(([, text]) => text);
     expect(texts).toEqual(expect.arrayContaining(['0', '20', '80', '1', '4', 'load', 'latency in ms', 'saturated']));
   });
-  it('names its series in the order in which they are drawn', () => {
+  it('lists series in the legend in drawing order', () => {
     const legend = markupOf(<PlotLegend series={series} />);
     expect([...legend.matchAll(/class="plot-(\d)"/g)].map(([, i]) => i)).toEqual(['0', '1', '2']);
   });
 });
 
 describe('a scale', () => {
-  it('takes round steps, small ones too', () => {
+  it('uses round steps, including fractional ones', () => {
     expect([roundStep(100, 5), roundStep(1, 4), roundStep(0.03, 3), roundStep(7, 7), roundStep(3, 10, 1)]).toEqual([
       20, 0.5, 0.01, 1, 1,
     ]);
     expect(multiplesOf(0.1, 0.1, 0.3)).toHaveLength(3);
   });
-  it('draws at its edge what lies outside, and something for an empty stretch', () => {
+  it('clamps values outside its range, and handles an empty range', () => {
     const x = scaleOf(10, 20, 0, 100);
     expect([5, 15, 25].map(x)).toEqual([0, 50, 100]);
     expect(scaleOf(3, 3, 0, 100)(3)).toBe(0);

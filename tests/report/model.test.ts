@@ -15,7 +15,7 @@ import { recordedRun, recordedSimulation, staleRead } from '../visualizer/record
 
 const record = recordedRun();
 
-/** The model as the page builds it: from JSON. */
+/** Builds the model from JSON, as the visualizer does. */
 function modelOf(record: PageRecord): RunModel {
   const reading = readRun(JSON.parse(runToJson(record)));
   if (!reading.ok) throw new Error(reading.problem.title);
@@ -27,7 +27,7 @@ describe('node states', () => {
     ['a map of writes', staleRead, '1800ms', 'n2', 'volatile.updates.size', 1],
     ['a restart', staleRead, '3s', 'n5', 'volatile.commitIndex', 7],
     ['a set of deliveries', named('message-queue/happy-path'), '1s', 'queue', 'volatile.queue.invisible.size', 1],
-  ] as const)('are those of the engine at the end of a run, %s included', (_, scenario, until, holder, has, is) => {
+  ] as const)("match the engine's states at the end of a run with %s", (_, scenario, until, holder, has, is) => {
     const { simulation, record } = recordedSimulation(scenario, { seed: '4' }, { until });
     expect(simulation.node(holder)).toHaveProperty(has, is);
     const last = modelOf(record).states.at(record.events.length - 1);
@@ -37,7 +37,7 @@ describe('node states', () => {
     }
   });
 
-  it('are the same however one gets to an event', () => {
+  it('do not depend on the order in which events are visited', () => {
     const { events, header } = record;
     const forwards = new NodeStates(events, header.nodes);
     const images = events.map((_, at) => forwards.at(at));
@@ -50,7 +50,7 @@ describe('node states', () => {
     );
   });
 
-  it('lose what was not on the disk when a node crashes', () => {
+  it('lose their volatile part when a node crashes', () => {
     const model = modelOf(record);
     const crash = model.events.findIndex(({ kind }) => kind === 'crash');
     expect(model.states.at(crash - 1).get('n5')?.state).toHaveProperty('volatile');
@@ -62,7 +62,7 @@ describe('node states', () => {
 });
 
 describe('messages', () => {
-  it('end where the record says, each once', () => {
+  it('are each paired with exactly one delivery or drop', () => {
     const { events } = record;
     const { legs, sends } = pairMessages(events);
     const kinds = (kind: string): number => events.filter((event) => event.kind === kind).length;
@@ -77,14 +77,14 @@ describe('messages', () => {
     }
   });
 
-  it('keep the place of their types, and with it their colours, in another way of a run', () => {
+  it('keep their type order, and therefore their colours, across branches of a run', () => {
     const { types } = pairMessages(record.events);
     const known = types.toReversed();
     expect(pairMessages(record.events, known).types).toEqual(known);
     expect(pairMessages(record.events, [known[0]!]).types).toEqual([known[0], ...types.slice(0, -1)]);
   });
 
-  it('have two legs when the network copies them', () => {
+  it('have two legs when the network duplicates them', () => {
     const event = (id: number, kind: TraceEvent['kind'], rest: Partial<TraceEvent>): TraceEvent => ({
       ...{ id, time: id, kind, node: 'n1', cause: 0, msg: 7, name: 'Ping' },
       ...rest,
@@ -110,7 +110,7 @@ describe('messages', () => {
     ]);
   });
 
-  it('are found by window as a scan of all would find them', () => {
+  it('are found by the interval index exactly as by a linear scan', () => {
     const interval = fc.tuple(fc.nat(300), fc.nat(40));
     fc.assert(
       fc.property(fc.array(interval, { maxLength: 400 }), fc.nat(320), fc.nat(60), (items, from, width) => {
@@ -136,7 +136,7 @@ describe('faults', () => {
     body: { fault: id, family: 'partition', nodes: [], ...note },
   });
 
-  it('last from their begin to their end, until they are undone, or for an instant', () => {
+  it('last until they end or are undone, or are instantaneous', () => {
     const events: TraceEvent[] = [
       fault(1, 'begin', 'partition {n1} | {n2}', { groups: [['n1'], ['n2']] }),
       fault(2, 'skipped', 'crash n1 is left out', { family: 'crash', nodes: ['n1'] }),
@@ -158,7 +158,7 @@ describe('faults', () => {
     ]);
   });
 
-  it('a partition that is healed by its name ends there, and the others go on', () => {
+  it('healing a partition by name ends only that partition', () => {
     const events = [
       fault(1, 'begin', 'partition {n1} | {n2 n3}', { groups: [['n1'], ['n2', 'n3']], name: 'west' }),
       fault(2, 'begin', 'partition {n2} | {n1 n3}', { groups: [['n2'], ['n1', 'n3']] }),
@@ -173,7 +173,7 @@ describe('faults', () => {
 });
 
 describe('story, operations and causes', () => {
-  it('tells elections, the partition, the crash and the violation in order', () => {
+  it('lists elections, the partition, the crash and the violation in order', () => {
     const model = modelOf(record);
     const told = model.story.map(({ text }) => text);
     expect(nodesTogether(model.story).map(({ text }) => text)).toContain(
@@ -192,7 +192,7 @@ describe('story, operations and causes', () => {
       'n3: vote-granted {term: 2, to: n4}',
       'n4 is leader, term 2',
       'linearizable: not linearizable (key x): read x → 1 returned after write x=2 was acknowledged at 1.283 s',
-      'over: partition {n1 n2} | {n3 n4 n5}',
+      'ended: partition {n1 n2} | {n3 n4 n5}',
       'n2 is follower, term 2',
       'n2: stepped-down {from: leader, term: 2}',
       'n2: truncated-log {from: 4, to: 4}',
@@ -200,12 +200,12 @@ describe('story, operations and causes', () => {
       'n1: truncated-log {from: 4, to: 4}',
       'crash n5',
       'n5 crashes',
-      'over: crash n5',
+      'ended: crash n5',
       'n5 restarts',
     ]);
   });
 
-  it('has what was published right before what happened at that time, and later news at the end', () => {
+  it('places published events before simultaneous run events, and later ones at the end', () => {
     const { time } = record.events.find(({ kind }) => kind === 'fault')!;
     const told = (url: string): string[] => {
       const events = [{ at: time, says: 'A router restarts.' }, { says: 'All is well.' }];
@@ -215,11 +215,11 @@ describe('story, operations and causes', () => {
     const story = told('https://example.com/report');
     expect(story[story.indexOf('A router restarts.') + 1]).toBe('partition {n1 n2} | {n3 n4 n5}');
     expect(story.at(-1)).toBe('Later: All is well.');
-    // The address becomes a link.
+    // The URL is rendered as a link, so an account with an unsafe URL is dropped.
     expect(told('javascript:alert(1)')).not.toContain('A router restarts.');
   });
 
-  it('finds the place of a violation by its operation, or by the event that it names', () => {
+  it('locates a violation by its operation or by its event id', () => {
     const placed = (violation: Violation): TraceEvent | undefined => {
       const model = modelOf({ ...record, footer: { ...record.footer, violations: [violation] } });
       const { at } = model.story.find(({ kind }) => kind === 'violation')!;
@@ -232,7 +232,7 @@ describe('story, operations and causes', () => {
     expect(placed({ ...violation, event: 6 })).toMatchObject({ id: 6 });
   });
 
-  it('says what each operation asked and got', () => {
+  it('describes the argument and result of each operation', () => {
     const { operations } = modelOf(record);
     const said = operations.map((operation) => `${describeOperation(operation)} ${operation.outcome}`);
     expect(said.slice(0, 5)).toEqual([
@@ -246,27 +246,27 @@ describe('story, operations and causes', () => {
     expect(abbreviateOperation(operations[1]!)).toBe('x → 1');
   });
 
-  it('tells a read that found nothing from one that nobody answered', () => {
+  it('distinguishes a read that returned null from a read with no response', () => {
     const history = record.history.map((entry) => (entry.index === 3 ? { ...entry, value: null } : entry));
     const { operations } = modelOf({ ...record, history });
     expect(describeOperation(operations[1]!)).toBe('read x → null');
     expect(describeOperation({ ...operations[1]!, outcome: 'unknown' })).toBe('read x');
   });
 
-  it('gives a lane to whom the header forgot: clients are those who ask', () => {
+  it('infers nodes and clients that are missing from the header', () => {
     const model = modelOf({ ...record, header: { ...record.header, nodes: ['n1', 'n2'], clients: [] } });
     expect(model.nodes).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
     expect(model.clients).toEqual(['c1', 'c2', 'c3']);
   });
 
-  it('ends every chain of causes, also in a record whose causes go in circles', () => {
+  it('terminates causal chains even if the trace has a cycle', () => {
     const events = record.events.map((event) => ({ ...event, cause: event.id + 1 }));
     const model = modelOf({ ...record, events });
     for (let at = 0; at < events.length; at += 50) expect(model.chainOf(at).length).toBeLessThan(3);
   });
 });
 
-it('keeps the command that the run came with, and does without', () => {
+it("keeps the run's reproduce command, which is optional", () => {
   const reproduce = 'npx splitbrain replay repro.json';
   expect(modelOf({ ...record, reproduce }).record.reproduce).toBe(reproduce);
   expect(modelOf(record).record).not.toHaveProperty('reproduce');

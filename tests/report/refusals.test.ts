@@ -12,10 +12,10 @@ function recorded(name: string, seed: string) {
   return { events, positionOf: (id: number) => places.get(id) };
 }
 
-describe('why not?', () => {
+describe('reasons for rejection', () => {
   const { events, positionOf } = recorded('raft/leader-crash', '3');
 
-  it('a vote that arrives refused names the rule, and one that was granted nothing', () => {
+  it('are given for a rejected vote, but not for a granted one', () => {
     const replies = events.filter(({ kind, name }) => kind === 'deliver' && name === 'RequestVoteReply');
     const told = new Map([true, false].map((granted) => [granted, [] as (string | null)[]]));
     for (const reply of replies) {
@@ -35,7 +35,7 @@ describe('why not?', () => {
     ['sagas/sold-out', '1', 'reply:ok', /refused .*: (payment|stock) refuses it/],
     ['leases/paused-holder', '1', 'Refused', /fenced .*: it has seen token \d/],
     ['split-brain/quorum-and-fencing', '1', 'Fenced', /fenced .*: it has seen epoch \d/],
-  ])('%s: an answer names the rule that refused', (name, seed, type, rule) => {
+  ])('%s: a rejection names the rule that caused it', (name, seed, type, rule) => {
     const run = recorded(name, seed);
     const answers = run.events.filter((event) => event.kind === 'deliver' && event.name === type);
     const told = answers.map((answer) => refusalBehind(run.events, answer, run.positionOf));
@@ -43,7 +43,7 @@ describe('why not?', () => {
     expect(told.filter((why) => why !== null && !rule.test(why))).toEqual([]);
   });
 
-  it('an entry that is not committed says on which servers it is', () => {
+  it('an uncommitted entry lists the servers that have it', () => {
     const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const states = new NodeStates(events, nodes);
     const said = new Set<string>();

@@ -20,7 +20,7 @@ function faults(count: number): StoryLine[] {
 }
 
 describe('the story of a run', () => {
-  it('has what was published between its lines: before what happened at the same time, and after the run', () => {
+  it('interleaves published events, before simultaneous run events or at the end', () => {
     expect(storyLines(faults(2), published, terminal)).toEqual([
       '    1.000 s  │ A router restarts.',
       '    1.000 s  crash n1',
@@ -31,7 +31,7 @@ describe('the story of a run', () => {
     ]);
   });
 
-  it('leaves out the middle of a long one, and nothing that was published', () => {
+  it('omits the middle of a long story, but keeps all published events', () => {
     const lines = storyLines(faults(30), published, terminal);
     expect(lines.filter((line) => line.includes('│'))).toHaveLength(4);
     expect(lines.filter((line) => line.includes('crash'))).toHaveLength(13);

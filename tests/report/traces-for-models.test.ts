@@ -44,7 +44,7 @@ describe('itf', () => {
     }
   });
 
-  it('shows the nodes after the step, and the messages between them that are under way', () => {
+  it('shows node states and in-flight messages after the step', () => {
     const last = trace.states.at(-1)!;
     const after = model.lastAt(stretch.until);
     const shown = model.states.at(after);
@@ -59,7 +59,7 @@ describe('itf', () => {
     expect(last.messages['#set'].map(({ msg }) => msg)).toEqual(flying.map(({ msg }) => itfValue(msg)));
   });
 
-  it('writes values as Apalache and Quint do', () => {
+  it('encodes values as Apalache and Quint do', () => {
     expect(itfValue([1, 'a', true, null])).toEqual([{ '#bigint': '1' }, 'a', true, { '#tup': [] }]);
     expect(itfValue(new Map([['x', new Set([2])]]))).toEqual({ '#map': [['x', { '#set': [{ '#bigint': '2' }] }]] });
     expect(itfValue({ rate: 0.5 })).toEqual({ rate: { '#unserializable': '0.5' } });
@@ -73,7 +73,7 @@ describe('etcd-trace', () => {
     return EXPORTS['etcd-trace'].text(model, { from: 0, until: model.endTime });
   };
 
-  it('the model of etcd can follow elections, crashes, lost and doubled messages', () => {
+  it("etcd's model accepts elections, crashes, and lost and duplicated messages", () => {
     const model = buildRunModel(recordedRun());
     const lines = EXPORTS['etcd-trace'].text(model, { from: 0, until: model.endTime });
     expect(firstDeparture(lines)).toBeNull();
@@ -81,7 +81,7 @@ describe('etcd-trace', () => {
     expect(firstDeparture(linesOf(scenarioNamed('raft/bug-figure-8') as Scenario))).toBeNull();
   });
 
-  it('the model stops where a planted bug shows', () => {
+  it('the model rejects the trace where a planted bug takes effect', () => {
     const scenario = scenarioNamed('raft/bug-duplicated-vote') as Scenario;
     expect(firstDeparture(linesOf(scenario))).toBeNull();
     expect(firstDeparture(linesOf(scenario, 'counts-votes-not-voters'))).toMatch(
@@ -89,7 +89,7 @@ describe('etcd-trace', () => {
     );
   });
 
-  it('stays in order when its lines are sorted as etcd’s script does', () => {
+  it('keeps its order when sorted by etcd’s validation script', () => {
     const lines = linesOf(scenarioNamed('raft/bug-duplicated-vote') as Scenario)
       .trimEnd()
       .split('\n');

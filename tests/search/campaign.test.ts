@@ -11,8 +11,8 @@ interface Shape {
 }
 
 /**
- * Seeds that 3 divides drew two pauses, which struck once in all; nobody drew a link; the scenario's crash waits in vain, its
- * disk fault strikes, and no seed draws another.
+ * Fake fault outcomes. Seeds divisible by 3 draw two pauses, one of which is injected. No seed draws a link or disk
+ * fault. The scenario's own crash is never injected, and its own disk fault always is.
  */
 function faultsOf(number: number): SeedOutcome['faults'] {
   const pause = number % 3 === 0 ? { planned: 2, struck: 1 } : { planned: 0, struck: 0 };
@@ -42,7 +42,7 @@ function outcomeOf(seed: string, { failing }: Shape): SeedOutcome {
   };
 }
 
-/** A campaign whose workers come back in the order that `pace` says: always the batch with the smallest number is next. */
+/** Runs a campaign with fake workers. The pending batch with the lowest `pace` value always finishes next. */
 async function campaign(
   shape: Shape,
   workers: number,
@@ -57,7 +57,7 @@ async function campaign(
     run: (seeds: readonly string[]) =>
       new Promise<readonly SeedOutcome[]>((resolve) => {
         const turn = pace(Number(seeds[0]));
-        // Workers come back early at times.
+        // Workers sometimes return only part of a batch.
         const some = seeds.slice(0, (Math.abs(turn) % seeds.length) + 1);
         waiting.push({ turn, go: () => resolve(some.map((seed) => outcomeOf(seed, shape))) });
       }),
@@ -80,7 +80,7 @@ const shapes = fc.record({
 });
 
 describe('a campaign', () => {
-  it('tells what one worker tells, however many there are and whatever their pace', async () => {
+  it('gives the same result regardless of the number and speed of workers', async () => {
     const paces = fc.func(fc.integer({ min: 0, max: 1000 }));
     await fc.assert(
       fc.asyncProperty(shapes, fc.integer({ min: 2, max: 6 }), paces, async (shape, workers, pace) => {
@@ -90,7 +90,7 @@ describe('a campaign', () => {
     );
   });
 
-  it('goes on from a file as if it had never been interrupted', async () => {
+  it('resumes from a saved state as if it had never been interrupted', async () => {
     const cut = fc.integer({ min: 0, max: 120 });
     await fc.assert(
       fc.asyncProperty(shapes, cut, async (shape, runs) => {
@@ -102,7 +102,7 @@ describe('a campaign', () => {
     );
   });
 
-  it('is the same on several machines, whose tallies are added', async () => {
+  it('gives the same result when split into shards and merged', async () => {
     await fc.assert(
       fc.asyncProperty(shapes, fc.integer({ min: 1, max: 5 }), async ({ failing }, of) => {
         const shape = { runs: 12, failuresMax: 100, failing };
@@ -121,40 +121,40 @@ describe('a campaign', () => {
     );
   });
 
-  it('tells of a failure at once, while lower seeds are still running', async () => {
+  it('reports a failure immediately, while lower seeds are still running', async () => {
     const found: string[] = [];
     const shape = { runs: 100, failuresMax: 1, failing: new Set([5, 30, 35]) };
     const state = await campaign(shape, 6, (seed) => -seed, { found: ({ seed }) => void found.push(seed) });
     expect([found, state.failures.map(({ seed }) => seed)]).toEqual([['35', '30', '5'], ['5']]);
   });
 
-  it('stops at the failure of the lowest seed, and counts nothing after it', async () => {
+  it('stops at the lowest failing seed, and ignores later seeds', async () => {
     const shape = { runs: 100, failuresMax: 1, failing: new Set([5, 30, 31]) };
-    // The batches with seeds 30 and 31 come back long before that with seed 5.
+    // The batches with seeds 30 and 31 finish long before the batch with seed 5.
     const state = await campaign(shape, 6, (seed) => -seed);
     expect(state.failures.map(({ seed }) => seed)).toEqual(['5']);
     expect([state.runs, state.events, state.marks['met']]).toEqual([5, 15, 6]);
     expect(state.faults.struck).toEqual({ disk: 5, pause: 1 });
   });
 
-  it('tells which faults never struck: of the scenario why not, of a swarm how often they were drawn', async () => {
+  it('reports scenario and swarm faults that were never injected, with the reason', async () => {
     const { faults } = await campaign({ runs: 9, failuresMax: 1, failing: new Set() }, 2, (seed) => -seed);
     expect(faults).toEqual({
       struck: { disk: 9, pause: 3 },
       neverStruck: [
         'fault 1 of the scenario (crash): seed 1',
-        'clock: drawn 9×, and found no node to strike',
-        'link: no seed drew any',
+        'clock: drawn 9×, but no node was eligible',
+        'link: not drawn by any seed',
       ],
     });
   });
 
-  it('goes on to as many failures as it may, in the order of their seeds', async () => {
+  it('continues up to the failure limit, in seed order', async () => {
     const state = await campaign({ runs: 100, failuresMax: 2, failing: new Set([40, 5, 30]) }, 4, (seed) => -seed);
     expect([state.failures.map(({ seed }) => seed), state.runs]).toEqual([['5', '30'], 30]);
   });
 
-  it('may go on after any number of failures: it keeps a hundred and the first of each further cause, and counts the rest', async () => {
+  it('without a failure limit, keeps 100 failures and the first of each additional cause, and counts the rest', async () => {
     const failing = new Set(Array.from({ length: 400 }, (_, i) => i + 1));
     const found: string[] = [];
     const shape = { runs: 300, failuresMax: Infinity, failing };
@@ -171,7 +171,7 @@ describe('a campaign', () => {
     expect([sum.failed, failures.length, failures.at(-1)!.seed, alike]).toEqual([303, 101, '301', { 1: 200, 301: 2 }]);
   });
 
-  it('tells the seeds up to the first that a stop left out', async () => {
+  it('counts only the seeds that finished before a stop', async () => {
     let asked = 0;
     const host = {
       workers: 1,
@@ -187,7 +187,7 @@ describe('a campaign', () => {
     expect((await runCampaign(host, options)).runs).toBe(3);
   });
 
-  it('gives every shard seeds of its own, and all of them together all seeds', async () => {
+  it('gives shards disjoint seeds that together cover all seeds', async () => {
     const seen: string[] = [];
     for (let shard = 0; shard < 3; shard++) {
       const run = (seeds: readonly string[]): Promise<SeedOutcome[]> => {

@@ -4,7 +4,7 @@ import { ddmin } from '../../search/shrink/ddmin.js';
 
 const items = Array.from({ length: 60 }, (_, i) => i);
 
-/** Lists that hold all items of one of these groups fail. */
+/** A list fails if it contains every item of at least one group. */
 function failing(groups: readonly (readonly number[])[]): {
   readonly fails: (list: readonly number[]) => boolean;
   readonly first: (lists: readonly (readonly number[])[]) => Promise<number>;
@@ -14,7 +14,7 @@ function failing(groups: readonly (readonly number[])[]): {
   return { fails, first: (lists) => Promise.resolve(lists.findIndex(fails)) };
 }
 
-it('ends with a list that fails, and of which no item can be left out', async () => {
+it('returns a failing list from which no single item can be removed', async () => {
   const group = fc.uniqueArray(fc.nat(59), { maxLength: 6 });
   await fc.assert(
     fc.asyncProperty(fc.array(group, { minLength: 1, maxLength: 3 }), async (groups) => {
@@ -27,7 +27,7 @@ it('ends with a list that fails, and of which no item can be left out', async ()
   );
 });
 
-it('needs few runs for a long list with little in it', async () => {
+it('needs few runs when only a few items of a long list matter', async () => {
   const { first } = failing([[17, 1_300]]);
   let runs = 0;
   const counting = (lists: readonly (readonly number[])[]): Promise<number> => {
@@ -39,7 +39,7 @@ it('needs few runs for a long list with little in it', async () => {
   expect(runs).toBeLessThan(100);
 });
 
-it('can stop at coarse parts', async () => {
+it('stops at the given chunk size', async () => {
   const { first } = failing([[10]]);
   expect((await ddmin(items, first, 8)).length).toBeLessThan(16);
 });

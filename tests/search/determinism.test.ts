@@ -9,12 +9,12 @@ interface Counter {
   requests: { count: { args: object; result: boolean } };
 }
 
-/** A part of n1's state, behind the back of the engine. */
+/** A reference into n1's state that the engine does not know about. */
 let kept: { n: number };
 
 const counter = defineProtocol<Counter>({
   name: 'counter',
-  summary: 'Each request counts, and n1 may count for others',
+  summary: "Counts requests, but every node also modifies n1's state.",
   durable: () => ({ list: { n: 0 }, seen: 0 }),
   onStart(node) {
     if (node.id === 'n1') kept = node.durable.list;
@@ -25,7 +25,7 @@ const counter = defineProtocol<Counter>({
       try {
         kept.n += 1;
       } catch {
-        // At the recorded speed this is a draft of a step that is over.
+        // In recorded mode, `kept` is a draft that was revoked when its step ended.
       }
       node.durable.seen += 1 + node.durable.list.n;
       node.reply(ref, true);
@@ -34,7 +34,7 @@ const counter = defineProtocol<Counter>({
   invariants: [
     invariant({
       name: 'Few',
-      says: 'No node counts far.',
+      says: "No node's count exceeds 2.",
       memory: () => null,
       afterStep: (_, { id, durable }) => (durable.seen > 2 ? `${id} has counted to ${durable.seen}` : null),
     }),
@@ -44,13 +44,13 @@ const counter = defineProtocol<Counter>({
 const scenario = defineScenario({
   protocol: counter,
   name: 'counter',
-  summary: 'Three clients count.',
+  summary: 'Three clients send count requests.',
   nodes: 3,
   until: '2s',
   clients: { count: 3, operations: [{ request: 'count', args: {} }], think: '100ms' },
 });
 
-it('a run that ends differently at the two speeds is a failure, and shrinks as one', async () => {
+it('a run that differs between execution modes is a failure, and can be shrunk', async () => {
   const { property, repro } = fuzzSeed(scenario, '1', { settings: {} });
   expect([property, repro?.property]).toEqual([DETERMINISM, DETERMINISM]);
   const host: ShrinkHost = {

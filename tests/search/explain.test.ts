@@ -16,7 +16,7 @@ import {
 import { outcomeOf, type Outcome } from '../../search/shrink/outcome.js';
 import { defineScenario, scenarioNamed, type Scenario } from '../../scenarios/index.js';
 
-/** Five nodes in two parts. In the smaller one, a vote that arrives twice makes a second leader. */
+/** Five nodes are partitioned. On the minority side, a duplicated vote elects a second leader. */
 const repro = readRepro(
   JSON.stringify({
     format: 'splitbrain-repro',
@@ -67,18 +67,18 @@ const failure = outcomeOf(runRepro(scenario, repro, { evidence: false }));
 const chain = await chainOf(scenario, repro);
 const vote = 'RequestVoteReply (term 3, voteGranted true)';
 
-it('tells what a failure needs, and what could be left out', async () => {
+it('reports which faults and operations a failure needs', async () => {
   const { faults, operations } = await neededParts(repro, failure.cause!, host);
   expect(faults.map(({ says, needed }) => [says, needed])).toEqual([
-    ['partition {n2 n3} | {n1 n4 n5}, from the beginning', true],
-    ['clock n4 (jump 1 ms ahead), from the beginning', false],
+    ['partition {n2 n3} | {n1 n4 n5}, at 0 s', true],
+    ['clock n4 (jump 1 ms ahead), at 0 s', false],
   ]);
-  expect(operations).toMatchObject([{ needed: true, says: 'c1 asks for write x 1, from the beginning' }]);
+  expect(operations).toMatchObject([{ needed: true, says: 'c1 sends write x 1, at 0 s' }]);
 });
 
-it('finds every set of faults that suffices', async () => {
+it('finds every sufficient set of faults', async () => {
   const { faults = [] } = repro.plan!;
-  // The same cut, made in another way.
+  // The same partition, specified differently.
   const cut = { do: 'partition', shape: { isolate: ['n2', 'n3'] }, at: 0 } as const;
   const sets = await sufficientSets(
     { ...repro, plan: { ...repro.plan!, faults: [...faults, cut] } },
@@ -88,20 +88,22 @@ it('finds every set of faults that suffices', async () => {
   expect(sets.map((set) => set.map(({ fault }) => fault))).toEqual([[cut], [faults[0]]]);
 });
 
-it('finds the message that arrived twice as the turning point', async () => {
+it('identifies the duplicated message as the turning point', async () => {
   const { before, after } = (await turningPoint(repro, failure, chain.events, host))!;
   expect(after.event - before.event).toBe(1);
   expect(before.failed / before.runs).toBeLessThan(0.3);
   expect(after.failed / after.runs).toBeGreaterThan(0.7);
-  expect(eventInWords(scenario, repro, after.event)?.says).toContain('its RequestVoteReply will reach n3 twice');
+  expect(eventInWords(scenario, repro, after.event)?.says).toContain('its RequestVoteReply to n3 is duplicated');
 });
 
-it('tells who voted, of the messages that matter alone', () => {
+it('shows the votes, and omits irrelevant messages', () => {
   const { links, message } = chain;
   const told = links.map(({ says }) => says);
   expect(told.slice(-3)).toEqual([
-    expect.stringMatching(/^n3 → n2 {2}RequestVote \(term 3, .*\); n2: .*vote granted \(term 3, to n3\); its .* twice/),
-    `n2 → n3  ${vote}; n3: votes gets n2`,
+    expect.stringMatching(
+      /^n3 → n2 {2}RequestVote \(term 3, .*\); n2: .*vote granted \(term 3, to n3\); its .* is duplicated/,
+    ),
+    `n2 → n3  ${vote}; n3: votes += n2`,
     expect.stringMatching(/^n2 → n3 {2}RequestVoteReply \(term 3, voteGranted true\); n3: became leader \(term 3\)/),
   ]);
   expect(links.map(({ time }) => time)).toEqual(links.map(({ time }) => time).toSorted((a, b) => a - b));
@@ -109,7 +111,7 @@ it('tells who voted, of the messages that matter alone', () => {
   expect(message).toMatch(/^n3 leads term 3 without entry 2/);
 });
 
-it('tells why a request was refused', async () => {
+it('shows why a request was rejected', async () => {
   const refusing = defineProtocol<{ requests: { acquire: { args: object; result: null } } }>({
     name: 'refusing',
     onRequest: { acquire: (node, { ref }) => node.fail(ref, 'held') },
@@ -117,7 +119,7 @@ it('tells why a request was refused', async () => {
   const lock = defineScenario({
     protocol: refusing,
     name: 'refusing',
-    summary: 'A lock that refuses though it is free.',
+    summary: 'A lock that rejects requests even when it is free.',
     nodes: 1,
     until: '1s',
     check: { consistency: 'linearizable', model: 'mutex' },
@@ -136,7 +138,7 @@ it('tells why a request was refused', async () => {
   expect((await chainOf(lock, refused)).links.at(-1)?.says).toBe('c1: acquire fails: held');
 });
 
-/** Of a smallest run, what the explanation says, besides what each message asked for. */
+/** Explains a reference minimum, and returns its causal chain as text and the settings that it needs. */
 async function explained(name: string): Promise<{ readonly says: string; readonly settings: readonly string[] }> {
   const least = readRepro(readFileSync(new URL(`minima/${name}.yaml`, import.meta.url), 'utf8'), name);
   const protocol = scenarioNamed(least.scenario) as Scenario;
@@ -147,36 +149,36 @@ async function explained(name: string): Promise<{ readonly says: string; readonl
   return { says: links.map(({ says }) => says).join('\n'), settings };
 }
 
-it('tells what happens inside of a transaction, up to the last answer that the check names', async () => {
+it('shows the steps inside a transaction, up to the last response that the violation names', async () => {
   const { says } = await explained('transactions-snapshot-per-statement');
-  expect(says).toContain('n1: timer step (2); running[2].done gets [append, x, 2]; running[2].start 1');
-  expect(says).toMatch(/answer to T1: txn = \[\[r, x, null\], \[append, x, 2\]\]$/);
+  expect(says).toContain('n1: timer step fires (2); running[2].done += [append, x, 2]; running[2].start = 1');
+  expect(says).toMatch(/response to T1: txn = \[\[r, x, null\], \[append, x, 2\]\]$/);
 });
 
-it('tells where nothing changes, though something should', async () => {
+it('shows a message that should have had an effect but did not', async () => {
   expect((await explained('chang-roberts-sleeper-swallows')).says).toBe(
     'n1 → n2  Election (number 1); n2: nothing changes',
   );
 });
 
-it('tells the clocks that a failure needs, and once what was asked again and again', async () => {
+it('reports the clock drift that a failure needs, and collapses repeated requests', async () => {
   const { says, settings } = await explained('leases-ignores-drift');
   expect(settings).toEqual(['clocks: lock runs 10 % fast, a runs 10 % slow, b runs 10 % slow']);
   expect(says.match(/Acquire/g)).toHaveLength(3);
   expect(says).toMatch(/b → lock {2}Acquire \(×\d+\)/);
 });
 
-it('tells a timer that a node forgot to set again', async () => {
+it('shows a timer that a node forgot to set again', async () => {
   const { says } = await explained('bully-forgets-next-check');
-  expect(says).toContain('n2: timer check; nothing changes, and it is not set again');
+  expect(says).toContain('n2: timer check fires; nothing changes, and the timer is not set again');
 });
 
-it('tells without which message something would have happened', async () => {
+it('flags the decisive message in a liveness violation', async () => {
   const { says } = await explained('raft-credits-refused-snapshot');
-  expect(says).toMatch(/n3 → n1 {2}InstallSnapshotReply \(term 3, .*\), decisive; n1: progress.n3.matchIndex 2/);
+  expect(says).toMatch(/n3 → n1 {2}InstallSnapshotReply \(term 3, .*\), decisive; n1: progress.n3.matchIndex = 2/);
 });
 
-it('tells a message that the network lost, from its sender to its receiver', async () => {
+it('shows a lost message with its sender and receiver', async () => {
   const lossy: Repro = {
     ...repro,
     plan: { ...repro.plan!, network: { duplicate: 0.09, loss: 0.1 } },
@@ -188,11 +190,11 @@ it('tells a message that the network lost, from its sender to its receiver', asy
   expect(mermaidOf(told)).toMatch(/--xp\d: AppendEntries/);
 });
 
-it('tells what a client got where its history keeps only what it asked', async () => {
-  expect((await explained('paxos-adopts-last-promise')).says).toMatch(/answer: propose = \w+, with the result \w+/);
+it("shows an operation's result if the history records only its argument", async () => {
+  expect((await explained('paxos-adopts-last-promise')).says).toMatch(/response: propose = \w+, returned \w+/);
 });
 
-it('draws a diagram in which text is text', () => {
+it('escapes Mermaid syntax in diagrams', () => {
   const lines = mermaidOf({ ...chain, message: 'a; %% end' }).split('\n');
   expect(lines[0]).toBe('sequenceDiagram');
   expect(lines.filter((line) => line.includes(vote))).toContain(`  p2->>p3: ${vote}`);

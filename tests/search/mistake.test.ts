@@ -13,29 +13,29 @@ function minimum(file: string): [Scenario, Repro] {
 
 const mistakeIn = (name: string): Mistake => mistakeOf(...minimum(`${name}.yaml`))!;
 
-it.each(readdirSync(folder))('finds a step of %s that goes another way without the bug', (file) => {
+it.each(readdirSync(folder))('finds a step in %s that behaves differently without the bug', (file) => {
   const [scenario, repro] = minimum(file);
   const { step, withBug, withoutBug } = mistakeOf(scenario, repro)!;
   expect(withBug).not.toEqual(withoutBug);
   expect(runRepro(scenario, repro, { bugUntil: step.event }).violations[0]?.property).toBe(repro.property);
 });
 
-it('tells the restart at which a promise was lost, long before the failure', () => {
+it('finds the restart that lost a promise, long before the failure', () => {
   const { step, withBug, withoutBug } = mistakeIn('multi-paxos-forgets-promise');
-  expect(step.says).toMatch(/^n\d: starts again/);
-  expect(withBug).toEqual(['has no maxBal']);
-  expect(withoutBug).toEqual([expect.stringMatching(/^maxBal is \d n\d$/)]);
+  expect(step.says).toMatch(/^n\d: restarts/);
+  expect(withBug).toEqual(['maxBal is not set']);
+  expect(withoutBug).toEqual([expect.stringMatching(/^maxBal = \d n\d$/)]);
 });
 
-it('tells a message that was not sent', () => {
+it('reports a message that the bug suppressed', () => {
   expect(mistakeIn('chang-roberts-sleeper-swallows').withoutBug[0]).toBe('sends Election (number 5) to n1');
 });
 
-it('finds none in a failure that has no planted bug', () => {
+it('returns null if the failure does not come from a planted bug', () => {
   const scenario = scenarioNamed('raft/lost-update') as Scenario;
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   expect(runRepro(scenario, repro).verdict).toBe('violation');
   expect(mistakeOf(scenario, repro)).toBeNull();
-  // Nor where a bug is switched on that has no part in it.
+  // The result is the same if an unrelated bug is enabled.
   expect(mistakeOf(scenario, { ...repro, bug: 'forgets-vote' })).toBeNull();
 });

@@ -24,13 +24,13 @@ function named(name: string): Scenario {
 
 const SEEDS = Array.from({ length: 8 }, (_, i) => String(i));
 
-describe('a history judged while the run goes', () => {
+describe('checking a history online', () => {
   it.each([
     ['raft/happy-path', undefined],
     ['raft/bug-stale-read', 'serves-stale-reads'],
     ['multi-paxos/bug-stale-read', 'reads-local'],
     ['abd/bug-new-old-inversion', undefined],
-  ])('%s: the verdict is the one of the whole, and what is ok goes the same way', (name, given) => {
+  ])('%s: gives the same verdict as offline checking, and does not change passing runs', (name, given) => {
     const scenario = named(name);
     const bug =
       given !== undefined && given in scenario.protocol.bugs
@@ -48,7 +48,7 @@ describe('a history judged while the run goes', () => {
       expect(online.violations[0]!.property).toBe('linearizable');
       expect(online.result.events).toBeLessThan(whole.result.events);
       expect(online.result.history).toEqual(whole.result.history.slice(0, online.result.history.length));
-      // Up to there it is the same run, to the bit.
+      // Up to the violation, the two runs are identical.
       const { events, digest } = online.result;
       const same = defineScenario({ ...scenario.input, protocol: scenario.protocol, budget: { events } });
       expect(runScenario(same, options).result.digest).toBe(digest);
@@ -63,7 +63,7 @@ describe('a history judged while the run goes', () => {
     ['safe', {}, true],
     ['bounded-staleness', { staleness: { versions: 1 } }, false],
     ['bounded-staleness', { staleness: { time: '50ms' } }, true],
-  ] as const)('%s %j: ends at the read that is too far behind', (level, bound, broken) => {
+  ] as const)('%s %j: stops at the first read that is too stale', (level, bound, broken) => {
     const { input, protocol } = named('primary-backup/bug-stale-read');
     const scenario = defineScenario({ ...input, check: { consistency: level, model: 'kv', ...bound }, protocol });
     const options = { seed: '1', bug: 'reads-local' };
@@ -77,7 +77,7 @@ describe('a history judged while the run goes', () => {
     if (broken) expect(result.history.at(-1)).toMatchObject({ type: 'ok', f: 'read', time: result.virtualTime });
   });
 
-  it('says what was judged on the way, what was not, and what ended the run', () => {
+  it('reports which checks ran online, which ran afterwards, and which stopped the run', () => {
     const told = (name: string, bug: string): ScenarioRun['online'] =>
       runScenario(named(name), { seed: '1', bug, evidence: false, online: true }).online;
     const broken = told('raft/bug-figure-8', 'commits-old-term-entries')!;
@@ -94,7 +94,7 @@ describe('a history judged while the run goes', () => {
     expect(runScenario(named('raft/bug-figure-8'), { seed: '1', evidence: false }).online).toBe(null);
   });
 
-  it('what ended a run is told, even where a judgement of the whole does not find it again', () => {
+  it('reports the violation that stopped a run, even if the final check does not find it again', () => {
     const scenario = named('raft/bug-stale-read');
     const options = { seed: '1', bug: 'reads-local', evidence: false };
     const watch = new Watch(scenario, true);
@@ -103,7 +103,7 @@ describe('a history judged while the run goes', () => {
     expect([verdict, violations.map(({ property }) => property)]).toEqual(['violation', ['linearizable']]);
   });
 
-  it('fuzzing ends a refuted run early, and its repro says so', () => {
+  it('fuzzing stops a failing run early, and records that in the repro', () => {
     const scenario = named('raft/bug-stale-read');
     const bug = Object.entries(scenario.protocol.bugs).find(([, { scenario: shown }]) => shown === scenario.name)![0];
     const outcomes = SEEDS.map((seed) => fuzzSeed(scenario, seed, { bug, settings: {} }));
@@ -111,7 +111,7 @@ describe('a history judged while the run goes', () => {
     expect(failed.repro).toMatchObject({ online: true, property: 'linearizable' });
   });
 
-  it('a scenario may ask for it', () => {
+  it('a scenario can enable online checking', () => {
     const { input, protocol } = named('raft/bug-stale-read');
     const scenario = defineScenario({ ...input, check: { ...input.check!, online: true }, protocol });
     const bug = Object.entries(protocol.bugs).find(([, { scenario: shown }]) => shown === input.name)![0];
@@ -120,8 +120,8 @@ describe('a history judged while the run goes', () => {
   });
 });
 
-describe('properties judged while the run goes', () => {
-  it('each at the first event that breaks it, and only those that one event can break', () => {
+describe('checking properties online', () => {
+  it('detects each safety violation at the first offending event, and ignores liveness properties', () => {
     const leads = { mark: 'leads' };
     const online = (property: Property): OnlineProperties => new OnlineProperties([property], ['a', 'b', 'c']);
     const marked = (node: string, name: string, body: Record<string, number> = {}): ObservedEvent => ({
@@ -157,7 +157,7 @@ describe('properties judged while the run goes', () => {
     });
     const steps = online({ property: 'conservation', request: 'txn', accounts: ['a', 'b'], total: 10 });
     const some: [string, string, number][] = [['r', 'a', 7]];
-    // Not all accounts, and not before it wrote itself.
+    // Transactions that read only some accounts, or that write before reading, are not checked.
     expect(
       [step(6), step(7), some, [['w', 'a', 7], ...step(7)]].map(
         (value) => steps.see(txn(value as never)) !== undefined,
@@ -176,7 +176,10 @@ describe('properties judged while the run goes', () => {
     const { input, protocol } = named(name);
     return defineScenario({ ...input, ...change, protocol });
   };
-  /** What one scenario promises, in the course of another, and without invariants, which would end the run before. */
+  /**
+   * Combines the properties of one scenario with the workload and faults of another. Invariants are removed, because
+   * they would stop the run first.
+   */
   const inCourseOf = (name: string, other: string): Scenario => {
     const { nodes, nodeOptions = {}, network = {}, script = [], faults = [] } = named(other).input;
     const scenario = store(name, { nodes, nodeOptions, network, script, faults, options: { marksDeliveries: true } });
@@ -204,24 +207,27 @@ describe('properties judged while the run goes', () => {
     ['primary order', inCourseOf('zab/two-leaders', 'zab/bug-missed-proposal'), 'proposes-to-acknowledged'],
   ];
 
-  it.each(changed)('%s: found at the same event as in the whole, where the run ends', (property, scenario, bug) => {
-    let stopped = 0;
-    for (const seed of ['1', '2', '3']) {
-      const options = { seed, evidence: false, ...(bug === undefined ? {} : { bug }) };
-      const timeOf = (run: ScenarioRun): number | undefined =>
-        run.properties.find((one) => one.property === property && one.verdict === 'violation')?.time;
-      const whole = runScenario(scenario, options);
-      const online = runScenario(scenario, { ...options, online: true });
-      expect(timeOf(online)).toBe(timeOf(whole));
-      if (online.result.ending !== 'stopped') continue;
-      stopped++;
-      expect(online.violations.map((violation) => violation.property)).toContain(property);
-      expect(online.result.virtualTime).toBe(timeOf(online));
-    }
-    expect(stopped).toBeGreaterThan(0);
-  });
+  it.each(changed)(
+    '%s: stops the run at the event where offline checking finds the violation',
+    (property, scenario, bug) => {
+      let stopped = 0;
+      for (const seed of ['1', '2', '3']) {
+        const options = { seed, evidence: false, ...(bug === undefined ? {} : { bug }) };
+        const timeOf = (run: ScenarioRun): number | undefined =>
+          run.properties.find((one) => one.property === property && one.verdict === 'violation')?.time;
+        const whole = runScenario(scenario, options);
+        const online = runScenario(scenario, { ...options, online: true });
+        expect(timeOf(online)).toBe(timeOf(whole));
+        if (online.result.ending !== 'stopped') continue;
+        stopped++;
+        expect(online.violations.map((violation) => violation.property)).toContain(property);
+        expect(online.result.virtualTime).toBe(timeOf(online));
+      }
+      expect(stopped).toBeGreaterThan(0);
+    },
+  );
 
-  it('what would still have arrived is no loss where the run was cut short', () => {
+  it('does not count pending messages as lost when the run stops early', () => {
     const [, scenario] = changed[0]!;
     const both = defineScenario({
       ...scenario.input,

@@ -16,20 +16,20 @@ it.each<[Fault, string]>([
   ],
   [
     { do: 'crash', whom: 'subject', when: { mark: 'voted', nth: 2 }, after: 160_000 },
-    'crash the node concerned, 160 ms after the 2nd voted',
+    'crash the triggering node, 160 ms after the 2nd voted',
   ],
   [
     { do: 'link', from: 'n1', rule: { latency: mostlyQuick }, at: 0 },
-    'messages from n1: latency 1 ms to 200 ms, from the beginning',
+    'messages from n1: latency 1 ms to 200 ms, at 0 s',
   ],
   [
     { do: 'slow', whom: 'n2', processing: { exponential: { mean: 4_000 } }, at: 0 },
-    'slow n2 (processing 4 ms on average), from the beginning',
+    'slow n2 (processing 4 ms on average), at 0 s',
   ],
-])('tells %j with its units', (fault, says) => expect(faultInWords(fault)).toBe(says));
+])('describes %j with units', (fault, says) => expect(faultInWords(fault)).toBe(says));
 
-it('tells what disks do', () => {
+it('describes disk settings', () => {
   expect(diskInWords({ syncLatency: { uniform: [0, 10_000] }, torn: 0.7 })).toBe(
-    'disks: a sync takes 0 µs to 10 ms, 70 % of the crashes that lose a write tear it',
+    'disks: a sync takes 0 µs to 10 ms, 70 % of crashes that lose a write leave it torn',
   );
 });

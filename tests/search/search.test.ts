@@ -11,7 +11,7 @@ const crashes: Fault[] = ['n1', 'n2', 'n3'].map((whom) => ({ do: 'crash', whom, 
 const planOf = (nodes: number, faults: number): RunPlan => ({ nodes, faults: crashes.slice(0, faults), until: 1_000 });
 const found: Repro = { format: 'splitbrain-repro', version: 1, scenario: 'made-up', seed: '1', plan: planOf(3, 3) };
 
-/** A search in a made-up system, in which `fails` decides. */
+/** Starts a search against a fake system, in which `fails` decides each outcome. */
 async function searchIn(first: Repro, fails: (repro: Repro) => boolean, how: Partial<Outcome> = {}): Promise<Search> {
   const workers = new Workers({
     run: (repros) =>
@@ -22,7 +22,7 @@ async function searchIn(first: Repro, fails: (repro: Repro) => boolean, how: Par
   return (await Search.from(first, workers, { runsMax: 100 }))!;
 }
 
-it('does a step again whose last repro fails without the planted bug', async () => {
+it('repeats a pass whose last repro also fails without the planted bug', async () => {
   const search = await searchIn(
     { ...found, bug: 'planted' },
     ({ bug, plan }) => bug !== undefined || plan!.nodes === 1,
@@ -33,15 +33,15 @@ it('does a step again whose last repro fails without the planted bug', async () 
   expect(search.best.plan!.nodes).toBe(2);
 });
 
-it('does not take a system in which something never happens even without a fault', async () => {
-  // One node alone waits for the votes of others for ever.
+it('rejects a plan that loses liveness even without faults', async () => {
+  // A single node waits forever for the other nodes' votes.
   const hasNoLeader = ({ plan }: Repro): boolean => plan!.nodes === 1 || plan!.faults!.length > 0;
   const search = await searchIn(found, hasNoLeader, { isMissing: true });
   expect(await search.takePlans([planOf(3, 2)])).toBe(0);
   expect(await search.takePlans([planOf(1, 1), planOf(2, 1)])).toBe(1);
 });
 
-it('knows what is missing in the end by the beginning of its message', () => {
+it('identifies a liveness violation by the start of its message', () => {
   const cause = (message: string): string => beginningOf(causeIn('Convergence', message));
   expect(cause('n1 has a delete (n2:11), 4 (n1:2) of x')).toBe(cause('n3 has 1 (n3:1) of y'));
   expect(cause('n1 has 1 (n3:1) of x')).not.toBe(cause('n1 does not know the ring that n2 knows'));

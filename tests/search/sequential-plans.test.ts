@@ -6,7 +6,7 @@ const second = 1_000_000;
 const read = { at: 0, client: 'c1', request: 'read' } as const;
 const write = { at: 0, client: 'c2', request: 'write' } as const;
 
-it('lets few operations and faults follow one another in every order', () => {
+it('tries every order of a few operations and faults', () => {
   const plan: RunPlan = { nodes: 2, script: [read, write], faults: [{ at: 5, do: 'crash', whom: 'n1' }], until: 10 };
   const orders = sequentialPlans(plan).map(({ script = [], faults = [] }) =>
     [...script.map(({ request, at }) => ({ what: request, at })), ...faults.map(({ at }) => ({ what: 'crash', at }))]
@@ -18,7 +18,7 @@ it('lets few operations and faults follow one another in every order', () => {
   expect(orders).toContain('write, crash, read');
 });
 
-it('ends a fault before the next one comes, or lets it last for as many as before', () => {
+it('either ends a fault before the next entry, or makes it span as many entries as before', () => {
   const crash = { at: 5, do: 'crash', whom: 'n1', for: 20 } as const;
   const plan: RunPlan = { nodes: 2, script: [read, { ...write, at: 10 }], faults: [crash], until: 30 };
   const lasting = sequentialPlans(plan).flatMap(({ faults }) => faults!.map((fault) => fault.for));

@@ -39,7 +39,7 @@ const folder = new URL('minima/', import.meta.url);
 const minima = readdirSync(folder).map((file) => readRepro(readFileSync(new URL(file, folder), 'utf8'), file));
 
 it.each(minima.map((repro) => [repro.scenario, repro.bug!, repro] as const))(
-  'the reference minimum of %s shows %s',
+  'the reference minimum for %s demonstrates %s',
   (name, _, repro) => {
     const scenario = scenarioNamed(name) as Scenario;
     expect(runRepro(scenario, repro).violations[0]?.property).toBe(repro.property);
@@ -48,30 +48,30 @@ it.each(minima.map((repro) => [repro.scenario, repro.bug!, repro] as const))(
   },
 );
 
-/** Those that take a second each. */
+/** Bugs that shrink in about a second each. */
 const QUICK = [
   ...['counts-promises-not-promisers', 'reads-local', 'upgrades-beside-readers', 'ignores-drift'],
   ...['acknowledges-before-processing', 'forgets-next-check'],
 ];
 
 describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with $bug', (least) => {
-  it('comes down to little more than a person needs', async () => {
+  it('shrinks to at most 1.5 times the reference minimum', async () => {
     const [scenario, found, { repro, faults, operations }] = await shrunk(least.scenario, least.bug!, '1');
     const { faults: needed = [], script = [] } = least.plan!;
     expect(faults + operations).toBeLessThanOrEqual(1.5 * (needed.length + script.length));
-    // As the file has it, which a person may have opened: the same run.
+    // The repro still gives the same run after being saved and loaded.
     const read = readRepro(reproText(repro), 'small.json');
     const run = runRepro(scenario, read);
     expect(run.violations[0]?.property).toBe(found.property);
     expect(run.result.digest).toBe(runRepro(scenario, repro, { speed: 'recorded' }).result.digest);
-    // It shows this bug, and no other.
+    // The failure is caused by this bug alone.
     const { bug: _, ...without } = read;
     expect(runRepro(scenario, without).verdict).not.toBe('violation');
   });
 });
 
 it(
-  'takes a failure of a storm, which needs luck, from hundreds of faults and operations to a few',
+  'shrinks a timing-dependent storm failure from hundreds of faults and operations to a few',
   { timeout: 300_000 },
   async () => {
     const [scenario, , { repro, faults, operations }] = await shrunk('raft/stormy', 'counts-votes-not-voters', '3');
@@ -85,22 +85,18 @@ it(
 it.each([
   ['raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4'],
   ['multi-paxos/stormy-reconfiguration', 'leaves-window', '1'],
-])(
-  'comes as far as a person in %s, where each fault of the first small run is needed',
-  { timeout: 300_000 },
-  async (name, bug, seed) => {
-    const { faults: needed = [], script = [] } = minima.find((least) => least.bug === bug)!.plan!;
-    const [, , { faults, operations }] = await shrunk(name, bug, seed);
-    expect(faults + operations).toBeLessThanOrEqual(needed.length + script.length);
-  },
-);
+])('escapes a local minimum and reaches the reference size in %s', { timeout: 300_000 }, async (name, bug, seed) => {
+  const { faults: needed = [], script = [] } = minima.find((least) => least.bug === bug)!.plan!;
+  const [, , { faults, operations }] = await shrunk(name, bug, seed);
+  expect(faults + operations).toBeLessThanOrEqual(needed.length + script.length);
+});
 
-it('begins with a seed that fails sooner', async () => {
+it('starts by switching to a seed that fails earlier', async () => {
   const [scenario, found, { repro }] = await shrunk('raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4', 100);
   expect(tryRepro(scenario, repro).at).toBeLessThan(tryRepro(scenario, found).at / 4);
 });
 
-it('tells a lost update in two reads and two writes', async () => {
+it('shrinks a lost update to two reads and two writes', async () => {
   const [, , { repro, faults, operations }] = await shrunk('raft/lost-update', undefined, '1');
   expect([faults, operations]).toEqual([0, 4]);
   const asked = repro.plan!.script!.map(({ client, request }) => `${request} by ${client}`);
@@ -108,7 +104,7 @@ it('tells a lost update in two reads and two writes', async () => {
   expect(asked.slice(2).sort()).toEqual(['write by c1', 'write by c2']);
 });
 
-it('writes out what clients kept by its name', () => {
+it('keeps references to saved results by name in an explicit plan', () => {
   const scenario = scenarioNamed('raft/compare-and-set') as Scenario;
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   const written = readRepro(reproText({ ...repro, plan: writtenOut(scenario, repro).plan }), 'written.json');
@@ -117,15 +113,18 @@ it('writes out what clients kept by its name', () => {
   expect(runRepro(scenario, written).result.history).toEqual(runRepro(scenario, repro).result.history);
 });
 
-it.each(['sagas/stormy', 'caching/stormy'])('writes out whom clients asked when no answer came, in %s', (name) => {
-  const scenario = { ...(scenarioNamed(name) as Scenario), until: 1_000_000 };
-  const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: name, seed: '1' };
-  const { plan } = writtenOut(scenario, repro);
-  expect(plan.script!.some(({ target }) => Array.isArray(target))).toBe(true);
-  expect(runRepro(scenario, { ...repro, plan }).result.history).toEqual(runRepro(scenario, repro).result.history);
-});
+it.each(['sagas/stormy', 'caching/stormy'])(
+  'records the nodes that clients retried on in an explicit plan of %s',
+  (name) => {
+    const scenario = { ...(scenarioNamed(name) as Scenario), until: 1_000_000 };
+    const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: name, seed: '1' };
+    const { plan } = writtenOut(scenario, repro);
+    expect(plan.script!.some(({ target }) => Array.isArray(target))).toBe(true);
+    expect(runRepro(scenario, { ...repro, plan }).result.history).toEqual(runRepro(scenario, repro).result.history);
+  },
+);
 
-it('writes out faults that struck upon events as they were asked for, and once', () => {
+it('keeps each event-triggered fault once, in its original form', () => {
   const scenario = scenarioNamed('raft/bug-torn-snapshot') as Scenario;
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   const { plan, uponEvents } = writtenOut({ ...scenario, until: 3_000_000 }, repro);
@@ -136,19 +135,19 @@ it('writes out faults that struck upon events as they were asked for, and once',
   expect(uponEvents![0]).toMatchObject({ do: 'partition', at: 500_000 });
 });
 
-it('has a valid result at any time', async () => {
+it('returns a failing repro even if the budget runs out', async () => {
   const [scenario, , { repro, runs }] = await shrunk('abd/bug-new-old-inversion', 'reads-without-write-back', '1', 60);
   expect(runs).toBeLessThan(60 + 8);
   expect(runRepro(scenario, repro).verdict).toBe('violation');
 });
 
-it('does not shrink what does not fail', async () => {
+it('returns null for a repro that does not fail', async () => {
   const scenario = scenarioNamed('abd/happy-path') as Scenario;
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   expect(await shrink(repro, hostFor(scenario), { runsMax: 100 })).toBeNull();
 });
 
-it('comes to the same result in the same number of runs, however many run at once', async () => {
+it('gives the same result and run count for any number of workers', async () => {
   const scenario = scenarioNamed('leases/stormy') as Scenario;
   const { repro } = fuzzSeed(scenario, '1', { settings: {}, bug: 'forgets-leases' });
   const withWorkers = (workers: number): Promise<ShrinkState | null> =>
@@ -156,7 +155,7 @@ it('comes to the same result in the same number of runs, however many run at onc
   expect(await withWorkers(3)).toEqual(await withWorkers(1));
 });
 
-it('leaves chance as it is in the time that replicas have to agree, and makes it dull before', async () => {
+it('uses default choices before the recovery period, and random choices during it', async () => {
   const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750);
   expect(repro.others).toBe('dull');
   const lastAsked = Math.max(...repro.plan!.script!.map(({ at }) => at));
@@ -167,7 +166,7 @@ it('leaves chance as it is in the time that replicas have to agree, and makes it
   expect(runRepro(scenario, repro).violations[0]?.property).toBe('Convergence');
 });
 
-it('ends with a seed where it is stopped among hundreds of named choices', async () => {
+it('falls back to a seeded repro if it is stopped with hundreds of overrides', async () => {
   const [, , { repro }] = await shrunk('bully/stormy-quorum', 'forgets-next-check', '12', 150);
   expect(repro.overrides).toBeUndefined();
 });

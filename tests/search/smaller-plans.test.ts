@@ -15,14 +15,14 @@ const plan: RunPlan = {
   until: 5_000_000,
 };
 
-it('keeps the sides of a partition together when a node is left out', () => {
+it('preserves the sides of a partition when a node is removed', () => {
   const [withoutFourth, withoutThird] = fewerNodes(plan, []);
   expect(withoutThird!.faults![0]).toMatchObject({ shape: { groups: [['n1', 'n2'], 'n3'] } });
-  // One side alone is no partition.
+  // A partition with only one side left is dropped.
   expect(withoutFourth!.faults).toEqual([plan.faults![1]]);
 });
 
-it('cuts out the longest time in which nothing happens, also from the faults that last through it', () => {
+it('cuts the longest idle period, and shortens the faults that span it', () => {
   expect(planWithout(plan, idleTimes(plan)[0]!)).toMatchObject({
     script: [{ at: 700_000 }],
     faults: [
@@ -33,22 +33,22 @@ it('cuts out the longest time in which nothing happens, also from the faults tha
   });
 });
 
-const leeway: Constraints = {
+const constraints: Constraints = {
   special: ['n1'],
   counts: { snapshotAfter: 100 },
   uponFirstEvents: [{ do: 'crash', whom: 'n1', when: { mark: 'compacted-log', node: 'n1' }, for: 50_000 }],
 };
 
-it('draws plans nearby that are never larger, some with a smaller count and some with a fault upon an event', () => {
-  const plans = Array.from({ length: 300 }, (_, seed) => nearbyPlan(plan, leeway, String(seed)));
+it('draws nearby plans that are never larger, some with lower counts or event-triggered faults', () => {
+  const plans = Array.from({ length: 300 }, (_, seed) => nearbyPlan(plan, constraints, String(seed)));
   expect(Math.max(...plans.map(({ faults, script }) => faults!.length + script!.length))).toBe(3);
   expect(new Set(plans.map(({ options }) => options?.['snapshotAfter']))).toEqual(new Set([undefined, 1, 2]));
   const faults = plans.flatMap((one) => one.faults!);
-  expect(faults).toContainEqual(leeway.uponFirstEvents[0]);
+  expect(faults).toContainEqual(constraints.uponFirstEvents[0]);
   expect(faults.filter(({ at = 0, for: lasts = 1 }) => at < 0 || lasts <= 0)).toEqual([]);
 });
 
-it('makes a fault of all links a rule of the network, but not one of a single link', () => {
+it('turns a fault on all links into a network setting, but not a fault on a single link', () => {
   const lossy = { do: 'link', rule: { loss: 0.1 }, at: 0, for: 1_000 } as const;
   const faults = [lossy, { ...lossy, from: 'n1' }];
   expect(asNetworkSetting({ ...plan, network: { duplicate: 0.2 }, faults })).toEqual([
@@ -56,8 +56,8 @@ it('makes a fault of all links a rule of the network, but not one of a single li
   ]);
 });
 
-it('draws parts of a plan that are smaller than it, and leave special nodes where they are', () => {
-  const parts = Array.from({ length: 200 }, (_, seed) => randomSubplan(plan, leeway, String(seed)));
+it('draws subplans that are smaller and do not move special nodes', () => {
+  const parts = Array.from({ length: 200 }, (_, seed) => randomSubplan(plan, constraints, String(seed)));
   expect(new Set(parts.map(({ faults, script }) => faults!.length + script!.length))).toEqual(new Set([0, 1, 2]));
   expect(new Set(parts.map(({ nodes }) => nodes))).toEqual(new Set([2, 3, 4]));
   const crashed = parts.flatMap(({ faults }) => faults!.flatMap((fault) => (fault.do === 'crash' ? [fault.whom] : [])));

@@ -15,7 +15,7 @@ import { drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
 
 const base: ScenarioInput = {
   name: 'my/swarm',
-  summary: 'Servers come and go.',
+  summary: 'Servers join and leave.',
   nodes: 5,
   options: { voters: ['n1', 'n2', 'n3'] },
   until: '6s',
@@ -39,7 +39,7 @@ const SEEDS = Array.from({ length: 60 }, (_, i) => `${i + 1}`);
 const drawnBy = (scenario: Scenario): Swarm[] => SEEDS.map((seed) => drawSwarm(scenario, seed));
 
 describe('a swarm', () => {
-  it('gives an old seed the same faults, whatever else it may add', () => {
+  it('draws the same faults for a seed when more features are enabled', () => {
     const old = drawnBy(storm({}));
     const more = drawnBy(storm(everything));
     old.forEach(({ added, drawn }, i) => {
@@ -49,7 +49,7 @@ describe('a swarm', () => {
     });
   });
 
-  it('makes a few messages very late, whatever the usual latency of a link is, while something recurs', () => {
+  it("delays a few messages heavily during a recurring fault, regardless of a link's normal latency", () => {
     const far = { from: 'n1', latency: '40ms' };
     const added = drawnBy(storm({ late: true, families: ['link', 'crash'] }, { network: { links: [far] } }))
       .map(({ added: { faults = [] } }) => faults)
@@ -67,7 +67,7 @@ describe('a swarm', () => {
     }
   });
 
-  it('asks what administrators ask, as clients of their own, before the system is left in peace', () => {
+  it('sends administrative requests from separate clients, before the recovery period', () => {
     const scenario = storm({ requests: everything.requests });
     const asked = drawnBy(scenario).flatMap(({ added: { script = [] } }) => script);
     expect(new Set(asked.map(({ request }) => request))).toEqual(new Set(['addServer', 'transferLeadership']));
@@ -75,7 +75,7 @@ describe('a swarm', () => {
     expect(Math.max(...asked.map(({ at }) => at))).toBeLessThanOrEqual(0.6 * scenario.until);
   });
 
-  it('cuts the power after a mark, and gives disks that tear what they write', () => {
+  it('injects a power failure after a mark, and adds disks with torn writes', () => {
     const cut = drawnBy(storm({ powerCutsAfter: ['appended-configuration'], families: ['crash'] })).filter(
       ({ added: { faults = [] } }) => faults.some(({ when }) => when?.mark === 'appended-configuration'),
     );
@@ -83,12 +83,12 @@ describe('a swarm', () => {
     for (const { added } of cut) expect(added.disk?.torn).toBeGreaterThan(0);
   });
 
-  it('leaves the disks of a scenario as they are', () => {
+  it("does not change a scenario's own disk settings", () => {
     const scenario = storm({ powerCutsAfter: ['appended-configuration'] }, { disk: { syncLatency: '1ms' } });
     for (const { added } of drawnBy(scenario)) expect(added.disk).toBeUndefined();
   });
 
-  it('stays within the families that it was asked for', () => {
+  it('draws only from the enabled fault families', () => {
     const scenario = storm({ ...everything, families: ['link', 'crash'] });
     for (const { added, drawn } of drawnBy(scenario)) {
       expect((added.faults ?? []).map(familyOf)).toEqual(drawn);
@@ -96,10 +96,10 @@ describe('a swarm', () => {
     }
   });
 
-  describe('gives each seed a world of its own', () => {
+  describe('per-seed cluster sizes and options', () => {
     const free = { options: {} };
 
-    it('with fewer nodes and other options, and leaves all other draws as they are', () => {
+    it('varies the node count and options without changing any other draw', () => {
       const usual = drawnBy(storm({}, free));
       const own = drawnBy(storm({ nodesMin: 3, options: true }, free));
       expect(own.map(({ added: { nodes: _, options: __, ...rest } }) => rest)).toEqual(usual.map(({ added }) => added));
@@ -109,7 +109,7 @@ describe('a swarm', () => {
       expect(new Set(own.map(({ added }) => added.options?.['snapshotAfter']))).toEqual(new Set([1, 2, 5, undefined]));
     });
 
-    it('and keeps the options that the scenario sets, with those that depend on them', () => {
+    it('keeps the options that the scenario sets, and those that depend on them', () => {
       const options = { heartbeatMs: 20, snapshotAfter: 10 };
       const drawn = drawnBy(storm({ options: true }, { options })).flatMap(({ added }) =>
         Object.keys(added.options ?? {}),
@@ -118,7 +118,7 @@ describe('a swarm', () => {
       for (const kept of ['heartbeatMs', 'electionTimeoutMsMin', 'snapshotAfter']) expect(drawn).not.toContain(kept);
     });
 
-    it('from the values that the scenario names, where it does', () => {
+    it('draws options from the values that the scenario lists', () => {
       const drawn = drawnBy(storm({ options: { snapshotAfter: [3, 4] } }, { options: { snapshotAfter: 10 } }));
       const values = drawn.map(({ added }) => added.options);
       expect(values).toContainEqual({ snapshotAfter: 3 });
@@ -126,7 +126,7 @@ describe('a swarm', () => {
       expect(new Set(values.map((options) => JSON.stringify(options))).size).toBe(2);
     });
 
-    it('which is in the repro of the seed, and in what runs', () => {
+    it('records the drawn nodes and options in the repro, and applies them to the run', () => {
       const scenario = storm({ nodesMin: 3, options: true }, free);
       const seed = SEEDS.find((one) => {
         const { nodes, options } = drawSwarm(scenario, one).added;
@@ -150,7 +150,7 @@ describe('a swarm', () => {
       [{ options: { voters: ['n1', 'n4'] } }, 'options.voters.1: a seed may have no n4'],
       [{ nodes: 2 }, 'swarm.nodesMin: at most 2 was expected'],
       [{ nodes: ['a', 'b', 'c'] }, 'swarm.nodesMin: only a scenario that says how many nodes there are'],
-    ])('but no node goes missing that the scenario names: %j', (more, message) => {
+    ])('rejects a nodesMin that could remove a node that the scenario names: %j', (more, message) => {
       expect(() => storm({ nodesMin: 3 }, { options: {}, ...more })).toThrow(message);
     });
   });
@@ -165,11 +165,11 @@ describe('a swarm', () => {
     [{ powerCutsAfter: ['x'], families: ['link'] }, 'swarm.powerCutsAfter: crash among the families was expected'],
     [{ powerCutsAfter: ['x'], disk: false }, 'swarm.powerCutsAfter: a power cut needs a disk that syncs late'],
     [{ requests: [{ request: 'addSever' }] }, 'did you mean addServer?'],
-  ] satisfies [ScenarioInput['swarm'], string][])('refuses %j', (swarm, message) => {
+  ] satisfies [ScenarioInput['swarm'], string][])('rejects %j', (swarm, message) => {
     expect(() => storm(swarm)).toThrow(message);
   });
 
-  it('is in the repro of its seed, which replays it', () => {
+  it("is recorded in the seed's repro, which replays it", () => {
     const scenario = storm(everything);
     const seed = SEEDS.find((one) => {
       const { faults = [], script = [] } = drawSwarm(scenario, one).added;
@@ -184,14 +184,14 @@ describe('a swarm', () => {
 
 const fuzzed = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario' && entry.swarm !== undefined);
 
-describe('what a swarm adds is what the scenario allows', () => {
+describe('a swarm adds only what the scenario allows', () => {
   it.each(fuzzed.map((scenario) => [scenario.name, scenario] as const))('%s', (_, scenario) => {
     const { families, disk, duplicates, late, requests, powerCutsAfter } = scenario.swarm!;
     const allows = (family: FaultFamily): boolean =>
       families === undefined ? family !== 'disk' && family !== 'membership' : families.includes(family);
     for (const { added, drawn } of drawnBy(scenario)) {
       for (const family of drawn) expect(allows(family), family).toBe(true);
-      // A restart is drawn as a change of members.
+      // Restarts are drawn as part of the membership family.
       for (const fault of added.faults ?? [])
         expect(allows(familyOf(fault)) || fault.do === 'restart', fault.do).toBe(true);
       if (added.network !== undefined) expect(allows('link')).toBe(true);
@@ -205,7 +205,7 @@ describe('what a swarm adds is what the scenario allows', () => {
     }
   });
 
-  it('slow disks are no part of families that do not ask for them', () => {
+  it('slow disks are not added if the scenario lists families without enabling disks', () => {
     const disks = (swarm: ScenarioInput['swarm']): number =>
       drawnBy(storm(swarm)).filter(({ added }) => added.disk !== undefined).length;
     expect(disks({ families: ['crash', 'link'] })).toBe(0);

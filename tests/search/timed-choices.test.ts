@@ -18,26 +18,26 @@ function drawnAt(times: readonly number[], choices = like, stream = 'timeout'): 
 
 it.each([
   [
-    'at the same times, each choice is its own, also where two are made at once',
+    'at the original times, each choice keeps its value, even if two are simultaneous',
     [10, 20, 20, 40],
     [0.1, 0.2, 0.3, 0.4],
   ],
-  ['without the first ones, the last keeps its value', [38], [0.4]],
+  ['if earlier choices are removed, the last one keeps its value', [38], [0.4]],
   [
-    'one more choice repeats the one before it, and uses up no later one',
+    'an extra choice repeats the previous value without consuming a later one',
     [10, 12, 21, 41, 90],
     [0.1, 0.1, 0.2, 0.4, 0.4],
   ],
 ])('%s', (_, times, values) => expect(drawnAt(times)).toEqual(values));
 
-it('a stream that the first run did not have is dull, and so are choices that are left out', () => {
+it('unknown streams and removed choices use the default', () => {
   expect(drawnAt([10], like, 'other')).toEqual([0.5]);
   const fewer = defaultsExcept(like, nonDefaultChoices(like).slice(2, 3));
   expect(drawnAt([10, 20, 20, 40], fewer)).toEqual([0.5, 0.5, 0.3, 0.5]);
   expect(overridesOf(fewer)).toEqual({ 'timeout#3': 0.3 });
 });
 
-it('a run follows its own choices to the same end, by their times and by their keys', () => {
+it('a run is reproduced from its own choices, matched by time or by key', () => {
   const scenario = { ...(scenarioNamed('raft/stormy') as Scenario), until: 1_500_000 };
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   const { choices } = writtenOut(scenario, repro);

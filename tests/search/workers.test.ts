@@ -4,7 +4,7 @@ import type { Repro } from '../../search/index.js';
 import { NO_FAILURE } from '../../search/shrink/no-failure.js';
 import { Workers } from '../../search/shrink/workers.js';
 
-/** Each seed says how many turns its run takes, and `!` that it fails. */
+/** Each seed is the number of event loop turns that its run takes, followed by `!` if it fails. */
 function race(seeds: readonly string[]) {
   const seen = { begun: [] as string[], running: 0, mostAtOnce: 0 };
   const workers = new Workers({
@@ -33,14 +33,14 @@ function race(seeds: readonly string[]) {
   return { seen, workers, untilFailure };
 }
 
-it('tells outcomes in the order of the candidates, while one worker goes on beside a long run', async () => {
+it('yields outcomes in candidate order, while one worker continues during a long run', async () => {
   const { seen, untilFailure } = race(['20!', '1', '2', '3!', '4']);
   expect(await untilFailure()).toEqual(['20!']);
-  // Nothing begins behind one that has failed.
+  // No candidate starts after one that has failed.
   expect(seen).toMatchObject({ begun: ['20!', '1', '2', '3!'], mostAtOnce: 2 });
 });
 
-it('waits for a run that is no longer needed, and does not hide its error', async () => {
+it('waits for a run that is no longer needed, and propagates its error', async () => {
   const { workers, untilFailure } = race(['1!', '9 dies']);
   expect(await untilFailure()).toEqual(['1!']);
   await expect(workers.idle()).rejects.toThrow('the worker has died');

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import type { TraceEvent } from '../../engine/index.js';
+import { parseSearch } from '../../report/model/search.js';
+
+it.each<[string, string, Partial<TraceEvent>]>([
+  ['c1 completes write', 'c1 is answered write', { kind: 'ok', node: 'c1', name: 'write' }],
+  ['c1 invokes read', 'c1 asks for read', { kind: 'invoke', node: 'c1', name: 'read' }],
+  ['the network duplicates Vote', 'the network copies Vote', { kind: 'duplicate' }],
+  ['Vote dropped when sent', 'Vote is lost at sending', { kind: 'drop', place: 'sending' }],
+  ['ended: crash n1', 'over: crash n1', { kind: 'fault', name: 'end', why: 'crash n1' }],
+])('finds "%s" by the wording of older lesson files too: "%s"', (current, older, fields) => {
+  const send: TraceEvent = { id: 1, time: 0, kind: 'send', node: 'n1', peer: 'n2', cause: 0, name: 'Vote' };
+  for (const query of [current, older]) {
+    const matches = parseSearch(query)!;
+    expect([matches({ ...send, ...fields }, null), matches(send, null)]).toEqual([true, false]);
+  }
+});

@@ -1,23 +1,29 @@
-/** What a check may use. Steps and memory, never time: the same history gives the same verdict on every machine. */
+/**
+ * Resource limits for a check. The limits are steps and memory rather than time, so a history gets the same verdict on
+ * every machine.
+ */
 export interface Budget {
   /**
-   * How many small things may be done: an operation tried in a place of the order, an edge of a graph looked at, an operation
-   * passed by. About 5–20 million of them are a second.
+   * The maximum number of steps. A step is a small unit of work, such as trying one operation at one position of the
+   * order or visiting one graph edge. A checker does about 5–20 million steps per second.
    */
   readonly steps: number;
-  /** Bytes for what is built beside the history, as they are estimated: tables, graphs, and what a search remembers. */
+  /**
+   * The maximum estimated size of the checker's tables, graphs and caches, in bytes. The history itself is not counted.
+   */
   readonly memoryBytes: number;
 }
 
+/** The budget of a check that specifies none: 100 million steps and 512 MB. */
 export const DEFAULT_BUDGET: Budget = Object.freeze({ steps: 100_000_000, memoryBytes: 512 * 1024 * 1024 });
 
-/** What was used of it: steps in all, and the most bytes at once. */
+/** The resources that a check used: total steps and peak memory. */
 export type Spent = Budget;
 
-/** What ran out before there was an answer; `stopped`: the caller's `shouldStop` said so. */
+/** The reason a check ended without a verdict. `stopped` means that the caller's `shouldStop` returned true. */
 export type Exhausted = 'steps' | 'memory' | 'stopped';
 
-/** Counts bytes for all searches of one check together. */
+/** Tracks the memory used by all searches of one check. */
 export class MemoryBudget {
   private usedBytes = 0;
   private mostBytes = 0;
@@ -33,12 +39,12 @@ export class MemoryBudget {
     this.usedBytes -= bytes;
   }
 
-  /** Gives back all that was taken. */
+  /** Releases all memory taken from this budget. */
   release(): void {
     this.give(this.used);
   }
 
-  /** Is there room for so many bytes more? */
+  /** True if `bytes` more bytes would stay within the limit. */
   fits(bytes: number): boolean {
     return bytes <= this.freeBytes;
   }
@@ -51,7 +57,7 @@ export class MemoryBudget {
     return this.usedBytes;
   }
 
-  /** The most that was in use at once. */
+  /** Peak usage, in bytes. */
   get most(): number {
     return this.mostBytes;
   }
@@ -61,7 +67,7 @@ export class MemoryBudget {
   }
 }
 
-/** One part's share of the memory that all parts of a check have together. */
+/** A memory budget for one part of a check. Its usage also counts against the shared budget. */
 export class ShareOfMemory extends MemoryBudget {
   constructor(
     private readonly shared: MemoryBudget,
@@ -91,7 +97,7 @@ export class ShareOfMemory extends MemoryBudget {
 
 const ASKED_EVERY = 4_096;
 
-/** What one check may still use, counted by all its parts together. */
+/** Tracks the steps and memory that a check has used against its budget. */
 export class Allowance {
   readonly memory: MemoryBudget;
   private steps = 0;
@@ -100,7 +106,7 @@ export class Allowance {
 
   constructor(
     private readonly budget: Budget,
-    /** Asked every few thousand steps. */
+    /** Polled every few thousand steps. */
     private readonly shouldStop?: () => boolean,
     private readonly whole?: Allowance,
   ) {
@@ -108,29 +114,32 @@ export class Allowance {
       whole === undefined ? new MemoryBudget(budget.memoryBytes) : new ShareOfMemory(whole.memory, budget.memoryBytes);
   }
 
-  /** For a part of the check, which has limits of its own besides those of the whole. */
+  /** Creates a child meter with its own limits. Its usage also counts against this meter. */
   part(limits: Partial<Budget> = {}): Allowance {
     return new Allowance({ ...this.budget, ...limits }, undefined, this);
   }
 
-  /** A part that is done gives back the memory that it has. */
+  /** Releases the memory held by a finished part of the check. */
   release(): void {
     this.memory.release();
   }
 
-  /** How many steps are left. */
+  /** The number of steps remaining. */
   get left(): number {
     const own = Math.max(0, this.budget.steps - this.steps);
     return this.whole === undefined ? own : Math.min(own, this.whole.left);
   }
 
-  /** Counts what was done. */
+  /** Records steps that have already been taken. */
   spend(steps: number): void {
     this.steps += steps;
     this.whole?.spend(steps);
   }
 
-  /** Counts what is about to be done and built. Where there is no room for it, nothing is counted, and what is missing is told. */
+  /**
+   * Reserves steps and memory for upcoming work. If either is insufficient, reserves nothing and returns the exhausted
+   * resource.
+   */
   take(steps: number, bytes = 0): Exhausted | undefined {
     if (steps > this.left) return 'steps';
     if (!this.memory.fits(bytes)) return 'memory';
@@ -139,7 +148,7 @@ export class Allowance {
     return this.hasStopped() ? 'stopped' : undefined;
   }
 
-  /** What has run out: steps where none is left, memory where more is in use than there may be. */
+  /** The exhausted resource, or undefined if the check may continue. */
   get out(): Exhausted | undefined {
     if (this.left <= 0) return 'steps';
     if (this.memory.exhausted) return 'memory';

@@ -1,6 +1,6 @@
 /*
- * Names that `splitbrain/checkers` had when its inner parts were still exported. Programs that use them go on working; our own rooms
- * import such parts from their files.
+ * Deprecated exports of `splitbrain/checkers`, kept for compatibility. Code in this repository imports them from their
+ * own files.
  */
 
 export type { Standpoint } from './linearizability/frontier-summary.js';
@@ -10,7 +10,7 @@ export {
   formatWeakIsolation,
 } from './transactions/format-transactions.js';
 export {
-  /** @deprecated `readHistory` recognises the format, and says which one it was. */
+  /** @deprecated Use `readHistory`, which detects the format and returns it. */
   detectFormat,
 } from './formats/detect-format.js';
 export {
@@ -18,7 +18,7 @@ export {
   historyFormats,
 } from './formats/history-formats.js';
 export {
-  /** @deprecated Use `lineOf` of what `readHistory` gives. */
+  /** @deprecated Use `lineOf` on the result of `readHistory`. */
   locateProblem,
 } from './formats/read-history.js';
 export {
@@ -36,10 +36,10 @@ export {
   jepsenLine,
 } from './formats/write-jepsen.js';
 export {
-  /** @deprecated `formatVerdict` and the other reports are legible. */
+  /** @deprecated `formatVerdict` and the other reports already escape control characters. */
   legible,
 } from './report/legible.js';
 export {
-  /** @deprecated `transactions` gives a verdict for the level that is asked for. */
+  /** @deprecated Use `transactions`, which returns a verdict for the requested level. */
   breaks,
 } from './transactions/transactions.js';

@@ -1,4 +1,4 @@
-// Linearizability, by a model of the object.
+// Linearizability with respect to a model.
 export { linearizable, type CheckOptions } from './linearizability/linearizable.js';
 export type {
   Evidence,
@@ -11,7 +11,7 @@ export type { FrontierSummary } from './linearizability/frontier-summary.js';
 export { OnlineLinearizability, type OnlineAnswer, type OnlineOptions } from './linearizability/online.js';
 export { certificateFault } from './linearizability/certificate.js';
 
-// Models: those that ship, and your own.
+// Built-in and custom models.
 export {
   defineModel,
   modelWith,
@@ -36,7 +36,7 @@ export { multiRegister, transactionalRegister } from './models/several-registers
 export { exchanger, writeSnapshot } from './models/spanning.js';
 export { uniqueIds } from './models/unique-ids.js';
 
-// Weaker levels of consistency.
+// Weaker consistency levels.
 export { consistency, type ConsistencyResult, type LevelVerdict } from './consistency/consistency.js';
 export type { ConsistencyOptions } from './consistency/consistency-options.js';
 export {
@@ -53,7 +53,7 @@ export type { Unjudged } from './consistency/judge.js';
 export { OnlineReads, READ_LEVELS, type ReadLevel } from './consistency/online-reads.js';
 export type { Staleness, StalenessBound } from './consistency/staleness.js';
 
-// Transactions, by levels of isolation.
+// Transaction isolation levels.
 export {
   transactions,
   type GraphTaken,
@@ -85,7 +85,7 @@ export {
   type TransactionKind,
 } from './transactions/transaction.js';
 
-// Workloads of Jepsen and Maelstrom.
+// Jepsen and Maelstrom workloads.
 export { bank, type BankOptions } from './workloads/bank.js';
 export { counterBounds } from './workloads/counter-bounds.js';
 export { kafka } from './workloads/kafka.js';
@@ -96,7 +96,7 @@ export { totalQueue } from './workloads/total-queue.js';
 export { WorkloadParameterError, workloadNamed, workloadOf, workloads } from './workloads/registry.js';
 export type { Workload, WorkloadFinding, WorkloadOptions, WorkloadResult } from './workloads/workload.js';
 
-// Properties of traces: broadcasts, locks, deliveries, progress.
+// Trace properties: broadcast, locks, delivery and progress.
 export { broadcastProperties, onlineBroadcast, type BroadcastOptions } from './properties/broadcast.js';
 export type { BroadcastEvent, BroadcastProperty } from './properties/broadcast-events.js';
 export {
@@ -130,7 +130,7 @@ export {
 export type { PropertyFinding, PropertyOptions, PropertyVerdict } from './properties/finding.js';
 export { OnlineProperty } from './properties/online-property.js';
 
-// Histories, and the files that they are read from and written to.
+// Histories and their file formats.
 export { operationsOf, type Operation } from './history/operation.js';
 export { HistoryError, problemsOf, type HistoryProblem } from './history/well-formed.js';
 export { readHistory, type ReadHistory, type ReadOptions } from './formats/read-history.js';
@@ -142,7 +142,7 @@ export { writeJepsen } from './formats/write-jepsen.js';
 export { writeEtcdLog, writePorcupineKv } from './formats/write-porcupine.js';
 export { valueFromJson, valueToJson, type Json } from './formats/json-value.js';
 
-// Verdicts as text, and as the data of a picture.
+// Text reports and data for diagrams.
 export { formatVerdict, type FormatOptions } from './report/format-verdict.js';
 export { formatConsistency } from './report/format-consistency.js';
 export { formatTransactions } from './transactions/format-transactions.js';
@@ -151,7 +151,7 @@ export type { EvidenceBar, EvidenceData, EvidenceFinding } from './report/eviden
 export type { EvidenceBand, NemesisNote } from './report/bands.js';
 export type { Breach, Judged, Judgement, JudgementReport } from './verdict/judgement.js';
 
-// What all checks have in common.
+// Budgets and errors, shared by all checkers.
 export { DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from './budget.js';
 export { CheckError } from './check-error.js';
 

@@ -1,10 +1,10 @@
 import { CheckError } from './check-error.js';
 import { nearestName } from './values.js';
 
-/** What a level promises besides its own: every level, and those that it implies directly. */
+/** Maps each level to the levels that it directly implies. */
 export type Implications<Level extends string> = Readonly<Record<Level, readonly Level[]>>;
 
-/** Levels of which some imply others: whatever keeps the stronger one keeps the weaker one as well. */
+/** A partial order of levels. A history that satisfies a stronger level also satisfies every level below it. */
 export class Lattice<Level extends string> {
   private readonly weaker = new Map<Level, ReadonlySet<Level>>();
 
@@ -12,17 +12,17 @@ export class Lattice<Level extends string> {
     for (const level of Object.keys(implies) as Level[]) this.below(level);
   }
 
-  /** Does a store that keeps `stronger` also keep `weaker`? A level implies itself. */
+  /** True if `stronger` implies `weaker`. A level implies itself. */
   isImplied(weaker: Level, stronger: Level): boolean {
     return stronger === weaker || this.below(stronger).has(weaker);
   }
 
-  /** Of these levels, those that no other of them implies. */
+  /** Returns the given levels that are not implied by another given level. */
   strongestOf(levels: readonly Level[]): Level[] {
     return levels.filter((level) => !levels.some((other) => other !== level && this.isImplied(level, other)));
   }
 
-  /** Of these levels, those that imply no other of them. */
+  /** Returns the given levels that imply no other given level. */
   weakestOf(levels: readonly Level[]): Level[] {
     return levels.filter((level) => !levels.some((other) => other !== level && this.isImplied(other, level)));
   }
@@ -36,7 +36,7 @@ export class Lattice<Level extends string> {
   }
 }
 
-/** There is no level of this name: each lattice has an error of its own. */
+/** Base class of the errors for an unknown level name. Each lattice has its own subclass. */
 export abstract class UnknownLevel extends CheckError {
   readonly hint: string;
 
@@ -45,8 +45,13 @@ export abstract class UnknownLevel extends CheckError {
     what: string,
     known: readonly string[],
   ) {
-    super(`there is no ${what} ${JSON.stringify(given)}`);
+    super(`unknown ${what} ${JSON.stringify(given)}`);
     const near = nearestName(given, known);
-    this.hint = near === undefined ? `Known: ${known.join(', ')}.` : `Did you mean ${near}?`;
+    this.hint = near === undefined ? `Known levels: ${known.join(', ')}.` : `Did you mean ${near}?`;
   }
+}
+
+/** Explains a verdict that is derived from the verdict of another level. */
+export function describeImplication(verdict: string, other: string): string {
+  return verdict === 'ok' ? `follows from ${other}` : `implies ${other}, which is violated`;
 }

@@ -1,9 +1,9 @@
 import { canonical } from './values.js';
 
-/** A map whose keys are told apart as `canonical` does, by content; fast where they are no objects. */
+/** A map that compares keys by content, like `canonical`, with a fast path for primitive keys. */
 export class ValueMap<T> {
   private readonly plain = new Map<unknown, T>();
-  // Apart, or an object would be taken for the text that looks like it.
+  // A separate map, so that an object is not confused with a string equal to its serialization.
   private readonly byContent = new Map<string, T>();
 
   get(key: unknown): T | undefined {
@@ -15,7 +15,7 @@ export class ValueMap<T> {
     else this.plain.set(key, value);
   }
 
-  /** As `set`. @returns false where there was a value already. */
+  /** Like `set`, but returns false if the key was already present. */
   add(key: unknown, value: T): boolean {
     const map: Map<unknown, T> = isObject(key) ? this.byContent : this.plain;
     const { size } = map;

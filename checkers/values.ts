@@ -1,13 +1,13 @@
 import type { Value } from '../engine/history.js';
 import { legible } from './report/legible.js';
 
-/** How a value holds a set, and a map with other keys than texts, as EDN has them. Neither has an order. */
+/** The encoding of EDN sets, and of EDN maps with non-string keys. Both are unordered. */
 interface Unordered {
   readonly '#set'?: readonly Value[];
   readonly '#map'?: readonly (readonly [Value, Value])[];
 }
 
-/** What is in a list, or in a set: clients of a set return either. */
+/** Returns the elements of a list or an encoded set, since a client may return either for a set. */
 export function elementsOf(value: Value | undefined): readonly Value[] | undefined {
   if (Array.isArray(value)) return value as readonly Value[];
   const set = isRecord(value) ? (value as Unordered)['#set'] : undefined;
@@ -15,10 +15,11 @@ export function elementsOf(value: Value | undefined): readonly Value[] | undefin
 }
 
 /**
- * A text that two values share exactly when they are equal: what states and keys are told apart by. Objects by content
- * whatever the order of their keys, sets whatever that of their elements, `1` and `1n` and `'1'` apart. Takes Maps and Sets too, as a model's state may be one.
+ * Returns a string that is equal for exactly the equal values, for use as a key. The order of object keys and set
+ * elements is ignored, and `1`, `1n` and `'1'` are distinct. Maps and Sets are supported because a model's state may
+ * use them.
  *
- * @throws TypeError for functions, symbols and objects of a class: two of these cannot be compared.
+ * @throws TypeError for functions, symbols and class instances, which cannot be compared by content.
  */
 export function canonical(value: unknown): string {
   switch (typeof value) {
@@ -48,7 +49,7 @@ function canonicalObject(value: object): string {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== null && Object.getPrototypeOf(prototype) !== null) {
     throw new TypeError(
-      `an object of a class (${value.constructor.name}) cannot be part of a value or of a model's state`,
+      `an instance of a class (${value.constructor.name}) cannot be part of a value or of a model's state`,
     );
   }
   const unordered = (value as Unordered)['#set'] ?? (value as Unordered)['#map'];
@@ -58,12 +59,12 @@ function canonicalObject(value: object): string {
   return `{${pairs.sort(compareText).join()}}`;
 }
 
-/** Orders texts by code unit: the same everywhere, unlike an order by locale. */
+/** Compares strings by code unit, which unlike locale order is the same on every machine. */
 export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Are these the same value, by content? */
+/** True if two values are equal by content. */
 export function sameValue(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== typeof b || a === null || b === null) return false;
@@ -73,26 +74,32 @@ export function sameValue(a: unknown, b: unknown): boolean {
 
 const SHOWN_CHARS_MAX = 60;
 
-/** A value as people read it: short strings bare, long things cut, nothing that a terminal would act on. */
+/**
+ * Formats a value for messages. Simple strings are unquoted, long values are shortened, and control characters are
+ * escaped.
+ */
 export function showValue(value: unknown): string {
   const text = typeof value === 'string' && /^[\w.:-]+$/.test(value) ? value : canonical(value);
   return shorten(legible(text), SHOWN_CHARS_MAX);
 }
 
-/** Like `showValue`, but keeps the quotes of a string that would look like another value: a read of "3" differs from a write of 3. */
+/**
+ * Like `showValue`, but keeps the quotes of a string that would look like another value: a read of "3" differs from a
+ * write of 3.
+ */
 export function showExactly(value: unknown): string {
   const isAmbiguous = typeof value === 'string' && /^(?:-?\d+(?:\.\d+)?|null|true|false)$/.test(value);
   return isAmbiguous ? shorten(canonical(value), SHOWN_CHARS_MAX) : showValue(value);
 }
 
-/** Cuts the middle out of a long text: both ends tell more than one. */
+/** Shortens a long string by removing its middle, since both ends are usually informative. */
 export function shorten(text: string, charsMax: number): string {
   if (text.length <= charsMax) return text;
   const half = Math.floor((charsMax - 1) / 2);
   return `${text.slice(0, half)}…${text.slice(text.length - half)}`;
 }
 
-/** The known name that is most like the given one, or nothing when none is close. */
+/** Returns the known name closest to `given`, or undefined if none is close. */
 export function nearestName(given: string, known: Iterable<string>): string | undefined {
   let best: string | undefined;
   let bestDistance = Math.max(1, Math.round(0.4 * given.length)) + 1;
@@ -119,7 +126,11 @@ function editDistance(a: string, b: string): number {
   return row[b.length] as number;
 }
 
-/** Is this a plain object: no array, no null? */
+/** True for an object that is neither an array nor null. */
 export function isRecord(value: unknown): value is { readonly [key: string]: Value } {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+export function isList(value: Value | undefined): value is readonly Value[] {
+  return Array.isArray(value);
 }

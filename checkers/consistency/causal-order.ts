@@ -6,20 +6,21 @@ import { circle, type Finding, type Search } from './finding.js';
 import { lastBelow, type ClientHistory } from './client-history.js';
 import { INITIAL, THIN_AIR, type RegisterHistory } from './register-history.js';
 
-/** So many numbers of two clocks are compared in a step. */
+/** The number of vector clock entries whose comparison counts as one step. */
 export const CLOCKS_A_STEP = 16;
 
 /**
- * The causal order: what a client did before, what it saw, and what those depend on; co = (po ∪ rf)+ of Bouajjani, Enea,
- * Guerraoui and Hamza (POPL 2017). As vector clocks: `clock[i × sessions + s]` operations of client s are i itself or before it.
+ * The causal order co = (po ∪ rf)+ of Bouajjani, Enea, Guerraoui and Hamza (POPL 2017): the transitive closure of
+ * session order and reads-from. It is stored as vector clocks: `clock[i × sessions + s]` is the number of operations of
+ * client s that precede or equal operation i.
  */
 export interface CausalOrder {
   readonly clock: Int32Array;
-  /** A linear order of all operations. */
+  /** A topological order of all operations. */
   readonly order: Int32Array;
 }
 
-/** A read of what nobody can have written: no level allows it. */
+/** Finds a read of a value that no write could have produced. No consistency level allows such a read. */
 export function thinAirRead(history: RegisterHistory): Finding | undefined {
   for (let i = 0; i < history.size; i++) {
     if (history.writes[i] === 1 || history.from[i] !== THIN_AIR) continue;
@@ -29,7 +30,7 @@ export function thinAirRead(history: RegisterHistory): Finding | undefined {
       const wrote = canonical(history.model.rule(operation.f)?.writes?.(operation));
       return operation.outcome === 'failed' && canonical(operation.key) === canonical(read.key) && wrote === seen;
     });
-    const why = failed ? 'whose only write failed' : 'which nobody wrote';
+    const why = failed ? 'but the only write of that value failed' : 'but that value was never written';
     return {
       pattern: 'ThinAirRead',
       says: `${history.client(i)}: ${history.text(i)}, ${why}`,
@@ -40,13 +41,16 @@ export function thinAirRead(history: RegisterHistory): Finding | undefined {
   return undefined;
 }
 
-/** Counts what the causal order costs: the same, whether it is made for this level or was for another one. */
+/**
+ * Charges the budget for computing the causal order. The charge also applies when the order is cached, so that a
+ * level's verdict does not depend on which other levels were checked.
+ */
 export function payForOrder({ size, sessions, weight }: ClientHistory, allowance: Allowance): Exhausted | undefined {
   const k = sessions.length;
   return allowance.take(weight + size * Math.ceil(k / CLOCKS_A_STEP), size * (4 * k + 16));
 }
 
-/** The causal order, or why there is none. `payForOrder` comes first. */
+/** Computes the causal order, or returns the cycle that prevents one. Call `payForOrder` first. */
 export function causalOrder(history: ClientHistory, allowance: Allowance): CausalOrder | Exclude<Search, undefined> {
   const { size, session, position, sessions, firstSource, sources } = history;
   const k = sessions.length;
@@ -115,15 +119,16 @@ export function addReadsFromEdges(history: ClientHistory, edges: EdgeList): void
   }
 }
 
-/** Is operation `a` before `b` in the causal order, or the same? */
+/** True if operation `a` equals `b` or precedes it in the causal order. */
 export function isBefore(history: ClientHistory, { clock }: CausalOrder, a: number, b: number): boolean {
   const k = history.sessions.length;
   return (clock[b * k + (history.session[a] as number)] as number) > (history.position[a] as number);
 }
 
 /**
- * Of each client, how many of its operations contain all of its reads that an operation knows of: those before it, and those before an
- * update that it saw. Numbered as `clock` is.
+ * Computes vector clocks of the reads that each operation knows about: earlier reads of its own client, and reads that
+ * preceded an update it saw. Each entry is the length of the shortest prefix of a client's session that contains all of
+ * those reads. The layout is the same as for `CausalOrder.clock`.
  */
 export function knownReads(history: ClientHistory, order: CausalOrder | undefined): Int32Array {
   const { session, position, sessions, firstSource, sources } = history;
@@ -146,7 +151,7 @@ export function knownReads(history: ClientHistory, order: CausalOrder | undefine
   return known;
 }
 
-/** Counts what `writesInPast` goes through. */
+/** Charges the budget for one pass of `writesInPast`. */
 export function payForPast(history: RegisterHistory, allowance: Allowance): Exhausted | undefined {
   let steps = history.size;
   for (let i = 0; i < history.size; i++)
@@ -154,7 +159,10 @@ export function payForPast(history: RegisterHistory, allowance: Allowance): Exha
   return allowance.take(steps);
 }
 
-/** For each read, the last write of its key that each client did in the read's causal past. The reader's source is left out. */
+/**
+ * For each read, yields every client's last write to the same key in the read's causal past, except the write that the
+ * read returned.
+ */
 export function* writesInPast(
   history: RegisterHistory,
   { clock }: CausalOrder,
@@ -171,24 +179,27 @@ export function* writesInPast(
   }
 }
 
-/** Named by Bouajjani et al., Table 1: a read of the initial value, or of one that was overwritten, in its own causal past. */
+/**
+ * Finds the bad patterns WriteCOInitRead and WriteCORead (Bouajjani et al., Table 1): a read returns the initial value,
+ * or an older write, although its causal past contains a write that overwrote that value.
+ */
 export function overwrittenInPast(history: RegisterHistory, order: CausalOrder, allowance: Allowance): Search {
   const missing = payForPast(history, allowance);
   if (missing !== undefined) return missing;
   for (const { read, source, write } of writesInPast(history, order)) {
     if (source !== INITIAL && !isBefore(history, order, source, write)) continue;
-    const reader = `${history.client(read)} got ${history.text(read)}`;
+    const reader = `${history.client(read)}'s ${history.text(read)}`;
     if (source === INITIAL) {
       return {
         pattern: 'WriteCOInitRead',
-        says: `${reader}, though it depends on ${history.text(write)}`,
+        says: `${reader} returned the initial value, although it causally depends on ${history.text(write)}`,
         involved: [write, read],
         steps: [],
       };
     }
     return {
       pattern: 'WriteCORead',
-      says: `${reader}, though it depends on ${history.text(write)}, which itself comes after ${history.text(source)}`,
+      says: `${reader} is stale: it causally depends on ${history.text(write)}, which overwrote ${history.text(source)}`,
       involved: [source, write, read],
       steps: [],
     };

@@ -12,14 +12,14 @@ import {
 import { circle, type Search } from './finding.js';
 import type { RegisterHistory } from './register-history.js';
 
-/** CC: no read misses a write of its causal past (CyclicCO and ThinAirRead are found before). */
+/** Checks CC: no read misses a write in its causal past. CyclicCO and ThinAirRead have already been ruled out. */
 export function causalConsistency(history: RegisterHistory, order: CausalOrder, allowance: Allowance): Search {
   return overwrittenInPast(history, order, allowance);
 }
 
 /**
- * CCv: CC, and the conflict order cf has no circle with the causal order (CyclicCF): of two writes of a key, one that a read
- * depends on comes before the one that it returned.
+ * Checks CCv: CC holds, and the union of the conflict order cf and the causal order is acyclic (no CyclicCF). If a read
+ * depends on write w1 of its key but returns w2, then w1 precedes w2 in cf.
  */
 export function causalConvergence(history: RegisterHistory, order: CausalOrder, allowance: Allowance): Search {
   const missed = overwrittenInPast(history, order, allowance) ?? payForPast(history, allowance);
@@ -35,7 +35,7 @@ export function causalConvergence(history: RegisterHistory, order: CausalOrder, 
   );
 }
 
-/** Why one write of a key comes before another, in words. */
+/** Explains why one write of a key must precede another. */
 export function cameBefore(history: RegisterHistory, write: number, source: number, read: number): string {
-  return `${history.client(read)} got ${history.text(read)} when it could see ${history.text(write)} too, which therefore came before ${history.text(source)}`;
+  return `${history.client(read)}'s ${history.text(read)} could also see ${history.text(write)}, so that write precedes ${history.text(source)}`;
 }

@@ -4,32 +4,38 @@ import { describe, type AnyModel } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 import { canonical } from '../values.js';
 
-/** What clients did to objects, numbered in the order of the calls. Each kind of object adds what its reads say of its updates. */
+/**
+ * The operations of a history, numbered in invocation order and grouped by client and key. Each subclass adds what the
+ * reads of its data type reveal about the updates.
+ */
 export abstract class ClientHistory {
   readonly size: number;
-  /** Number of its client, and its place among what that client did. */
+  /** For each operation, its client's number and its position in that client's session. */
   readonly session: Int32Array;
   readonly position: Int32Array;
   readonly key: Int32Array;
-  /** 1: an update. */
+  /** For each operation, 1 if it is an update and 0 if it is a read. */
   readonly writes: Uint8Array;
-  /** What each client did, in its order. */
+  /** The operations of each client, in session order. */
   readonly sessions: readonly (readonly number[])[];
   readonly keys: readonly string[];
   /**
-   * The updates that a read surely saw, of each client the last one: those of read i stand in `sources` from `firstSource[i]` up to
-   * `firstSource[i + 1]`.
+   * The updates that each read definitely saw, keeping only the last one per client. The entries for read i are
+   * `sources[firstSource[i]]` up to, but excluding, `sources[firstSource[i + 1]]`.
    */
   abstract readonly firstSource: Int32Array;
   abstract readonly sources: Int32Array;
-  /** What one pass over all that was done and read takes, in steps. */
+  /** The cost in steps of one pass over all operations and their results. */
   abstract readonly weight: number;
   private readonly writersByKey: readonly (readonly (readonly number[])[])[];
 
   constructor(
     readonly model: AnyModel,
     readonly operations: readonly Operation[],
-    /** Updates that surely failed, or that nobody answered or saw: only who reads nonsense is compared with them. */
+    /**
+     * Updates that failed, and indeterminate updates that no read observed. They are only used to explain reads of
+     * unexpected values.
+     */
     readonly leftOut: readonly Operation[],
     isUpdate: (operation: Operation, i: number) => boolean,
   ) {
@@ -75,12 +81,12 @@ export abstract class ClientHistory {
     return lists;
   }
 
-  /** The updates of a key, a list for each client that did some, in that client's order. */
+  /** Returns the updates of a key as one list per writing client, each in session order. */
   writersOf(key: number): readonly (readonly number[])[] {
     return this.writersByKey[key] ?? [];
   }
 
-  /** What is left of the history with these operations alone; itself where it cannot be divided. */
+  /** Returns the sub-history with only the given operations, or the history itself if it cannot be divided. */
   abstract part(keep: readonly number[]): ClientHistory;
 
   text(i: number): string {
@@ -96,7 +102,10 @@ export function keyName(operation: Operation): string {
   return operation.key === undefined ? '' : canonical(operation.key);
 }
 
-/** Of updates in a client's order, the last one whose place is below `end`; -1 when there is none. */
+/**
+ * Returns the last operation in `list` (one client's operations in session order) whose position is below `end`, or -1
+ * if there is none.
+ */
 export function lastBelow(history: ClientHistory, list: readonly number[], end: number): number {
   let low = 0;
   let high = list.length;

@@ -5,8 +5,8 @@ import type { RegisterHistory } from './register-history.js';
 import { Saturation } from './saturation.js';
 
 /**
- * PRAM: for each client there is an order of its own operations and everybody's writes, which keeps the order of each client
- * and in which each of its reads returns the last write.
+ * Checks PRAM. For each client there must be an order of its own operations and all writes that respects every session
+ * order, and in which each of the client's reads returns the latest write.
  */
 export function pram(history: RegisterHistory, allowance: Allowance): Search {
   return eachClient(history, (p) => {
@@ -16,8 +16,9 @@ export function pram(history: RegisterHistory, allowance: Allowance): Search {
 }
 
 /**
- * CM, causal memory: for each client there is an order of all that its last operation depends on, which keeps the causal
- * order and in which each of its reads returns the last write. What holds for the last operation holds for those before.
+ * Checks causal memory (CM). For each client there must be an order of the causal past of its last operation that
+ * respects the causal order, and in which each of the client's reads returns the latest write. Checking the last
+ * operation covers all earlier ones.
  */
 export function causalMemory(history: RegisterHistory, order: CausalOrder, allowance: Allowance): Search {
   const k = history.sessions.length;

@@ -5,27 +5,31 @@ import type { AnyModel } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 import { ClientHistory } from './client-history.js';
 
-/** What one read says of the updates of its key. */
+/** The information that one read gives about the updates of its key. */
 export interface Shown {
-  /** The adds of the elements that it shows: of a list in its order. An element that was added again is shown by its first add. */
+  /**
+   * The adds of the elements that the read returned, in list order for lists. An element that was added repeatedly is
+   * represented by its first add.
+   */
   readonly updates: readonly number[];
-  /** Where it asks for one element only: the first add of that, -1 where there is none. */
+  /** For a membership query, the first add of the queried element, or -1 if it was never added. */
   readonly asks?: number;
-  /** What it shows and nobody can have added, or shows too often. */
+  /** A returned element that was never added, or that appears more often than it was added. */
   readonly strange?: Value;
 }
 
 const NOTHING: Shown = { updates: [] };
 
 /**
- * Sets and lists: every read tells which updates it saw. Each element is a register that is written once, and all those of a key are read
- * at one moment. Reads that were not answered, and unanswered adds that nobody saw, are left out, as they are of registers.
+ * A history of sets or lists, in which every read reveals which updates it saw. Each element behaves like a write-once
+ * register, and all elements of a key are read atomically. As with registers, incomplete reads and unobserved
+ * indeterminate adds are dropped.
  */
 export class CollectionHistory extends ClientHistory {
   readonly firstSource: Int32Array;
   readonly sources: Int32Array;
   readonly weight: number;
-  /** By their first adds: elements that were added more than once, and those that were removed. */
+  /** Elements that were added more than once, and elements that were removed, each identified by its first add. */
   readonly repeated = new Set<number>();
   readonly removed = new Set<number>();
 
@@ -33,14 +37,17 @@ export class CollectionHistory extends ClientHistory {
     model: AnyModel,
     operations: readonly Operation[],
     leftOut: readonly Operation[],
-    /** By operation; undefined for updates. */
+    /** Indexed by operation; undefined for updates. */
     readonly shown: readonly (Shown | undefined)[],
     /** For each update, the first add of its element. */
     readonly element: readonly number[],
     readonly removals: ReadonlySet<number>,
-    /** Do reads tell in which order the updates took effect? */
+    /** True if reads reveal the order of the updates, as they do for lists. */
     readonly ordered: boolean,
-    /** Does a read that shows an element which was added more than once tell nothing of whom it saw? Else it saw the first to add it. */
+    /**
+     * If true, reading an element that was added more than once reveals nothing about which add the read saw. If false,
+     * the read is assumed to have seen the first add.
+     */
     private readonly isStrict = false,
   ) {
     super(model, operations, leftOut, (_, i) => shown[i] === undefined);
@@ -73,10 +80,13 @@ export class CollectionHistory extends ClientHistory {
     return Int32Array.from(found);
   }
 
-  /** The part with these operations: what reads would have shown, had there been no others. */
+  /**
+   * Returns the sub-history with only the given operations. Elements added by other operations are removed from the
+   * read results.
+   */
   part(keep: readonly number[]): CollectionHistory {
     const chosen = [...keep].sort((a, b) => a - b);
-    // An element is shown by the first add that is left of it.
+    // Each element is now represented by its first remaining add.
     const now = new Map<number, number>();
     const element = chosen.map((i, at) => {
       const first = this.element[i] as number;
@@ -107,7 +117,7 @@ export class CollectionHistory extends ClientHistory {
     );
   }
 
-  /** An operation as it would have been, had there been only these adds. */
+  /** Returns operation `i` with its result restricted to the elements added by `members`. */
   private operationAmong(i: number, members: ReadonlySet<number>): Operation {
     const operation = this.operations[i] as Operation;
     const shown = this.shown[i];
@@ -123,7 +133,10 @@ export class CollectionHistory extends ClientHistory {
     return strange === undefined ? values : [...values, strange];
   }
 
-  /** The same, with what reads surely tell of elements that were added more than once: of a set, that nobody had added them; of a list, nothing. */
+  /**
+   * Returns a copy that keeps only what reads prove about elements that were added more than once. For a set, a missing
+   * element still proves that the read saw none of its adds. For a list, such elements are dropped.
+   */
   strict(): CollectionHistory {
     const { repeated, model, operations, leftOut, shown, element, removals, ordered } = this;
     if (repeated.size === 0) return this;
@@ -131,7 +144,7 @@ export class CollectionHistory extends ClientHistory {
     return new CollectionHistory(model, operations, leftOut, shown, element, removals, ordered, true);
   }
 
-  /** The updates of which a read says whether it saw them, a list for each client in its order. */
+  /** Returns the updates whose visibility a read reveals, as one list per client in session order. */
   scopeOf(read: number): readonly (readonly number[])[] {
     const asks = this.shown[read]?.asks;
     if (asks === undefined) return this.writersOf(this.key[read] as number);
@@ -142,16 +155,15 @@ export class CollectionHistory extends ClientHistory {
   }
 }
 
-/** What is known of one element of one key. */
 interface Element {
-  /** Was it shown by some read? */
+  /** True if some read returned the element. */
   isSeen: boolean;
-  /** Number of the operation that added it first; -1 where none did. */
+  /** The index of the element's first add, or -1 if it was never added. */
   first: number;
   adds: number;
 }
 
-/** The elements of each key. */
+/** The elements of every key, created on demand. */
 class Elements {
   private readonly keys = new ValueMap<ValueMap<Element>>();
 
@@ -166,7 +178,7 @@ class Elements {
 
 type OfCollection = Exclude<Gathered, { readonly amount: number } | { readonly sum: number }>;
 
-/** A history of updates of sets or lists, and of reads that show them; undefined where it has other operations. */
+/** Builds a history of set or list operations. Returns undefined if there are operations of any other kind. */
 export function collectionHistory(model: AnyModel, operations: readonly Operation[]): CollectionHistory | undefined {
   const elements = new Elements();
   const leftOut: Operation[] = [];
@@ -220,7 +232,7 @@ function shownBy(does: OfCollection, ordered: boolean, elementOf: (value: Value)
   for (const value of values) {
     const { first, adds } = elementOf(value);
     const before = times.get(first) ?? 0;
-    // A set has everything once, a list has it as often as it was appended.
+    // An element may appear once in a set, and once per append in a list.
     if (before >= (ordered ? adds : Math.min(1, adds))) strange ??= value;
     else times.set(first, before + 1);
   }

@@ -11,7 +11,7 @@ import { boundedLateness, regularElements } from './late-elements.js';
 import type { WeakLevel } from './levels.js';
 import { disturbedReads } from './staleness.js';
 
-// Where an element was added several times, these levels depend on which of the adds a read saw.
+// If an element was added several times, these levels depend on which of the adds a read saw.
 const DEPENDING: ReadonlySet<WeakLevel> = new Set([
   'causal',
   'causal-convergence',
@@ -22,20 +22,20 @@ const DEPENDING: ReadonlySet<WeakLevel> = new Set([
   'monotonic-writes',
 ]);
 
-/** The part of a history that can refute a level: reads, as far as they tell for certain which updates they saw. */
+/** Returns the part of a history that can refute a level, keeping only the reads-from relations that are certain. */
 export function certainPart(history: CollectionHistory, level: WeakLevel): CollectionHistory {
   return history.ordered || DEPENDING.has(level) ? history.strict() : history;
 }
 
 /**
- * Can the level be broken although `certainPart` does not refute it? A read without an element does not tell whether it saw the element
- * added and removed, or neither.
+ * True if the level may be violated even though `certainPart` does not refute it. For example, a read that lacks a
+ * removed element may have seen both the add and the remove, or neither.
  */
 export function isOpen({ ordered, repeated, removed }: CollectionHistory, level: WeakLevel): boolean {
   return ordered ? repeated.size > 0 : removed.size > 0 && level !== 'eventual' && level !== 'bounded-staleness';
 }
 
-/** Judges sets and lists by one of the weaker levels. */
+/** Checks a history of sets or lists against a weak consistency level. */
 export function judgeCollection(
   history: CollectionHistory,
   level: WeakLevel,
@@ -100,7 +100,10 @@ function withOrder(history: CollectionHistory, allowance: Allowance, judge: (ord
   return typeof order === 'string' || 'pattern' in order ? order : judge(order);
 }
 
-/** Finds a read that shows an element which no add explains. A read of a safe object may show anything while the object is updated. */
+/**
+ * Finds a read that returns an element that no add explains. Under `safe`, a read that overlaps an update may return
+ * anything.
+ */
 function strangeRead(history: CollectionHistory, disturbed: ReadonlySet<number> | undefined): Finding | undefined {
   const read = history.shown.findIndex((one, i) => one?.strange !== undefined && disturbed?.has(i) !== true);
   if (read === -1) return undefined;
@@ -110,7 +113,7 @@ function strangeRead(history: CollectionHistory, disturbed: ReadonlySet<number> 
   const failed = history.leftOut.some(
     (one) => one.outcome === 'failed' && canonical(one.key) === canonical(key) && sameValue(one.input, strange),
   );
-  const why = again ? 'more often than it was added' : failed ? 'whose only add failed' : 'which nobody added';
-  const says = `${history.client(read)} got ${history.text(read)}, with ${showValue(strange)}, ${why}`;
+  const why = again ? 'more often than it was added' : failed ? 'whose only add failed' : 'which was never added';
+  const says = `${history.client(read)}'s ${history.text(read)} contains ${showValue(strange)}, ${why}`;
   return { pattern: 'ThinAirRead', says, involved: [read], steps: [] };
 }

@@ -3,26 +3,36 @@ import type { Budget } from '../budget.js';
 import type { ConsistencyLevel } from './levels.js';
 import type { StalenessBound } from './staleness.js';
 
-/** What says from when on all reads must agree. */
+/** The options that determine when all reads must agree. */
 export type Settling = Pick<ConsistencyOptions, 'settleUs' | 'quietSinceUs'>;
 
-/** The time from which on all reads must show an update that landed at a time. */
+/** Returns the time from which every read must reflect an update that took effect at `landedAt`. */
 export function settledAt(landedAt: Micros, { settleUs = 0, quietSinceUs = 0 }: Settling): Micros {
   return Math.max(landedAt, quietSinceUs) + settleUs;
 }
 
+/** The options of `consistency`. */
 export interface ConsistencyOptions {
-  /** What to judge; all levels when left out. */
+  /** The levels to check. Defaults to all levels. */
   readonly levels?: readonly ConsistencyLevel[];
-  /** What each level has for itself: it is judged alike alone and among others. */
+  /**
+   * The budget for each level. Levels do not share it, so a level gets the same verdict alone as together with others.
+   */
   readonly budget?: Partial<Budget>;
-  /** What bounded staleness allows; without it staleness is only measured. */
+  /** The bound for `bounded-staleness`. Without a bound, staleness is only measured. */
   readonly staleness?: StalenessBound;
-  /** Eventual: how long after the last write of a key all its reads must agree. Without it the last read of each client must. */
+  /**
+   * For `eventual`: the time after a key's last write, in microseconds, from which all reads of the key must agree. If
+   * omitted, only the last read of each client must agree.
+   */
   readonly settleUs?: Micros;
-  /** With `settleUs`: before this time a replica could not be expected to hear of a write, e.g. because a partition lasted until then. */
+  /**
+   * Used with `settleUs`: the earliest time at which replicas can be expected to learn of a write, for example the end
+   * of a partition.
+   */
   readonly quietSinceUs?: Micros;
-  /** Say why: look for the smallest part that shows it. Default true. */
+  /** Whether to search for a minimal sub-history that demonstrates each violation. Defaults to true. */
   readonly evidence?: boolean;
+  /** Polled every few thousand steps. Return true to cancel the check. */
   readonly shouldStop?: () => boolean;
 }

@@ -26,44 +26,72 @@ import type { LongestOrder } from './sequential-search.js';
 import { smallestWithoutOrder } from './smallest-without-order.js';
 import { measureStaleness, type Staleness } from './staleness.js';
 
+/** The verdict for one consistency level. */
 export interface LevelVerdict {
   readonly level: ConsistencyLevel;
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  /** The level from which this follows: a weaker one that is broken, or a stronger one that holds. */
+  /** The level that implies this verdict: a weaker level that is violated, or a stronger level that holds. */
   readonly follows?: ConsistencyLevel;
+  /** For a `violation`: a small sub-history that demonstrates it. Absent if the verdict is implied. */
   readonly evidence?: LevelEvidence;
+  /** The reason for an `undecided` verdict. */
   readonly unjudged?: Unjudged;
-  /** `undecided`, where an order was searched: how far that got. For linearizable see there. */
+  /**
+   * For an `undecided` search, the longest valid order found. For `linearizable`, see
+   * `ConsistencyResult.linearizability` instead.
+   */
   readonly longest?: LongestOrder;
-  /** Evidence included; absent where nothing was, as it follows or cannot be judged. */
+  /**
+   * The resources used, including the search for evidence. Absent if the verdict was implied or the level could not be
+   * checked.
+   */
   readonly spent?: Spent;
 }
 
-/** Of all levels together: steps in all, and the most memory that one of them had. */
+/**
+ * The result of `consistency`. `steps` is the total over all levels, and `memoryBytes` is the peak of any one level.
+ */
 export interface ConsistencyResult extends Spent {
-  /** Of the levels asked for: `violation` when one is broken. */
+  /** `violation` if any requested level is violated, otherwise `undecided` if any is undecided. */
   readonly verdict: 'ok' | 'violation' | 'undecided';
   readonly model: string;
+  /** The number of operations checked, excluding those that definitely failed. */
   readonly operations: number;
+  /** The verdict for each requested level. */
   readonly levels: readonly LevelVerdict[];
-  /** Of the levels asked for that hold, those that no other such level implies. */
+  /** The requested levels that hold and are not implied by another requested level that holds. */
   readonly strongest: readonly ConsistencyLevel[];
-  /** Null where the history has other operations than reads and writes, or more than there may be steps. */
+  /** Null if the history has operations other than reads and writes, or is too large for the step budget. */
   readonly staleness: Staleness | null;
+  /** Null unless the history consists of register reads and writes and fits the step budget. */
   readonly convergence: Convergence | null;
+  /** The full result for `linearizable`, if that level had to be checked. */
   readonly linearizability?: LinearizabilityResult;
 }
 
 /**
- * Which levels of consistency does a history of reads and writes keep? `docs/reference/checkers-consistency.md` defines each. All
- * but `linearizable` and `sequential` are judged in polynomial time. `violation` is proof, and so is `ok`. Some levels
- * are `undecided` where values were written to a key more than once, as reads then do not tell whose write they saw.
+ * Checks which consistency levels a history satisfies. The levels are defined in
+ * `docs/reference/checkers-consistency.md`. All except `linearizable` and `sequential` are checked in polynomial time.
+ * Both `violation` and `ok` are exact. If a value is written to a key more than once, a read does not identify the
+ * write it saw, and some levels may be `undecided`.
  *
- * @throws HistoryError when the history is not well-formed, or not of this model, or (where levels are named) not of reads and writes.
- * @throws UnknownConsistencyError
+ * @throws HistoryError if the history is malformed, does not match the model, or has operations other than reads and
+ *   writes when a requested level needs those.
+ * @throws UnknownConsistencyError if a level name is unknown.
  * @example
- * consistency(history, kv).strongest;                                     // ['causal', 'eventual']
- * consistency(history, kv, { levels: ['causal'] }).verdict;               // 'ok', 'violation' or 'undecided'
+ * ```ts
+ * import { consistency, kv, readHistory } from 'splitbrain/checkers';
+ *
+ * // Process 2 misses a write that process 1 has already completed.
+ * const { history } = readHistory(`
+ * {:process 1 :type :invoke :f :write :key :x :value 1}
+ * {:process 1 :type :ok :f :write :key :x :value 1}
+ * {:process 2 :type :invoke :f :read :key :x :value nil}
+ * {:process 2 :type :ok :f :read :key :x :value nil}
+ * `);
+ * consistency(history, kv, { levels: ['sequential'] }).verdict; // => "ok"
+ * consistency(history, kv, { levels: ['linearizable'] }).verdict; // => "violation"
+ * ```
  */
 export function consistency(history: History, model: AnyModel, options: ConsistencyOptions = {}): ConsistencyResult {
   const asked = options.levels ?? CONSISTENCY_LEVELS;
@@ -77,7 +105,7 @@ export function consistency(history: History, model: AnyModel, options: Consiste
   const budget = { ...DEFAULT_BUDGET, ...options.budget };
   const judge = new LevelJudge(history, model, operations, clients, budget, options);
   const verdicts = new Map<PresentLevel, OwnVerdict>();
-  // From the weakest: what breaks one breaks all above it, by the same and smallest evidence.
+  // Start with the weakest level. A violation of it also violates every stronger level, with the same minimal evidence.
   for (const level of [...new Set(CONSISTENCY_LEVELS.map(presentName))].reverse()) {
     if (!levels.includes(level)) continue;
     const below = [...verdicts.values()].find(
@@ -137,7 +165,10 @@ export function consistency(history: History, model: AnyModel, options: Consiste
 
 type OwnVerdict = LevelVerdict & { readonly level: PresentLevel };
 
-/** The verdict on a level under the name that it was asked for; under an older one beside the present one, only that it follows. */
+/**
+ * Returns a level's verdict under the requested name. If both an alias and the current name were requested, the alias
+ * only refers to the current name.
+ */
 function called(
   name: ConsistencyLevel,
   asked: readonly ConsistencyLevel[],
@@ -152,7 +183,10 @@ function called(
 
 const ANY_OPERATIONS: readonly ConsistencyLevel[] = ['linearizable', 'sequential'];
 
-/** The history as reads and writes; undefined where it has others, and the levels that need that were not named. */
+/**
+ * Returns the history as reads and writes. If it has other operations, returns undefined unless a requested level needs
+ * reads and writes.
+ */
 function readsAndWrites(
   model: AnyModel,
   operations: readonly Operation[],
@@ -167,7 +201,7 @@ function readsAndWrites(
   }
 }
 
-/** What a stronger level keeps, the weaker one does. */
+/** Resolves an undecided level to `ok` if a stronger level holds. */
 function fromAbove(verdict: OwnVerdict, all: ReadonlyMap<PresentLevel, OwnVerdict>): OwnVerdict {
   if (verdict.verdict !== 'undecided') return verdict;
   const above = [...all.values()].find(

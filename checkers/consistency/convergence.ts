@@ -5,28 +5,32 @@ import { settledAt, type Settling } from './consistency-options.js';
 import { circle, type Finding, type Search } from './finding.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
-/** What was seen after the writing of a key had ended. */
+/** The quiescent period of a key, after its last write has finished. */
 interface Quiet {
-  /** Place in the history, and time, from which on no write of the key was open. */
+  /** The history position and the time from which no write of the key was in progress. */
   readonly from: number;
   readonly at: Micros;
-  /** The reads that were called after that, in the order of their calls. */
+  /** The reads invoked during the period, in invocation order. */
   readonly reads: readonly number[];
   readonly written: boolean;
 }
 
-/** How the reads after the last write ended up. */
+/** Measures how quickly reads converged after the last write. */
 export interface Convergence {
-  /** Keys of which some client read something after the last write, and all. */
+  /** The number of keys that were read after their last write. */
   readonly keysRead: number;
+  /** The total number of keys. */
   readonly keys: number;
-  /** The longest time from the end of the last write of a key to the call of the last read that saw another value than the final one, µs. */
+  /**
+   * The longest time, in microseconds, from the end of a key's last write to the invocation of a read that did not
+   * return the final value.
+   */
   readonly us: Micros;
 }
 
 /**
- * A write is over when it is acknowledged. One that was never answered is over when somebody has seen it: nobody can tell
- * when it takes effect, before that.
+ * Finds the quiescent period of each key. A write ends when it is acknowledged. An indeterminate write ends when it is
+ * first read, because until then it could take effect at any time.
  */
 function quietTimes(history: RegisterHistory): Quiet[] {
   const quiet = history.keys.map(() => ({ from: -1, at: 0, reads: [] as number[], written: false }));
@@ -61,11 +65,11 @@ function quietTimes(history: RegisterHistory): Quiet[] {
 }
 
 /**
- * Eventual: when the writing of a key has ended, and `settleUs` has passed, every client that reads it gets one and the same
- * value, one that was written where something was. Without `settleUs`: each client's last read does. Where unanswered writes
- * that nobody saw may still be on their way, they end nothing and prove nothing.
+ * Checks eventual consistency. Once the writes of a key have ended and `settleUs` has passed, all reads must return the
+ * same value, which must not be the initial value if the key was written. Without `settleUs`, only the last read of
+ * each client counts. Indeterminate writes that were never read are ignored.
  *
- * @returns `nothing` when no key was read by two reads after its writing had ended: then nobody can tell.
+ * @returns `nothing` if there are too few reads after the last write to decide.
  */
 export function eventual(history: RegisterHistory, settling: Settling): Finding | undefined | 'nothing' {
   const { settleUs } = settling;
@@ -80,7 +84,7 @@ export function eventual(history: RegisterHistory, settling: Settling): Finding 
     told ||= final.length > 1 || written;
     const lost = written ? final.find((i) => history.from[i] === INITIAL) : undefined;
     if (lost !== undefined) {
-      const says = `${history.client(lost)} got ${history.text(lost)}, the initial value, after the last write had ended`;
+      const says = `${history.client(lost)}'s ${history.text(lost)} returned the initial value after the last write had completed`;
       return {
         pattern: 'Diverged',
         says,
@@ -90,7 +94,7 @@ export function eventual(history: RegisterHistory, settling: Settling): Finding 
     }
     const other = final.find((i) => history.from[i] !== history.from[last]);
     if (other === undefined) continue;
-    const says = `after the last write had ended, ${history.client(other)} got ${history.text(other)} and ${history.client(last)} got ${history.text(last)}${settleUs === undefined ? ', and neither read again' : ''}`;
+    const says = `after the last write had completed, ${history.client(other)}'s ${history.text(other)} disagrees with ${history.client(last)}'s ${history.text(last)}${settleUs === undefined ? ', and neither client read again' : ''}`;
     const sources = [other, last].map((i) => history.from[i] as number).filter((i) => i >= 0);
     return { pattern: 'Diverged', says, involved: [...sources, other, last], steps: [] };
   }
@@ -118,9 +122,9 @@ export function measureConvergence(history: RegisterHistory): Convergence {
 }
 
 /**
- * Strong eventual, as far as clients can see it: there is one order of the writes such that every replica answers with the
- * last one that it has seen, and it never forgets one. A replica is the node that answered, or the client where no node is
- * known. Of reads that overlap nobody can tell which came first.
+ * Checks strong eventual consistency, as far as clients can observe it. There must be one order of the writes such that
+ * every replica returns the latest write it has seen and never forgets a write. The replica is the responding node, or
+ * the client if no node is recorded. Overlapping reads are not compared, because their order is unknown.
  */
 export function strongConvergence(history: RegisterHistory, allowance: Allowance): Search {
   const missing = allowance.take(history.size);
@@ -136,7 +140,8 @@ export function strongConvergence(history: RegisterHistory, allowance: Allowance
   const edges = new EdgeList(allowance.memory);
   const joint = (i: number): number => history.size + i;
   for (const reads of groups.values()) {
-    // A joint at each read for all that had returned by then: the chain of these in the order of the returns.
+    // Each read gets an auxiliary node that represents all reads completed so far. These nodes are chained in
+    // completion order.
     const byReturn = [...reads].sort((a, b) => history.operations[a]!.return - history.operations[b]!.return);
     let next = 0;
     let last = -1;
@@ -158,14 +163,14 @@ export function strongConvergence(history: RegisterHistory, allowance: Allowance
       if (last === -1) continue;
       if (history.from[read] === INITIAL) {
         if (seen === -1) continue;
-        const says = `${replica(history, read)} answered ${history.text(read)}, the initial value, after it had answered with ${history.text(seen)}`;
+        const says = `${replica(history, read)} returned the initial value (${history.text(read)}) after it had returned the value of ${history.text(seen)}`;
         return { pattern: 'InitialAfterWrite', says, involved: [seen, read], steps: [] };
       }
       edges.add(joint(last), history.from[read] as number, WW, read);
     }
   }
   const says = (_: number, from: number, to: number, read: number): string =>
-    `${replica(history, read)} answered ${history.text(read)} when it had seen ${history.text(from)}, which therefore came before ${history.text(to)}`;
+    `${replica(history, read)} served ${history.text(read)} after it had seen ${history.text(from)}, so that write precedes ${history.text(to)}`;
   const isWrite = (member: number): boolean => history.writes[member] === 1;
   return circle(history, edges, 2 * history.size, 'CyclicOrder', allowance, says, isWrite);
 }

@@ -1,16 +1,18 @@
 import type { Allowance } from '../budget.js';
+import { partitionPoint } from '../partition-point.js';
 import { settledAt, type Settling } from './consistency-options.js';
 import type { CounterHistory, Counted } from './counter-history.js';
 import type { Finding, Search } from './finding.js';
-import { lastReads, lengthOf } from './last-reads.js';
+import { lastReads } from './last-reads.js';
 
 const SUMS_MAX = 10_000;
 
 /**
- * Eventual: in the end every read has all that was acknowledged in its sum. Of updates that were never answered, it has those that surely were
- * in an earlier one.
+ * Checks eventual consistency of counters. Each final read must include every acknowledged update, and any
+ * indeterminate update that an earlier read definitely included.
  *
- * @returns `nothing` when no read is late enough; `hidden` when amounts differ, and some of them may or may not be in a sum.
+ * @returns `nothing` if no read is late enough; `hidden` if the amounts differ and it is unclear which updates a sum
+ *   includes.
  */
 export function eventualCounters(
   history: CounterHistory,
@@ -49,7 +51,7 @@ function ofCounter(
     const { call, invokedAt } = history.operations[read]!;
     const isDue = (i: number): boolean =>
       returned(i) < call && settledAt(history.operations[i]!.returnedAt ?? 0, settling) <= invokedAt;
-    const due = lengthOf(ended, isDue);
+    const due = partitionPoint(ended, isDue);
     if (updates.length === 0 ? invokedAt >= settledAt(0, settling) : due > 0) told += updates.length === 0 ? 1 : 2;
     if (unit === undefined) {
       const fits = canMake(history, counter, read, ended.slice(0, due), allowance);
@@ -57,8 +59,8 @@ function ofCounter(
       if (fits === 'open' || due < updates.length) isHidden = true;
       continue;
     }
-    // Beyond the acknowledged ones, an earlier sum surely had some that were never answered.
-    const unanswered = (seen[lengthOf(before, isDue) - 1] ?? 0) - ended.length;
+    // An earlier sum that exceeds all acknowledged updates must have included some indeterminate ones.
+    const unanswered = (seen[partitionPoint(before, isDue) - 1] ?? 0) - ended.length;
     if (history.seen(read) < due + Math.max(0, unanswered)) return lost(history, read, ended.slice(0, due));
   }
   return told < 2 ? undefined : isHidden ? 'hidden' : 'told';
@@ -66,11 +68,14 @@ function ofCounter(
 
 function lost(history: CounterHistory, read: number, due: readonly number[]): Finding {
   const sum = due.reduce((all, i) => all + (history.amount[i] as number), 0);
-  const says = `${history.client(read)} got ${history.text(read)}, though the ${due.length} updates that had landed add ${sum}`;
+  const says = `${history.client(read)}'s ${history.text(read)} is missing updates: the ${due.length} acknowledged updates add up to ${sum}`;
   return { pattern: 'Diverged', says, involved: [...due.slice(-1), read], steps: [] };
 }
 
-/** Do the updates that are due, and some of the others, make the sum that was read? `open` when there are too many sums to try. */
+/**
+ * Tests whether the required updates plus some subset of the others add up to the value read. Returns `open` if there
+ * are too many sums to try.
+ */
 function canMake(
   history: CounterHistory,
   { initial, updates }: Counted,

@@ -2,16 +2,19 @@ import type { Operation } from '../history/operation.js';
 import type { AnyModel } from '../models/model.js';
 import { ClientHistory } from './client-history.js';
 
-/** What is known of one counter. */
+/** The operations on one counter. */
 export interface Counted {
   readonly initial: number;
-  /** What every update adds, if all add the same: then a sum tells how many of them a read saw. Else undefined. */
+  /**
+   * The amount that every update adds, or undefined if the amounts differ. With equal amounts, a sum reveals how many
+   * updates a read saw.
+   */
   readonly unit: number | undefined;
   readonly updates: readonly number[];
   readonly reads: readonly number[];
 }
 
-/** Counters: a read tells the sum of what it saw, and not whom it saw. */
+/** A history of counters. A read reveals the sum of the updates it saw, but not which updates they were. */
 export class CounterHistory extends ClientHistory {
   readonly firstSource: Int32Array;
   readonly sources = new Int32Array(0);
@@ -22,7 +25,7 @@ export class CounterHistory extends ClientHistory {
     model: AnyModel,
     operations: readonly Operation[],
     leftOut: readonly Operation[],
-    /** What each update adds, or each read returns. */
+    /** For each operation, the amount added or the value read. */
     readonly amount: readonly number[],
     isUpdate: readonly boolean[],
   ) {
@@ -43,19 +46,25 @@ export class CounterHistory extends ClientHistory {
     });
   }
 
-  /** A sum cannot be divided. */
+  /** Returns the whole history, because removing an update would invalidate the sums. */
   part(): this {
     return this;
   }
 
-  /** How many updates a read saw, where all add the same; no whole number where none fit. */
+  /**
+   * Returns the number of updates that a read saw, assuming equal amounts. The result is fractional if no number of
+   * updates fits.
+   */
   seen(read: number): number {
     const { initial, unit } = this.counters[this.key[read] as number] as Counted;
     return ((this.amount[read] as number) - initial) / (unit ?? 1);
   }
 }
 
-/** A history of counters; undefined where it has other operations. Updates that add nothing are left out. */
+/**
+ * Builds a history of counter operations, dropping updates that add zero. Returns undefined if there are operations of
+ * any other kind.
+ */
 export function counterHistory(model: AnyModel, operations: readonly Operation[]): CounterHistory | undefined {
   const counted: Operation[] = [];
   const leftOut: Operation[] = [];

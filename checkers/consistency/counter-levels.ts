@@ -1,18 +1,19 @@
 import type { Allowance } from '../budget.js';
+import { partitionPoint } from '../partition-point.js';
 import type { ConsistencyOptions } from './consistency-options.js';
 import type { CounterHistory, Counted } from './counter-history.js';
 import { eventualCounters } from './counter-convergence.js';
 import type { Finding, Search } from './finding.js';
-import { lengthOf } from './last-reads.js';
 import type { WeakLevel } from './levels.js';
 import { disturbedReads, type StalenessBound } from './staleness.js';
 
 /**
- * Judges counters by one of the weaker levels. Where every update of a counter adds the same amount, a sum tells how many updates a read saw.
- * A level bounds that number. A read outside of the bounds breaks the level; where all reads lie within them, the level mostly holds.
+ * Checks counters against a weak consistency level. If every update adds the same amount, a sum reveals how many
+ * updates a read saw, and each level puts bounds on that number. A read outside the bounds is a violation. If all reads
+ * are within the bounds, the level usually holds (see `isEnough`).
  *
- * @returns `hidden` where a number is not enough, as the level depends on which updates a read saw: with several counters, with amounts
- *   that differ, or for causality.
+ * @returns `hidden` if the verdict depends on which updates a read saw rather than how many. This can happen with
+ *   several counters, unequal amounts or causal levels.
  */
 export function judgeCounters(
   history: CounterHistory,
@@ -70,7 +71,7 @@ function bounded(
   }
 }
 
-/** Does the level hold wherever all amounts are equal and all reads lie within the bounds? */
+/** True if the bounds are sufficient: with equal amounts, the level holds whenever all reads are within them. */
 function isEnough(history: CounterHistory, level: WeakLevel): boolean {
   const isOne = history.counters.filter(({ updates }) => updates.length > 0).length <= 1;
   switch (level) {
@@ -88,7 +89,10 @@ function isEnough(history: CounterHistory, level: WeakLevel): boolean {
   }
 }
 
-/** Finds a read of a sum that no choice of updates adds up to. A read of a safe counter may show anything while the counter is updated. */
+/**
+ * Finds a read of a value that no subset of the updates adds up to. Under `safe`, a read that overlaps an update may
+ * return anything.
+ */
 function impossibleSum(history: CounterHistory, disturbed: ReadonlySet<number> | undefined): Finding | undefined {
   for (const { initial, unit, updates, reads } of history.counters) {
     const amounts = updates.map((i) => history.amount[i] as number);
@@ -102,7 +106,7 @@ function impossibleSum(history: CounterHistory, disturbed: ReadonlySet<number> |
       );
     });
     if (read === undefined) continue;
-    const says = `${history.client(read)} got ${history.text(read)}, which no updates add up to: they make ${least} to ${most}`;
+    const says = `${history.client(read)}'s ${history.text(read)} is not a sum of any updates; possible sums range from ${least} to ${most}`;
     return { pattern: 'ThinAirRead', says, involved: [read], steps: [] };
   }
   return undefined;
@@ -115,7 +119,7 @@ function tooFew(
   why: string,
   involved: readonly number[],
 ): Finding {
-  const says = `${history.client(read)} got ${history.text(read)}, which is ${history.seen(read)} updates, though it ${why} ${least}`;
+  const says = `${history.client(read)}'s ${history.text(read)} reflects ${history.seen(read)} updates, although ${why} ${least}`;
   return { pattern: 'MissingUpdates', says, involved: [...involved, read], steps: [] };
 }
 
@@ -131,7 +135,7 @@ function lessThanBefore(history: CounterHistory): Finding | undefined {
       const s = history.session[read] as number;
       const before = last.get(s);
       if (before !== undefined && history.seen(read) < history.seen(before)) {
-        return tooFew(history, read, history.seen(before), 'had seen', [before]);
+        return tooFew(history, read, history.seen(before), 'the client had already seen', [before]);
       }
       last.set(s, read);
     }
@@ -140,8 +144,9 @@ function lessThanBefore(history: CounterHistory): Finding | undefined {
 }
 
 /**
- * Read your writes: a read sees at least as many updates as its client did before it. With `isPrefix` (PRAM and the levels above it) a read also
- * sees no update that its own client does later, and of the other clients' updates never fewer than an earlier read did.
+ * Checks read-your-writes: a read sees at least as many updates as its client has made. With `isPrefix` (PRAM and
+ * stronger levels), a read also cannot see its client's later updates, and cannot see fewer updates of other clients
+ * than an earlier read did.
  */
 function byClient(history: CounterHistory, isPrefix: boolean): Finding | undefined {
   for (const { updates, reads } of ofUniform(history)) {
@@ -158,10 +163,11 @@ function byClient(history: CounterHistory, isPrefix: boolean): Finding | undefin
       }
       const ofOthers = history.seen(i) - own;
       const least = isPrefix ? (others.get(s) ?? 0) : 0;
-      if (ofOthers < least) return tooFew(history, i, own + least, 'had done or seen', lastOwn(history, i));
+      if (ofOthers < least)
+        return tooFew(history, i, own + least, 'the client had already made or seen', lastOwn(history, i));
       const most = updates.length - (all.get(s) ?? 0);
       if (isPrefix && ofOthers > most) {
-        const says = `${history.client(i)} got ${history.text(i)}, though it had done ${own} updates itself, and all others do ${most}`;
+        const says = `${history.client(i)}'s ${history.text(i)} is too high: the client had made ${own} updates, and all other clients make only ${most}`;
         return { pattern: 'FutureRead', says, involved: [...lastOwn(history, i), i], steps: [] };
       }
       others.set(s, ofOthers);
@@ -170,7 +176,7 @@ function byClient(history: CounterHistory, isPrefix: boolean): Finding | undefin
   return undefined;
 }
 
-/** The last operation of the read's client on this counter before the read, if there is one. */
+/** Returns the client's previous operation on the same counter, if any. */
 function lastOwn(history: CounterHistory, read: number): number[] {
   const ops = history.sessions[history.session[read] as number] as readonly number[];
   return ops
@@ -180,8 +186,9 @@ function lastOwn(history: CounterHistory, read: number): number[] {
 }
 
 /**
- * Writes follow reads: a read that saw n updates saw n that each depend on fewer than n others. It is refuted where the history has fewer such
- * updates. A single counter on which all reads pass is explained by one order of its updates: those that depend on the fewest come first.
+ * Checks writes-follow-reads. A read that saw n updates needs n updates that each depend on fewer than n others. If the
+ * history has fewer such updates, the level is violated. If all reads of a single counter pass, ordering the updates by
+ * their number of dependencies explains the history.
  */
 function tooFewBefore(history: CounterHistory, withOwn: boolean): Finding | undefined {
   for (const { updates, reads } of ofUniform(history)) {
@@ -200,14 +207,16 @@ function tooFewBefore(history: CounterHistory, withOwn: boolean): Finding | unde
     for (const read of reads) {
       const n = history.seen(read);
       if (n === 0 || (sorted[n - 1] as number) < n) continue;
-      const says = `${history.client(read)} got ${history.text(read)}, which is ${n} updates, though fewer can have been done before their clients had seen as many`;
+      const says = `${history.client(read)}'s ${history.text(read)} reflects ${n} updates, but at least one of them was made by a client that had already seen that many`;
       return { pattern: 'CyclicCO', says, involved: [read], steps: [] };
     }
   }
   return undefined;
 }
 
-/** Are there enough updates that depend on nothing to explain all reads? Such an update may be seen at any time. */
+/**
+ * True if updates without dependencies are enough to explain all reads. Such updates may become visible at any time.
+ */
 function seeIndependent(history: CounterHistory): boolean {
   const independent = history.sessions.map((ops) => {
     const first = ops.findIndex((i) => history.writes[i] === 0);
@@ -224,8 +233,8 @@ function seeIndependent(history: CounterHistory): boolean {
 }
 
 /**
- * Judges each read alone. It may miss acknowledged updates only as far as the bound allows, and cannot see more updates than were called before
- * it returned.
+ * Checks each read against real time. A read may miss acknowledged updates only within the bound, and cannot see more
+ * updates than were invoked before it returned.
  */
 function inRealTime(
   history: CounterHistory,
@@ -238,19 +247,19 @@ function inRealTime(
       if (disturbed?.has(read) === true) continue;
       const { call, return: end, invokedAt } = history.operations[read]!;
       const n = history.seen(read);
-      const most = lengthOf(updates, (i) => history.operations[i]!.call < end);
+      const most = partitionPoint(updates, (i) => history.operations[i]!.call < end);
       if (n > most) {
-        const says = `${history.client(read)} got ${history.text(read)}, which is ${n} updates, when ${most} had been called`;
+        const says = `${history.client(read)}'s ${history.text(read)} reflects ${n} updates, but only ${most} had been invoked`;
         return { pattern: 'FutureRead', says, involved: [read], steps: [] };
       }
-      const least = lengthOf(ends, (i) => history.operations[i]!.return < call);
+      const least = partitionPoint(ends, (i) => history.operations[i]!.return < call);
       if (n >= least) continue;
-      // The delay is least if the read missed the updates that were acknowledged last.
+      // Assume that the read missed the most recently acknowledged updates, which gives the smallest staleness.
       const missed = ends[n] as number;
       const late = invokedAt - (history.operations[missed]!.returnedAt ?? invokedAt);
       if (least - n > versions || late > us) {
         return {
-          ...tooFew(history, read, least, 'was called after the acknowledgement of', [missed]),
+          ...tooFew(history, read, least, 'the store had already acknowledged', [missed]),
           pattern: 'StaleRead',
         };
       }
@@ -259,7 +268,10 @@ function inRealTime(
   return undefined;
 }
 
-/** Strong eventual: a replica never sees fewer updates than before. Reads that overlap are not compared, as their order is unknown. */
+/**
+ * Checks strong eventual consistency: a replica never sees fewer updates than before. Overlapping reads are not
+ * compared, because their order is unknown.
+ */
 function forgottenByReplica(history: CounterHistory): Finding | undefined {
   for (const { reads } of ofUniform(history)) {
     const byReturn = [...reads].sort((a, b) => history.operations[a]!.return - history.operations[b]!.return);
@@ -274,7 +286,7 @@ function forgottenByReplica(history: CounterHistory): Finding | undefined {
       }
       const before = most.get(replica(read));
       if (before === undefined || history.seen(read) >= history.seen(before)) continue;
-      return tooFew(history, read, history.seen(before), `was answered by ${replica(read)}, which had seen`, [before]);
+      return tooFew(history, read, history.seen(before), `its replica ${replica(read)} had already seen`, [before]);
     }
   }
   return undefined;

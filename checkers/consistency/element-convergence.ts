@@ -7,23 +7,24 @@ import type { Finding, Search } from './finding.js';
 import { lastReads } from './last-reads.js';
 import { missing, SeenSoFar, ShownUpdates } from './hidden-updates.js';
 
-/** When an element had reached its last state: its place in the history, and the time. */
+/** The history position and time at which an element reached its final state. */
 interface Landed {
   readonly element: number;
   readonly place: number;
   readonly at: Micros;
-  /** It was removed, too: whichever of the two is last, all end up with one answer. */
+  /** True if the element was also removed. Either operation may win, but all reads must eventually agree. */
   readonly isContested: boolean;
 }
 
 const NEVER: Landed = { element: -1, place: -1, at: 0, isContested: false };
 
 /**
- * Eventual visibility (Burckhardt, 2014; Viotti and Vukolić, 2016), element by element: in the end every read shows what was
- * acknowledged and what some read had shown before, and lists have one order. Of an element that was removed as well, all tell the same. The
- * end comes `settleUs` after an element landed; without it, only the last read of each client after the last acknowledgement counts.
+ * Checks eventual visibility (Burckhardt, 2014; Viotti and Vukolić, 2016) for each element. Every final read must
+ * contain all acknowledged elements and all elements returned by earlier reads, and lists must agree on one order. If
+ * an element was also removed, the final reads must agree on whether it is present. A read is final `settleUs` after
+ * the element took effect. Without `settleUs`, only each client's last read after the last acknowledgement is final.
  *
- * @returns `nothing` when there is no such read.
+ * @returns `nothing` if there is no final read.
  */
 export function eventualElements(
   history: CollectionHistory,
@@ -59,7 +60,7 @@ export function eventualElements(
       if (before === undefined) answers.set(element, { isThere, read });
       else if (before.isThere !== isThere) return diverged(history, one, read, before.read);
     }
-    // Where nothing was written, it takes two reads to tell.
+    // If the key was never written, two reads are needed for a comparison.
     if (isDue(ofKey[0] ?? NEVER, read)) told.set(key, (told.get(key) ?? 0) + (ofKey.length === 0 ? 1 : 2));
   }
   const listOf = (read: number): number[] =>
@@ -71,15 +72,21 @@ export function eventualElements(
 function diverged(history: CollectionHistory, { element, isContested }: Landed, read: number, other: number): Finding {
   if (!isContested) {
     const isAcknowledged = history.operations[element]!.outcome === 'ok';
-    return missing(history, 'Diverged', element, read, `had been ${isAcknowledged ? 'acknowledged' : 'seen'} before`);
+    return missing(
+      history,
+      'Diverged',
+      element,
+      read,
+      `that update had already been ${isAcknowledged ? 'acknowledged' : 'seen'}`,
+    );
   }
-  const says = `after the last write had ended, ${history.client(other)} got ${history.text(other)} and ${history.client(read)} got ${history.text(read)}`;
+  const says = `after the last write had completed, ${history.client(other)}'s ${history.text(other)} disagrees with ${history.client(read)}'s ${history.text(read)}`;
   const updates = history.writersOf(history.key[read] as number).flat();
   const involved = [...updates.filter((update) => history.element[update] === element), other, read];
   return { pattern: 'Diverged', says, involved, steps: [] };
 }
 
-/** Of each key, its elements in the order in which they landed. */
+/** Returns the elements of each key in the order in which they reached their final state. */
 function landings(history: CollectionHistory): readonly (readonly Landed[])[] {
   const firstSeen = new Map<number, number>();
   const returned = (i: number): number => history.operations[i]!.return;
@@ -95,7 +102,8 @@ function landings(history: CollectionHistory): readonly (readonly Landed[])[] {
       const element = history.element[update] as number;
       const before = ends.get(element);
       const isContested = history.removed.has(element);
-      // What is removed as well has landed when all of its updates have; anything else with its first acknowledgement.
+      // A removed element is final once all its updates have completed. Any other element is final at its first
+      // acknowledgement.
       const isLater =
         before === undefined ||
         (isContested ? returned(update) > returned(before) : returned(update) < returned(before));
@@ -112,8 +120,9 @@ function landings(history: CollectionHistory): readonly (readonly Landed[])[] {
 }
 
 /**
- * Strong eventual, as far as clients can see it: lists have one order everywhere, and a replica shows again what it has shown. A replica is the
- * node that answered, or the client where no node is known. Of reads that overlap nobody can tell which came first.
+ * Checks strong eventual consistency, as far as clients can observe it: lists have the same order everywhere, and a
+ * replica never loses an element it has returned. The replica is the responding node, or the client if no node is
+ * recorded. Overlapping reads are not compared, because their order is unknown.
  */
 export function strongElements(history: CollectionHistory, allowance: Allowance): Search {
   const tooMuch = allowance.take(2 * history.weight, 48 * history.weight);
@@ -137,7 +146,7 @@ export function strongElements(history: CollectionHistory, allowance: Allowance)
       }
       const again = seen.hiddenBy(shown.of(read), history.shown[read]?.asks);
       if (again === undefined) continue;
-      const why = `had been seen at ${history.operations[read]!.node ?? 'the same replica'}`;
+      const why = `that update had already been seen at ${history.operations[read]!.node ?? 'the same replica'}`;
       return missing(history, 'InitialAfterWrite', again.update, read, why, [again.read]);
     }
   }

@@ -7,7 +7,7 @@ import { circle, type PatternName, type Search } from './finding.js';
 import { ShownUpdates } from './hidden-updates.js';
 import type { Guarantees } from './session-guarantees.js';
 
-/** In which order updates took effect, as reads of lists tell it; sets tell nothing. */
+/** Adds edges for the order of updates that list reads reveal. Set reads reveal no order. */
 function addListEdges(
   history: CollectionHistory,
   reads: Iterable<number>,
@@ -32,11 +32,15 @@ function addListEdges(
 function says(history: CollectionHistory): (kind: number, from: number, to: number, because: number) => string {
   return (kind, from, to, because) =>
     kind === RW
-      ? `${history.client(from)} got ${history.text(from)} without ${history.text(to)}, which therefore came later`
-      : `${history.client(because)} got ${history.text(because)}, with ${history.text(from)} before ${history.text(to)}`;
+      ? `${history.client(from)}'s ${history.text(from)} does not include ${history.text(to)}, so the read came first`
+      : `${history.client(because)}'s ${history.text(because)} shows ${history.text(from)} before ${history.text(to)}`;
 }
 
-/** Is there one order of the updates in which these lists were read? @param listOf what of a read's list counts. */
+/**
+ * Checks that the lists returned by `reads` agree on one order of the updates.
+ *
+ * @param listOf selects the elements of a read to consider.
+ */
 export function orderOfLists(
   history: CollectionHistory,
   reads: Iterable<number>,
@@ -51,7 +55,7 @@ export function orderOfLists(
   return circle(history, edges, history.size, pattern, allowance, says(history));
 }
 
-/** Is there one order of all updates that keeps the causal order, and in which all lists were read? */
+/** Checks that one order of all updates respects the causal order and agrees with every list that was read. */
 export function commonOrder(history: CollectionHistory, allowance: Allowance): Search {
   const tooMuch = allowance.take(history.weight);
   if (tooMuch !== undefined) return tooMuch;
@@ -64,10 +68,13 @@ export function commonOrder(history: CollectionHistory, allowance: Allowance): S
   return found;
 }
 
-/** Weak causal: is there for each read an order of its causal past that keeps the causal order, and in which its list was read? */
+/**
+ * Checks weak causal consistency: each read's list must be an ordering of its causal past that respects the causal
+ * order.
+ */
 export function ordersOfPasts(history: CollectionHistory, { clock }: CausalOrder, allowance: Allowance): Search {
   const apart = history.ordered ? commonOrder(history, allowance) : undefined;
-  // With one order for all of them there is one for each.
+  // A single order that fits all reads also fits each read individually.
   if (typeof apart !== 'object') return apart;
   const k = history.sessions.length;
   const placed = new Int32Array(k);
@@ -84,7 +91,7 @@ export function ordersOfPasts(history: CollectionHistory, { clock }: CausalOrder
         const end = own ? (history.position[update] as number) : (clock[update * k + s] as number);
         const before = lastBelow(history, list, end);
         if (before === -1 || before <= (placed[s] as number)) continue;
-        const told = `${history.client(read)} got ${history.text(read)}, though ${history.text(update)} depends on ${history.text(before)}`;
+        const told = `${history.client(read)}'s ${history.text(read)} is out of causal order: ${history.text(update)} depends on ${history.text(before)}`;
         return { pattern: 'WriteCORead', says: told, involved: [before, update, read], steps: [] };
       }
       placed[history.session[update] as number] = Math.max(update, placed[history.session[update] as number] as number);
@@ -93,7 +100,10 @@ export function ordersOfPasts(history: CollectionHistory, { clock }: CausalOrder
   return undefined;
 }
 
-/** Is there for each client an order of all updates that keeps what the guarantees ask for, and in which its lists were read? */
+/**
+ * Checks that each client has an order of all updates that satisfies the session guarantees and agrees with the lists
+ * it read.
+ */
 export function ordersOfClients(history: CollectionHistory, which: Guarantees, allowance: Allowance): Search {
   const ordering = (clients: readonly (readonly number[])[], own: Allowance): Search => {
     const tooMuch = own.take(history.weight);
@@ -106,7 +116,7 @@ export function ordersOfClients(history: CollectionHistory, which: Guarantees, a
   return forEachOrAll(history, ordering, allowance);
 }
 
-/** Without a circle in all orders together there is none in any. */
+/** Checks the union of all clients' orders first. If the union is acyclic, so is each client's order. */
 function forEachOrAll(
   history: CollectionHistory,
   judge: (clients: readonly (readonly number[])[], own: Allowance) => Search,
@@ -143,10 +153,13 @@ function addGuaranteed(history: CollectionHistory, which: Guarantees, edges: Edg
   }
 }
 
-/** Of each client, the operations that one client's order has. */
+/** The operations in one client's view, grouped by the client that issued them. */
 type View = readonly (readonly number[])[];
 
-/** PRAM: each client has an order of what it did and of all updates that keeps that of each client and gives its reads. */
+/**
+ * Checks PRAM: each client must have an order of its own operations and all updates that respects every session order
+ * and explains its reads.
+ */
 export function pramOfElements(history: CollectionHistory, allowance: Allowance): Search {
   return views(history, allowance, (p) =>
     history.sessions.map((ops, s) => (s === p ? ops : ops.filter((i) => history.writes[i] === 1))),
@@ -154,8 +167,9 @@ export function pramOfElements(history: CollectionHistory, allowance: Allowance)
 }
 
 /**
- * Causal: each client has an order of all that its last operation depends on that keeps the causal order and gives its reads. What it does not depend
- * on can always come after that, and is left in.
+ * Checks causal memory: each client must have an order of the causal past of its last operation that respects the
+ * causal order and explains its reads. Operations outside that past stay in the view, because they can always be
+ * ordered last.
  */
 export function causalOfElements(history: CollectionHistory, allowance: Allowance): Search {
   return views(history, allowance, () => history.sessions);

@@ -8,28 +8,33 @@ import type { ClientHistory } from './client-history.js';
 import { CounterHistory } from './counter-history.js';
 import { smallestPart } from './smallest-part.js';
 
-/** Why a level is broken. Plain data: operations by the `index` of their invocation. */
+/**
+ * Evidence that a consistency level is violated. It is plain data, and identifies operations by the `index` of their
+ * invocation.
+ */
 export interface LevelEvidence {
-  /** Causal ones as Bouajjani et al. (POPL 2017, Table 1) name them. */
+  /** The kind of violation. The causal patterns are named as in Bouajjani et al. (POPL 2017, Table 1). */
   readonly pattern: PatternName;
+  /** A description of the violation. */
   readonly says: string;
-  /** These alone already break the level. */
+  /** A sub-history that violates the level on its own. */
   readonly operations: readonly ShownOperation[];
-  /** A circle of what must come before what, each with its reason; empty for other patterns. */
+  /** A cycle of ordering constraints, each with its explanation. Empty if the pattern is not a cycle. */
   readonly steps: readonly {
     readonly from: number;
     readonly to: number;
     readonly type: string;
     readonly says: string;
   }[];
-  /** No operation can be left out. */
+  /** True if no operation can be removed without losing the violation. */
   readonly minimal: boolean;
 }
 
-// Judged by what did not happen meanwhile: leaving out operations could make these of what is none. So it could of sums.
+// These levels depend on the absence of other operations in an interval, so removing operations could create a false
+// violation. Their evidence is therefore not minimized. The same applies to counters.
 const BY_TIME: readonly ConsistencyLevel[] = ['eventual', 'strong-eventual', 'regular', 'bounded-staleness', 'safe'];
 
-/** The smallest evidence for a broken level; undefined where another checker has its own. */
+/** Minimizes the evidence for a violated level. Returns undefined if another checker supplies the evidence. */
 export function evidenceOf(
   { finding, history }: Broken,
   level: ConsistencyLevel,

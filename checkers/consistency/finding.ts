@@ -2,7 +2,9 @@ import type { Allowance, Exhausted } from '../budget.js';
 import { components, NODE_BYTES, PROCESS, RW, subgraph, WR, WW, type EdgeList, type Graph } from '../graph/edges.js';
 import type { ClientHistory } from './client-history.js';
 
-/** What was found to be impossible, by the name that the papers gave it or the guarantee that it breaks. */
+/**
+ * The kind of a consistency violation, named after the bad pattern in the literature or the guarantee that it breaks.
+ */
 export type PatternName =
   | 'ThinAirRead'
   | 'CyclicCO'
@@ -19,7 +21,7 @@ export type PatternName =
   | 'MissingUpdates'
   | 'FutureRead';
 
-/** One arrow: `from` comes before `to`. Numbers are those of a `ClientHistory`. */
+/** One edge of a cycle: `from` must precede `to`. Both are operation indices in a `ClientHistory`. */
 export interface FoundStep {
   readonly from: number;
   readonly to: number;
@@ -30,24 +32,27 @@ export interface FoundStep {
 export interface Finding {
   readonly pattern: PatternName;
   readonly says: string;
-  /** Operations that the sentence or the steps speak of. */
+  /** The operations mentioned in `says` or `steps`. */
   readonly involved: readonly number[];
-  /** Empty where there is no circle. The last step ends where the first began. */
+  /**
+   * The edges of the cycle, or an empty list if the violation is not a cycle. The last edge ends where the first
+   * begins.
+   */
   readonly steps: readonly FoundStep[];
 }
 
-/** Found, or nothing found, or given up. */
+/** The result of looking for a violation: the violation, the exhausted resource, or undefined if there is none. */
 export type Search = Finding | Exhausted | undefined;
 
-/** Everything of these kinds that an edge may be. */
+/** A mask that matches every edge kind used by the consistency checks. */
 export const ANY_EDGE = WW | WR | RW | PROCESS;
 
 /**
- * The shortest circle through two operations that `counts` finds different enough; nodes from `history.size` on are joints
- * that stand for no operation.
+ * Finds a short cycle through two distinct operations for which `counts` is true. Nodes numbered `history.size` and
+ * above are auxiliary nodes that represent no operation.
  *
- * @param allowance where an edge looked at is a step.
- * @param via what an edge of kind WW or RW is there for, as sentences want it.
+ * @param allowance is charged one step per edge visited.
+ * @param via explains a WW or RW edge in words.
  */
 export function circle(
   history: ClientHistory,
@@ -80,7 +85,10 @@ interface Walk {
 
 const STARTS_MAX = 64;
 
-/** A short closed walk through two different ones that count: there and back again, each by a shortest way. */
+/**
+ * Finds a short closed walk through two distinct nodes accepted by `counts`, by joining a shortest path in each
+ * direction.
+ */
 function shortestThrough(
   part: Graph,
   members: readonly number[],
@@ -156,11 +164,11 @@ function told(
         from,
         to,
         type: 'session',
-        says: `${history.client(from)} did ${history.text(from)} before ${history.text(to)}`,
+        says: `${history.client(from)} performed ${history.text(from)} before ${history.text(to)}`,
       };
     }
     if (kind === WR) {
-      const then = history.writes[to] === 1 ? ` before it did ${history.text(to)}` : '';
+      const then = history.writes[to] === 1 ? ` before it performed ${history.text(to)}` : '';
       return { from, to, type: 'reads-from', says: `${history.client(to)} saw ${history.text(from)}${then}` };
     }
     return { from, to, type: 'before', says: via(kind, from, to, because) };
@@ -168,13 +176,13 @@ function told(
   const first = history.text(nodes[0] as number);
   return {
     pattern,
-    says: `${steps.map(({ says }) => says).join('; ')}: so ${first} would come before itself`,
+    says: `${steps.map(({ says }) => says).join('; ')}; so ${first} would have to precede itself`,
     involved: [...involved],
     steps,
   };
 }
 
-/** Steps over joints become one step, with the reason of the last of them. */
+/** Collapses each path through auxiliary nodes into one edge, which keeps the reason of the path's last edge. */
 function withoutJoints(history: ClientHistory, { nodes, kinds, keys }: Walk): Walk {
   const turn = nodes.findIndex((node) => node < history.size);
   const kept: { node: number; kind: number; key: number }[] = [];

@@ -4,7 +4,7 @@ import { lastBelow } from './client-history.js';
 import type { CollectionHistory, Shown } from './collection-history.js';
 import type { Finding, PatternName, Search } from './finding.js';
 
-/** Which updates does a read show? Asked of one read after the other. */
+/** Answers which updates a read returned, for one read at a time. */
 export class ShownUpdates {
   private readonly shownBy: Int32Array;
   private read = -1;
@@ -13,26 +13,29 @@ export class ShownUpdates {
     this.shownBy = new Int32Array(history.size).fill(-1);
   }
 
-  /** From now on of this read. */
+  /** Selects the read that the other methods refer to. */
   of(read: number): this {
     this.read = read;
     for (const update of (this.history.shown[read] as Shown).updates) this.shownBy[update] = read;
     return this;
   }
 
-  /** Does the read show the element of this update? */
+  /** True if the read returned the element of this update. */
   has(update: number): boolean {
     return this.shownBy[this.history.element[update] as number] === this.read;
   }
 
-  /** Did it surely not see the update? Of an element that is removed as well, it may have seen both. */
+  /**
+   * True if the read definitely did not see the update. If the element was also removed, the read may have seen both
+   * operations.
+   */
   hides(update: number): boolean {
     return !this.has(update) && !this.history.removed.has(this.history.element[update] as number);
   }
 
   /**
-   * Of what each client did before some place, the first update that the read hides. Each list ends at the first that is not shown, so
-   * that this takes no longer than the read is long.
+   * Returns an update that the read missed among the first `until(s)` operations of each client s, or -1. Each scan
+   * stops at the first missing update, so the cost is bounded by the length of the read.
    */
   firstHidden(until: (s: number) => number): number {
     const { history } = this;
@@ -47,9 +50,9 @@ export class ShownUpdates {
   }
 }
 
-/** What the reads of one client, or one node, of one key have shown so far. */
+/** The updates that one client or node has seen so far in its reads of one key. */
 export class SeenSoFar {
-  /** Updates in the order in which they were first shown, each with its place in it. */
+  /** Maps each update to its index in `order`, which lists the updates in the order in which they were first seen. */
   private readonly places = new Map<number, number>();
   private readonly order: { readonly update: number; readonly read: number }[] = [];
 
@@ -65,7 +68,9 @@ export class SeenSoFar {
     }
   }
 
-  /** Of the first so many updates, one that a read hides, and the read that showed it first. */
+  /**
+   * Finds an update among the first `count` that the read missed. Returns it together with the read that first saw it.
+   */
   hiddenBy(shown: ShownUpdates, asks: number | undefined, count = this.size): SeenSoFar['order'][number] | undefined {
     if (asks === undefined) {
       for (let n = 0; n < count; n++)
@@ -77,23 +82,26 @@ export class SeenSoFar {
   }
 }
 
-/** Weak causal: a read shows all of its causal past. */
+/** Checks weak causal consistency: a read includes every update in its causal past. */
 export function hiddenInPast(history: CollectionHistory, { clock }: CausalOrder, pattern: PatternName): Search {
   const k = history.sessions.length;
-  return hidden(history, pattern, 'depends on it', (read) => (s) => clock[read * k + s] as number);
+  return hidden(history, pattern, 'it causally depends on that update', (read) => (s) => clock[read * k + s] as number);
 }
 
-/** Read your writes: a read shows what its client did before. */
+/** Checks read-your-writes: a read includes its client's earlier updates. */
 export function hiddenOwn(history: CollectionHistory): Search {
-  return hidden(history, 'InitialAfterWrite', 'had done it', (read) => (s) => {
+  return hidden(history, 'InitialAfterWrite', 'the client made that update itself', (read) => (s) => {
     return s === history.session[read] ? (history.position[read] as number) : 0;
   });
 }
 
-/** Monotonic writes and reads: who sees an update goes on seeing it and what its client did before it. */
+/**
+ * Checks monotonic writes and reads: once a client has seen an update, its reads include that update and all earlier
+ * updates by the same writer.
+ */
 export function hiddenBefore(history: CollectionHistory): Search {
   const seen = history.sessions.map(() => new Int32Array(history.sessions.length));
-  return hidden(history, 'InitialAfterWrite', 'had seen a later one of the same client', (read) => {
+  return hidden(history, 'InitialAfterWrite', 'the client had seen a later update by the same writer', (read) => {
     const own = seen[history.session[read] as number] as Int32Array;
     for (let n = history.firstSource[read] as number; n < (history.firstSource[read + 1] as number); n++) {
       const source = history.sources[n] as number;
@@ -129,13 +137,14 @@ export function missing(
   why: string,
   involved: readonly number[] = [],
 ): Finding {
-  const says = `${history.client(read)} got ${history.text(read)} without ${history.text(update)}, though it ${why}`;
+  const says = `${history.client(read)}'s ${history.text(read)} is missing ${history.text(update)}, although ${why}`;
   return { pattern, says, involved: [update, ...involved, read], steps: [] };
 }
 
 /**
- * Monotonic reads, and with an order writes-follow-reads: a read shows what its client's earlier reads showed, and what was read before
- * an update that it sees.
+ * Checks monotonic reads: a read includes everything that its client's earlier reads returned. If `order` is given,
+ * also checks writes-follow-reads: a read that sees an update includes everything that the update's writer had read
+ * before it.
  */
 export function hiddenAgain(history: CollectionHistory, order: CausalOrder | undefined, allowance: Allowance): Search {
   const k = history.sessions.length;
@@ -153,7 +162,10 @@ export function hiddenAgain(history: CollectionHistory, order: CausalOrder | und
         const before = end === 0 ? undefined : (seen[s] as SeenByClient)(history.key[read] as number, end);
         const again = before?.seen.hiddenBy(shown, history.shown[read]?.asks, before.count);
         if (again === undefined) continue;
-        const why = s === own ? 'had seen it before' : `saw what ${history.client(again.read)} did after seeing it`;
+        const why =
+          s === own
+            ? 'the client had already seen that update'
+            : `the client saw a write that ${history.client(again.read)} made after seeing that update`;
         return missing(history, 'InitialAfterWrite', again.update, read, why, [again.read]);
       }
     }
@@ -161,7 +173,7 @@ export function hiddenAgain(history: CollectionHistory, order: CausalOrder | und
   return undefined;
 }
 
-/** What a client's reads of a key had shown before a place. */
+/** Returns the updates that a client had seen in its reads of a key before session position `end`. */
 type SeenByClient = (key: number, end: number) => { readonly seen: SeenSoFar; readonly count: number } | undefined;
 
 function seenBy(history: CollectionHistory, ops: readonly number[]): SeenByClient {

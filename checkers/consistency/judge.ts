@@ -25,31 +25,31 @@ import { sessionGuarantee } from './session-guarantees.js';
 import { boundedStaleness, regular, safe } from './staleness.js';
 
 /**
- * Why a level is open: a budget ran out, or the history says too little. `hidden`: reads do not tell which updates they
- * saw, and neither answer can be proved without that.
+ * The reason a level is undecided: the budget ran out, or the history has too little information. `hidden` means that
+ * the verdict depends on which updates the reads saw, and the results do not reveal that.
  */
 export type Unjudged = Exhausted | 'no-late-reads' | 'operations' | 'hidden';
 
-/** A level is kept, broken (with evidence, where the history has reads and writes only) or open. */
+/** The result for one level: satisfied, undecided or violated. */
 export type Judged = 'ok' | Open | Broken;
 
 export interface Open {
   readonly unjudged: Unjudged;
-  /** Of a search for an order. */
+  /** Set if a search for a total order ran out of budget. */
   readonly longest?: LongestOrder;
 }
 
 export interface Broken {
   readonly finding: Finding | undefined;
   readonly history: ClientHistory | undefined;
-  /** Where there is neither: these have no order. */
+  /** Set instead of `finding` and `history`: operations for which no valid order exists. */
   readonly part?: readonly Operation[];
 }
 
-/** These ask of each read alone whether it is behind, or ahead, in real time. */
+/** These levels check each read separately against real time. */
 const ASK_OF_EACH_READ: ReadonlySet<WeakLevel> = new Set(['regular', 'safe', 'bounded-staleness']);
 
-/** Judges one history by one level after the other, each by an allowance of its own. */
+/** Checks one history against one level at a time, each with its own budget. */
 export class LevelJudge {
   linearizability: LinearizabilityResult | undefined;
   private readonly orders = new WeakMap<RegisterHistory, CausalOrder>();
@@ -67,7 +67,7 @@ export class LevelJudge {
     if (clients instanceof RegisterHistory && clients.repeats) this.repeated = new RepeatedValues(clients);
   }
 
-  /** @param allowance not used for linearizable, which counts for itself. */
+  /** @param allowance is not used for `linearizable`, which tracks its own budget. */
   judge(level: PresentLevel, allowance: Allowance): Judged {
     const { clients } = this;
     this.longest = undefined;
@@ -90,13 +90,13 @@ export class LevelJudge {
     return { unjudged: found, ...(this.longest !== undefined && { longest: this.longest }) };
   }
 
-  /** Registers whose values were written more than once. */
+  /** Checks registers to which some value was written more than once. */
   private ofRepeated(level: WeakLevel, history: RegisterHistory, values: RepeatedValues, allowance: Allowance): Judged {
     if (ASK_OF_EACH_READ.has(level)) {
       const best = values.chosen('return');
       return this.judged(best, this.again(level, best, allowance));
     }
-    // Clients end up with one value, whoever wrote it.
+    // Convergence only compares values, so it does not matter which write a read saw.
     const isFinal = level === 'eventual' || level === 'strong-eventual';
     const certain = isFinal ? history : values.certain();
     const found = this.again(isFinal ? 'eventual' : level, certain, allowance);
@@ -107,14 +107,14 @@ export class LevelJudge {
   }
 
   /**
-   * The level is broken if the certain part of the history breaks it. Otherwise it holds if it does so for one way to fill in what the reads
-   * leave open.
+   * The level is violated if the certain part of the history violates it. Otherwise, the level holds if it does so for
+   * one assignment of the ambiguous reads.
    */
   private collection(level: WeakLevel, history: CollectionHistory, allowance: Allowance): Judged {
     const certain = certainPart(history, level);
     const found = this.again(level, certain, allowance);
     if (found !== undefined) return this.judged(certain, found);
-    // The way that is tried: a read that shows an element has seen the first add of it.
+    // The assignment tried here is that a read of an element saw the element's first add.
     const isKept =
       !isOpen(history, level) && (certain === history || this.again(level, history, allowance) === undefined);
     return isKept || this.isLinearizable(allowance) ? 'ok' : { unjudged: allowance.out ?? 'hidden' };
@@ -132,7 +132,7 @@ export class LevelJudge {
     return outcome.verdict === 'ok' ? 'ok' : { unjudged: outcome.exhausted, longest: outcome.longest };
   }
 
-  /** Judges a history, or a part of it. */
+  /** Checks a history or a sub-history. */
   again(level: PresentLevel, part: ClientHistory, whole: Allowance): Finding | Unjudged | undefined {
     const allowance = whole.part();
     const found = allowance.take(part.weight) ?? this.judgePart(level, part, allowance);
@@ -215,7 +215,10 @@ export class LevelJudge {
     return { unjudged: result.exhausted ?? 'steps' };
   }
 
-  /** What is linearizable is sequential, and that is mostly soon known: keys are judged apart, and by theory. */
+  /**
+   * Linearizability implies the weaker levels, and is usually quick to check because keys are independent and monitors
+   * often apply.
+   */
   private isLinearizable(allowance: Allowance): boolean {
     const { memoryBytes } = this.budget;
     const budget = { steps: Math.floor(allowance.left / 4), memoryBytes };
@@ -225,7 +228,10 @@ export class LevelJudge {
     return result.verdict === 'ok';
   }
 
-  /** First what follows from the reads, in polynomial time; where that leaves a choice, by search within it. */
+  /**
+   * Checks sequential consistency. First derives the ordering constraints implied by the reads, in polynomial time, and
+   * then searches among the orders that remain.
+   */
   private sequential(part: RegisterHistory, allowance: Allowance): Finding | Unjudged | undefined {
     const judged = [...part.operations.keys()].filter((i) => part.writes[i] === 0);
     const view = {
@@ -259,7 +265,7 @@ export class LevelJudge {
     }
     const alone = new Set(outcome.part);
     const involved = [...part.operations.keys()].filter((i) => alone.has(part.operations[i] as Operation));
-    const says = `no order of these ${involved.length} operations keeps the order of every client`;
+    const says = `no order of these ${involved.length} operations respects every client's session order`;
     return { pattern: 'NoOrder', says, involved, steps: [] };
   }
 }

@@ -1,9 +1,10 @@
 import type { ClientHistory } from './client-history.js';
 
 /**
- * Of each client, its last read of each key, if that was called when all updates of the key had been acknowledged.
+ * Returns each client's last read of each key, provided that it was invoked after all updates of the key had been
+ * acknowledged.
  *
- * @param asks of a read that is about one element only: which one. Such a read is the last of its element.
+ * @param asks returns the element that a membership query is about. The last query of each element is included.
  */
 export function lastReads(
   history: ClientHistory,
@@ -29,16 +30,4 @@ export function lastReads(
     found.push(i);
   }
   return found.reverse();
-}
-
-/** How many of these come before the first that is not: all that are stand at the beginning. */
-export function lengthOf(list: readonly number[], is: (i: number) => boolean): number {
-  let low = 0;
-  let high = list.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (is(list[middle] as number)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,19 +1,25 @@
+import { formatMillis } from '../format-time.js';
 import type { CollectionHistory, Shown } from './collection-history.js';
 import type { Finding, Search } from './finding.js';
 import { missing, ShownUpdates } from './hidden-updates.js';
 import type { Staleness, StalenessBound } from './staleness.js';
 
-/** How a read of a set or a list stands to real time. */
+/** A stale read of a set or a list. */
 interface Late {
   readonly read: number;
-  /** Updates that had been acknowledged before the read was called, and that it hides. */
+  /** The number of updates that were acknowledged before the read was invoked but are missing from it. */
   readonly versions: number;
-  /** The one of them that was acknowledged first, and since when, µs. */
+  /**
+   * The missing update that was acknowledged first. `us` is the time from its acknowledgement to the read, in
+   * microseconds.
+   */
   readonly missed: number;
   readonly us: number;
 }
 
-/** Of each key, who was the first to have added an element that was never removed, in the order in which they were acknowledged. */
+/**
+ * For each key, returns the first acknowledged add of each element that was never removed, in acknowledgement order.
+ */
 function firstAdds(history: CollectionHistory): readonly (readonly number[])[] {
   const returned = (i: number): number => history.operations[i]!.return;
   return history.keys.map((_, key) => {
@@ -29,7 +35,7 @@ function firstAdds(history: CollectionHistory): readonly (readonly number[])[] {
   });
 }
 
-/** Every read that hides what had been acknowledged before it was called. */
+/** Yields every read that misses an update acknowledged before the read was invoked. */
 function* lateReads(history: CollectionHistory): Generator<Late, void> {
   const shown = new ShownUpdates(history);
   const adds = firstAdds(history);
@@ -52,20 +58,23 @@ function* lateReads(history: CollectionHistory): Generator<Late, void> {
 }
 
 function tooLate(history: CollectionHistory, { read, versions, missed, us }: Late): Finding {
-  const since = us === 0 ? '' : ` ${(us / 1000).toFixed(3)} ms before`;
-  const more = versions === 1 ? '' : `, as ${versions - 1} more`;
-  return missing(history, 'StaleRead', missed, read, `had been acknowledged${since}${more}`);
+  const since = us === 0 ? '' : ` ${formatMillis(us)} earlier`;
+  const more = versions === 1 ? '' : `, and so had ${versions - 1} more`;
+  return missing(history, 'StaleRead', missed, read, `that update had been acknowledged${since}${more}`);
 }
 
 function futureRead(history: CollectionHistory, read: number): Finding | undefined {
   const { updates } = history.shown[read] as Shown;
   const later = updates.find((update) => history.operations[update]!.call > history.operations[read]!.return);
   if (later === undefined) return undefined;
-  const says = `${history.client(read)} got ${history.text(read)} before ${history.text(later)} was called`;
+  const says = `${history.client(read)}'s ${history.text(read)} returned before ${history.text(later)} was invoked`;
   return { pattern: 'FutureRead', says, involved: [later, read], steps: [] };
 }
 
-/** Bounded staleness: no read hides more acknowledged updates, or one for longer, than this; none shows what comes later. */
+/**
+ * Checks bounded staleness: no read misses more than `versions` acknowledged updates, misses one for longer than `us`,
+ * or sees an update invoked after it returned.
+ */
 export function boundedLateness(
   history: CollectionHistory,
   { versions = Infinity, us = Infinity }: StalenessBound,
@@ -88,7 +97,10 @@ export function measureLateness(history: CollectionHistory): Staleness {
   return { ...worst, reads: history.size - history.writes.reduce((sum, one) => sum + one, 0) };
 }
 
-/** Regular: each read fits in one order of all updates that keeps real time. Safe: the same of reads during which nobody updates their key. */
+/**
+ * Checks regularity: each read must fit an order of all updates that respects real time. For `safe`, `isAsked`
+ * restricts the check to reads that overlap no update of their key.
+ */
 export function regularElements(history: CollectionHistory, isAsked: (read: number) => boolean = () => true): Search {
   for (let i = 0; i < history.size; i++) {
     const found =
@@ -99,7 +111,9 @@ export function regularElements(history: CollectionHistory, isAsked: (read: numb
   return shownBeforeOlder(history, isAsked);
 }
 
-/** A list that shows one update after another that was called only when the first had been acknowledged. */
+/**
+ * Finds two list elements whose order contradicts real time: the second was acknowledged before the first was invoked.
+ */
 function outOfOrder(history: CollectionHistory, read: number): Finding | undefined {
   if (!history.ordered) return undefined;
   const { updates } = history.shown[read] as Shown;
@@ -107,7 +121,7 @@ function outOfOrder(history: CollectionHistory, read: number): Finding | undefin
   for (let n = updates.length - 1; n >= 0; n--) {
     const update = updates[n] as number;
     if (first !== -1 && history.operations[first]!.return < history.operations[update]!.call) {
-      const says = `${history.client(read)} got ${history.text(read)}, though ${history.text(first)} had been acknowledged before ${history.text(update)} was called`;
+      const says = `${history.client(read)}'s ${history.text(read)} is out of order: ${history.text(first)} was acknowledged before ${history.text(update)} was invoked`;
       return { pattern: 'CyclicOrder', says, involved: [first, update, read], steps: [] };
     }
     if (first === -1 || history.operations[update]!.return < history.operations[first]!.return) first = update;
@@ -115,7 +129,7 @@ function outOfOrder(history: CollectionHistory, read: number): Finding | undefin
   return undefined;
 }
 
-/** A read that overlaps both updates shows the later one alone. */
+/** Finds a read that overlaps two consecutive updates and includes only the later one. */
 function shownBeforeOlder(history: CollectionHistory, isAsked: (read: number) => boolean): Finding | undefined {
   const shown = new ShownUpdates(history);
   const adds = firstAdds(history);
@@ -132,7 +146,7 @@ function shownBeforeOlder(history: CollectionHistory, isAsked: (read: number) =>
       'StaleRead',
       hidden,
       read,
-      `had been acknowledged before ${history.text(later)} was called`,
+      `that update was acknowledged before ${history.text(later)} was invoked`,
       [later],
     );
   }

@@ -1,37 +1,38 @@
 import { Lattice, UnknownLevel } from '../lattice.js';
 
 /**
- * What stores of single objects promise, strongest first: the meaning, where it is defined, and what others call exactly this. One that
- * is the `oldNameOf` another is the same level: callers that know only that name go on working.
+ * The consistency levels for single-object operations, strongest first. Each entry has a description (`says`), the
+ * defining paper (`source`) and the names used elsewhere (`names`). An entry with `oldNameOf` is an alias, kept for
+ * compatibility.
  */
 export const consistencyLevels = Object.freeze({
   linearizable: {
-    says: 'every operation takes effect at one moment between its call and its return',
+    says: 'every operation takes effect atomically at some point between its invocation and its response',
     source: 'Herlihy and Wing, 1990',
     names: 'atomic, strong (Cosmos DB)',
   },
   sequential: {
-    says: 'all clients see one order of all operations, which keeps the order of each client',
+    says: "all clients see the same order of operations, and it respects each client's session order",
     source: 'Lamport, 1979',
   },
   causal: {
-    says: 'each client sees one growing order of what its operations depend on',
+    says: 'each client sees the operations it depends on in one order that respects causality',
     source: 'Ahamad et al., 1995; CM of Bouajjani et al., POPL 2017',
     names: 'causal (jepsen.io), causal memory, CM',
   },
-  /** @deprecated The older name of `causal`. */
+  /** @deprecated Use `causal`. */
   'causal-memory': {
-    says: 'the older name of causal',
+    says: 'an alias of causal',
     source: 'Ahamad et al., 1995',
     oldNameOf: 'causal',
   },
   'causal-convergence': {
-    says: 'a read sees all that it depends on, and all clients order the writes of a key alike',
+    says: 'a read sees every write it depends on, and all clients order the writes of a key in the same way',
     source: 'CCv of Bouajjani et al., POPL 2017',
     names: 'CCv, causality (Viotti and Vukolić)',
   },
   session: {
-    says: 'the four guarantees of a session together',
+    says: 'all four session guarantees hold',
     source: 'Terry et al., 1994',
     names: 'session (Cosmos DB), causal consistency (MongoDB)',
   },
@@ -41,43 +42,43 @@ export const consistencyLevels = Object.freeze({
     names: 'weak causal consistency (Perrin et al.), CC',
   },
   pram: {
-    says: 'each client sees the writes of every other client in the order in which that one did them',
+    says: "each client sees every other client's writes in the order in which they were issued",
     source: 'Lipton and Sandberg, 1988',
     names: 'PRAM (jepsen.io), FIFO',
   },
   'writes-follow-reads': {
-    says: 'a client that sees a write sees all that the writer had read before it (judged together with monotonic reads)',
+    says: 'a client that sees a write also sees everything the writer had read before it (checked together with monotonic reads)',
     source: 'Terry et al., 1994',
   },
   'monotonic-writes': {
-    says: 'a client that sees a write sees all earlier writes of the same writer (judged together with monotonic reads)',
+    says: 'a client that sees a write also sees all earlier writes by the same writer (checked together with monotonic reads)',
     source: 'Terry et al., 1994',
   },
   'monotonic-reads': {
-    says: 'a client that saw a write goes on seeing it',
+    says: 'once a client has seen a write, its later reads see it too',
     source: 'Terry et al., 1994',
   },
   'read-your-writes': {
-    says: 'a client sees what it has written',
+    says: 'a client sees its own writes',
     source: 'Terry et al., 1994',
     names: 'read my writes',
   },
   'strong-eventual': {
-    says: 'replicas that have seen the same writes answer alike, and in the end all have seen all',
+    says: 'replicas that have seen the same writes return the same values, and every replica eventually sees every write',
     source: 'Shapiro et al., 2011',
     names: 'SEC',
   },
   eventual: {
-    says: 'when writing has stopped, all clients end up with one value of each key',
+    says: 'once writes stop, all clients eventually read the same value for each key',
     source: 'Terry et al., 1995; Vogels, 2009',
     names: 'eventual (Cosmos DB)',
   },
   regular: {
-    says: 'a read returns the last value written before it, or one that is being written meanwhile',
+    says: 'a read returns the last value written before it, or the value of a concurrent write',
     source: 'Lamport, 1986; several writers: Shao et al., 2011 (weak)',
   },
   'bounded-staleness': {
-    says: 'a read is at most so many versions, or so much time, behind',
+    says: 'a read lags behind by at most a given number of versions or a given time',
     source: 'Golab et al., 2011 (both as lower bounds)',
   },
   safe: {
@@ -93,23 +94,24 @@ interface ConsistencyLevelAbout {
   readonly oldNameOf?: string;
 }
 
+/** The name of a consistency level. */
 export type ConsistencyLevel = keyof typeof consistencyLevels;
 
-/** A level by the name that it has now. */
+/** A consistency level, excluding deprecated aliases. */
 export type PresentLevel = Exclude<ConsistencyLevel, 'causal-memory'>;
 
-/** The levels that are judged in polynomial time: they ask for no one order of all operations. */
+/** The levels that need no total order of all operations and can be checked in polynomial time. */
 export type WeakLevel = Exclude<PresentLevel, 'linearizable' | 'sequential'>;
 
-/** Strongest first, older names among them. */
+/** All level names, including aliases, strongest first. */
 export const CONSISTENCY_LEVELS = Object.freeze(Object.keys(consistencyLevels)) as readonly ConsistencyLevel[];
 
-/** The name that a level has now. */
+/** Resolves an alias to the level's current name. */
 export function presentName(level: ConsistencyLevel): PresentLevel {
   return level === 'causal-memory' ? consistencyLevels[level].oldNameOf : level;
 }
 
-/** `tests/checkers/consistency-oracle.test.ts` holds it against random histories. */
+/** The implications between levels. `tests/checkers/consistency-oracle.test.ts` verifies them on random histories. */
 export const consistencyLattice = new Lattice<PresentLevel>({
   linearizable: ['sequential', 'strong-eventual', 'regular'],
   sequential: ['causal', 'causal-convergence'],
@@ -129,12 +131,12 @@ export const consistencyLattice = new Lattice<PresentLevel>({
   safe: [],
 });
 
-/** Does whatever is `stronger` also keep the promise of `weaker`? A level implies itself. */
+/** Returns true if every history that satisfies `stronger` also satisfies `weaker`. A level implies itself. */
 export function impliesConsistency(stronger: ConsistencyLevel, weaker: ConsistencyLevel): boolean {
   return consistencyLattice.isImplied(presentName(weaker), presentName(stronger));
 }
 
-/** There is no level of consistency of this name. */
+/** Thrown when a name does not refer to a consistency level. */
 export class UnknownConsistencyError extends UnknownLevel {
   override readonly name = 'UnknownConsistencyError';
   readonly code = 'unknown-consistency';
@@ -144,7 +146,11 @@ export class UnknownConsistencyError extends UnknownLevel {
   }
 }
 
-/** @throws UnknownConsistencyError */
+/**
+ * Validates the name of a consistency level.
+ *
+ * @throws UnknownConsistencyError if there is no such level.
+ */
 export function consistencyNamed(name: string): ConsistencyLevel {
   if (!Object.hasOwn(consistencyLevels, name)) throw new UnknownConsistencyError(name);
   return name as ConsistencyLevel;

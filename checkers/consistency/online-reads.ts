@@ -7,18 +7,32 @@ import { ValueMap } from '../value-map.js';
 import type { ConsistencyLevel } from './levels.js';
 import type { StalenessBound } from './staleness.js';
 
-/** Levels that ask of each read alone how far behind it is. */
+/** The levels that check each read separately for staleness, and can therefore be checked online. */
 export const READ_LEVELS = ['regular', 'bounded-staleness', 'safe'] as const satisfies readonly ConsistencyLevel[];
+/** A consistency level that `OnlineReads` can check. */
 export type ReadLevel = (typeof READ_LEVELS)[number];
 
 /**
- * Regular, safe, or bounded staleness of a history that is still being made, one event at a time. As in `consistency`, every value of
- * a key is written once, and times do not fall. A value is forgotten as soon as whoever reads it is surely wrong: what is remembered depends
- * on the bound, on what is open or was never answered, and on what was written while a read was open, and not on how long the history is.
+ * Checks `regular`, `safe` or `bounded-staleness` incrementally, one event at a time. Every value must be written to a
+ * key at most once, and timestamps must not decrease.
+ *
+ * A value is forgotten as soon as reading it would certainly be a violation. Memory use therefore depends on the bound,
+ * on the pending and indeterminate operations, and on the writes that overlap a pending read, but not on the length of
+ * the history.
  *
  * @example
- * const check = new OnlineReads(kv, 'bounded-staleness', { versions: 3 });
- * history.findIndex((event) => check.feed(event) === 'violation'); // the first event that breaks it; -1: none does
+ * ```ts
+ * import { kv, OnlineReads, readHistory } from 'splitbrain/checkers';
+ *
+ * const { history } = readHistory(`
+ * {:process 1 :type :invoke :f :write :key :x :value 1}
+ * {:process 1 :type :ok :f :write :key :x :value 1}
+ * {:process 2 :type :invoke :f :read :key :x :value nil}
+ * {:process 2 :type :ok :f :read :key :x :value nil}
+ * `);
+ * const check = new OnlineReads(kv, 'regular');
+ * history.findIndex((event) => check.feed(event) === 'violation'); // => 3
+ * ```
  */
 export class OnlineReads {
   private readonly objects = new ValueMap<OnlineRegister>();
@@ -26,7 +40,7 @@ export class OnlineReads {
   private place = 0;
   private answer: OnlineAnswer = 'ok';
 
-  /** @param bound of bounded staleness; where it leaves both out, every value is remembered. */
+  /** @param bound applies to `bounded-staleness`. If it sets neither limit, every value is kept in memory. */
   constructor(
     private readonly model: AnyModel,
     private readonly level: ReadLevel,
@@ -34,8 +48,9 @@ export class OnlineReads {
   ) {}
 
   /**
-   * The next event of the history, which is well-formed. `violation`: exactly now the level is broken; that answer stays. `gave-up`: some
-   * key has other operations than reads and writes, or a value twice; a violation of another is still found.
+   * Processes the next event of a well-formed history. Returns `violation` from the first event that violates the level
+   * onwards. Returns `gave-up` if some key has a repeated value or operations other than reads and writes; violations
+   * on other keys are still detected.
    */
   feed(event: HistoryEvent): OnlineAnswer {
     const at = this.place++;
@@ -52,7 +67,7 @@ export class OnlineReads {
     return this.settle(before.object.end(completed(before.operation, event, at), event.time, at));
   }
 
-  /** How many entries there are, of values and of open operations, over all keys. */
+  /** The number of values and pending operations held in memory, over all keys. */
   get remembered(): number {
     let count = this.open.size;
     for (const object of this.objects.values()) count += object.remembered;
@@ -73,19 +88,22 @@ export class OnlineReads {
   }
 }
 
-/** One write, or the initial value, as those see it who read it. */
+/** A write, or the initial value, that a read may return. */
 interface Source {
   readonly value: Value | undefined;
   readonly call: number;
-  /** Infinity while it is open, and where it was never answered. */
+  /** Infinity while the write is pending, or if it is indeterminate. */
   return: number;
-  /** How many writes surely came after it, and when the first of them had ended. */
+  /**
+   * The number of writes that definitely followed this one. `missedAt` and `missedTime` record when the first of them
+   * completed.
+   */
   later: number;
   missedAt: number;
   missedTime: Micros;
-  /** When there were more of them than the bound allows. */
+  /** The history position at which `later` exceeded the bound. */
   tooManyAt: number;
-  /** Some read was right, or is excused, only if this open write does not fail. */
+  /** True if some read is only valid provided that this pending write does not fail. */
   needed: boolean;
 }
 
@@ -93,16 +111,21 @@ type Moment = Pick<Operation, 'call' | 'invokedAt'>;
 
 class OnlineRegister {
   private readonly sources = new ValueMap<Source>();
-  /** Written, and nothing is surely later; behind, in the order in which that began; too many versions behind, likewise. */
+  /**
+   * Completed writes, in three groups: not yet superseded, superseded, and superseded more often than the bound allows.
+   * The last two are in the order in which writes entered them.
+   */
   private readonly latest = new Set<Source>();
   private readonly behind = new Set<Source>();
   private readonly tooFar = new Set<Source>();
-  /** Open operations, in the order of their calls. */
+  /** Pending operations, in invocation order. */
   private readonly writes = new Map<number, Source>();
   private readonly reads = new Map<number, Moment>();
   private readonly versions: number;
   private readonly us: Micros;
-  /** When the last write ended: Infinity once one was never answered, as it may go on. */
+  /**
+   * The position at which the last write completed. Infinity after an indeterminate write, which may still be running.
+   */
   private lastEnd = -1;
   private gaveUp = false;
 
@@ -152,7 +175,7 @@ class OnlineRegister {
     return source;
   }
 
-  /** What is wrong with the history is for a check of the whole to say. */
+  /** Stops checking this key. The offline check of the full history will report any problem. */
   private giveUp(): OnlineAnswer {
     this.gaveUp = true;
     for (const kept of [this.latest, this.behind, this.tooFar, this.writes, this.reads]) kept.clear();
@@ -172,7 +195,7 @@ class OnlineRegister {
     return isRight ? 'ok' : 'violation';
   }
 
-  /** A read may return anything while somebody writes; who only tried, and failed, is no excuse. */
+  /** A safe register may return anything during a write, but a write that ends up failing does not count. */
   private endSafeRead(read: Operation, isRight: boolean): OnlineAnswer {
     if (isRight || this.lastEnd > read.call) return 'ok';
     const last = [...this.writes.values()].at(-1);
@@ -183,7 +206,7 @@ class OnlineRegister {
 
   private endWrite(write: Source, { id, outcome }: Operation, time: Micros, at: number): OnlineAnswer {
     if (outcome === 'failed') return this.failed(write, id);
-    // It excuses for good whoever read while it was open.
+    // This write did not fail, so reads that overlapped it no longer depend on later pending writes.
     if (this.level === 'safe')
       for (const open of this.writes.values()) if (open.call >= write.call) open.needed = false;
     this.writes.delete(id);
@@ -215,7 +238,8 @@ class OnlineRegister {
     this.writes.delete(id);
     this.sources.delete(write.value);
     if (!write.needed) return 'ok';
-    // Of those that were open then and still are, the last one called is the next excuse.
+    // Reads that relied on the failed write may rely on an earlier write that is still pending. Use the most recent
+    // one.
     const other =
       this.level === 'safe' ? [...this.writes.values()].findLast(({ call }) => call < write.call) : undefined;
     if (other === undefined) return 'violation';
@@ -227,7 +251,7 @@ class OnlineRegister {
     return tooManyAt < call || (missedAt < call && invokedAt - missedTime > this.us);
   }
 
-  /** What neither an open read nor one that is still to come may return. */
+  /** Drops the values that no pending or future read may return. */
   private forget(next: Moment): void {
     const [first = next] = this.reads.values();
     for (const old of [this.tooFar, this.behind]) {

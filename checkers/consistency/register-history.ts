@@ -5,26 +5,31 @@ import { ValueMap } from '../value-map.js';
 import { sameValue } from '../values.js';
 import { ClientHistory } from './client-history.js';
 
-/** What a read saw instead of a write: the initial value, or what nobody can have written. */
+/**
+ * Sentinel values for `RegisterHistory.from`: the read returned the initial value, or a value that was never written.
+ */
 export const INITIAL = -1;
 export const THIN_AIR = -2;
 
 /**
- * Reads and writes of several clients. Where every value of a key is written at most once, it is known whose write each
- * read saw; for others see `RepeatedValues`. Operations are numbered in the order of their calls. Reads that were not
- * answered, and unanswered writes whose value was never read, are left out: whatever explains the others explains the
- * history without them. Unanswered writes of which something was read took effect.
+ * A history of reads and writes. If every value is written to a key at most once, each read identifies the write it
+ * saw; otherwise see `RepeatedValues`.
+ *
+ * Incomplete reads, and indeterminate writes whose value was never read, are dropped because they cannot affect the
+ * verdict. An indeterminate write whose value was read is treated as having taken effect.
  */
 export class RegisterHistory extends ClientHistory {
-  /** Of a read: the write that it saw, or INITIAL or THIN_AIR. */
+  /** For each read, the index of the write it saw, or INITIAL or THIN_AIR. */
   readonly from: Int32Array;
   readonly firstSource: Int32Array;
   readonly sources: Int32Array;
   readonly weight: number;
-  /** Was a value written again, or one that was there at first? */
+  /** True if some value was written twice, or if the initial value was written. */
   readonly repeats: boolean;
 
-  /** @param saw of reads whose value does not tell it: the write that they saw, or undefined for the initial value. */
+  /**
+   * @param saw maps each ambiguous read to the write it is assumed to have seen, or to undefined for the initial value.
+   */
   constructor(
     model: AnyModel,
     operations: readonly Operation[],
@@ -42,7 +47,7 @@ export class RegisterHistory extends ClientHistory {
       if (this.writes[i] === 0) continue;
       const ofKey = writers[this.key[i] as number] as ValueMap<number>;
       const written = model.rule(operation.f)?.writes?.(operation);
-      // Of several writes of one value, an unanswered one counts: it may have come last.
+      // Among several writes of one value, prefer an indeterminate one, because it may have taken effect last.
       const before = ofKey.get(written);
       repeats ||= before !== undefined || sameValue(written, model.init(operation.key));
       if (before === undefined || operations[before]?.outcome === 'ok') ofKey.set(written, i);
@@ -64,7 +69,7 @@ export class RegisterHistory extends ClientHistory {
     this.firstSource[n] = count;
   }
 
-  /** The part with these operations; reads whose write is not among them go too. */
+  /** Returns the sub-history with the given operations, also dropping reads whose write is not among them. */
   part(keep: readonly number[]): RegisterHistory {
     const kept = new Set(keep);
     const chosen = keep.filter((i) => {
@@ -81,14 +86,14 @@ export class RegisterHistory extends ClientHistory {
 }
 
 /**
- * The reads and writes of a history.
+ * Builds a history of reads and writes.
  *
- * @param operations as `operationsOf` gives them.
- * @throws HistoryError for operations that neither only read nor only write.
+ * @param operations the result of `operationsOf`.
+ * @throws HistoryError if an operation is neither a plain read nor a plain write.
  */
 export function registerHistory(model: AnyModel, operations: readonly Operation[]): RegisterHistory {
   const problems: HistoryProblem[] = [];
-  /** The values that were read of each key. */
+  /** The values read from each key. */
   const read = new ValueMap<ValueMap<true>>();
   const candidates: Operation[] = [];
   const leftOut: Operation[] = [];
@@ -106,7 +111,7 @@ export function registerHistory(model: AnyModel, operations: readonly Operation[
     }
     if (rule?.silent?.(operation) === true) continue;
     if (pure ? operation.outcome === 'ok' && reads === undefined : written === undefined || reads !== undefined) {
-      const hint = 'Only linearizable and sequential are judged with other operations than read and write.';
+      const hint = 'Only linearizable and sequential can be checked with operations other than read and write.';
       problem(operation, `${operation.f} is neither a read nor a write`, 'read and write', hint);
     } else if (pure) {
       if (operation.outcome !== 'ok') continue;

@@ -1,20 +1,21 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
+import { partitionPoint } from '../partition-point.js';
 import { ValueMap } from '../value-map.js';
 import { sameValue } from '../values.js';
 import { RegisterHistory } from './register-history.js';
 
-/** The writes of one value, in the order of their calls. */
+/** The writes of one value, in invocation order. */
 interface Writers {
   readonly writes: number[];
-  /** For each of them, which of those up to it returned last. */
+  /** For each prefix of `writes`, the write in it that completed last. */
   readonly returnedLast: number[];
 }
 
 /**
- * Reads and writes of which some values were written more than once, or were there at first. A read of such a value
- * does not tell whose write it saw. So a level is broken where the other reads alone break it, and it holds where one
- * choice of writes explains all reads.
+ * Handles histories in which a value is written more than once, or the initial value is written. A read of such a value
+ * does not identify the write it saw. A level is violated if the unambiguous reads alone violate it, and it holds if
+ * some assignment of writes to reads satisfies it.
  */
 export class RepeatedValues {
   private readonly byKey: readonly ValueMap<Writers>[];
@@ -59,21 +60,24 @@ export class RepeatedValues {
     return this.whole.writes[i] === 1 && this.operation(i).outcome !== 'ok';
   }
 
-  /** May an unanswered write take effect after its value was first read? That read perhaps saw another write. */
+  /**
+   * True if an indeterminate write may take effect after its value was first read, because that read may have seen
+   * another write.
+   */
   get mayComeLate(): boolean {
     return this.whole.operations.some((_, i) => this.isUnanswered(i) && this.isRepeated(i));
   }
 
-  /** What surely happened: without reads of repeated values, and without unanswered writes of these. */
+  /** Returns the history without reads and indeterminate writes of repeated values. */
   certain(): RegisterHistory {
     const { writes } = this.whole;
     return this.only((i) => !this.isRepeated(i) || (writes[i] === 1 && !this.isUnanswered(i)));
   }
 
   /**
-   * One way in which it may have been: of the writes of its value that were called before a read returned, the read saw
-   * the one that was called last, or that returned last. For levels that ask of each read alone whether it is behind in
-   * real time, no choice is better than the write that returned last.
+   * Returns one possible assignment of writes to reads. Among the writes of its value invoked before it returned, each
+   * read is assigned the one invoked last (`call`) or completed last (`return`). For levels that check each read
+   * separately against real time, `return` is optimal.
    */
   chosen(latest: 'call' | 'return'): RegisterHistory {
     const { whole } = this;
@@ -82,7 +86,7 @@ export class RepeatedValues {
       if (whole.writes[i] === 1 || !this.isRepeated(i)) continue;
       const { writes, returnedLast } = this.writersOf(i);
       const called = this.calledBefore(writes, this.operation(i).return);
-      // Where none was called by then, the read saw the initial value, or the future.
+      // If no such write had been invoked yet, the read saw either the initial value or a future write.
       const source = called > 0 ? (latest === 'call' ? writes : returnedLast)[called - 1] : writes[0];
       const isInitial = called === 0 && this.wasThere(i);
       saw.set(this.operation(i), isInitial ? undefined : this.operation(source as number));
@@ -91,16 +95,9 @@ export class RepeatedValues {
     return this.only((i) => !this.isUnanswered(i) || !this.isRepeated(i) || seen.has(this.operation(i)), saw);
   }
 
-  /** How many of these were called before that place of the history. */
+  /** Counts the writes invoked before the given history position. */
   private calledBefore(writes: readonly number[], place: number): number {
-    let low = 0;
-    let high = writes.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.operation(writes[middle] as number).call < place) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(writes, (write) => this.operation(write).call < place);
   }
 
   private only(isIn: (i: number) => boolean, saw?: ReadonlyMap<Operation, Operation | undefined>): RegisterHistory {

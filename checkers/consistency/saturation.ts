@@ -6,27 +6,34 @@ import { circle, type Finding, type PatternName, type Search } from './finding.j
 import { lastBelow } from './client-history.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
-/** What one view has in it, and which of its reads must return the last write of the view. */
+/** The operations in one view, and the reads among them that must return the view's latest write. */
 export interface View {
-  /** Of each client, the operations of the view, in its order. */
+  /** The view's operations for each client, in session order. */
   readonly chains: readonly (readonly number[])[];
   readonly judged: readonly number[];
-  /** Also: a read comes before the writes that follow what it returned. Needed where the judged reads are of several clients. */
+  /**
+   * Whether to also order each read before the writes that overwrite its value. This is needed when reads of several
+   * clients are checked.
+   */
   readonly readsBeforeOverwrites: boolean;
   readonly circle: PatternName;
   readonly initial: PatternName;
 }
 
 /**
- * Adds to the order of a view what follows from its reads, until nothing more does (Bouajjani et al., POPL 2017, happened-before
- * hb_o; Zennou, Bouajjani, Enea and Erradi, *Gradual Consistency Checking*, CAV 2019): a write of the key that is before a read is
- * before the write that this read returned. A circle, or an initial value read after a write, refutes the view.
+ * Computes the fixed point of the ordering constraints that a view's reads imply (happened-before hb_o in Bouajjani et
+ * al., POPL 2017; Zennou, Bouajjani, Enea and Erradi, *Gradual Consistency Checking*, CAV 2019). If write w of a key
+ * precedes a read that returns w′, then w precedes w′. The view is refuted by a cycle, or by a read of the initial
+ * value after a write.
  */
 export class Saturation {
   private readonly edges: EdgeList;
   private readonly members: number[];
   private readonly k: number;
-  /** `clock[i × k + s]`: so many operations of client s, counted in the history, are i itself or before it. */
+  /**
+   * Vector clocks: `clock[i × k + s]` is the length of the prefix of client s's session that precedes or equals
+   * operation i.
+   */
   clock: Int32Array = new Int32Array(0);
   private readonly present: Uint8Array;
   private readonly comparisons: number;
@@ -52,7 +59,7 @@ export class Saturation {
     }
   }
 
-  /** Undefined when the order is whole and has no circle. */
+  /** Returns undefined if the saturated order is acyclic. */
   run(): Search {
     const { history, allowance } = this;
     const missing = allowance.take(history.size, history.size * (4 * this.k + NODE_BYTES));
@@ -69,12 +76,15 @@ export class Saturation {
     return undefined;
   }
 
-  /** Each edge and member is passed once, and what each reads or writes is held against all clients that wrote this key. */
+  /**
+   * The cost of one round, which visits each edge and operation once and compares each operation with every client that
+   * wrote its key.
+   */
   private roundSteps(): number {
     return this.comparisons + this.members.length + Math.ceil(this.k / CLOCKS_A_STEP) * this.edges.size;
   }
 
-  /** What must come right before each operation: the order's edges that are none of a client. */
+  /** Returns the ordering constraints derived so far. */
   graph(): ReturnType<EdgeList['graph']> {
     return this.edges.graph(this.history.size);
   }
@@ -83,13 +93,13 @@ export class Saturation {
     const { history, view } = this;
     const says = (kind: number, from: number, to: number, because: number): string => {
       if (kind === RW)
-        return `${history.client(from)} got ${history.text(from)} before ${history.text(to)}, which overwrote that`;
+        return `${history.client(from)}'s ${history.text(from)} precedes ${history.text(to)}, which overwrote the value it read`;
       return cameBefore(history, from, to, because);
     };
     return circle(history, this.edges, history.size, view.circle, this.allowance, says) ?? 'steps';
   }
 
-  /** Clocks along the edges. @returns false when there is a circle. */
+  /** Propagates vector clocks along the edges. Returns false if there is a cycle. */
   private count(): boolean {
     const { k, members } = this;
     const graph = this.edges.graph(this.history.size);
@@ -133,7 +143,7 @@ export class Saturation {
         const write = this.lastPresent(list, this.clock[read * k + s] as number);
         if (write === -1 || write === source) continue;
         if (source === INITIAL) {
-          const says = `${history.client(read)} got ${history.text(read)}, the initial value, after ${history.text(write)} was there`;
+          const says = `${history.client(read)}'s ${history.text(read)} returned the initial value, although ${history.text(write)} precedes it`;
           return { pattern: view.initial, says, involved: [write, read], steps: [] };
         }
         if (!this.before(write, source)) this.edges.add(write, source, WW, read);
@@ -148,7 +158,7 @@ export class Saturation {
     return write !== -1 && this.present[write] === 1 ? write : -1;
   }
 
-  /** Of each client, the last read of a write comes before what follows that write. */
+  /** Orders each client's last read of a write before the writes that follow that write. */
   private deriveOverwrites(): void {
     const { history, k } = this;
     const readers = this.lastReaders();

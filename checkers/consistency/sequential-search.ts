@@ -4,18 +4,18 @@ import type { Operation } from '../history/operation.js';
 import { isPure, type AnyModel } from '../models/model.js';
 import { canonical } from '../values.js';
 
-/** The most operations that an order was found for, which keeps the order of every client and is right as far as it goes. */
+/** The longest valid prefix of a sequential order that the search found. */
 export interface LongestOrder {
   readonly operations: number;
   readonly of: number;
-  /** What each client would do next, by the `index` of its invocation. */
+  /** The next operation of each client after this prefix, by the `index` of its invocation. */
   readonly waiting: readonly number[];
 }
 
-/** What a search for one order of all operations came to. */
+/** The result of a search for a total order of all operations. */
 export type Outcome =
   | { readonly verdict: 'ok'; readonly order: readonly number[] }
-  /** `part`: these alone have none. */
+  /** `part` is a subset of the operations that has no valid order. */
   | { readonly verdict: 'violation'; readonly part: readonly Operation[] }
   | { readonly verdict: 'undecided'; readonly exhausted: Exhausted; readonly longest: LongestOrder };
 
@@ -33,21 +33,21 @@ const ENTRY_BYTES = 100;
 const OPERATION_BYTES = 200;
 
 /**
- * A search over (how far each client is, state of each key), never the same configuration twice. Operations are tried in the order
- * of their calls, so that a linearizable history is settled at once. A client looked at is a step, and a number in
- * the name of a configuration is four.
+ * A depth-first search over configurations, which consist of each client's progress and each key's state. No
+ * configuration is visited twice. Operations are tried in invocation order, so a linearizable history is usually
+ * decided quickly. Examining a client costs one step, and each number in a configuration's cache key costs four.
  */
 export class SequentialSearch {
-  // Operations by client, in its order, and states by number.
+  // The operations of each client in session order, and the interned states.
   private readonly clients: number[][] = [];
   private readonly key: number[] = [];
   private readonly before: (readonly number[])[];
   private readonly states: unknown[] = [];
   private readonly stateIds = new Map<string, number>();
-  /** By state and operation: the states that may come of it. */
+  /** Caches the successor states for each state and operation. */
   private readonly moves = new Map<number, readonly number[]>();
   private readonly dead = new Set<string>();
-  // The configuration at hand.
+  // The current configuration.
   private readonly at: number[] = [];
   private readonly stateOf: number[] = [];
   private readonly done: Uint8Array;
@@ -57,7 +57,10 @@ export class SequentialSearch {
   private longest = 0;
   private longestAt: readonly number[] = [];
 
-  /** @param after for an operation's `id`: the ids of those that surely come before it; of others than these it may tell, too. */
+  /**
+   * @param after maps an operation's `id` to the ids of operations known to precede it. Ids outside `operations` are
+   *   ignored.
+   */
   constructor(
     private readonly model: AnyModel,
     private readonly operations: readonly Operation[],
@@ -95,13 +98,14 @@ export class SequentialSearch {
       if (move === undefined) {
         frames.pop();
         if (frames.length === 0) return { verdict: 'violation', part: this.operations };
-        // Only what led nowhere is remembered: what is on the way cannot come again, as every step takes an operation.
+        // Only dead ends are cached. A configuration on the current path cannot recur, because every move consumes an
+        // operation.
         if ((frames.at(-1) as Frame).moves.length > 1) this.remember();
         this.undo(frames.at(-1) as Frame);
         continue;
       }
       this.take(move);
-      // Where there was no choice, there is nothing to come back to.
+      // A forced move needs no cache lookup.
       const open = frame.moves.length === 1 || this.dead.size === 0 || !this.dead.has(this.configuration());
       if (open) frames.push(this.frame());
       else this.undo(frame);
@@ -112,7 +116,7 @@ export class SequentialSearch {
     return this.operations[i] as Operation;
   }
 
-  /** What a client would do next. */
+  /** Returns the client's next operation. */
   private next(client: number): number | undefined {
     return (this.clients[client] as number[])[this.at[client] as number];
   }
@@ -126,7 +130,10 @@ export class SequentialSearch {
     };
   }
 
-  /** What may come next: a pure operation that fits alone, as it changes nothing and only sets its client free. */
+  /**
+   * Lists the possible moves. If a read-only operation fits, it is the only move tried, because it changes no state and
+   * only unblocks its client.
+   */
   private frame(): Frame {
     this.allowance.spend(this.clients.length);
     const found: (Move & { call: number })[] = [];
@@ -142,7 +149,7 @@ export class SequentialSearch {
     return { moves: found.sort((a, b) => a.call - b.call), tried: 0 };
   }
 
-  /** The states that an operation may lead to. */
+  /** Returns the states that can result from applying operation `i`. */
   private after(state: number, i: number): readonly number[] {
     const place = state * this.operations.length + i;
     let next = this.moves.get(place);
@@ -169,7 +176,7 @@ export class SequentialSearch {
     this.longestAt = this.at.slice();
   }
 
-  /** Takes back the move that a frame tried last. */
+  /** Undoes the frame's most recent move. */
   private undo(frame: Frame): void {
     const { client } = frame.moves[frame.tried - 1] as Move;
     this.at[client]!--;

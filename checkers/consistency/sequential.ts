@@ -6,15 +6,17 @@ import { SequentialSearch, type Outcome } from './sequential-search.js';
 
 export interface SequentialOptions {
   readonly allowance: Allowance;
-  /** For an operation's `id`: the ids of those that surely come before it. */
+  /** Maps an operation's `id` to the ids of operations known to precede it. */
   readonly after?: ReadonlyMap<number, readonly number[]> | undefined;
 }
 
 /**
- * Is there one order of all operations that keeps the order of each client and that the model could do? NP-complete in general
- * (Gibbons and Korach, 1997). An order of all is one of each key, so each key is asked alone first, the smallest first: one that has
- * no order settles it, sooner by far. That each key has one settles nothing, and then the whole is searched with at least half of
- * the steps.
+ * Searches for a total order of all operations that respects session order and is legal for the model. This is
+ * NP-complete in general (Gibbons and Korach, 1997).
+ *
+ * Each key is searched separately first, smallest first, because one key without a valid order refutes the whole
+ * history much faster. Valid orders for all keys prove nothing, so the whole history is then searched with at least
+ * half of the steps.
  */
 export function sequentialOrder(model: AnyModel, all: readonly Operation[], options: SequentialOptions): Outcome {
   const { allowance, after } = options;
@@ -35,7 +37,7 @@ export function sequentialOrder(model: AnyModel, all: readonly Operation[], opti
   return outcome;
 }
 
-/** The operations of each key, the key with the fewest first. */
+/** Groups the operations by key, smallest group first. */
 function ofOneKey(all: readonly Operation[]): Operation[][] {
   const parts = new Map<string, Operation[]>();
   for (const operation of all) {

@@ -5,25 +5,27 @@ import { circle, type Finding, type Search } from './finding.js';
 import { lastBelow } from './client-history.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
-/** The guarantees of a session (Terry et al., 1994) that can be asked for, alone or together. */
+/** The session guarantees of Terry et al. (1994). `session` means all four together. */
 export type Guarantees =
   'monotonic-reads' | 'read-your-writes' | 'monotonic-writes' | 'writes-follow-reads' | 'session';
 
 /**
- * Is there, for each client p, an order of all writes, and for each of its reads a set of writes that it sees, such that
+ * Checks session guarantees. For each client p there must be an order of all writes, and for each of p's reads a set of
+ * visible writes, such that:
  *
- * - the read returns the last one, in that order, that it sees of its key, or the initial value where it sees none;
- * - *read your writes*: it sees what p wrote before;
- * - *monotonic reads*: it sees what p's reads before saw;
- * - *monotonic writes*: who sees a write sees what its client wrote before it, and the order keeps the order of each client;
- * - *writes follow reads*: who sees a write sees what its client had read before it, and the order has that before it.
+ * - the read returns the last visible write of its key in that order, or the initial value if none is visible;
+ * - *read your writes*: p's earlier writes are visible;
+ * - *monotonic reads*: writes visible to p's earlier reads are visible;
+ * - *monotonic writes*: if a write is visible, so are its client's earlier writes, and they precede it in the order;
+ * - *writes follow reads*: if a write is visible, so are the writes its client had read, and they precede it in the
+ *   order.
  *
- * A single read cannot tell whether the last two hold, so that they are judged together with monotonic reads. All four rules
- * only ever add to what is seen and to the order, so that the smallest sets and orders decide: there is a violation when p's
- * order has a circle, or an initial value is read when a write is seen.
+ * A single read cannot violate the last two, so they are checked together with monotonic reads. All four rules only add
+ * to the visible sets and the order, so it is enough to check the smallest ones. There is a violation if p's order has
+ * a cycle, or if a read returns the initial value although a write is visible.
  *
- * @param order needed for writes-follow-reads and session. Where it does not exist these are broken anyway: writes that were
- * read before they were written.
+ * @param order the causal order, needed for `writes-follow-reads` and `session`. If the causal order is cyclic, both
+ *   are already violated.
  */
 export function sessionGuarantee(
   history: RegisterHistory,
@@ -41,7 +43,7 @@ export function sessionGuarantee(
     if (found !== undefined) return found;
   }
   if (whole.truncated) return 'memory';
-  // Without a circle in all views together there is none in any.
+  // If the union of all views is acyclic, so is each view.
   const all = views.circleIn(whole);
   if (typeof all !== 'object') return all;
   whole.release();
@@ -58,11 +60,12 @@ export function sessionGuarantee(
   return undefined;
 }
 
-// Edges say "not after": a circle of joints and one single write is none. Joints stand for "all of these so far".
+// An edge means "not after", so a cycle through only one write is harmless. An auxiliary node represents all of a
+// client's reads or writes up to some point, which keeps the number of edges linear.
 class Views {
   private readonly k: number;
   private readonly joints: number;
-  /** Of writes-follow-reads: what each client's reads have seen so far includes these many of each client's operations. */
+  /** For writes-follow-reads, the vector clocks computed by `knownReads`. */
   private known: Int32Array | undefined;
 
   constructor(
@@ -72,11 +75,12 @@ class Views {
     private readonly order: CausalOrder | undefined,
   ) {
     this.k = history.sessions.length;
-    // One joint an operation for what its client wrote or read up to it, of all keys and of its own key.
+    // Each operation has two auxiliary nodes for its client's reads or writes so far: one for all keys and one for its
+    // own key.
     this.joints = 2 * history.size;
   }
 
-  /** Counts, and builds, what all clients have in common. */
+  /** Charges the budget for the data shared by all clients, and builds it. */
   pay(): Exhausted | undefined {
     const { size } = this.history;
     if (this.which !== 'writes-follow-reads') return this.allowance.take(size);
@@ -93,7 +97,7 @@ class Views {
     return this.history.size * 2 + i;
   }
 
-  /** What holds in every client's order. */
+  /** Adds the edges that belong to every client's order. */
   addCommon(edges: EdgeList): void {
     const { history, which } = this;
     const follows = which === 'writes-follow-reads' || which === 'session';
@@ -117,7 +121,9 @@ class Views {
     if (which === 'writes-follow-reads') this.addReadChains(edges);
   }
 
-  /** For each client and key, a joint at each read for all that was read of this key up to it. */
+  /**
+   * For each client and key, chains one auxiliary node per read, which represents all values read from the key so far.
+   */
   private addReadChains(edges: EdgeList): void {
     const { history } = this;
     for (const ops of history.sessions) {
@@ -133,7 +139,7 @@ class Views {
     }
   }
 
-  /** What p's reads say about p's order. */
+  /** Adds the edges that p's reads imply for p's order. */
   addOf(p: number, edges: EdgeList): Search {
     const missing = this.allowance.take((this.history.sessions[p] as readonly number[]).length);
     if (missing !== undefined) return missing;
@@ -186,7 +192,7 @@ class Views {
     return undefined;
   }
 
-  /** With monotonic writes, what a client sees is, of each client, a beginning of what it did. */
+  /** Under monotonic writes, a client sees a prefix of every other client's writes. */
   private prefixes(p: number, edges: EdgeList, seen: (read: number) => (s: number) => number): Search {
     const { history } = this;
     for (const read of history.sessions[p] as readonly number[]) {
@@ -227,7 +233,7 @@ class Views {
       const missing = this.allowance.take(k);
       if (missing !== undefined) return missing;
       for (let s = 0; s < k; s++) {
-        // Of its own reads, those before this one.
+        // For p itself, only the reads before this one count.
         const end = s === p ? (history.position[read] as number) : (this.known?.[read * k + s] ?? 0);
         const last = this.lastRead(s, history.key[read] as number, end);
         if (last === -1) continue;
@@ -243,7 +249,7 @@ class Views {
 
   private readLists: Map<number, number[]>[] | undefined;
 
-  /** The reads of a key by a client, in its order. */
+  /** Returns a client's reads of a key, in session order. */
   private readsOf(s: number, key: number): readonly number[] {
     const { history } = this;
     this.readLists ??= history.sessions.map((ops) => {
@@ -263,7 +269,10 @@ class Views {
     return lastBelow(this.history, this.readsOf(s, key), end);
   }
 
-  /** What this read, or an earlier one of its client and key, saw; -1 when that was never more than the initial value. */
+  /**
+   * Returns a write seen by this read or by an earlier read of the same client and key, or -1 if they all returned the
+   * initial value.
+   */
   private anySource(read: number): number {
     const { history } = this;
     const list = this.readsOf(history.session[read] as number, history.key[read] as number);
@@ -275,7 +284,7 @@ class Views {
 
   private sawNothing(write: number, read: number): Finding {
     const { history } = this;
-    const says = `${history.client(read)} got ${history.text(read)}, the initial value, when it could see ${history.text(write)}`;
+    const says = `${history.client(read)}'s ${history.text(read)} returned the initial value, although it could see ${history.text(write)}`;
     return { pattern: 'InitialAfterWrite', says, involved: [write, read], steps: [] };
   }
 
@@ -297,8 +306,8 @@ class Views {
   private says(kind: number, from: number, to: number, because: number): string {
     const { history } = this;
     if (kind === WW) {
-      return `${history.client(because)} got ${history.text(because)} when it could see ${history.text(from)} too, which therefore came before ${history.text(to)}`;
+      return `${history.client(because)}'s ${history.text(because)} could also see ${history.text(from)}, so that write precedes ${history.text(to)}`;
     }
-    return `${history.text(from)} came before ${history.text(to)}`;
+    return `${history.text(from)} precedes ${history.text(to)}`;
   }
 }

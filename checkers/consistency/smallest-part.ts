@@ -1,18 +1,18 @@
 import type { Finding } from './finding.js';
 import type { ClientHistory } from './client-history.js';
 
-/** Some operations that break a promise, and what is found in them. */
+/** A sub-history that violates a level, and the violation found in it. */
 export interface BrokenPart {
   readonly part: ClientHistory;
   readonly finding: Finding;
 }
 
 /**
- * A part of a history that breaks the same promise and of which no operation can be left out (a write goes with its reads).
- * Sound for promises that leaving out operations cannot break: less to explain is never harder to explain.
+ * Minimizes a violating history until no operation can be removed. Removing a write also removes its reads. This is
+ * sound only for levels where removing operations cannot introduce a violation.
  *
- * @param broken the whole, and what was found in it.
- * @param judge what is found in a part; undefined where that is nothing, or nobody can tell any more.
+ * @param broken the full history and its violation.
+ * @param judge returns the violation in a sub-history, or undefined if there is none or the budget has run out.
  */
 export function smallestPart(broken: BrokenPart, judge: (part: ClientHistory) => Finding | undefined): BrokenPart {
   let now = broken;
@@ -35,7 +35,10 @@ export function smallestPart(broken: BrokenPart, judge: (part: ClientHistory) =>
   return now;
 }
 
-/** What the finding speaks of, then all that these clients did to these keys, then all of these clients. */
+/**
+ * Returns candidate sub-histories of increasing size: the operations in the violation, all operations of their clients
+ * on their keys, and all operations of their clients.
+ */
 function guesses({ part: history, finding: { involved } }: BrokenPart): number[][] {
   const whole = new Set(involved);
   for (const i of involved)

@@ -8,10 +8,10 @@ const STEPS_MAX = 200_000;
 const JUDGED_MAX = 200;
 
 /**
- * A small part of a history of any model that no order of all operations fits. Only what changes nothing for the rest is left out: whole
- * keys, as each has its own state, and pure operations. So the part breaks the promise because the whole does.
+ * Finds a small sub-history that has no sequential order, for any model. Only whole keys and read-only operations are
+ * removed. Neither affects the remaining operations, so the violation in the result is also one of the full history.
  *
- * @param all operations that have none: of one key, where one key alone has none.
+ * @param all operations that have no valid order. If one key alone has none, these are the operations of that key.
  */
 export function smallestWithoutOrder(model: AnyModel, all: readonly Operation[], allowance: Allowance): LevelEvidence {
   let judged = 0;
@@ -31,7 +31,7 @@ export function smallestWithoutOrder(model: AnyModel, all: readonly Operation[],
   }
   return {
     pattern: 'NoOrder',
-    says: `no order of these ${part.length} operations keeps the order of every client and gives these answers`,
+    says: `no order of these ${part.length} operations respects every client's session order and produces these results`,
     operations: part.map((operation) => shownOperation(operation, describe(model, operation))),
     steps: [],
     minimal: false,

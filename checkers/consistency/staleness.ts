@@ -1,22 +1,30 @@
 import type { Micros } from '../../engine/time.js';
+import { formatMillis } from '../format-time.js';
+import { partitionPoint } from '../partition-point.js';
 import { keyName, type ClientHistory } from './client-history.js';
 import type { Finding, Search } from './finding.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
-/** How far behind reads were: each figure is a lower bound, from what surely came one after the other in real time. */
+/**
+ * Measures how stale the reads were. Each metric is a lower bound, because it only counts operations that are ordered
+ * in real time.
+ */
 export interface Staleness {
-  /** The most writes that surely came after the write that a read returned and before the read. */
+  /** The largest number of writes that definitely happened between a read and the write it returned. */
   readonly versions: number;
-  /** The longest time from the end of the first such write to the call of the read, µs. */
+  /** The longest time, in microseconds, from the completion of the first missed write to the invocation of the read. */
   readonly us: Micros;
-  /** Reads that were behind at all, and all. */
+  /** The number of stale reads. */
   readonly staleReads: number;
+  /** The total number of reads. */
   readonly reads: number;
 }
 
-/** What bounded staleness allows; what is left out is not bounded. */
+/** The limits for `bounded-staleness`. An omitted limit is unbounded. */
 export interface StalenessBound {
+  /** The maximum number of acknowledged writes that a read may miss. */
   readonly versions?: number;
+  /** The maximum time for which a read may miss an acknowledged write, in microseconds. */
   readonly us?: Micros;
 }
 
@@ -24,11 +32,11 @@ interface Behind {
   readonly read: number;
   readonly versions: number;
   readonly us: Micros;
-  /** The write that was missed: of those, the one that ended first. */
+  /** The missed write that completed first. */
   readonly missed: number;
 }
 
-/** Every read that is surely behind. O(n log n). */
+/** Returns every read that is definitely stale, in O(n log n). */
 export function staleReads(history: RegisterHistory): Behind[] {
   const stale: Behind[] = [];
   const reads: number[][] = history.keys.map(() => []);
@@ -43,21 +51,22 @@ export function staleReads(history: RegisterHistory): Behind[] {
 }
 
 /**
- * A write w' is after the source w of read r when w ended before w' was called, and before r when w' ended before r was called. So
- * of writes in the order of their calls, those behind the end of w are in question, and of these the ones that ended before r's call.
+ * Finds the stale reads of one key. Read r, which returned write w, missed write w′ if w completed before w′ was
+ * invoked and w′ completed before r was invoked. With the writes sorted by invocation, the candidates are a suffix, and
+ * a Fenwick tree counts those that completed before r.
  */
 function behindOf(
   history: RegisterHistory,
   writes: readonly number[],
   reads: readonly number[],
-  /** Room for the place of each write among them. */
+  /** Scratch space for the index of each write in invocation order. */
   place: Int32Array,
 ): Behind[] {
   const operation = (i: number): RegisterHistory['operations'][number] => history.operations[i]!;
-  // They are numbered in the order of their calls.
+  // Operation numbers follow invocation order.
   const byCall = [...writes].sort((a, b) => a - b);
   const calls = byCall.map((i) => operation(i).call);
-  // From each place on, the write that ended first.
+  // For each suffix, the write in it that completed first.
   const firstToEnd: number[] = [];
   for (let n = byCall.length - 1; n >= 0; n--) {
     const later = firstToEnd[n + 1];
@@ -86,17 +95,10 @@ function behindOf(
 }
 
 function firstAbove(sorted: readonly number[], value: number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] as number) > value) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return partitionPoint(sorted, (one) => one <= value);
 }
 
-/** Counts of places, and their sums up to a place (Fenwick, 1994). */
+/** A Fenwick tree (Fenwick, 1994) of counts, for prefix sums. */
 class Fenwick {
   total = 0;
   private readonly sums: Int32Array;
@@ -129,20 +131,20 @@ export function measureStaleness(history: RegisterHistory): Staleness {
 
 function staleFinding(history: RegisterHistory, { read, versions, us, missed }: Behind): Finding {
   const source = history.from[read] as number;
-  const since = us === 0 ? '' : `, ${(us / 1000).toFixed(3)} ms before`;
+  const since = us === 0 ? '' : ` ${formatMillis(us)} earlier`;
   const by = `${versions} write${versions === 1 ? '' : 's'}`;
-  const says = `${history.client(read)} got ${history.text(read)}, though ${history.text(missed)} had been acknowledged${since}: at least ${by} behind`;
+  const says = `${history.client(read)}'s ${history.text(read)} is at least ${by} behind: ${history.text(missed)} had been acknowledged${since}`;
   return { pattern: 'StaleRead', says, involved: [...(source >= 0 ? [source] : []), missed, read], steps: [] };
 }
 
 function futureRead(history: RegisterHistory, read: number): Finding | undefined {
   const source = history.from[read] as number;
   if (source < 0 || history.operations[source]!.call < history.operations[read]!.return) return undefined;
-  const says = `${history.client(read)} got ${history.text(read)} before ${history.text(source)} was called`;
+  const says = `${history.client(read)}'s ${history.text(read)} returned before ${history.text(source)} was invoked`;
   return { pattern: 'FutureRead', says, involved: [source, read], steps: [] };
 }
 
-/** No read is further behind than this, or returns what is written only after it. */
+/** Checks that no read is staler than the bound or returns a write invoked after it returned. */
 export function boundedStaleness(
   history: RegisterHistory,
   { versions = Infinity, us = Infinity }: StalenessBound,
@@ -150,7 +152,7 @@ export function boundedStaleness(
   return behindOrAhead(history, (one) => one.versions > versions || one.us > us);
 }
 
-/** Regular: no read is behind at all, or returns what is written only after it. */
+/** Checks regularity: no read is stale or returns a write invoked after it returned. */
 export function regular(history: RegisterHistory): Search {
   return behindOrAhead(history, () => true);
 }
@@ -164,7 +166,7 @@ function behindOrAhead(history: RegisterHistory, isTooFar: (one: Behind) => bool
   return first === undefined ? undefined : staleFinding(history, first);
 }
 
-/** Safe: as regular, of the reads of a key during which nobody was writing it; others may return anything. */
+/** Checks that reads which overlap no write of their key are regular. Other reads may return anything. */
 export function safe(history: RegisterHistory): Search {
   const disturbed = disturbedReads(history);
   for (let i = 0; i < history.size; i++) {
@@ -172,7 +174,7 @@ export function safe(history: RegisterHistory): Search {
     const future = futureRead(history, i);
     if (future !== undefined) return future;
     if ((history.from[i] as number) < INITIAL) {
-      const says = `${history.client(i)} got ${history.text(i)} while nobody was writing, which nobody wrote`;
+      const says = `${history.client(i)}'s ${history.text(i)} returned a value that was never written, and no write was in progress`;
       return { pattern: 'ThinAirRead', says, involved: [i], steps: [] };
     }
   }
@@ -180,7 +182,7 @@ export function safe(history: RegisterHistory): Search {
   return first === undefined ? undefined : staleFinding(history, first);
 }
 
-/** Reads that overlap with a write of their key, also with one that was never answered. */
+/** Returns the reads that overlap a write of their key, including indeterminate writes. */
 export function disturbedReads(history: ClientHistory): Set<number> {
   const spans = new Map<string, { call: number; return: number }[]>();
   const keyOf = (i: number): string => history.keys[history.key[i] as number] as string;

@@ -5,10 +5,10 @@ import { jsonFault } from './json-fault.js';
 import { jsonRecords } from './json-records.js';
 import { isPorcupineOperation } from './porcupine-operations.js';
 
-/** The format is recognised from so many characters at the beginning of a text. */
+/** The number of leading characters used to detect the format. */
 export const LOOK_CHARS = 64 * 1024;
 
-/** How texts of each format begin, after blanks and comments. */
+/** The pattern that each format starts with, after whitespace and comments. */
 const BEGINNINGS: readonly (readonly [RegExp, HistoryFormat])[] = [
   [/^[A-Z]+\s+[\w.]+\s+-\s/, 'etcd-log'],
   [/^(?:[A-Z]+\s|\d{4}-\d\d-\d\d[ T]\d\d:)/, 'jepsen-log'],
@@ -18,9 +18,9 @@ const BEGINNINGS: readonly (readonly [RegExp, HistoryFormat])[] = [
 ];
 
 /**
- * Recognises a format from the first thing in the text that is neither blank nor a comment.
+ * Detects the format from the first token that is neither whitespace nor a comment.
  *
- * @throws FormatError when it is none of them.
+ * @throws FormatError if the text matches no known format.
  */
 export function detectFormat(text: string): HistoryFormat {
   const head = text.slice(0, LOOK_CHARS);
@@ -36,10 +36,10 @@ export function detectFormat(text: string): HistoryFormat {
     code: 'unknown-format',
     ...placeOf(text, at),
     value: start.slice(0, 40),
-    expected: "a history, such as JSON events, EDN maps, or a log of Jepsen's,",
+    expected: 'a history (JSON events, EDN maps or a Jepsen log)',
     hint: start.startsWith('JEPSEN')
-      ? "Jepsen's test.jepsen is for Jepsen: give history.edn, which lies beside it."
-      : 'Name the format, where it is one of them.',
+      ? 'Only Jepsen can read test.jepsen. Pass the history.edn in the same folder instead.'
+      : 'If the file is in a supported format, specify the format explicitly.',
   });
 }
 
@@ -48,17 +48,17 @@ function jsonFormat(head: string): HistoryFormat {
   if (isRecord(first) && isPorcupineOperation(first)) return 'porcupine';
   if (head.startsWith('[')) return 'json';
   const end = head.indexOf('\n');
-  // An object that goes on in the next line.
+  // An object that continues on the next line is JSON rather than JSON lines.
   return end !== -1 && jsonFault(head.slice(0, end))?.truncated === true ? 'json' : 'jsonl';
 }
 
-/** The first record; undefined if it does not end within `head`, or is no JSON. */
+/** Returns the first record, or undefined if it is invalid JSON or does not end within `head`. */
 function firstRecord(head: string): unknown {
   try {
     const record = jsonRecords(head).next();
     return record.done === true ? undefined : (JSON.parse(record.value.text) as unknown);
   } catch {
-    // The reader of the format reports the mistake, with its place.
+    // The format's parser will report the error with its position.
     return undefined;
   }
 }
@@ -70,6 +70,6 @@ export function empty(): FormatError {
     column: 1,
     value: '',
     expected: 'a history',
-    hint: 'There is no event in it.',
+    hint: 'The file contains no events.',
   });
 }

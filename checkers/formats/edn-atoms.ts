@@ -1,4 +1,4 @@
-/** What stands for itself in EDN. Integers are numbers up to 2^53 and bigints beyond. */
+/** An EDN scalar. Integers are numbers up to 2^53 and bigints above that. */
 export type EdnAtom =
   | null
   | boolean
@@ -10,11 +10,11 @@ export type EdnAtom =
 const DELIMITERS = new Uint8Array(128);
 for (const char of '"()[]{};@^`~\\') DELIMITERS[char.charCodeAt(0)] = 1;
 const RATIO = /^[+-]?(?:0|[1-9]\d*)\/[1-9]\d*$/;
-/** As in `#object[java.net.Socket 0x7d3e "…"]`, which Clojure writes for what has no other form. */
+/** Clojure prints hexadecimal addresses for opaque objects, as in `#object[java.net.Socket 0x7d3e "…"]`. */
 const HEXADECIMAL = /^[+-]?0[xX][0-9a-fA-F]+N?$/;
 const INTEGER = /^[+-]?(?:0|[1-9]\d*)N?$/;
 const DECIMAL = /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?M?$/;
-/** A name of a symbol, a namespace or a tag. */
+/** Matches the name of a symbol, a namespace or a tag. */
 export const NAME = /^(?:[\p{L}.*+!\-_?$%&=<>|/'][\p{L}\p{N}.*+!\-_?$%&=<>|/:#']*)$/u;
 const KEYWORD = /^:[\p{L}\p{N}.*+!\-_?$%&=<>|/'][\p{L}\p{N}.*+!\-_?$%&=<>|/:#']*$/u;
 const NAMED_CHARACTERS: Readonly<Record<string, string>> = {
@@ -27,12 +27,12 @@ const NAMED_CHARACTERS: Readonly<Record<string, string>> = {
 };
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', r: '\r', n: '\n', b: '\b', f: '\f', '\\': '\\', '"': '"' };
 
-/** What words say that are no texts. */
+/** Parses scalar tokens other than strings. */
 export class Atoms {
-  /** A history has few keywords, and has them again and again. */
+  /** A history repeats a few keywords many times, so they are cached. */
   private readonly keywords = new Map<string, EdnAtom>();
 
-  /** Undefined where the word is no EDN. */
+  /** Returns undefined if the token is not valid EDN. */
   of(token: string): EdnAtom | undefined {
     const small = smallInteger(token);
     if (small !== -1) return small;
@@ -47,7 +47,7 @@ export class Atoms {
 
 const KEYWORDS_KEPT = 1_000;
 
-/** Most words are such; -1 for all others. */
+/** Fast path for small non-negative integers, the most common token. Returns -1 for anything else. */
 function smallInteger(token: string): number {
   if (token.length > 15 || (token.length > 1 && token.startsWith('0'))) return -1;
   let number = 0;
@@ -77,7 +77,7 @@ function integer(token: string): number | bigint {
   return digits.startsWith('-') ? -BigInt(size) : BigInt(size);
 }
 
-/** @param text what follows a backslash within a text: five characters are enough */
+/** @param text the characters after a backslash in a string; five are enough. */
 export function escapeIn(text: string): { readonly value: string; readonly length: number } | undefined {
   const simple = ESCAPES[text[0] ?? ''];
   if (simple !== undefined) return { value: simple, length: 2 };
@@ -85,14 +85,17 @@ export function escapeIn(text: string): { readonly value: string; readonly lengt
   return hex === undefined ? undefined : { value: String.fromCharCode(parseInt(hex, 16)), length: 6 };
 }
 
-/** @param name what follows the backslash of a character: `a`, `newline`, `u00e4` */
+/** @param name the text after the backslash of a character literal, such as `a`, `newline` or `u00e4`. */
 export function characterNamed(name: string): string {
   const named = Object.hasOwn(NAMED_CHARACTERS, name) ? NAMED_CHARACTERS[name] : undefined;
   const hex = /^u([0-9a-fA-F]{4})$/.exec(name)?.[1];
   return named ?? (hex === undefined ? name : String.fromCharCode(parseInt(hex, 16)));
 }
 
-/** Blank as Clojure sees it: commas too, and a byte order mark. Not a number (the end of the text) is none. */
+/**
+ * True for whitespace as Clojure defines it, which includes commas, and for a byte order mark. False for NaN (end of
+ * input).
+ */
 export function isSpace(code: number): boolean {
   return code === 32 || code === 44 || (code >= 9 && code <= 13) || code === 0xfeff || code === 0xa0 || code === 0x2028;
 }

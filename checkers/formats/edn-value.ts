@@ -1,8 +1,8 @@
 import type { Value } from '../../engine/history.js';
+import { isList } from '../values.js';
 import type { Edn, EdnEntry } from './edn.js';
-import { isList } from './event-shape.js';
 
-/** The text of a text, a keyword or a symbol. */
+/** Returns the text of a string, keyword or symbol. */
 export function nameOf(form: Edn | undefined): string | undefined {
   if (typeof form === 'string') return form;
   return typeof form === 'object' && form !== null && (form.kind === 'keyword' || form.kind === 'symbol')
@@ -10,14 +10,15 @@ export function nameOf(form: Edn | undefined): string | undefined {
     : undefined;
 }
 
-// Shared, as there may be a million of them.
+// Empty collections are shared, because a file may contain millions of them.
 const EMPTY_LIST: Value = Object.freeze([]);
 const EMPTY_SET: Value = Object.freeze({ '#set': EMPTY_LIST });
 const EMPTY_MAP: Value = Object.freeze({});
 
 /**
- * EDN as a value. Keywords and symbols become texts; sets `{"#set": […]}`, tagged literals `{"#tag": name, "value": …}` and maps with other
- * keys than texts and keywords `{"#map": [[key, value], …]}`.
+ * Converts EDN to a plain value. Keywords and symbols become strings, sets become `{"#set": […]}`, and tagged literals
+ * become `{"#tag": name, "value": …}`. A map with keys other than strings and keywords becomes `{"#map": [[key, value],
+ * …]}`.
  */
 export function plain(form: Edn): Value {
   if (form === null || typeof form !== 'object') return form;
@@ -41,13 +42,13 @@ export function plain(form: Edn): Value {
 
 function plainMap(entries: readonly EdnEntry[]): Value {
   const names = entries.map((entry) => nameOf(entry.key));
-  // `{:a 1 "a" 2}` would lose one of them.
+  // As a plain object, `{:a 1 "a" 2}` would lose one entry.
   const distinct = !names.includes(undefined) && (names.length === 1 || new Set(names).size === names.length);
   if (!distinct) return { '#map': entries.map((entry) => [plain(entry.key), plain(entry.value)]) };
   return Object.fromEntries(entries.map((entry, i) => [names[i] as string, plain(entry.value)]));
 }
 
-/** A value as EDN; gives back what `readJepsen` made of sets, tags and maps. */
+/** Serializes a value as EDN, restoring the sets, tags and maps that `plain` encoded. */
 export function writeEdn(value: Value): string {
   if (value === null) return 'nil';
   if (typeof value === 'string') return ednText(value);
@@ -73,12 +74,12 @@ function ednNumber(value: number): string {
   if (Number.isNaN(value)) return '##NaN';
   if (!Number.isFinite(value)) return value > 0 ? '##Inf' : '##-Inf';
   if (Object.is(value, -0)) return '-0.0';
-  // A plain integer above 2^53 would be read as an exact one.
+  // Written as a plain integer, a float above 2^53 would be read back as an exact integer.
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) return value.toExponential();
   return String(value);
 }
 
 export function ednText(text: string): string {
-  // JSON also escapes control characters as \u and four digits; of its other escapes EDN has all.
+  // EDN supports every escape that JSON uses, including \uXXXX for control characters.
   return JSON.stringify(text);
 }

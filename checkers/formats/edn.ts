@@ -3,7 +3,7 @@ import { Atoms, characterNamed, escapeIn, isDelimiter, isSpace, NAME, type EdnAt
 import { FormatError, type FormatErrorCode } from './format-error.js';
 import { TextWindow, type Text } from './text-window.js';
 
-/** What EDN (github.com/edn-format/edn) can say. */
+/** A parsed EDN value (github.com/edn-format/edn). */
 export type Edn =
   | EdnAtom
   | { readonly kind: 'list' | 'vector' | 'set'; readonly items: readonly Edn[] }
@@ -19,13 +19,13 @@ export interface EdnEntry {
 
 export interface EdnForm {
   readonly form: Edn;
-  /** Offset in what the reader holds of the text, until it is asked for the next form. */
+  /** The offset in the reader's current window. It is valid until the next form is read. */
   readonly at: number;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
 }
 
-/** A list or vector at the top, whose items are given one at a time. */
+/** An open top-level list or vector, whose items are yielded one at a time. */
 interface Opened {
   readonly closer: string;
   readonly place: Place;
@@ -36,33 +36,33 @@ interface Place {
   readonly column: number;
 }
 
-/** What a reader puts up with. Beyond it, one clear error. */
+/** Limits on the input. Exceeding one is a `FormatError`. */
 export interface EdnLimits {
   readonly depthMax: number;
-  /** The longest text, number or name, in UTF-16 units. */
+  /** The maximum length of a string, number or name, in UTF-16 code units. */
   readonly tokenCharsMax: number;
-  /** Values within one form: bounds the memory of what is read at once (about 100 bytes each). */
+  /** The maximum number of values in one form. This bounds memory use, at about 100 bytes per value. */
   readonly valuesMax: number;
 }
 
 export const EDN_LIMITS: EdnLimits = Object.freeze({ depthMax: 100, tokenCharsMax: 1024 * 1024, valuesMax: 1_000_000 });
 
-/** What is empty is one and the same: a million of them would else take longer, and more memory, than what surrounds them. */
+/** Empty collections share one instance, which saves time and memory in files that contain millions of them. */
 const NONE: readonly never[] = Object.freeze([]);
 const EMPTY_MAP: Edn = Object.freeze({ kind: 'map', entries: NONE });
-/** A map with fewer keys is searched, key by key, for one that is there twice. */
+/** Maps with fewer keys than this are checked for duplicates by linear search. */
 const FEW_KEYS = 16;
-/** So much of an offending word is shown. */
+/** The maximum length of an invalid token in an error message. */
 const WORD_CHARS = 80;
 const METADATA: ReadonlySet<string> = new Set(['keyword', 'symbol', 'map']);
 const CLOSERS: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}' };
 /**
- * Reads EDN forms from a text, one at a time; a list or vector at the top gives its items one at a time. Beside EDN, what Clojure's own
- * reader of it takes: maps whose keys share a namespace, `#:jepsen{:a 1}`, and metadata, `^:fast [1 2]`, which is dropped.
+ * Reads EDN forms one at a time. A top-level list or vector is streamed item by item. Like Clojure's own reader, it
+ * also accepts namespaced maps (`#:jepsen{:a 1}`) and metadata (`^:fast [1 2]`), which it discards.
  */
 export class EdnReader {
   private readonly window: TextWindow;
-  /** What the window shows. */
+  /** The text of the current window. */
   private text: string;
   private at = 0;
   private values = 0;
@@ -76,7 +76,7 @@ export class EdnReader {
     this.text = this.window.text;
   }
 
-  /** @throws FormatError */
+  /** @throws FormatError if the text is not valid EDN. */
   *forms(): Generator<EdnForm, void> {
     for (;;) {
       const top = this.whole(() => this.top());
@@ -93,7 +93,11 @@ export class EdnReader {
     }
   }
 
-  /** The first form, and what stands behind it. @throws FormatError */
+  /**
+   * Returns the first form and the text after it.
+   *
+   * @throws FormatError if the form is not valid EDN.
+   */
   first(): { readonly form: Edn; readonly rest: string } | undefined {
     return this.whole(() => {
       if (this.skip(0) >= this.text.length) return undefined;
@@ -101,7 +105,9 @@ export class EdnReader {
     });
   }
 
-  /** Reads something; from its beginning, with more of the text, where what is held of it ended too early. */
+  /**
+   * Runs `read`, and retries it from the same position with a larger window if it reaches the end of the current one.
+   */
   private whole<T>(read: () => T): T {
     for (;;) {
       const start = this.at;
@@ -109,19 +115,19 @@ export class EdnReader {
       this.values = 0;
       try {
         const result = read();
-        // A word that ends where the window does may go on behind it.
+        // A token that ends at the edge of the window may continue beyond it.
         if (this.at < this.text.length || !this.more(start)) return result;
       } catch (error) {
         const isCut = this.at >= this.text.length || (error instanceof FormatError && error.code === 'truncated');
         if (isCut && this.more(start)) continue;
-        // More was taken in to show what stands there: perhaps it is no error then.
+        // Building the error message extended the window, so the input may be valid after all.
         if (this.text.length === length) throw error;
         this.at = start;
       }
     }
   }
 
-  /** Goes back to `start`, with more of the text behind it. @returns false at the text's end. */
+  /** Rewinds to `start` and extends the window. Returns false at the end of the input. */
   private more(start: number): boolean {
     if (!this.window.moveTo(start)) return false;
     this.text = this.window.text;
@@ -143,7 +149,7 @@ export class EdnReader {
     return { form: this.read(depth), at, line: this.window.lineOf(at) };
   }
 
-  /** An error at a place of the text. */
+  /** Creates an error for the given offset. */
   fault(code: FormatErrorCode, at: number, expected: string, hint: string, value?: string): FormatError {
     const place = this.window.placeOf(at);
     return new FormatError({ code, ...place, value: value ?? this.word(at), expected, hint });
@@ -155,7 +161,7 @@ export class EdnReader {
     return /^[^\s,()[\]{}]+/.exec(near)?.[0] ?? near.slice(0, 1);
   }
 
-  /** Moves to the next form: over blanks, comments and discarded forms. */
+  /** Skips whitespace, comments and discarded forms, and returns the offset of the next form. */
   private skip(depth: number): number {
     const { text } = this;
     for (;;) {
@@ -181,14 +187,19 @@ export class EdnReader {
       'truncated',
       this.text.length,
       expected,
-      `Opened in line ${line}, column ${column}. Was the file cut off?`,
+      `It was opened at line ${line}, column ${column}. The file may be truncated.`,
       '',
     );
   }
 
   private checkDepth(depth: number, at: number): void {
     if (depth <= this.limits.depthMax) return;
-    throw this.fault('too-deep', at, `at most ${this.limits.depthMax} levels of nesting`, 'Is this a history?');
+    throw this.fault(
+      'too-deep',
+      at,
+      `at most ${this.limits.depthMax} levels of nesting`,
+      'Check that this file is a history.',
+    );
   }
 
   private read(depth: number): Edn {
@@ -199,7 +210,7 @@ export class EdnReader {
         'too-many-values',
         at,
         `at most ${this.limits.valuesMax} values in one form`,
-        'One map an event. Is this a history?',
+        'A history has one map per event. Check that this file is a history.',
       );
     }
     const char = this.text[at];
@@ -219,7 +230,10 @@ export class EdnReader {
     return this.atom();
   }
 
-  /** Is this the end of what was opened at `opened`? Then moves behind it. */
+  /**
+   * Consumes the closing delimiter of the collection opened at `opened`, and returns true, if that delimiter comes
+   * next.
+   */
   private closes(closer: string, opened: number | Place, depth: number): boolean {
     const char = this.text[this.skip(depth)];
     if (char === undefined) throw this.cutOff(opened, closer);
@@ -229,7 +243,13 @@ export class EdnReader {
     }
     if (char !== ')' && char !== ']' && char !== '}') return false;
     const { line, column } = typeof opened === 'number' ? this.window.placeOf(opened) : opened;
-    throw this.fault('syntax', this.at, closer, `Closes what was opened in line ${line}, column ${column}.`, char);
+    throw this.fault(
+      'syntax',
+      this.at,
+      closer,
+      `The matching bracket was opened at line ${line}, column ${column}.`,
+      char,
+    );
   }
 
   private items(closer: string, opened: number, depth: number): readonly Edn[] {
@@ -239,7 +259,7 @@ export class EdnReader {
     return items;
   }
 
-  /** @param namespace of those of its keys that are names and have none. */
+  /** @param namespace is added to keyword and symbol keys that have no namespace of their own. */
   private map(depth: number, namespace?: string): Edn {
     const opened = this.at++;
     if (this.closes('}', opened, depth + 1)) return EMPTY_MAP;
@@ -252,11 +272,22 @@ export class EdnReader {
       const key = namespace === undefined ? written : qualified(written, namespace);
       const name = typeof key === 'object' && key?.kind === 'keyword' ? `:${key.name}` : canonical(key);
       if (many === undefined ? names.includes(name) : many.has(name))
-        throw this.fault('syntax', keyAt, 'each key once', 'A map with one key twice has two meanings.');
+        throw this.fault(
+          'syntax',
+          keyAt,
+          'unique map keys',
+          'This key appears twice in the map. Remove one of the entries.',
+        );
       if (names.length < FEW_KEYS) names.push(name);
       else (many ??= new Set(names)).add(name);
       if (this.closes('}', opened, depth + 1)) {
-        throw this.fault('syntax', this.at - 1, 'a value for the last key', 'A map holds pairs.', '}');
+        throw this.fault(
+          'syntax',
+          this.at - 1,
+          'a value for the last key',
+          'A map must contain an even number of forms.',
+          '}',
+        );
       }
       const at = this.at;
       entries.push({ key, value: this.read(depth + 1), at });
@@ -264,7 +295,7 @@ export class EdnReader {
     return { kind: 'map', entries };
   }
 
-  /** Passes by what stands before a form and describes it. @returns where that form begins. */
+  /** Skips a metadata annotation and returns the offset of the form that it annotates. */
   private metadata(depth: number): number {
     const start = this.at++;
     this.checkDepth(depth, start);
@@ -272,22 +303,24 @@ export class EdnReader {
     const about = this.read(depth + 1);
     const isMetadata =
       typeof about === 'string' || (about !== null && typeof about === 'object' && METADATA.has(about.kind));
-    if (!isMetadata) throw this.fault('syntax', at, 'metadata: a keyword, a map, a symbol or a text', 'After ^.');
+    if (!isMetadata)
+      throw this.fault('syntax', at, 'metadata (a keyword, map, symbol or string)', 'In EDN, ^ introduces metadata.');
     const next = this.skip(depth + 1);
     if (next >= this.text.length) throw this.cutOff(start, 'a form after its metadata');
     return next;
   }
 
-  /** `#:name{…}`; `#::{…}`, of the namespace that reads it, is for programs. */
+  /** Reads `#:name{…}`. The auto-resolved form `#::{…}` only has a meaning in source code and is rejected. */
   private namespacedMap(depth: number): Edn {
     const start = this.at;
     this.at += 2;
     const namespace = this.token(start);
     if (!NAME.test(namespace) || namespace.includes('/'))
-      throw this.fault('syntax', start, 'a namespace, as in #:name{…}', 'Its keys are :name/a and so on.');
+      throw this.fault('syntax', start, 'a namespace, as in #:name{…}', 'For example, #:db{:id 1} means {:db/id 1}.');
     const at = this.skip(depth + 1);
     if (at >= this.text.length) throw this.cutOff(start, `a map after #:${namespace}`);
-    if (this.text[at] !== '{') throw this.fault('syntax', at, `a map after #:${namespace}`, 'Only maps have keys.');
+    if (this.text[at] !== '{')
+      throw this.fault('syntax', at, `a map after #:${namespace}`, 'A namespace prefix can only be applied to a map.');
     return this.map(depth, namespace);
   }
 
@@ -304,7 +337,7 @@ export class EdnReader {
       return tag === '#NaN' ? NaN : tag === '#Inf' ? Infinity : -Infinity;
     }
     if (!NAME.test(tag))
-      throw this.fault('syntax', start, 'a tag, #{ or #_', 'Other reader macros of Clojure are not EDN.');
+      throw this.fault('syntax', start, 'a tag, #{ or #_', "Clojure's other reader macros are not valid EDN.");
     if (this.skip(depth + 1) >= this.text.length) throw this.cutOff(start, `a form after #${tag}`);
     return { kind: 'tagged', tag, value: this.read(depth + 1) };
   }
@@ -326,7 +359,7 @@ export class EdnReader {
       'token-too-long',
       start,
       `at most ${this.limits.tokenCharsMax} characters in one token`,
-      'Is this a history?',
+      'Check that this file is a history.',
     );
   }
 
@@ -335,7 +368,7 @@ export class EdnReader {
     const token = this.token(start);
     const atom = this.atoms.of(token);
     if (atom !== undefined) return atom;
-    throw this.fault('syntax', start, 'an EDN form', 'Is this an EDN file, and in UTF-8?');
+    throw this.fault('syntax', start, 'an EDN form', 'Check that the file is EDN, encoded in UTF-8.');
   }
 
   private string(): string {
@@ -364,12 +397,13 @@ export class EdnReader {
     const found = escapeIn(this.text.slice(at + 1, at + 6));
     if (found !== undefined) return found;
     const char = this.text[at + 1] ?? '';
-    if (char === '' || (char === 'u' && at + 6 > this.text.length)) throw this.cutOff(at, 'the rest of an escape');
+    if (char === '' || (char === 'u' && at + 6 > this.text.length))
+      throw this.cutOff(at, 'the rest of an escape sequence');
     throw this.fault(
       'syntax',
       at,
-      'an escape: \\n \\t \\r \\b \\f \\\\ \\" or \\u and four digits',
-      'EDN knows no others.',
+      'an escape sequence (\\n \\t \\r \\b \\f \\\\ \\" or \\u with four hex digits)',
+      'EDN supports no other escape sequences.',
       `\\${char}`,
     );
   }
@@ -380,16 +414,21 @@ export class EdnReader {
     if (start + 1 >= this.text.length) throw this.cutOff(start, 'a character');
     const value = characterNamed((this.text[start + 1] as string) + this.token(start));
     if (value.length > 1)
-      throw this.fault('syntax', start, 'a character such as \\a, \\newline or \\u00e4', 'Is a text in quotes meant?');
+      throw this.fault(
+        'syntax',
+        start,
+        'a character such as \\a, \\newline or \\u00e4',
+        'To write a string, put it in double quotes.',
+      );
     return { kind: 'character', name: value };
   }
 }
 
-/** A key as it stands in `#:namespace{…}`: one that has a namespace keeps it, and `:_/a` has none. */
+/** Resolves a key of `#:namespace{…}`. A key with its own namespace keeps it, and `:_/a` becomes `:a`. */
 function qualified(key: Edn, namespace: string): Edn {
   if (key === null || typeof key !== 'object' || (key.kind !== 'keyword' && key.kind !== 'symbol')) return key;
   const { kind, name } = key;
   if (name.startsWith('_/') && name.length > 2) return { kind, name: name.slice(2) };
-  // The name of division has a slash, and no namespace.
+  // The division symbol contains a slash but has no namespace.
   return name.includes('/') && name !== '/' ? key : { kind, name: `${namespace}/${name}` };
 }

@@ -1,20 +1,21 @@
 import type { HistoryEvent, ProcessId, Value } from '../../engine/history.js';
+import { isList } from '../values.js';
 
-/** What formats of events have in common: the names of their fields and types, and what may be left out. */
+/** The event types and field names shared by all event-based formats. */
 export const TYPES: readonly string[] = ['invoke', 'ok', 'fail', 'info'];
 export const FIELDS: readonly string[] = ['index', 'time', 'type', 'process', 'f', 'key', 'value', 'error', 'node'];
 
-/** Stands for the process of an event that names none, until all events are known (`withProcesses`). */
+/** A placeholder for a missing process, replaced by `withProcesses` once all events have been read. */
 export const NO_PROCESS = -1;
 
 /** An event and the line it came from. */
 export interface LocatedEvent {
   readonly event: HistoryEvent;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
 }
 
-/** A type as it may be written, `OK` or `:ok`; undefined if it is none. */
+/** Parses an event type, accepting spellings such as `OK` and `:ok`. Returns undefined for an unknown type. */
 export function typeNamed(name: string): HistoryEvent['type'] | undefined {
   if (TYPES.includes(name)) return name as HistoryEvent['type'];
   const plain = name.replace(/^:/, '').toLowerCase();
@@ -27,11 +28,10 @@ export function isNemesis(name: unknown): name is Extract<ProcessId, string> {
 
 const STEP_NAMES: readonly unknown[] = ['r', 'w', 'append', 'read', 'write'];
 
-/** Is this the value of a transaction, such as `[["append", "x", 1], ["r", "y", null]]`? Elle does not ask for `:f :txn` then. */
+/**
+ * True if the value looks like a transaction, such as `[["append", "x", 1], ["r", "y", null]]`. Elle does not require
+ * `:f :txn` for such values.
+ */
 export function isTransaction(value: Value | undefined): boolean {
   return isList(value) && value.every((step) => isList(step) && step.length <= 3 && STEP_NAMES.includes(step[0]));
-}
-
-export function isList(value: Value | undefined): value is readonly Value[] {
-  return Array.isArray(value);
 }

@@ -1,6 +1,7 @@
 import { CheckError } from '../check-error.js';
 import { shorten } from '../values.js';
 
+/** The kind of a `FormatError`. */
 export type FormatErrorCode =
   | 'empty'
   | 'unknown-format'
@@ -14,11 +15,11 @@ export type FormatErrorCode =
 
 export interface FormatFault {
   readonly code: FormatErrorCode;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** From 1, in UTF-16 units. */
+  /** The column, starting at 1, in UTF-16 code units. */
   readonly column: number;
-  /** What stands there, as text (cut when long). */
+  /** The offending text, truncated if it is long. */
   readonly value: string;
   readonly expected: string;
   readonly hint: string;
@@ -27,7 +28,9 @@ export interface FormatFault {
 
 const VALUE_CHARS_MAX = 60;
 
-/** A history file that cannot be read: says where, what stands there, what was expected and what to do. */
+/**
+ * Thrown when a history file cannot be parsed. It gives the position, the offending text, what was expected and a hint.
+ */
 export class FormatError extends CheckError implements FormatFault {
   override readonly name = 'FormatError';
   readonly code: FormatErrorCode;
@@ -44,7 +47,7 @@ export class FormatError extends CheckError implements FormatFault {
       fault.file === undefined
         ? `line ${fault.line}, column ${fault.column}`
         : `${fault.file}:${fault.line}:${fault.column}`;
-    super(`${place}: ${value === '' ? 'nothing' : value} where ${fault.expected} was expected`);
+    super(`${place}: expected ${fault.expected}, got ${value === '' ? 'nothing' : value}`);
     this.code = fault.code;
     this.line = fault.line;
     this.column = fault.column;
@@ -54,12 +57,15 @@ export class FormatError extends CheckError implements FormatFault {
     if (fault.file !== undefined) this.file = fault.file;
   }
 
-  /** The same with the file's name, for readers that saw only its text. */
+  /** Returns a copy of the error with a file name, which the parsers do not know. */
   inFile(file: string): FormatError {
     return new FormatError({ ...this.fault, file });
   }
 
-  /** The same with its place in the whole, for readers that saw only a part of one line, from behind `columns` on. */
+  /**
+   * Returns a copy with its position in the whole file, for an error in a fragment that starts after `columns`
+   * characters of `line`.
+   */
   movedTo(line: number, columns: number): FormatError {
     return new FormatError({ ...this.fault, line, column: this.column + columns });
   }
@@ -73,13 +79,13 @@ export class FormatError extends CheckError implements FormatFault {
 // eslint-disable-next-line no-control-regex -- control characters are what it looks for
 const UNPRINTABLE = /[\u0000-\u001f\u007f-\u009f\ud800-\udfff\ufffd\u2028\u2029]/g;
 
-/** Control and broken characters as escapes: what is printed is what is meant. */
+/** Escapes control characters and surrogates so that they are visible in a message. */
 function printable(text: string): string {
   const head = text.slice(0, 4 * VALUE_CHARS_MAX);
   return head.replace(UNPRINTABLE, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** Line and column of a place in a text, both from 1. */
+/** Converts an offset to a line and a column, both starting at 1. */
 export function placeOf(text: string, offset: number): { line: number; column: number } {
   let line = 1;
   let start = 0;

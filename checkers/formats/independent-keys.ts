@@ -1,9 +1,9 @@
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
-import { isList } from './event-shape.js';
+import { isList } from '../values.js';
 
 /**
- * Are the values pairs of a key and a value, as Jepsen's independent tests write them? A read says so: elsewhere it is called with
- * nothing.
+ * True if the values look like the `[key value]` pairs of Jepsen's independent tests. Reads give this away, because an
+ * ordinary read is invoked with nil.
  */
 export function looksIndependent(history: History): boolean {
   return allOperations(history, (event) => event.key === undefined && !notAPair(event));
@@ -13,12 +13,15 @@ export function notAPair({ process, value }: HistoryEvent): boolean {
   return process !== 'nemesis' && !(isList(value) && value.length === 2);
 }
 
-/** Does `writeJepsen` put the keys of this history into its values? Where `looksIndependent` knows it again by them. */
+/**
+ * True if `writeJepsen` writes this history's keys as `[key value]` pairs. It does so when `looksIndependent` would
+ * recognise them on reading.
+ */
 export function keysStandInValues(history: History): boolean {
   return allOperations(history, ({ key }) => key !== undefined);
 }
 
-/** Is there a read, no transaction, and nothing but what is so? */
+/** True if the history has at least one read, no transactions, and only client events that satisfy `isSo`. */
 function allOperations(history: History, isSo: (event: HistoryEvent) => boolean): boolean {
   let read = false;
   for (const event of history) {
@@ -29,13 +32,13 @@ function allOperations(history: History, isSo: (event: HistoryEvent) => boolean)
   return read;
 }
 
-/** Takes the pairs apart. */
+/** Splits each `[key value]` pair into the event's `key` and `value`. */
 export function withKeys(history: History): HistoryEvent[] {
   return history.map((event) => {
     if (event.process === 'nemesis') return event;
     const [key, value] = event.value as unknown as readonly [Value, Value];
     const { index, time, type, process, f, error, node } = event;
-    // Most have no more: to name the fields takes half as long as to copy what is there.
+    // Most events have no other fields, and listing the fields is twice as fast as a spread.
     if (error === undefined && node === undefined) return { index, time, type, process, f, key, value };
     return { ...event, key, value };
   });

@@ -6,20 +6,25 @@ import { FormatError } from './format-error.js';
 import { linesOf, type Line } from './line-splitter.js';
 import type { Text } from './text-window.js';
 
-/** What stands before an operation in a log: all up to the name of who logs them, `jepsen.util`. */
+/** Matches the logger name, `jepsen.util`, which ends the prefix of a logged operation. */
 const LOGGED = /\bjepsen\.util(?:\s+-|:)?\s+/;
-/** `<process> :<type> :<operation> <value> <error>`, with tabs, or with the blanks that are left of them on a page. */
+/**
+ * Matches `<process> :<type> :<operation> <value> <error>`. The separators are tabs, or spaces if the log was copied
+ * from a web page.
+ */
 const OPERATION = /^(\d+|:nemesis)\s+:(\w+)\s+(:[^\s"]+|"[^"]*")(?:\s+(.*))?$/;
 const BEGINNING = /^(?:\d+|:nemesis)\s+:/;
 const EXPECTED = '<process> :<invoke|ok|fail|info> :<operation> <value>';
-const HINT = 'This was taken for a log of Jepsen, or for its history.txt.';
+const HINT = 'The file is being read as a Jepsen log or history.txt.';
 
 /**
- * Reads what Jepsen logs (`jepsen.log`, today's and that of its etcd test, which Porcupine keeps for its tests) and its `history.txt`:
- * one operation a line, as `jepsen.util/op->str` writes them. Other lines of a log are passed by.
+ * Reads a `jepsen.log` or `history.txt`, which have one operation per line in the format of `jepsen.util/op->str`.
+ * Other log lines are skipped. The older log format of Jepsen's etcd test, which Porcupine uses as test data, is also
+ * supported.
  *
- * @param isOfEtcd there a failed compare-and-set met another value, and an error stands in the place of the value
- * @throws FormatError
+ * @param isOfEtcd selects the etcd dialect, in which a failed compare-and-set means a mismatch and an error replaces
+ *   the value.
+ * @throws FormatError if an operation is malformed.
  */
 export function* readJepsenLog(text: Text, isOfEtcd = false): Generator<LocatedEvent, void> {
   const clock = new LogClock();
@@ -31,7 +36,7 @@ export function* readJepsenLog(text: Text, isOfEtcd = false): Generator<LocatedE
     const from = logged === null ? 0 : logged.index + logged[0].length;
     const rest = line.text.slice(from).trimEnd();
     if (!BEGINNING.test(rest)) {
-      // In a history.txt, only the text of an error goes on in the next line.
+      // In history.txt, only an error message may continue on the next line.
       const isBroken = index > 0 && !isLog && !mayGoOn && rest !== '';
       if (isBroken) throw fault(line, 0, EXPECTED);
       continue;
@@ -44,7 +49,7 @@ export function* readJepsenLog(text: Text, isOfEtcd = false): Generator<LocatedE
   }
 }
 
-/** One operation, of which the line may say more before it. */
+/** Parses the operation that starts at offset `from` of a log line. */
 class LoggedOperation {
   constructor(
     private readonly line: Line,
@@ -70,7 +75,7 @@ class LoggedOperation {
       : { ...common, value };
   }
 
-  /** Whatever a nemesis did: its texts may stand there without quotes. */
+  /** Parses a nemesis value leniently, because it may be unquoted text. */
   private loose(text: string): Value {
     try {
       const { value, error } = this.valueAndError(text);
@@ -97,7 +102,7 @@ class LoggedOperation {
   }
 }
 
-/** `:timeout` and `timeout` are one error, as in `history.edn`. */
+/** Strips the colon from a keyword, so that `:timeout` gives the same error as in `history.edn`. */
 function plainError(text: string): string {
   return /^:[^\s]+$/.test(text) ? text.slice(1) : text;
 }
@@ -105,11 +110,11 @@ function plainError(text: string): string {
 const MS_A_DAY = 86_400_000;
 const DATE = /\b(\d{4})-(\d\d)-(\d\d)[ T](\d\d):(\d\d):(\d\d)[.,](\d{3})/;
 
-/** The times that stand before the lines of a log, counted from the first. */
+/** Converts the timestamps of log lines to times relative to the first one. */
 class LogClock {
   private began: number | undefined;
 
-  /** Microseconds; undefined where no time stands. */
+  /** Returns the time in microseconds, or undefined if the line has no timestamp. */
   timeOf(line: string): number | undefined {
     const match = DATE.exec(line.slice(0, 80));
     if (match === null) return undefined;
@@ -128,7 +133,7 @@ class LogClock {
   }
 }
 
-/** Days from 1 March of the year 0: a year that begins in March ends with the day that is not always there. */
+/** Counts days since 1 March of year 0. Starting the year in March puts the leap day at its end. */
 function daysBefore(year: number, month: number, day: number): number {
   const years = month < 3 ? year - 1 : year;
   const months = (month + 9) % 12;

@@ -10,15 +10,16 @@ const HINT = 'An event is a map such as {:index 0 :time 3291485317 :type :invoke
 
 export interface JepsenOptions {
   readonly limits?: EdnLimits;
-  /** Values are pairs `[key value]`, as Jepsen's independent tests write them; recognised when left out. */
+  /** Whether values are `[key value]` pairs, as in Jepsen's independent tests. Detected automatically if omitted. */
   readonly independent?: boolean;
 }
 
 /**
- * Reads a Jepsen history: one map a line, or a vector of maps, also as `#jepsen.history.Op{…}`. Times become microseconds.
- * What Elle does not need may be left out: an index and a time are counted, and a transaction has no `:f`.
+ * Reads a Jepsen history: one map per line or a vector of maps, optionally tagged as `#jepsen.history.Op{…}`. Times are
+ * converted to microseconds. Fields that Elle does not need are optional: `:index` and `:time` default to the event's
+ * position, and a transaction may omit `:f`.
  *
- * @throws FormatError
+ * @throws FormatError if the EDN or an event is malformed.
  */
 export function* readJepsen(text: Text, options: JepsenOptions = {}): Generator<LocatedEvent, void> {
   const reader = new EdnReader(text, options.limits);
@@ -33,7 +34,7 @@ export function* readJepsen(text: Text, options: JepsenOptions = {}): Generator<
   }
 }
 
-/** One map as an event, each field checked. */
+/** Validates an EDN map and converts it to an event. */
 class EventMap {
   private readonly fields = new Map<string, EdnEntry>();
 
@@ -82,11 +83,11 @@ class EventMap {
     const entry = this.fields.get(name);
     if (entry !== undefined) return this.reader.fault('bad-event', entry.at, expected, HINT);
     const like = this.like(name);
-    const hint = like === undefined ? HINT : `Is :${like} meant to be :${name}?`;
+    const hint = like === undefined ? HINT : `Did you mean :${name} instead of :${like}?`;
     return this.reader.fault('bad-event', this.start, `a map with :${name} (${expected})`, hint);
   }
 
-  /** A field that we do not know, and that is called almost so. */
+  /** Returns an unknown field whose name looks like a misspelling of `name`. */
   private like(name: string): string | undefined {
     return nearestName(
       name,
@@ -106,7 +107,7 @@ class EventMap {
     if (name !== undefined) return name;
     if (process === 'nemesis') return 'nemesis';
     if (!this.has('f') && mayBeNameless) return 'txn';
-    throw this.fault('f', "the operation's name");
+    throw this.fault('f', 'an operation name');
   }
 
   private process(): HistoryEvent['process'] {
@@ -114,7 +115,7 @@ class EventMap {
     if (isNemesis(nameOf(value))) return 'nemesis';
     if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return value;
     if (value === null && this.like('process') === undefined) return NO_PROCESS;
-    throw this.fault('process', 'an integer from 0, or :nemesis');
+    throw this.fault('process', 'a non-negative integer or :nemesis');
   }
 
   private integer(name: string): number | undefined {

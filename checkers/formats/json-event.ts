@@ -7,11 +7,11 @@ import { jsonFault } from './json-fault.js';
 import { parseExactly, ValueFault, valueFromJson } from './json-value.js';
 import { placeIn, type Line } from './line-splitter.js';
 
-const HINT = 'An event is such as {"index":0,"time":0,"type":"invoke","process":0,"f":"read","key":"x","value":null}.';
+const HINT = 'An event looks like {"index":0,"time":0,"type":"invoke","process":0,"f":"read","key":"x","value":null}.';
 
 type JsonObject = { readonly [name: string]: unknown };
 
-/** @throws FormatError for what is no JSON, or no object */
+/** @throws FormatError if the line is not a JSON object. */
 export function objectIn(line: Line, hint = HINT): JsonObject {
   const json = parsed(line, JSON.parse, hint);
   if (isRecord(json)) return json;
@@ -22,7 +22,7 @@ function parsed(line: Line, parse: (text: string) => unknown, hint: string): unk
   try {
     return parse(line.text);
   } catch {
-    // One event a line, cut out of an array: with a comma behind it.
+    // A line copied from a JSON array may have a trailing comma.
     const bare = line.text.replace(/\}\s*,\s*$/, '}');
     if (bare !== line.text) return parsed({ ...line, text: bare }, parse, hint);
     const { at = 0, expected = 'JSON', truncated = false } = jsonFault(line.text) ?? {};
@@ -33,7 +33,7 @@ function parsed(line: Line, parse: (text: string) => unknown, hint: string): unk
       at,
       value,
       expected,
-      truncated ? 'Was the file cut off?' : hint,
+      truncated ? 'The file may be truncated.' : hint,
     );
   }
 }
@@ -50,14 +50,14 @@ export function faultIn(
 }
 
 /**
- * Reads the events of one history. What others leave out is made good: an index and a time are counted, and a transaction needs no
- * name.
+ * Parses the events of one history. A missing index or time defaults to the event's position, and a transaction may
+ * omit `f`.
  */
 export class JsonEvents {
   private position = 0;
   private hasNamelessTransactions = false;
 
-  /** @throws FormatError */
+  /** @throws FormatError if the line is not a valid event. */
   read(line: Line): HistoryEvent {
     const fields = new EventFields(line, objectIn(line));
     if (this.position === 0) for (const name of ['index', 'time']) fields.checkSpelling(name);
@@ -68,7 +68,7 @@ export class JsonEvents {
   }
 }
 
-/** One object as an event, each field checked. */
+/** Validates a JSON object and converts it to an event. */
 class EventFields {
   private readonly json: JsonObject;
 
@@ -88,27 +88,28 @@ class EventFields {
     const plain = value === undefined ? null : this.value('value');
     const mayBeNameless = isTransaction(plain) || (hasNamelessTransactions && plain === null);
     return {
-      index: isCount(index) ? index : this.wrong('index', 'an integer from 0'),
+      index: isCount(index) ? index : this.wrong('index', 'a non-negative integer'),
       time: isInteger(time) ? time : this.wrong('time', 'an integer number of microseconds'),
-      type: (typeof type === 'string' ? typeNamed(type) : undefined) ?? this.wrong('type', TYPES.join(', ')),
+      type:
+        (typeof type === 'string' ? typeNamed(type) : undefined) ?? this.wrong('type', `one of ${TYPES.join(', ')}`),
       process: isCount(process) ? process : this.otherProcess(process),
-      f: isText(f) ? f : f === undefined && mayBeNameless ? 'txn' : this.wrong('f', "the operation's name"),
+      f: isText(f) ? f : f === undefined && mayBeNameless ? 'txn' : this.wrong('f', 'an operation name'),
       ...(key !== undefined && { key: this.value('key') }),
       value: plain,
       ...(isSaid(error) && { error: isText(error) ? error : writeEdn(this.value('error')) }),
-      ...(isSaid(node) && { node: isText(node) ? node : this.wrong('node', "a node's name") }),
+      ...(isSaid(node) && { node: isText(node) ? node : this.wrong('node', 'a node name') }),
     };
   }
 
-  /** @throws FormatError where a field is not there, and one that is there is called almost so */
+  /** @throws FormatError if the field is missing and an unknown field looks like a misspelling of it. */
   checkSpelling(name: string): void {
-    if (!this.has(name) && this.like(name) !== undefined) this.wrong(name, 'as its name is');
+    if (!this.has(name) && this.like(name) !== undefined) this.wrong(name, 'with exactly this name');
   }
 
   private otherProcess(process: unknown): HistoryEvent['process'] {
     if (isNemesis(process)) return 'nemesis';
     if (process === undefined && this.like('process') === undefined) return NO_PROCESS;
-    return this.wrong('process', 'an integer from 0 or "nemesis"');
+    return this.wrong('process', 'a non-negative integer or "nemesis"');
   }
 
   private like(name: string): string | undefined {
@@ -120,9 +121,9 @@ class EventFields {
 
   private wrong(name: string, expected: string): never {
     const value = this.json[name];
-    if (value !== undefined) throw this.fault(name, showValue(value), `${name}: ${expected}`);
+    if (value !== undefined) throw this.fault(name, showValue(value), `${name} to be ${expected}`);
     const like = this.like(name);
-    const hint = like === undefined ? HINT : `Is ${like} meant to be ${name}?`;
+    const hint = like === undefined ? HINT : `Did you mean ${name} instead of ${like}?`;
     throw this.fault(like, this.line.text, `a field ${name} (${expected})`, hint);
   }
 
@@ -135,7 +136,7 @@ class EventFields {
     }
   }
 
-  /** The same with large integers as they stand there. */
+  /** Parses the field again, this time without rounding large integers. */
   private exactValue(name: string): Value {
     try {
       return valueFromJson(named(parseExactly(this.line.text) as JsonObject)[name]);
@@ -152,7 +153,7 @@ class EventFields {
   }
 }
 
-/** Go writes the fields of a struct with capitals: `{"Type":"ok","Process":0,…}`. */
+/** Lower-cases the field names, because Go capitalizes struct fields: `{"Type":"ok","Process":0,…}`. */
 function named(json: JsonObject): JsonObject {
   if (json['type'] !== undefined) return json;
   return Object.fromEntries(Object.entries(json).map(([name, value]) => [name.toLowerCase(), value]));
@@ -170,7 +171,7 @@ function isText(value: unknown): value is string {
   return typeof value === 'string' && value !== '';
 }
 
-/** Many write what they do not know as `null` or as an empty text. */
+/** Many tools write `null` or an empty string for a missing value. */
 function isSaid(value: unknown): boolean {
   return value !== undefined && value !== null && value !== '';
 }

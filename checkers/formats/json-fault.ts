@@ -1,9 +1,9 @@
-/** Where and why a text is not JSON. */
+/** The position and cause of a JSON syntax error. */
 export interface JsonFault {
   /** Offset in the text. */
   readonly at: number;
   readonly expected: string;
-  /** The text ends where more was needed. */
+  /** True if the text ended unexpectedly. */
   readonly truncated: boolean;
 }
 
@@ -15,8 +15,8 @@ const WORD = /true|false|null/y;
 const SPACE = /[ \t\r\n]*/y;
 
 /**
- * Finds the first thing that keeps a text from being JSON. `JSON.parse` says it in other words in every engine, and often
- * without the place: this says it the same everywhere. Undefined when the text is JSON.
+ * Finds the first syntax error in a JSON text, or returns undefined if the text is valid. The messages of `JSON.parse`
+ * differ between engines and often lack a position, so they cannot be used.
  */
 export function jsonFault(text: string): JsonFault | undefined {
   const nest: ('[' | '{')[] = [];
@@ -40,7 +40,7 @@ export function jsonFault(text: string): JsonFault | undefined {
       at++;
       expects = 'comma-or-end';
     } else if (expects === 'comma-or-end') {
-      if (char !== ',') return fault(`, or ${nest.at(-1) === '{' ? '}' : ']'}`);
+      if (char !== ',') return fault(`a comma or ${nest.at(-1) === '{' ? '}' : ']'}`);
       at++;
       expects = nest.at(-1) === '{' ? 'key' : 'value';
     } else if (expects === 'colon') {
@@ -66,6 +66,6 @@ function stringFault(text: string, at: number): JsonFault | undefined {
   STRING_START.lastIndex = at;
   if (!STRING_START.test(text)) return undefined;
   const stop = STRING_START.lastIndex;
-  const expected = text[stop] === '\\' ? 'an escape such as \\n or \\u00e4' : 'the closing " of a text';
+  const expected = text[stop] === '\\' ? 'an escape sequence such as \\n or \\u00e4' : 'the closing " of a string';
   return { at: stop, expected, truncated: stop >= text.length };
 }

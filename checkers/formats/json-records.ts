@@ -4,14 +4,14 @@ import type { Text } from './text-window.js';
 
 const [QUOTE, BACKSLASH, NEW_LINE, COMMA, HASH, SLASH] = [34, 92, 10, 44, 35, 47];
 const [OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [91, 93, 123, 125];
-const EXPECTED = 'an object {…}, or the end of the array';
-const HINT = 'A history is an array of events, or one event after the other.';
+const EXPECTED = 'an object {…} or the end of the array';
+const HINT = 'A history is an array of events, or a sequence of events without brackets.';
 
 /**
- * The objects of a text of JSON one at a time, each as its text: in an array or one after the other, over any number of lines. Commas
- * and lines of comment (`//`, `#`) between them are passed by. Whether an object is JSON inside is for its reader to see.
+ * Yields the source text of each JSON object in an array or a plain sequence. An object may span several lines. Commas
+ * and comment lines (`//`, `#`) between objects are skipped. The caller validates the contents of each object.
  *
- * @throws FormatError
+ * @throws FormatError if there is other text between the objects, the array is not closed, or an object is too long.
  */
 export function* jsonRecords(text: Text): Generator<Line, void> {
   const records = new JsonRecords();
@@ -20,10 +20,10 @@ export function* jsonRecords(text: Text): Generator<Line, void> {
 }
 
 class JsonRecords {
-  /** What is looked at: from the beginning of an object that is not whole yet. */
+  /** The buffered text, starting at the current incomplete object. */
   private held = '';
   private at = 0;
-  /** Where the object began that is not whole yet, or -1. */
+  /** The offset of the current incomplete object, or -1 between objects. */
   private start = -1;
   private startColumn = 1;
   private startLine = 1;
@@ -31,7 +31,7 @@ class JsonRecords {
   private inText = false;
   private inComment = false;
   private line = 1;
-  /** Where the present line begins: before what is held, if negative. */
+  /** The offset of the current line. It is negative if the line starts before the buffer. */
   private lineStart = 0;
   private list: { readonly line: number; readonly column: number } | undefined;
 
@@ -48,18 +48,23 @@ class JsonRecords {
     if (this.start !== -1 && this.held.length > LINE_CHARS_MAX) throw this.tooLong();
   }
 
-  /** The rest, if there is one: an object that is cut off. */
+  /** Yields the last object if it is truncated, so that the caller reports the error. */
   *end(): Generator<Line, void> {
     if (this.start !== -1) {
       this.at = this.held.length;
       yield this.cut();
     } else if (this.list !== undefined) {
       const { line, column } = this.list;
-      throw this.fault('truncated', ']', `Opened in line ${line}, column ${column}. Was the file cut off?`, '');
+      throw this.fault(
+        'truncated',
+        ']',
+        `It was opened at line ${line}, column ${column}. The file may be truncated.`,
+        '',
+      );
     }
   }
 
-  /** Moves on to the next object, or to the end of what is held. */
+  /** Advances towards the next object, or to the end of the buffer. */
   private between(): void {
     const { held } = this;
     const code = held.charCodeAt(this.at);
@@ -87,7 +92,7 @@ class JsonRecords {
     }
   }
 
-  /** Looks for the end of the object. @returns whether it was found */
+  /** Scans for the end of the current object. Returns true if it was found. */
   private inside(): boolean {
     const { held } = this;
     let { at, inText, depth } = this;
@@ -130,7 +135,7 @@ class JsonRecords {
       column: line.column,
       value: this.held.slice(0, 80),
       expected: `an event of at most ${LINE_CHARS_MAX} characters`,
-      hint: 'Is this a history?',
+      hint: 'Check that this file is a history.',
     });
   }
 

@@ -1,24 +1,26 @@
 import type { Value } from '../../engine/history.js';
+import { isList } from '../values.js';
 
-/** What JSON can hold. */
+/** Any JSON value. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 const SPECIAL = ['#bigint', '#float', '#object'] as const;
 const DEPTH_MAX = 200;
 
-/** Why a value cannot be written or read. */
+/** Thrown when a value cannot be converted to or from JSON. */
 export class ValueFault extends Error {
   constructor(
     readonly offending: string,
     readonly expected: string,
   ) {
-    super(`${offending} where ${expected} was expected`);
+    super(`expected ${expected}, got ${offending}`);
   }
 }
 
 /**
- * A value as JSON that gives it back exactly: `{"#bigint": "9007199254740993"}`; numbers that JSON or a reader of JSON
- * would change as `{"#float": "-0"}`; objects that look like one of these as `{"#object": [[key, value], …]}`.
+ * Converts a value to JSON without loss. A bigint becomes `{"#bigint": "9007199254740993"}`, and a number that JSON
+ * would alter becomes `{"#float": "-0"}`. An object that could be mistaken for one of these becomes `{"#object": [[key,
+ * value], …]}`.
  */
 export function valueToJson(value: Value): Json {
   if (typeof value === 'bigint') return { '#bigint': String(value) };
@@ -30,9 +32,14 @@ export function valueToJson(value: Value): Json {
   return SPECIAL.some((name) => Object.hasOwn(value, name)) ? { '#object': entries } : Object.fromEntries(entries);
 }
 
-/** @throws ValueFault for what is nested too deeply, or is none of the special objects although it looks like one. */
+/**
+ * Restores a value encoded by `valueToJson`.
+ *
+ * @throws ValueFault if the value is nested more than 200 levels deep, contains an inexact number, or has a malformed
+ *   `#bigint`, `#float` or `#object`.
+ */
 export function valueFromJson(json: unknown, depth = 0): Value {
-  if (depth > DEPTH_MAX) throw new ValueFault('deep nesting', `at most ${DEPTH_MAX} levels`);
+  if (depth > DEPTH_MAX) throw new ValueFault('deeper nesting', `at most ${DEPTH_MAX} levels`);
   if (typeof json === 'number' && !exact(json)) {
     throw new ValueFault(String(json), 'an integer below 2^53, or {"#bigint": "…"} or {"#float": "…"}');
   }
@@ -43,10 +50,10 @@ export function valueFromJson(json: unknown, depth = 0): Value {
   return Object.fromEntries(Object.entries(json).map(([key, item]) => [key, valueFromJson(item, depth + 1)]));
 }
 
-// Texts are passed by as a whole: what looks like a number in them is none.
+// Strings are matched whole, so that digits inside them are not taken for numbers.
 const TEXT_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
-/** As `JSON.parse`, which rounds integers beyond 2^53: here they are `{"#bigint": "…"}`. */
+/** Like `JSON.parse`, but returns integers beyond 2^53 as `{"#bigint": "…"}` instead of rounding them. */
 export function parseExactly(text: string): unknown {
   const exactly = text.replace(TEXT_OR_NUMBER, (found) =>
     /^-?\d{16,}$/.test(found) && !Number.isSafeInteger(Number(found)) ? `{"#bigint":"${found}"}` : found,
@@ -80,11 +87,7 @@ function isPair(item: unknown): item is [string, unknown] {
   return Array.isArray(item) && item.length === 2 && typeof item[0] === 'string';
 }
 
-function isList(value: Value): value is readonly Value[] {
-  return Array.isArray(value);
-}
-
-// A reader of JSON rounds integers above 2^53, so that such a number may not be what was written.
+// JSON parsers round integers above 2^53, so such a number may differ from what was written.
 function exact(value: number): boolean {
   return Number.isFinite(value) && !Object.is(value, -0) && (!Number.isInteger(value) || Number.isSafeInteger(value));
 }

@@ -4,10 +4,10 @@ import { JsonEvents } from './json-event.js';
 import { valueToJson } from './json-value.js';
 import { LineSplitter, type Line } from './line-splitter.js';
 
-/** Empty, or a comment (`//`, `#`), as people add them. */
+/** Matches a blank line or a comment (`//`, `#`). */
 const SAYS_NOTHING = /^\s*(?:$|#|\/\/)/;
 
-/** Reads our own history format, one event a line, from chunks of any size. Blank lines and lines of comment are skipped. */
+/** Reads splitbrain's JSON lines format from chunks of any size. Blank lines and comment lines are skipped. */
 export class JsonlReader {
   private readonly lines: LineSplitter;
   private readonly events = new JsonEvents();
@@ -16,12 +16,12 @@ export class JsonlReader {
     this.lines = new LineSplitter(lineCharsMax);
   }
 
-  /** @throws FormatError */
+  /** @throws FormatError if a line is not a valid event. */
   *push(chunk: string): Generator<LocatedEvent, void> {
     for (const line of this.lines.push(chunk)) if (!SAYS_NOTHING.test(line.text)) yield this.located(line);
   }
 
-  /** What the last line holds, where no line end follows it. */
+  /** Yields the event on the last line if the input does not end with a newline. */
   *end(): Generator<LocatedEvent, void> {
     for (const line of this.lines.end()) if (!SAYS_NOTHING.test(line.text)) yield this.located(line);
   }
@@ -31,7 +31,7 @@ export class JsonlReader {
   }
 }
 
-/** One event as a line of our own format, without the line end. */
+/** Serializes one event as a JSON line, without the newline. */
 export function jsonlLine(event: HistoryEvent): string {
   const { index, time, type, process, f, key, value, error, node } = event;
   return JSON.stringify({
@@ -47,7 +47,7 @@ export function jsonlLine(event: HistoryEvent): string {
   });
 }
 
-/** A history in our own format: one event a line. */
+/** Serializes a history in splitbrain's own format, with one JSON event per line. */
 export function writeJsonl(history: History): string {
   return history.map((event) => `${jsonlLine(event)}\n`).join('');
 }

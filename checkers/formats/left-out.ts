@@ -1,13 +1,14 @@
 import type { HistoryEvent, Value } from '../../engine/history.js';
-import { sameValue } from '../values.js';
+import { isList, sameValue } from '../values.js';
 import { andMore } from '../history/well-formed.js';
-import { isList, NO_PROCESS, type LocatedEvent } from './event-shape.js';
+import { NO_PROCESS, type LocatedEvent } from './event-shape.js';
 import { FormatError } from './format-error.js';
 
 /**
- * Makes good what the examples of Elle leave out, and its checker does not need: who did what, and the invocations of transactions.
+ * Fills in the parts that Elle's examples omit because its checker does not need them: process numbers and the
+ * invocations of transactions.
  *
- * @throws FormatError where it cannot be told
+ * @throws FormatError if the missing parts are ambiguous.
  */
 export function withWhatWasLeftOut(events: readonly LocatedEvent[]): readonly LocatedEvent[] {
   const named = events.some(({ event }) => event.process === NO_PROCESS) ? withProcesses(events) : events;
@@ -15,16 +16,17 @@ export function withWhatWasLeftOut(events: readonly LocatedEvent[]): readonly Lo
 }
 
 /**
- * Where no event names its process: they are of one client if each invocation is answered before the next. Else each operation is of a client of
- * its own, and a completion belongs to the only open invocation that asked for it.
+ * Assigns processes to a history that names none. If invocations and completions alternate, they all belong to one
+ * client. Otherwise each operation gets its own client, and each completion is paired with the only pending invocation
+ * that matches it.
  */
 function withProcesses(events: readonly LocatedEvent[]): readonly LocatedEvent[] {
   const missing = events.filter(({ event }) => event.process === NO_PROCESS);
   const clients = events.filter(({ event }) => event.process !== 'nemesis');
-  if (missing.length < clients.length) throw withoutProcess(missing, 'Others name theirs.');
+  if (missing.length < clients.length) throw withoutProcess(missing, 'Other events have a process.');
   const alternate = clients.every(({ event }, i) => (event.type === 'invoke') === (i % 2 === 0));
   let process = 0;
-  // After an info it goes on as another one, as it does with Jepsen.
+  // After an `info`, the client continues under a new process number, as in Jepsen.
   if (alternate) return events.map((one) => ofProcess(one, isLast(one.event) ? process++ : process));
   const open: { readonly asked: HistoryEvent; readonly process: number }[] = [];
   const ambiguous: LocatedEvent[] = [];
@@ -39,7 +41,7 @@ function withProcesses(events: readonly LocatedEvent[]): readonly LocatedEvent[]
     if (event.type === 'invoke') open.push({ asked: event, process: own });
     return ofProcess(one, own);
   });
-  if (ambiguous.length > 0) throw withoutProcess(ambiguous, 'Several open operations fit.');
+  if (ambiguous.length > 0) throw withoutProcess(ambiguous, 'Several pending operations match this event.');
   return named;
 }
 
@@ -63,9 +65,9 @@ function withoutProcess(places: readonly LocatedEvent[], why: string): FormatErr
     code: 'bad-event',
     line: places[0]?.line ?? 1,
     column: 1,
-    value: `no process${andMore(places.length)}`,
-    expected: 'one',
-    hint: `${why} Which completion belongs to which invocation is told by their process.`,
+    value: `none${andMore(places.length)}`,
+    expected: 'a process',
+    hint: `${why} The process is needed to pair each completion with its invocation.`,
   });
 }
 
@@ -80,8 +82,9 @@ function hasCompletionsAlone(events: readonly LocatedEvent[]): boolean {
 }
 
 /**
- * Each transaction begins as early as it can have: when its process has completed the one before. So no two are taken to be one after the
- * other in time that may have overlapped. Events are counted anew.
+ * Adds the missing invocations and renumbers the events. Each transaction is invoked as early as possible, right after
+ * the previous one of its process completed. This avoids inventing a real-time order between transactions that may have
+ * overlapped.
  */
 function withInvocations(events: readonly LocatedEvent[]): readonly LocatedEvent[] {
   const next = nextOfProcess(events);
@@ -108,7 +111,7 @@ function withInvocations(events: readonly LocatedEvent[]): readonly LocatedEvent
   return all;
 }
 
-/** For each event, where the next one of its process stands. */
+/** For each event, returns the position of the next event of the same process. */
 function nextOfProcess(events: readonly LocatedEvent[]): readonly (number | undefined)[] {
   const next = new Array<number | undefined>(events.length);
   const last = new Map<unknown, number>();
@@ -121,7 +124,7 @@ function nextOfProcess(events: readonly LocatedEvent[]): readonly (number | unde
   return next;
 }
 
-/** What was asked of a transaction: nothing is known of its reads yet. */
+/** Returns a transaction as it was invoked, with null for every read result. */
 function withoutReads(value: Value): Value {
   if (!isList(value)) return value;
   return value.map((step) =>

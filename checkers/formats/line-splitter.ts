@@ -1,24 +1,26 @@
 import { FormatError, placeOf } from './format-error.js';
 import type { Text } from './text-window.js';
 
-/** The longest line, in UTF-16 units, that a reader keeps in memory. */
+/** The maximum line length, in UTF-16 code units. */
 export const LINE_CHARS_MAX = 16 * 1024 * 1024;
 
 export interface Line {
   readonly text: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly number: number;
-  /** Where its first character stands, from 1: left out at the beginning of a line. */
+  /** The column of the first character, starting at 1. Omitted if the text starts at the beginning of a line. */
   readonly column?: number;
 }
 
-/** The place of an offset in a line, or in what goes on over several. */
+/** Converts an offset in a record, which may span several lines, to a position in the file. */
 export function placeIn({ text, number, column = 1 }: Line, at: number): { line: number; column: number } {
   const place = placeOf(text, at);
   return { line: number + place.line - 1, column: place.line === 1 ? column + place.column - 1 : place.column };
 }
 
-/** Cuts chunks of text into lines, holding one line at most. Takes `\n` and `\r\n`; drops a byte order mark. */
+/**
+ * Splits chunks of text into lines, buffering at most one line. Accepts `\n` and `\r\n`, and drops a byte order mark.
+ */
 export class LineSplitter {
   private pending: string[] = [];
   private pendingChars = 0;
@@ -26,7 +28,7 @@ export class LineSplitter {
 
   constructor(private readonly charsMax = LINE_CHARS_MAX) {}
 
-  /** @throws FormatError (`line-too-long`) */
+  /** @throws FormatError (`line-too-long`) if a line exceeds the limit. */
   *push(chunk: string): Generator<Line, void> {
     let from = 0;
     for (let at = chunk.indexOf('\n'); at !== -1; at = chunk.indexOf('\n', from)) {
@@ -37,7 +39,7 @@ export class LineSplitter {
     this.hold(chunk, from, chunk.length);
   }
 
-  /** The last line, where no line end follows it. */
+  /** Yields the last line if the input does not end with a newline. */
   *end(): Generator<Line, void> {
     if (this.pendingChars > 0) yield this.cut();
   }
@@ -51,7 +53,7 @@ export class LineSplitter {
         column: 1,
         value: (this.pending[0] ?? '') + chunk.slice(from, from + 80),
         expected: `a line of at most ${this.charsMax} characters`,
-        hint: 'One event a line. Is this a history?',
+        hint: 'A history has one event per line. Check that this file is a history.',
       });
     }
     if (to > from) this.pending.push(chunk.slice(from, to));
@@ -67,7 +69,11 @@ export class LineSplitter {
   }
 }
 
-/** The lines of a text that may come in pieces. @throws FormatError (`line-too-long`) */
+/**
+ * Yields the lines of a string or a sequence of chunks.
+ *
+ * @throws FormatError (`line-too-long`) if a line exceeds `LINE_CHARS_MAX`.
+ */
 export function* linesOf(text: Text): Generator<Line, void> {
   const splitter = new LineSplitter();
   for (const piece of typeof text === 'string' ? [text] : text) yield* splitter.push(piece);

@@ -9,11 +9,11 @@ import type { Line } from './line-splitter.js';
 import type { Text } from './text-window.js';
 
 const HINT =
-  'An operation is such as {"ClientId":0,"Input":{"Op":"put","Key":"k","Value":"v"},"Call":10,"Output":{},"Return":30}.';
+  'An operation looks like {"ClientId":0,"Input":{"Op":"put","Key":"k","Value":"v"},"Call":10,"Output":{},"Return":30}.';
 
 type Fields = { readonly [name: string]: unknown };
 
-/** What fields may be called, as `bare` has it. */
+/** The accepted names for each field, as normalized by `bare`. */
 const CLIENT = ['clientid', 'client', 'process'];
 const INPUT = ['input', 'in'];
 const OUTPUT = ['output', 'out', 'result'];
@@ -21,33 +21,33 @@ const NAME = ['op', 'operation', 'f', 'kind', 'type'];
 const FROM = ['from', 'old', 'expect', 'expected'];
 const TO = ['to', 'new', 'value'];
 const ANSWER = ['value', 'ok', 'success', 'succeeded', 'swapped'];
-/** Porcupine's own example numbers its operations so, and who took it over. */
+/** The operation codes 0, 1 and 2 of Porcupine's key-value example, which many programs have copied. */
 const NUMBERED = ['get', 'put', 'append'];
-/** What Go programs give as the return of an operation that was never answered. */
+/** Go's `math.MaxInt64`, used as the return time of an operation that never completed. */
 const NEVER = 9_223_372_036_854_775_807n;
 
-/** One operation with both of its times, which a double does not hold where they are counted from 1970. */
+/** A parsed operation. The times are bigints because nanoseconds since 1970 do not fit in a double. */
 interface Recorded {
   readonly line: number;
   readonly client: unknown;
   readonly call: bigint;
-  /** Undefined where it was never answered. */
+  /** Undefined if the operation never completed. */
   readonly returned: bigint | undefined;
   readonly asked: Pick<HistoryEvent, 'f' | 'key' | 'value'>;
   readonly answer: Pick<HistoryEvent, 'type' | 'value' | 'error'>;
 }
 
-/** Is this an operation as Porcupine holds it (`porcupine.Operation`), with the times of its call and of its return? */
+/** True if the object looks like a `porcupine.Operation`, which has call and return times. */
 export function isPorcupineOperation(json: Fields): boolean {
   const fields = bare(json);
   return fields['call'] !== undefined && (fields['return'] !== undefined || first(fields, INPUT) !== undefined);
 }
 
 /**
- * Reads operations as programs write them that check with Porcupine (github.com/anishathalye/porcupine): one JSON object each, with the
- * times of call and return. In time, a call comes before a return of the same moment, as there.
+ * Reads operations recorded for Porcupine (github.com/anishathalye/porcupine): one JSON object per operation, with its
+ * call and return times. As in Porcupine, a call is ordered before a return with the same timestamp.
  *
- * @throws FormatError
+ * @throws FormatError if an operation is malformed.
  */
 export function readPorcupineOperations(text: Text): LocatedEvent[] {
   const operations: Recorded[] = [];
@@ -63,7 +63,8 @@ function eventsOf(operations: readonly Recorded[]): LocatedEvent[] {
   moments.sort((a, b) => compare(a.at, b.at) || Number(b.isCall) - Number(a.isCall) || a.i - b.i);
   const began = moments[0]?.at ?? 0n;
   const lasted = (moments.at(-1)?.at ?? 0n) - began;
-  // Go counts nanoseconds. A count of steps would be over in a microsecond.
+  // Timestamps are normally nanoseconds. If the whole history would last under a microsecond per operation, they are a
+  // logical clock and are not scaled.
   const unit = lasted < BigInt(operations.length * NS_PER_US) ? 1n : BigInt(NS_PER_US);
   const clients = new Clients();
   const processes = new Array<ProcessId>(operations.length);
@@ -80,7 +81,7 @@ function compare(a: bigint, b: bigint): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Porcupine lets a client do several things at once. Here each of them is of a process of its own. */
+/** Porcupine allows a client to have concurrent operations, so each of them is mapped to a separate process. */
 class Clients {
   private readonly free = new Map<unknown, ProcessId[]>();
   private processes = 0;
@@ -102,7 +103,7 @@ class OperationFields {
 
   constructor(private readonly line: Line) {
     const json = objectIn(line, HINT);
-    // Nanoseconds since 1970 are beyond 2^53.
+    // Nanoseconds since 1970 exceed 2^53.
     this.fields = bare(/\d{16}/.test(line.text) ? (parseExactly(line.text) as Fields) : json);
     const input = first(this.fields, INPUT);
     this.input = isRecord(input) ? bare(input) : (input ?? this.fields);
@@ -110,11 +111,11 @@ class OperationFields {
 
   recorded(): Recorded {
     const call = this.time('call');
-    if (call === undefined) throw this.fault('call', 'a field Call: the time of the call');
+    if (call === undefined) throw this.fault('call', 'a Call field with the time of the call');
     const time = this.time('return');
     const returned = time === undefined || time >= NEVER ? undefined : time;
     if (returned !== undefined && returned < call)
-      throw this.fault('return', `Return: no earlier than its Call (${call})`);
+      throw this.fault('return', `a Return time no earlier than the Call time (${call})`);
     const asked = this.asked();
     return {
       line: this.line.number,
@@ -131,13 +132,13 @@ class OperationFields {
     const name = first(input, NAME);
     const f = typeof name === 'number' ? NUMBERED[name] : typeof name === 'string' ? name.toLowerCase() : undefined;
     if (f === undefined || f === '')
-      throw this.fault('input', 'an Input with its Op: a name such as get, put or append, or 0, 1, 2 for these');
+      throw this.fault('input', 'an Input with an Op (a name such as get, put or append, or their codes 0, 1 and 2)');
     const key = input['key'];
     const value = /^(cas|compare)/.test(f) ? [first(input, FROM) ?? null, first(input, TO) ?? null] : input['value'];
     return {
       f,
       ...(key !== undefined && { key: this.value(key) }),
-      // What is sent along with a read in the place of a value, such as an empty text, says nothing.
+      // A read may carry a placeholder value, such as an empty string, which is ignored.
       value: value === undefined || isRead(f) ? null : this.value(value),
     };
   }
@@ -186,7 +187,7 @@ function isRead(f: string): boolean {
   return f === 'get' || f === 'read' || f === 'r';
 }
 
-/** `ClientId`, `client_id` and `clientId` are one name; so are `call` and `call_ns`. */
+/** Normalizes field names, so that `ClientId`, `client_id` and `clientId` are equal, as are `call` and `call_ns`. */
 function bare(json: Fields): Fields {
   const entries = Object.entries(json).map(([name, value]) => [
     name.toLowerCase().replace(/_ns$/, '').replaceAll('_', ''),

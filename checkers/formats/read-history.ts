@@ -16,29 +16,38 @@ import { readPorcupineOperations } from './porcupine-operations.js';
 import { readSessionLines } from './session-lines.js';
 import type { Text } from './text-window.js';
 
+/** The options of `readHistory`. */
 export interface ReadOptions extends JepsenOptions {
-  /** Recognised from the beginning of the text when left out. */
+  /** The input format. Detected from the start of the text if omitted. */
   readonly format?: HistoryFormat | 'auto';
-  /** For error messages. */
+  /** The file name to use in error messages. */
   readonly file?: string;
 }
 
+/** The result of `readHistory`. */
 export interface ReadHistory {
+  /** The format that was given or detected. */
   readonly format: HistoryFormat;
   readonly history: readonly HistoryEvent[];
-  /** Values were read as pairs of a key and a value although no option asked for it: they look like those of Jepsen's independent tests. */
+  /**
+   * True if the values were detected as the `[key value]` pairs of Jepsen's independent tests, without the
+   * `independent` option.
+   */
   readonly takenForPairs: boolean;
-  /** The order of the events is that in which they happened. False for `sessions`, which tell the order within each session only. */
+  /**
+   * True if the events are in real-time order. False for the `sessions` format, which only gives the order within each
+   * session.
+   */
   readonly hasTimes: boolean;
-  /** The line (from 1) of the event at a position (from 0), as `HistoryProblem.at` has it. */
+  /** Maps an event's position (from 0, as in `HistoryProblem.at`) to its line number (from 1). */
   readonly lineOf: (at: number) => number;
 }
 
 /**
- * Reads a history of any known format.
+ * Parses a history in any supported format.
  *
- * @param text whole, or in pieces of any size, such as a large file is read in
- * @throws FormatError with line, column, the text there and what was expected instead.
+ * @param text a string, or an iterable of chunks of any size for large files.
+ * @throws FormatError with the line, the column, the offending text and what was expected.
  */
 export function readHistory(text: Text, options: ReadOptions = {}): ReadHistory {
   try {
@@ -81,7 +90,7 @@ function collected(events: Iterable<LocatedEvent>): Collected {
   return { history: all.map(({ event }) => event), lines: all.map(({ line }) => line) };
 }
 
-/** @throws FormatError at the first value that is no pair */
+/** @throws FormatError at the first value that is not a pair. */
 function checkPairs(history: readonly HistoryEvent[], lineOf: (at: number) => number): void {
   const at = history.findIndex(notAPair);
   if (at === -1) return;
@@ -90,12 +99,12 @@ function checkPairs(history: readonly HistoryEvent[], lineOf: (at: number) => nu
     line: lineOf(at),
     column: 1,
     value: showValue(history[at]?.value),
-    expected: 'a pair [key, value], as in independent tests,',
-    hint: 'Leave out --independent where values are no pairs.',
+    expected: 'a [key, value] pair, as in independent tests',
+    hint: 'Omit --independent if the values are not pairs.',
   });
 }
 
-/** The beginning of a text, long enough to recognise its format, and the whole text for its reader. */
+/** Returns enough of the input to detect its format, together with the complete input for the parser. */
 function beginning(text: Text): { readonly head: string; readonly whole: Text } {
   if (typeof text === 'string') return { head: text, whole: text };
   const pieces = text[Symbol.iterator]();
@@ -147,23 +156,23 @@ function known(format: string): HistoryFormat {
   if (Object.hasOwn(historyFormats, format)) return format as HistoryFormat;
   const names = Object.keys(historyFormats);
   const near = nearestName(format, names);
-  const hint = near === undefined ? 'Leave it out to have it recognised.' : `Did you mean ${near}?`;
+  const hint = near === undefined ? 'Omit the format to have it detected.' : `Did you mean ${near}?`;
   throw new FormatError({
     code: 'unknown-format',
     line: 1,
     column: 1,
     value: format,
-    expected: `a format: ${names.join(', ')}`,
+    expected: `one of the formats ${names.join(', ')}`,
     hint,
   });
 }
 
-/** A problem of a history as one line with its place in the file: `h.jsonl:3: …`. */
+/** Formats a problem as one line with its location, such as `h.jsonl:3: …`. */
 export function locateProblem(problem: HistoryProblem, read: ReadHistory, file = '<history>'): string {
   return located({ first: problem, places: 1 }, read, file);
 }
 
-/** All problems of a history: a line each cause, with the first of its places. */
+/** Formats the problems of a history, with one line per cause that points to its first occurrence. */
 export function locateProblems(problems: readonly HistoryProblem[], read: ReadHistory, file = '<history>'): string[] {
   return causesOf(problems).map((cause) => located(cause, read, file));
 }

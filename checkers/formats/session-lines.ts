@@ -4,7 +4,7 @@ import { FormatError } from './format-error.js';
 import { linesOf, type Line } from './line-splitter.js';
 import type { Text } from './text-window.js';
 
-/** A transaction of which is known in which session it was, and its place there, but not when. */
+/** A transaction whose session and position in the session are known, but whose time is not. */
 interface SessionTransaction {
   readonly session: unknown;
   readonly steps: Value[][];
@@ -13,19 +13,20 @@ interface SessionTransaction {
 }
 
 const STEP = /^\s*([rw])\s*\(\s*(\d+)\s*,\s*(\d+)\s*,\s*(-?\d+)\s*,\s*(-?\d+)\s*\)\s*[,;]?\s*$/i;
-/** As AWDIT's own tests have it: lines of `-` stand between transactions, and lines of `=` between sessions. */
+/** The variant used in AWDIT's tests, where lines of `-` separate transactions and lines of `=` separate sessions. */
 const BARE_STEP = /^\s*([rw])\s+(\d+)\s+(\d+)\s*$/;
 const SEPARATOR = /^\s*(-+|=+)\s*$/;
 const SAYS_NOTHING = /^\s*(?:$|#|\/\/|;)/;
-const HINT = 'Lines such as w(key,value,session,transaction), numbers all, as Plume, PolySI and AWDIT read them.';
-/** Writes that were aborted stand under this number, of whatever transaction. */
+const HINT =
+  'This format, used by Plume, PolySI and AWDIT, has lines such as w(key,value,session,transaction) with numeric fields.';
+/** The transaction id shared by all aborted writes. */
 const ABORTED = '-1';
 
 /**
- * Reads `w(key,value,session,transaction)` and `r(…)`, a step a line, or `w key value` with lines between transactions and sessions. Every
- * key holds 0 at first.
+ * Reads one micro-operation per line: either `w(key,value,session,transaction)` and `r(…)`, or `w key value` with
+ * separator lines between transactions and sessions. Every key starts at 0.
  *
- * @throws FormatError
+ * @throws FormatError if a line matches neither form.
  */
 export function readSessionLines(text: Text): LocatedEvent[] {
   const transactions = new Map<string, SessionTransaction>();
@@ -75,8 +76,8 @@ function fault(line: Line): FormatError {
 }
 
 /**
- * Sessions side by side: the first transaction of each at once, then the second of each. That they are one after the other is true of each
- * session, and says nothing about two of them: `ReadHistory.hasTimes` is false.
+ * Interleaves the sessions in rounds: first transactions, then second transactions, and so on. The resulting order is
+ * only meaningful within a session, so `ReadHistory.hasTimes` is false.
  */
 function historyOfSessions(transactions: readonly SessionTransaction[]): LocatedEvent[] {
   const processes = new Map<unknown, number>();
@@ -107,7 +108,7 @@ function historyOfSessions(transactions: readonly SessionTransaction[]): Located
   return events;
 }
 
-/** A read of 0 found nothing, unless 0 was written to that key. */
+/** Treats a read of 0 as a read of the initial state, unless 0 was also written to that key. */
 function withoutZeroes(transactions: readonly SessionTransaction[]): (step: Value[]) => Value {
   const written = new Set<Value>();
   for (const { steps } of transactions)

@@ -5,8 +5,8 @@ import { readNames } from '../models/register.js';
 import { ValueMap } from '../value-map.js';
 
 /**
- * A history of registers for those who cannot be told what it does not say itself: what a register holds at first is written before all
- * else, by a client of its own, and reads that tell nothing are left out.
+ * Makes model options explicit in a register history, for tools that have no such options. Initial values become writes
+ * by an extra client at the start. With `nil: 'unknown'`, reads that returned null are removed.
  */
 export function spelledOut(history: History, known: ModelOptions): History {
   const operations = operationsOf(history);

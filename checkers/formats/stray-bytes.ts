@@ -1,14 +1,15 @@
 /*
- * A log often has a few bytes that are not UTF-8, such as an error message of the operating system in GBK. Replacing them with U+FFFD
- * would make different values equal. Instead each such byte B becomes the unpaired surrogate U+DC00 + B, which valid UTF-8 never
- * produces (the "surrogateescape" of Python's PEP 383). A reader can then accept them in lines that it skips and reject them in values.
+ * A log often has a few bytes that are not UTF-8, such as an error message of the operating system in GBK. Replacing
+ * them with U+FFFD would make different values equal. Instead each such byte B becomes the unpaired surrogate U+DC00 +
+ * B, which valid UTF-8 never produces (the "surrogateescape" of Python's PEP 383). A reader can then accept them in
+ * lines that it skips and reject them in values.
  */
 const ESCAPE_BASE = 0xdc00;
 
 /** Matches an escaped byte. With the flag `u`, the second half of a surrogate pair does not match. */
 export const STRAY_BYTE = /[\udc80-\udcff]/u;
 
-/** The byte that an escape stands for. */
+/** Returns the byte that an escape represents. */
 export function strayByte(escape: string): number {
   return escape.charCodeAt(0) - ESCAPE_BASE;
 }
@@ -30,7 +31,9 @@ export function decodeWithStrayBytes(bytes: Uint8Array, decode: (valid: Uint8Arr
   return text + decode(bytes.subarray(from));
 }
 
-/** The length of the character that starts at `at`, or 0 if the bytes there are not valid UTF-8 (RFC 3629, section 4). */
+/**
+ * The length of the character that starts at `at`, or 0 if the bytes there are not valid UTF-8 (RFC 3629, section 4).
+ */
 function characterLength(bytes: Uint8Array, at: number): number {
   const first = bytes[at] as number;
   if (first < 0x80) return 1;

@@ -1,15 +1,15 @@
 import { placeOf } from './format-error.js';
 
-/** A text may come whole, or in pieces of any size: then no more of it is held than its reader needs at once. */
+/** A string, or an iterable of chunks. With chunks, the reader buffers only as much as it needs. */
 export type Text = string | Iterable<string>;
 
-/** A part of a text that moves on with its reader. Offsets are those in `text`, as it is at the moment. */
+/** A sliding window over the input. All offsets are relative to the current `text`. */
 export class TextWindow {
   text = '';
   private readonly pieces: Iterator<string>;
-  /** Where the window begins in the whole text. */
+  /** The position of the window's start in the whole input. */
   private begins = { line: 1, column: 1 };
-  /** The line that was asked for last, and where it ends. */
+  /** The line number from the last `lineOf` call, and the offset at which that line ends. */
   private line = 1;
   private lineEnd = -1;
 
@@ -19,13 +19,13 @@ export class TextWindow {
   }
 
   /**
-   * Lets go of what is before `start`, which is at 0 then, and takes in more.
+   * Discards the text before `start`, which becomes offset 0, and reads more input.
    *
-   * @returns false at the end of the text, where nothing is moved.
+   * @returns false, without moving the window, at the end of the input.
    */
   moveTo(start: number): boolean {
     const more: string[] = [];
-    // At least as much again: where one form is larger than a window, it is begun anew only a few times.
+    // At least double the retained text, so that a very large form is re-parsed only a few times.
     for (let length = -1; length < this.text.length - start;) {
       const next = this.pieces.next();
       if (next.done === true) break;
@@ -40,15 +40,15 @@ export class TextWindow {
     return true;
   }
 
-  /** Line and column in the whole text, both from 1. */
+  /** Returns the line and column in the whole input, both starting at 1. */
   placeOf(at: number): { readonly line: number; readonly column: number } {
     const { line, column } = placeOf(this.text, at);
     return { line: this.begins.line + line - 1, column: line === 1 ? this.begins.column + column - 1 : column };
   }
 
-  /** The same line, quickly: for places that are asked for one behind the other. */
+  /** Returns the line number faster than `placeOf`. Offsets must not decrease between calls. */
   lineOf(at: number): number {
-    // The end is kept: where all stands in one line, it would else be looked for again and again through the rest.
+    // Caching the line end avoids rescanning the input for every form when it is all on one line.
     for (; this.lineEnd !== -1 && this.lineEnd < at; this.lineEnd = this.text.indexOf('\n', this.lineEnd + 1))
       this.line++;
     return this.line;

@@ -1,21 +1,23 @@
 import type { History, HistoryEvent, ProcessId, Value } from '../../engine/history.js';
+import { isList } from '../values.js';
 import { ednText, writeEdn } from './edn-value.js';
-import { isList } from './event-shape.js';
 import { keysStandInValues } from './independent-keys.js';
 import { NS_PER_US } from './jepsen.js';
 
-/** A name as a keyword, where EDN allows it to be one. */
+/** Formats a name as a keyword, or as a string if it is not a valid keyword. */
 function keyword(name: string): string {
   return /^[A-Za-z*!_?$%&=<>+-][\w.*+!?$%&=<>/#'-]*$/.test(name) ? `:${name}` : ednText(name);
 }
 
-/** Elle knows steps by these names only. */
+/** Elle only accepts the short names of micro-operations. */
 const STEPS: ReadonlyMap<string, string> = new Map([
   ['read', 'r'],
   ['write', 'w'],
 ]);
 
-/** Steps of transactions as Elle wants them, names as keywords: `[[:append "x" 1] [:r "x" nil]]`. */
+/**
+ * Formats an event's value. Micro-operation names become keywords, as Elle expects: `[[:append "x" 1] [:r "x" nil]]`.
+ */
 function valueOf({ f, value }: HistoryEvent): string {
   if (f !== 'txn' || !isList(value)) return writeEdn(value);
   const steps = value.map((step) => {
@@ -26,8 +28,9 @@ function valueOf({ f, value }: HistoryEvent): string {
 }
 
 /**
- * One event as Jepsen writes it, times in nanoseconds: a plain map, which every reader of EDN takes (`#jepsen.history.Op{…}` only one that
- * was told of it). `independent`: the key stands in the value, `[key value]`, else in a field of its own, `:key`.
+ * Formats one event for Jepsen, with its time in nanoseconds. The result is a plain map, because an EDN reader needs a
+ * custom handler for `#jepsen.history.Op{…}`. With `independent`, the value is a `[key value]` pair; otherwise the key
+ * goes in a `:key` field.
  */
 export function jepsenLine(event: HistoryEvent, independent = false): string {
   const fields = [
@@ -52,12 +55,15 @@ function commonFields(event: HistoryEvent, independent: boolean): string[] {
   ];
 }
 
-/** Operations whose completion tells nothing new: what Knossos takes for the value that was written is that of the completion. */
+/**
+ * Operations whose completion carries no result. Knossos takes the written value from the completion, so it has to be
+ * repeated there.
+ */
 const UPDATES: ReadonlySet<string> = new Set(['write', 'put', 'set', 'w', 'cas', 'append', 'add', 'enqueue']);
 
 /**
- * The history as Knossos reads it (`knossos.history/complete`): it puts the value of a completion in the place of the invocation's, and a
- * failure has to repeat that one. A refused compare-and-set is a failure there.
+ * Adapts a history to `knossos.history/complete`, which replaces each invocation's value with that of its completion
+ * and requires a failure to repeat the invocation's value. A rejected compare-and-set becomes a failure.
  */
 function* asKnossosReads(history: History): Generator<HistoryEvent, void> {
   const open = new Map<ProcessId, HistoryEvent>();
@@ -77,14 +83,15 @@ function answer({ type, f, value, error }: HistoryEvent, asked: Value): Partial<
   return value === null || value === true ? { value: asked } : {};
 }
 
-/** A history as Jepsen writes it, a map a line. `independent`: keys stand in the values. */
+/** Yields a history as Jepsen maps, one per line. With `independent`, values are `[key value]` pairs. */
 export function* jepsenLines(history: History, independent = keysStandInValues(history)): Generator<string, void> {
   for (const event of asKnossosReads(history)) yield `${jepsenLine(event, independent)}\n`;
 }
 
 /**
- * A history as Jepsen writes it: one map a line, or all of them in one vector. Where each operation has a key, keys stand in the values,
- * `[key value]`, as in Jepsen's independent tests, if `readHistory` would recognise them there. `independent` says it for good.
+ * Serializes a history for Jepsen, as one map per line or as a single vector. Keys are written as `[key value]` pairs,
+ * as in Jepsen's independent tests, if every operation has a key and `readHistory` would detect the pairs. Pass
+ * `independent` to override this choice.
  */
 export function writeJepsen(
   history: History,

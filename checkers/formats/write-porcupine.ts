@@ -8,15 +8,15 @@ import { canonical } from '../values.js';
 import { writeEdn } from './edn-value.js';
 
 /*
- * The two logs that Porcupine's tests read (github.com/anishathalye/porcupine, `parseKvLog` and `parseJepsenLog`). Both parsers pass by
- * what they do not know, and take an operation that was not completed for one that returned at the very end. What is written here is judged
- * there as it is here, or refused.
+ * Writers for the two log formats that Porcupine's tests read (github.com/anishathalye/porcupine, `parseKvLog` and
+ * `parseJepsenLog`). Both parsers skip lines they do not recognise, and treat an incomplete operation as returning at
+ * the very end. These writers reject a history unless Porcupine would give it the same verdict as splitbrain.
  */
 
-/** Their reader gives up on longer lines. */
+/** Porcupine's reader fails on longer lines. */
 const LINE_BYTES_MAX = 4_096;
 
-/** The events of a history with the operations that they belong to; none for those of the nemesis. */
+/** Yields each event with its operation, which is undefined for nemesis events. */
 function* withOperations(history: History): Generator<readonly [HistoryEvent, Operation | undefined], void> {
   const pairing = pairingOf(history);
   const operations = operationsFrom(history, pairing);
@@ -29,28 +29,28 @@ function* withOperations(history: History): Generator<readonly [HistoryEvent, Op
   for (const [at, event] of history.entries()) yield [event, operations[owners[at] as number]];
 }
 
-/** What the operations of a model are called there, by what they do: `get` and `read` are one. */
+/** Returns the log's name for an operation, resolving aliases such as `get` and `read`. */
 function nameIn(names: Readonly<Record<string, string>>, model: AnyModel, { id, f }: Operation): string {
   const own = Object.keys(names).find((name) => model.rule(name) === model.rule(f));
   if (own !== undefined) return names[own] as string;
-  throw new TypeError(`event ${id} is ${f}: this log knows ${Object.values(names).join(', ')} only`);
+  throw new TypeError(`event ${id} is ${f}, but this log format only supports ${Object.values(names).join(', ')}`);
 }
 
 function checked(line: string, { id }: Operation): string {
-  // Of UTF-8, a character beyond ASCII takes two bytes or three, and one of two units four.
+  // In UTF-8, a non-ASCII character takes two or three bytes, and a surrogate pair takes four.
   const bytes =
     line.length + (line.match(/[^\0-\x7f]/g)?.length ?? 0) + (line.match(/[\u0800-\ud7ff\ue000-\uffff]/g)?.length ?? 0);
   if (bytes <= LINE_BYTES_MAX) return line;
-  throw new TypeError(`event ${id} gives a line that Porcupine cannot read: it has more than ${LINE_BYTES_MAX} bytes`);
+  throw new TypeError(`event ${id} needs a line of more than ${LINE_BYTES_MAX} bytes, which Porcupine cannot read`);
 }
 
 const KV_NAMES = { read: 'get', write: 'put', append: 'append' };
 
 /**
- * A history as Porcupine's kv logs have it: keys and values as texts, `""` for what is absent. What surely had no effect and reads that were
- * never answered are left out.
+ * Yields a history in Porcupine's kv log format, in which keys and values are strings and an absent value is `""`.
+ * Failed operations and incomplete reads are omitted.
  *
- * @throws TypeError for other operations, and for values that would be one text
+ * @throws TypeError for unsupported operations, or if two distinct values map to the same string.
  */
 export function* porcupineKvLines(history: History): Generator<string, void> {
   const keys = new Texts('keys');
@@ -70,11 +70,16 @@ export function* porcupineKvLines(history: History): Generator<string, void> {
   }
 }
 
+/**
+ * Serializes a history in Porcupine's kv log format. Failed operations and incomplete reads are omitted.
+ *
+ * @throws TypeError for operations other than read, write and append, or if two values map to the same string.
+ */
 export function writePorcupineKv(history: History): string {
   return [...porcupineKvLines(history)].join('');
 }
 
-/** Values as texts, no two as the same. */
+/** Converts values to strings and rejects collisions. */
 class Texts {
   private readonly known = new Map<string, string>();
   private notText: HistoryEvent | undefined;
@@ -88,13 +93,18 @@ class Texts {
     const before = this.known.get(text);
     if (before === undefined) this.known.set(text, exact);
     else if (before !== exact)
-      throw new TypeError(`event ${event.index}: the ${this.what} ${before} and ${exact} are both ${text} in this log`);
+      throw new TypeError(
+        `event ${event.index}: the ${this.what} ${before} and ${exact} would both be written as ${text} in this log format`,
+      );
     if (value !== null && typeof value !== 'string') this.notText ??= event;
     this.check();
     return text;
   }
 
-  /** Where values are added to one another, 1 and 2 are [1 2] here, and "12" there. */
+  /**
+   * Records that the history has appends, which requires string values: appending 1 and 2 gives [1 2] here but "12" in
+   * Porcupine.
+   */
   areAdded(): void {
     this.added = true;
     this.check();
@@ -102,17 +112,19 @@ class Texts {
 
   private check(): void {
     if (this.added && this.notText !== undefined)
-      throw new TypeError(`event ${this.notText.index} has a value that is no text: this log appends texts only`);
+      throw new TypeError(
+        `event ${this.notText.index} has a value that is not a string, but this log format can only append strings`,
+      );
   }
 }
 
 const ETCD_NAMES = { read: 'read', write: 'write', cas: 'cas' };
 
 /**
- * A history of one register as the log of Jepsen's etcd test. What surely had no effect is left out, but for a compare-and-set that met another
- * value.
+ * Yields a single-register history in the log format of Jepsen's etcd test. Failed operations are omitted, except for a
+ * compare-and-set that found a different value.
  *
- * @throws TypeError for keys, other operations, and values that are no integers from 0: the log cannot say them
+ * @throws TypeError for keys, unsupported operations, or values other than non-negative integers.
  */
 export function* etcdLogLines(history: History): Generator<string, void> {
   for (const [event, operation] of withOperations(history)) {
@@ -125,12 +137,18 @@ export function* etcdLogLines(history: History): Generator<string, void> {
     const f = nameIn(ETCD_NAMES, casRegister, operation);
     const isRefused = f === 'cas' && casRegister.rule(f)?.observed?.(operation) === true;
     if (operation.outcome === 'failed' && !isRefused) continue;
-    if (event.key !== undefined) throw new TypeError(`event ${event.index} has a key: this log has one register only`);
+    if (event.key !== undefined)
+      throw new TypeError(`event ${event.index} has a key, but this log format only supports a single register`);
     if (event.error !== undefined && !isRefused) yield line(event.type, f, `:${event.error.replace(/[^\w-]/g, '-')}`);
     else yield line(isRefused && event.type !== 'invoke' ? 'fail' : event.type, f, etcdValue(f, event, operation));
   }
 }
 
+/**
+ * Serializes a single-register history in the log format of Jepsen's etcd test, which Porcupine reads.
+ *
+ * @throws TypeError for keys, unsupported operations, or values other than non-negative integers.
+ */
 export function writeEtcdLog(history: History): string {
   return [...etcdLogLines(history)].join('');
 }
@@ -138,7 +156,9 @@ export function writeEtcdLog(history: History): string {
 function etcdValue(f: string, event: HistoryEvent, { input, output }: Operation): string {
   const one = (value: Value | undefined): string => {
     if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return String(value);
-    throw new TypeError(`event ${event.index} has a value that this log cannot say: integers from 0 only`);
+    throw new TypeError(
+      `event ${event.index} has an unsupported value: this log format only supports non-negative integers`,
+    );
   };
   if (f === 'read') return event.type === 'invoke' || output === null ? 'nil' : one(output);
   return f === 'write' ? one(input) : `[${(input as readonly Value[]).map(one).join(' ')}]`;

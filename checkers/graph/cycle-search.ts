@@ -1,35 +1,38 @@
 import type { Allowance } from '../budget.js';
 import { RW, type Graph } from './edges.js';
 
-/** A closed walk: `nodes[i]` to `nodes[i + 1]` by an edge of `kinds[i]` at `keys[i]`, the last one back to the first. */
+/**
+ * A cycle. Edge i leads from `nodes[i]` to the next node and has kind `kinds[i]` and key `keys[i]`. The last edge
+ * returns to the first node.
+ */
 export interface Cycle {
   readonly nodes: readonly number[];
   readonly kinds: readonly number[];
   readonly keys: readonly number[];
 }
 
-/** Which closed walks are looked for. */
+/** The kind of cycle to search for. */
 export interface Wanted {
-  /** The first edge is of one of these kinds. */
+  /** A mask of the kinds allowed for the first edge. */
   readonly start: number;
-  /** The others are of these. */
+  /** A mask of the kinds allowed for the remaining edges. */
   readonly rest: number;
   /**
-   * `apart`: of edges that read too early (rw), no two follow each other, and there are at least two of them.
-   * `paired`: the second edge is such a one, as is the first.
+   * `apart`: the cycle has at least two anti-dependency (rw) edges, and no two of them are adjacent. `paired`: the
+   * first two edges are both rw edges.
    */
   readonly pattern: 'any' | 'apart' | 'paired';
 }
 
-// A walk's state besides its node: was the last edge an rw edge, and was there one after the first?
+// Search state flags: the last edge was an rw edge, and the path has an rw edge other than the first.
 const AFTER_RW = 1;
 const SECOND_RW = 2;
 
 /**
- * The shortest walk that each starting edge begins and that closes, as long as it is shorter than all before it. Stops when
- * the budget ends, of which an edge looked at is a step. Deterministic: edges in the order of the graph.
+ * Yields progressively shorter cycles, trying each possible first edge in graph order, so the result is deterministic.
+ * Each visited edge costs one step, and the search stops when the budget is exhausted.
  *
- * @param usable edges of the graph to start from; all when left out.
+ * @param usable selects the edges that may start a cycle. Defaults to all edges.
  */
 export function* shortestCycles(
   graph: Graph,
@@ -53,10 +56,10 @@ export function* shortestCycles(
   }
 }
 
-/** Breadth first over (node, state of the pattern). */
+/** A breadth-first search over pairs of a node and a pattern state. */
 class WalkSearch {
   private readonly states: number;
-  /** The edge by which a place was reached, and the place before; a place is node × states + state. */
+  /** The edge and the predecessor by which each search position was reached. A position is node × states + state. */
   private readonly by: Int32Array;
   private readonly previous: Int32Array;
   private readonly round: Int32Array;
@@ -74,7 +77,7 @@ class WalkSearch {
     this.round = new Int32Array(places);
   }
 
-  /** A closed walk of at most `lengthMax` edges that begins with this one. */
+  /** Finds a cycle of at most `lengthMax` edges that starts with edge `first`. */
   from(source: number, first: number, lengthMax: number): Cycle | undefined {
     const { graph, wanted, states } = this;
     this.rounds++;
@@ -106,7 +109,7 @@ class WalkSearch {
     return undefined;
   }
 
-  /** The place that an edge leads to, or -1 where the pattern forbids it. */
+  /** Returns the position that an edge leads to, or -1 if the pattern forbids the edge. */
   private step(place: number, at: number, length: number): number {
     const { graph, wanted, states } = this;
     const kind = graph.kind[at] as number;
@@ -134,14 +137,15 @@ class WalkSearch {
   }
 }
 
-/** Are no two rw edges next to each other, all the way round? */
+/** True if no two rw edges of the cycle are adjacent. */
 export function rwApart(kinds: readonly number[]): boolean {
   return kinds.every((kind, i) => kind !== RW || kinds.length === 1 || kinds[(i + 1) % kinds.length] !== RW);
 }
 
 /**
- * Cuts a closed walk that passes a node twice into two, and keeps one. Where no two rw edges were adjacent, this still holds
- * for one of the two: if both cuts joined rw edges, two of the four at that node would have been adjacent before.
+ * Reduces a closed walk to a simple cycle by splitting it at each repeated node and keeping one half. If the walk had
+ * no adjacent rw edges, at least one half has none either. If both halves joined two rw edges at the split, those edges
+ * would already have been adjacent in the original walk.
  */
 function simple(walk: Cycle): Cycle {
   const first = new Map<number, number>();

@@ -1,37 +1,37 @@
 import type { MemoryBudget } from '../budget.js';
 
-/** Kinds of edges, as bits of a mask. */
+/** Edge kinds, as bit flags. */
 export const WW = 1;
 export const WR = 2;
 export const RW = 4;
 export const PROCESS = 8;
 export const REALTIME = 16;
-/** Follows from what somebody read, and had to see. */
+/** An ordering inferred from what a transaction read and what it was required to see. */
 export const INFERRED = 32;
 
-/** No key: edges of the session and of real time have none. */
+/** The key of session and real-time edges, which concern no key. */
 export const NO_KEY = -1;
 
-// Dependencies first: of parallel edges, the search takes the one that needs the least belief.
+// Among parallel edges, the search takes the first in this order, which puts the most direct evidence first.
 const ORDER: readonly number[] = [WW, WR, PROCESS, REALTIME, INFERRED, RW];
 
-/** What an edge takes at the peak: in the list, in the graph made of it, and in the part of that which is searched. */
+/** Peak memory per edge: in the list, in the graph built from it, and in the subgraph being searched. */
 export const EDGE_BYTES = 40;
-/** What a node takes in these, and in the searches for components and for walks. */
+/** Peak memory per node, including the component and cycle searches. */
 export const NODE_BYTES = 64;
 const FIRST_ROOM = 64;
 
-/** Edges as they are found, in typed arrays that grow. */
+/** A growable list of edges, stored in typed arrays. */
 export class EdgeList {
   private from = new Int32Array(0);
   private to = new Int32Array(0);
   private kind = new Uint8Array(0);
   private key = new Int32Array(0);
   size = 0;
-  /** Edges found no room: what was found stands, what was not found may still be there. */
+  /** True if edges were dropped for lack of memory. Any cycle found is still real, but others may be missed. */
   truncated = false;
 
-  /** @param memory what the list may grow into; without it the caller has counted that. */
+  /** @param memory limits the growth of the list. If omitted, the caller accounts for the memory. */
   constructor(private readonly memory?: MemoryBudget) {}
 
   add(from: number, to: number, kind: number, key: number): void {
@@ -47,7 +47,7 @@ export class EdgeList {
     this.key[i] = key;
   }
 
-  /** To twice the room, or as far as the memory goes. */
+  /** Doubles the capacity, or grows as far as the memory budget allows. */
   private grow(): boolean {
     const wanted = Math.max(FIRST_ROOM, this.size);
     const more = Math.min(wanted, Math.floor((this.memory?.freeBytes ?? Infinity) / EDGE_BYTES));
@@ -61,12 +61,12 @@ export class EdgeList {
     return true;
   }
 
-  /** Gives back what it took. The list, and graphs made of it, are not to be used any more. */
+  /** Returns the list's memory to the budget. The list and any graphs built from it must not be used afterwards. */
   release(): void {
     this.memory?.give(this.from.length * EDGE_BYTES);
   }
 
-  /** Sorted by where they begin, then by kind. */
+  /** Builds a graph whose edges are sorted by source node, then by kind. */
   graph(nodes: number): Graph {
     const start = new Int32Array(nodes + 1);
     for (let i = 0; i < this.size; i++) start[(this.from[i] as number) + 1]!++;
@@ -93,7 +93,10 @@ function filled<T extends Int32Array | Uint8Array>(from: T, to: T): T {
   return to;
 }
 
-/** Edges of node n are those from `start[n]` up to `start[n + 1]`. */
+/**
+ * A graph in compressed sparse row form. The edges of node n are at indices `start[n]` up to, but excluding, `start[n +
+ * 1]`.
+ */
 export interface Graph {
   readonly nodes: number;
   readonly start: Int32Array;
@@ -103,8 +106,8 @@ export interface Graph {
 }
 
 /**
- * The strongly connected components of more than one node (Tarjan, 1972), each in rising order of its nodes, in the order of
- * their first ones. Only edges of the kinds in `mask` count.
+ * Returns the strongly connected components with more than one node (Tarjan, 1972), using only edges whose kind is in
+ * `mask`. Each component is sorted, and components are ordered by their first node.
  */
 export function components(graph: Graph, mask: number): number[][] {
   const { nodes, start, to, kind } = graph;
@@ -136,7 +139,7 @@ export function components(graph: Graph, mask: number): number[][] {
           deeper = true;
           break;
         }
-        // The edge on which the search came back is looked at again, and takes over what was found below it.
+        // After returning from a child, its edge is visited again here, which propagates the child's low-link value.
         if (done[next] === 0 && (low[next] as number) < (low[node] as number)) low[node] = low[next] as number;
       }
       cursor[node] = at;
@@ -155,7 +158,9 @@ export function components(graph: Graph, mask: number): number[][] {
   return found.sort((a, b) => (a[0] as number) - (b[0] as number));
 }
 
-/** The part of a graph between these nodes (rising), which are renumbered from 0, and edges of the kinds in `mask`. */
+/**
+ * Returns the subgraph induced by `members` (sorted), restricted to edge kinds in `mask`. Nodes are renumbered from 0.
+ */
 export function subgraph(graph: Graph, members: readonly number[], mask: number): Graph {
   const local = new Map(members.map((node, i) => [node, i]));
   const start = new Int32Array(members.length + 1);

@@ -1,8 +1,8 @@
 import type { Operation } from './operation.js';
 
 /**
- * One order of several parts that have nothing to do with one another (Herlihy and Wing 1990, locality): each operation at the
- * earliest moment that its place in its own order allows.
+ * Merges the linearizations of independent objects into one (locality, Herlihy and Wing 1990). Each operation is placed
+ * at the earliest point that its own order allows.
  */
 export function merged(orders: readonly (readonly Operation[])[]): readonly Operation[] {
   if (orders.length === 1) return orders[0] as readonly Operation[];

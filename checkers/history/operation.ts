@@ -3,33 +3,40 @@ import type { Micros } from '../../engine/time.js';
 import { paired, UNENDED, type EndVisitor, type Pairing } from './pairing.js';
 import { assertWellFormed } from './well-formed.js';
 
-/** One operation of one client: its invocation and, where there was one, its completion. */
+/** One client operation: an invocation paired with its completion, if there is one. */
 export interface Operation {
-  /** The `index` of its invocation: names it in verdicts and evidence. */
+  /** The `index` of the invocation event, which identifies the operation in verdicts and evidence. */
   readonly id: number;
   readonly process: ProcessId;
+  /** The name of the operation, such as `read`. */
   readonly f: string;
   readonly key: Value | undefined;
-  /** What was asked. */
+  /** The value of the invocation. */
   readonly input: Value;
-  /** What came back; undefined unless `outcome` is `ok`. */
+  /** The value of the completion. Undefined unless `outcome` is `ok`. */
   readonly output: Value | undefined;
-  /** `failed`: it surely had no effect. `unknown`: it was never answered, or with `info`: it may take effect at any later time. */
+  /**
+   * `failed` means that the operation definitely had no effect. `unknown` means that it never completed, or completed
+   * with `info`, and may take effect at any later time.
+   */
   readonly outcome: 'ok' | 'failed' | 'unknown';
   readonly error: string | undefined;
-  /** The node that answered, else the one that was asked. */
+  /** The node that responded or, failing that, the node that received the request. */
   readonly node: string | undefined;
-  /** Where in the history (0 is the first event) it was invoked, and where it returned: Infinity when it never surely did. */
+  /** The position of the invocation in the history, starting at 0. */
   readonly call: number;
+  /** The position of the completion, or Infinity if the outcome is unknown. */
   readonly return: number;
+  /** The time of the invocation, in microseconds. */
   readonly invokedAt: Micros;
+  /** The time of the completion in microseconds, or undefined if the outcome is unknown. */
   readonly returnedAt: Micros | undefined;
 }
 
 /**
- * Pairs invocations with completions, in the order of the invocations. The nemesis is left out.
+ * Pairs invocations with their completions, in invocation order. Nemesis events are ignored.
  *
- * @throws HistoryError when the history is not well-formed.
+ * @throws HistoryError if the history is not well-formed.
  */
 export function operationsOf(history: History): Operation[] {
   const operations = new Array<Operation>(history.length);
@@ -44,12 +51,12 @@ export function operationsOf(history: History): Operation[] {
   return operations;
 }
 
-/** @throws HistoryError when the history is not well-formed. */
+/** @throws HistoryError if the history is not well-formed. */
 export function pairingOf(history: History, visitor?: EndVisitor): Pairing {
   const pairing = paired(history, visitor);
   if (pairing !== undefined) return pairing;
   assertWellFormed(history);
-  throw new Error('a history that is well-formed could not be paired');
+  throw new Error('could not pair the events of a well-formed history');
 }
 
 export function operationsFrom(history: History, { size, calls, ends }: Pairing): Operation[] {
@@ -62,12 +69,12 @@ export function operationsFrom(history: History, { size, calls, ends }: Pairing)
   return operations;
 }
 
-/** What is known of an operation when it is invoked at this place of a history. */
+/** Creates a pending operation from the invocation at history position `call`. */
 export function invoked(event: HistoryEvent, call: number): Operation {
   return operationAt(event, call, undefined, UNENDED);
 }
 
-/** The same operation once it has ended, at this place. */
+/** Returns a copy of the operation, completed by the event at history position `at`. */
 export function completed(operation: Operation, end: HistoryEvent, at: number): Operation {
   return {
     ...operation,
@@ -80,7 +87,7 @@ export function completed(operation: Operation, end: HistoryEvent, at: number): 
   };
 }
 
-// All at once: an object that changes after it was made costs more than it saves.
+// Sets all fields in one literal, which is faster than modifying the object later.
 function operationAt(event: HistoryEvent, call: number, end: HistoryEvent | undefined, at: number): Operation {
   const returned = end !== undefined && end.type !== 'info';
   return {

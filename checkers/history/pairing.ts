@@ -2,32 +2,38 @@ import type { History, HistoryEvent, ProcessId, Value } from '../../engine/histo
 import { sameValue } from '../values.js';
 
 /**
- * Which completion belongs to which invocation, as places in the history and in the order of the invocations: all that there
- * is to know of an operation, at 8 bytes each. Who needs no object for each operation reads the events through this.
+ * The positions of each operation's invocation and completion, in invocation order. At 8 bytes per operation, this is a
+ * compact alternative to creating `Operation` objects.
  */
 export interface Pairing {
   readonly size: number;
-  /** Where each was invoked. */
+  /** The position of each invocation. */
   readonly calls: Int32Array;
-  /** Where each ended, by `info` too; UNENDED when it never did. */
+  /** The position of each completion (including `info`), or UNENDED if there is none. */
   readonly ends: Int32Array;
 }
 
 export const UNENDED = -1;
 
-// Processes are mostly counted from 0: those below need no look-up.
+// Process numbers are usually small, so those below this limit index an array directly.
 const NUMBERED_MAX = 1_024;
 
-// What a process has open: the number of an operation, or one of these.
+// The state of a process is either the index of its pending operation or one of these values.
 const NOTHING = -1;
 const GONE = -2;
 
-/** Told of each operation as it ends, while its events are at hand: to come back to them later costs more than the walk. */
+/**
+ * Receives each operation when it completes. Its events are still in the CPU cache then, which makes this faster than a
+ * second pass.
+ */
 export interface EndVisitor {
   ended(operation: number, call: number, invocation: HistoryEvent, at: number, end: HistoryEvent): void;
 }
 
-/** In one walk over the events, the nemesis left out; undefined as soon as anything is wrong, which `problemsOf` puts into words. */
+/**
+ * Pairs the events in one pass, ignoring the nemesis. Returns undefined if the history is malformed; `problemsOf`
+ * explains why.
+ */
 export function paired(history: History, visitor?: EndVisitor): Pairing | undefined {
   const calls = new Int32Array(history.length);
   const ends = new Int32Array(history.length).fill(UNENDED);
@@ -60,7 +66,7 @@ export function paired(history: History, visitor?: EndVisitor): Pairing | undefi
   return { size, calls: calls.subarray(0, size), ends: ends.subarray(0, size) };
 }
 
-// A completion may leave the key out, as the invocation has it.
-function sameKey(key: Value | undefined, end: Value | undefined): boolean {
+/** True if a completion has its invocation's key. It may also omit the key. */
+export function sameKey(key: Value | undefined, end: Value | undefined): boolean {
   return end === undefined || sameValue(key, end);
 }

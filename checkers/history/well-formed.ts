@@ -1,8 +1,9 @@
 import { CheckError } from '../check-error.js';
 import type { History, HistoryEvent, ProcessId } from '../../engine/history.js';
-import { canonical, showValue } from '../values.js';
+import { showValue } from '../values.js';
+import { sameKey } from './pairing.js';
 
-/** One thing that is wrong with a history, and where. */
+/** One defect in a history, with its location. */
 export interface HistoryProblem {
   readonly code:
     | 'completion-without-invocation'
@@ -12,7 +13,7 @@ export interface HistoryProblem {
     | 'completion-of-another'
     | 'unknown-operation'
     | 'bad-input';
-  /** Position of the event in the history, from 0 (a reader's `lineOf` turns it into a line). */
+  /** The position of the event in the history, starting at 0. `ReadHistory.lineOf` converts it to a line number. */
   readonly at: number;
   /** The event's own `index`. */
   readonly index: number;
@@ -21,14 +22,14 @@ export interface HistoryProblem {
   readonly hint: string;
 }
 
-/** Problems that have one cause: a clock of clients that is wrong makes thousands of them. */
+/** A group of problems with the same cause. One bug in a client can produce thousands of them. */
 export interface ProblemCause {
   readonly first: HistoryProblem;
-  /** How many there are with the first. */
+  /** The number of occurrences, including the first. */
   readonly places: number;
 }
 
-/** In the order in which they first appear. */
+/** Groups problems by cause, in order of first occurrence. */
 export function causesOf(problems: readonly HistoryProblem[]): readonly ProblemCause[] {
   const causes = new Map<string, { first: HistoryProblem; places: number }>();
   for (const problem of problems) {
@@ -40,19 +41,22 @@ export function causesOf(problems: readonly HistoryProblem[]): readonly ProblemC
   return [...causes.values()];
 }
 
-/** What is wrong and what was expected, with the number of places if there are more. */
+/** Describes the problem and what was expected, with the number of further occurrences. */
 export function causeInWords({ first, places }: ProblemCause): string {
   return `${first.message}; expected ${first.expected}${andMore(places)}`;
 }
 
-/** Behind what is wrong at the first of so many places. */
+/** Returns the suffix for a message about the first of `places` occurrences. */
 export function andMore(places: number): string {
   return places === 1 ? '' : ` (and ${places - 1} more such ${places === 2 ? 'event' : 'events'})`;
 }
 
 const CAUSES_SHOWN = 5;
 
-/** The history is not one that clients could have seen, or not one of this model's operations: nothing can be said about it. */
+/**
+ * Thrown when a history is malformed or contains operations that the model does not support, so that it cannot be
+ * checked.
+ */
 export class HistoryError extends CheckError {
   override readonly name = 'HistoryError';
   readonly code = 'malformed-history';
@@ -67,15 +71,16 @@ export class HistoryError extends CheckError {
   }
 }
 
-/** @throws HistoryError with everything that is wrong. */
+/** @throws HistoryError listing every problem, if there are any. */
 export function assertWellFormed(history: History): void {
   const problems = problemsOf(history);
   if (problems.length > 0) throw new HistoryError(problems);
 }
 
 /**
- * Everything that keeps this from being a history: completions of nothing, a process with two open operations or that
- * acts after `info`, indices that do not rise. The nemesis may do as it likes. Empty when all is well.
+ * Returns every way in which a history is malformed, or an empty list. Examples are a completion without an invocation,
+ * a process with two pending operations, a process that acts after `info`, and indices that do not increase. Nemesis
+ * events only need increasing indices.
  */
 export function problemsOf(history: History): HistoryProblem[] {
   const problems: HistoryProblem[] = [];
@@ -103,8 +108,8 @@ function indexProblem(event: HistoryEvent, last: HistoryEvent | undefined): Foun
   return {
     code: 'index-not-rising',
     message: `index ${showValue(event.index)} follows ${last === undefined ? 'nothing' : showValue(last.index)}`,
-    expected: 'integers that rise from line to line',
-    hint: 'Leave the indices out of a history from elsewhere, and they are counted from 0.',
+    expected: 'strictly increasing integers',
+    hint: 'If the history comes from another tool, omit the indices and they will be numbered from 0.',
   };
 }
 
@@ -118,8 +123,8 @@ function processProblem(
     return {
       code: 'acts-after-info',
       message: `process ${event.process} acts again after the info at event ${left.index}`,
-      expected: 'a new process: nobody knows when the old operation ends',
-      hint: 'After info, let the client go on under a process number that was not used before.',
+      expected: 'a new process, because the old operation may still be running',
+      hint: 'After an info, the client must continue under an unused process number.',
     };
   }
   const opened = open.get(event.process);
@@ -127,33 +132,28 @@ function processProblem(
     if (opened === undefined) return undefined;
     return {
       code: 'two-open-operations',
-      message: `process ${event.process} invokes ${event.f} while its ${opened.f} of event ${opened.index} is open`,
-      expected: 'ok, fail or info for the first one before',
-      hint: 'A client that does several things at once is several processes.',
+      message: `process ${event.process} invokes ${event.f} while its ${opened.f} from event ${opened.index} is still pending`,
+      expected: 'an ok, fail or info for the pending operation first',
+      hint: 'Give each concurrent operation of a client its own process number.',
     };
   }
   if (opened === undefined) {
     return {
       code: 'completion-without-invocation',
-      message: `${event.type} of ${event.f} by process ${event.process}, which has no open operation`,
-      expected: 'an invoke of this process before',
-      hint: 'Was the beginning of the history cut off?',
+      message: `${event.type} of ${event.f} by process ${event.process}, which has no pending operation`,
+      expected: 'an earlier invoke by this process',
+      hint: 'The beginning of the history may be missing.',
     };
   }
-  return opened.f === event.f && sameKey(opened, event) ? undefined : otherOperation(event, opened);
-}
-
-// A completion may leave the key out, as the invocation has it.
-function sameKey(invoke: HistoryEvent, end: HistoryEvent): boolean {
-  return end.key === undefined || canonical(invoke.key) === canonical(end.key);
+  return opened.f === event.f && sameKey(opened.key, event.key) ? undefined : otherOperation(event, opened);
 }
 
 function otherOperation(event: HistoryEvent, opened: HistoryEvent): Found {
   const name = (e: HistoryEvent): string => (e.key === undefined ? e.f : `${e.f} ${showValue(e.key)}`);
   return {
     code: 'completion-of-another',
-    message: `process ${event.process} completes ${name(event)}, but ${name(opened)} of event ${opened.index} is open`,
+    message: `process ${event.process} completes ${name(event)}, but its pending operation is ${name(opened)} from event ${opened.index}`,
     expected: `a completion of ${name(opened)}`,
-    hint: 'Were two histories mixed?',
+    hint: 'The file may contain events from two different histories.',
   };
 }

@@ -4,12 +4,15 @@ import type { AnyModel, MonitorVerdict } from '../models/model.js';
 import { registerMonitor } from '../monitors/register.js';
 
 /**
- * More memory than the tables of any monitor take together. Measured on histories of 100,000 operations that monitors can judge, in bytes of
- * heap for each operation: 90 (unique ids), 180 to 220 (registers, queues, stacks), 430 (priority queues, leases).
+ * An upper bound on a monitor's memory use. Heap bytes per operation, measured on histories of 100,000 operations: 90
+ * for unique ids, 180 to 220 for registers, queues and stacks, and 430 for priority queues and leases.
  */
 export const MONITOR_BYTES_PER_OPERATION = 512;
 
-/** Judges by a monitor, without a search, if one can judge these operations and there is memory for its tables. */
+/**
+ * Decides the operations with a monitor, avoiding a search. Returns undefined if no monitor applies or there is not
+ * enough memory.
+ */
 export function judgeByMonitor(
   model: AnyModel,
   operations: readonly Operation[],

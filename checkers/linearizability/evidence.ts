@@ -14,20 +14,20 @@ const EXPLAIN_STEPS_MAX = 10_000;
 
 export interface Violated {
   readonly model: AnyModel;
-  /** One key's operations, known not to be linearizable. */
+  /** The operations of one key, known not to be linearizable. */
   readonly operations: readonly Operation[];
-  /** Some of them that already are not, where a monitor found these. */
+  /** A non-linearizable subset, if a monitor found one. */
   readonly part: readonly Operation[] | undefined;
-  /** Where the frontier found it: the operation that fits nowhere. */
+  /** The operation that cannot be linearized, if the frontier found the violation. */
   readonly failing: Operation | undefined;
-  /** The operations that surely failed, of every key. */
+  /** The failed operations of all keys. */
   readonly failed: readonly Operation[];
-  /** What is left once the verdict is known. Where that is little, the part is as large as it was found. */
+  /** The budget left after the verdict. If it is small, the counterexample is not minimized. */
   readonly allowance: Allowance;
   readonly shouldStop: (() => boolean) | undefined;
 }
 
-/** Finds a small part of a key's operations that is not linearizable, and says why. */
+/** Finds a small non-linearizable subset of a key's operations and explains the violation. */
 export function explain(violated: Violated): Evidence {
   const { model, operations, allowance } = violated;
   const trial = new Trial(model, operations, allowance, violated.shouldStop);
@@ -50,7 +50,9 @@ export function explain(violated: Violated): Evidence {
   };
 }
 
-/** The operation at whose return it first shows, and what to make smaller. */
+/**
+ * Finds the first operation whose return makes the history non-linearizable, and an initial counterexample to shrink.
+ */
 function firstClaim(trial: Trial, { operations, part, failing }: Violated): { claim: Claim; failing: Operation } {
   const first =
     failing ?? (part === undefined || canBeCut(trial, operations) ? fitsNowhere(trial, operations) : undefined);
@@ -60,7 +62,7 @@ function firstClaim(trial: Trial, { operations, part, failing }: Violated): { cl
     const small = found?.verdict === 'violation' ? found.part : before;
     return { claim: confirmed(trial, [...new Set([...small, first])], operations, first.return), failing: first };
   }
-  // A part of the whole, and only then the place within it where it shows.
+  // Start from the monitor's counterexample for the whole history, and locate the failing operation within it.
   const claim = confirmed(trial, part ?? operations, operations, Infinity);
   const { id } = fitsNowhere(trial, trial.asJudged(claim, Infinity));
   const last = claim.part.find((operation) => operation.id === id) as Operation;
@@ -68,7 +70,9 @@ function firstClaim(trial: Trial, { operations, part, failing }: Violated): { cl
   return { claim: confirmed(trial, before, operations, last.return), failing: last };
 }
 
-/** The part as a claim if that is one indeed, else all that was called before the cut. */
+/**
+ * Returns `part` as a claim if it is still a violation. Otherwise falls back to all operations invoked before the cut.
+ */
 function confirmed(trial: Trial, part: readonly Operation[], operations: readonly Operation[], cut: number): Claim {
   const before = calledBefore(operations, cut);
   const claim = claimOf(trial.model, part, before);
@@ -76,14 +80,14 @@ function confirmed(trial: Trial, part: readonly Operation[], operations: readonl
   return isViolated ? claim : { part: before, free: [] };
 }
 
-/** Does the monitor that judged all of it judge every beginning as well? */
+/** True if a monitor can also decide prefixes of the history. One prefix is tried as a sample. */
 function canBeCut(trial: Trial, operations: readonly Operation[]): boolean {
   const returns = operations.filter((operation) => operation.return !== Infinity).map((operation) => operation.return);
   const middle = returns.sort((a, b) => a - b)[returns.length >>> 1] ?? 0;
   return trial.byMonitor(calledBefore(operations, middle), middle) !== undefined;
 }
 
-/** The longest orders of all that do fit, which end in different states. */
+/** Finds the longest valid partial orders, keeping one per final state. */
 function longestOrders(
   model: AnyModel,
   operations: readonly Operation[],

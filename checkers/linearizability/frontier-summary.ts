@@ -2,13 +2,17 @@ import { showValue } from '../values.js';
 import type { AnyModel } from '../models/model.js';
 import type { Frontier } from './frontier.js';
 
-/** The configurations that are possible at a place of the history, if everything before it is in order. */
+/**
+ * The configurations that are possible at one position of the history, given that everything before it is linearizable.
+ */
 export interface FrontierSummary {
-  /** The place: the first return that no order explains. */
+  /** The history position of the first return that has not been linearized yet. */
   readonly before: number;
-  /** How many configurations there are: a state, and which open operations took effect already. */
+  /**
+   * The number of configurations. A configuration is a state plus the set of pending operations that have taken effect.
+   */
   readonly configurations: number;
-  /** A few of them. */
+  /** Up to five of the configurations. */
   readonly shown: readonly { readonly state: string; readonly tookEffect: readonly number[] }[];
 }
 

@@ -10,37 +10,41 @@ const BITS = 32;
 const NOWHERE = -1;
 
 /**
- * Just-in-time linearisation (Lowe, "Testing for linearizability", 2017): walks along the history and keeps every
- * configuration that may hold at that place, a state and which of the open operations took effect already. At a return,
- * a configuration in which that operation has not happened yet goes on until it has. None left: the history up to this
- * return is not linearizable, and up to the one before it is.
+ * Just-in-time linearization (Lowe, "Testing for linearizability", 2017). It scans the history and keeps every
+ * configuration that is possible at the current position. A configuration is a state plus the set of pending operations
+ * that have taken effect. At each return, every configuration is extended until it includes the returning operation. If
+ * none survives, this return ends the shortest non-linearizable prefix.
  *
- * It never goes back, so it finds a violation as soon as it stands in the history and remembers one place at a time; the
- * search finds an order sooner. Can be stopped after any number of steps and go on later.
+ * The scan never backtracks, so it finds a violation as early as possible and stores only one position at a time.
+ * `Search` is faster at finding a valid order. Both can be paused after any number of steps and resumed.
  */
 export class Frontier {
   steps = 0;
-  /** The operation at whose return nothing was left. */
+  /** The operation whose return left no configuration. */
   failing: Operation | undefined;
-  /** Does nothing but the history up to its return speak against it? False where the model looked ahead. */
+  /**
+   * True if the prefix that ends at `failing` is non-linearizable on its own. False if the model pruned states using
+   * later operations.
+   */
   readonly exact: boolean;
 
   private readonly space: StateSpace;
   private readonly log: OrderLog;
-  // Bits say which slots hold an open operation that took effect. Beside each, the last step of the order that led there.
+  // A configuration's bits mark the slots whose pending operation has taken effect. The parallel `nodes` arrays hold
+  // the last step of the order that led to it.
   private here: Memo;
   private readonly nodesHere: number[] = [NOWHERE];
   private next: Memo;
   private readonly nodesNext: number[] = [NOWHERE];
   private readonly work: Memo;
   private readonly nodesAtWork: number[] = [NOWHERE];
-  // The configuration at hand.
+  // The current configuration.
   private readonly taken: Int32Array;
   private readonly used: Int32Array;
   private state = 0;
   private node = NOWHERE;
   private readonly firstTwin: Int32Array;
-  // Required operations that are open here, in the order of their calls.
+  // The pending required operations, in invocation order.
   private readonly open: number[] = [];
   private called = 0;
   private readonly byReturn: Int32Array;
@@ -52,7 +56,7 @@ export class Frontier {
   constructor(
     private readonly problem: Problem,
     private readonly memory: MemoryBudget,
-    /** May the model rule states out by what comes later? */
+    /** Whether the model may prune states using later operations. */
     lookAhead = true,
   ) {
     const { model } = problem;
@@ -76,7 +80,7 @@ export class Frontier {
     this.add(this.here, this.nodesHere, this.space.initial, NOWHERE);
   }
 
-  /** Goes on for about this many steps. */
+  /** Runs for about `stepsMax` more steps. */
   run(stepsMax: number): 'ok' | 'violation' | 'running' | 'memory' {
     const until = this.steps + stepsMax;
     while (this.ended === undefined) {
@@ -88,23 +92,23 @@ export class Frontier {
     return this.ended;
   }
 
-  /** How many configurations may hold at the place that was reached. */
+  /** The number of configurations at the current position. */
   get size(): number {
     return this.here.size;
   }
 
-  /** The place of the history that was reached: everything that returned before it can be ordered. */
+  /** The current history position. All operations that returned before it can be linearized. */
   get reached(): number {
     return this.at === this.byReturn.length ? Infinity : this.returnOf(this.byReturn[this.at] as number);
   }
 
-  /** One of these configurations (from 1), as an order that leads there; by default the first. */
+  /** Returns an order that leads to the given configuration. Configurations are numbered from 1. */
   order(entry = 1): PartialOrder {
     const operations = this.log.operations(this.nodesHere[entry] as number);
     return { operations, state: this.space.state(this.here.stateOf(entry)) };
   }
 
-  /** Takes the frontier past the next return, or as far as the steps go. */
+  /** Advances past the next return, or until the step limit is reached. */
   private passReturn(until: number): void {
     const returning = this.byReturn[this.at] as number;
     if (!this.begun) this.beginReturn(returning);
@@ -156,7 +160,7 @@ export class Frontier {
     while (this.called < call.length && (call[this.called] as number) < place) this.open.push(this.called++);
   }
 
-  /** Carries a configuration past the return, or adds those that follow it to the work. */
+  /** Moves a configuration past the return if it includes the returning operation. Otherwise queues its successors. */
   private expand(entry: number, returning: number): void {
     this.work.read(entry, this.taken, this.used);
     this.state = this.work.stateOf(entry);
@@ -191,7 +195,7 @@ export class Frontier {
     const several = this.space.several(code);
     for (let i = 0; i < several; i++) {
       const next = this.space.pick(code, i);
-      // An optional operation that changes nothing is as well left out.
+      // An optional operation that changes nothing can be skipped.
       if (move < this.problem.operations.length || next !== state) this.take(move, next);
     }
   }
@@ -209,7 +213,7 @@ export class Frontier {
     this.steps += (this.work.compared - compared) >>> 3;
   }
 
-  /** The configuration at hand, in which the operation happened, goes past its return. */
+  /** Moves the current configuration, which includes the returning operation, past the return. */
   private pass(returning: number, state: number, node: number): void {
     this.flip(returning);
     this.add(this.next, this.nodesNext, state, node);

@@ -11,30 +11,47 @@ import { Race, TURN_STEPS } from './race.js';
 import { RegistersByZones, ZONES_BYTES_PER_EVENT, type OrderedRegister } from './registers-by-zones.js';
 import type { Evidence, KeyVerdict, LinearizabilityResult } from './verdict.js';
 
+/** The options of `linearizable`. */
 export interface CheckOptions {
+  /** Limits for the whole check. Omitted limits come from `DEFAULT_BUDGET`. */
   readonly budget?: Partial<Budget>;
-  /** Say why: finds every key that is violated, and for each a small part of the history that shows it. */
+  /**
+   * Whether to explain violations with a small non-linearizable sub-history for each violated key. Defaults to false,
+   * which stops at the first violated key.
+   */
   readonly evidence?: boolean;
   /**
-   * With evidence: judge each key as far as the budget goes. Otherwise, once one key is known to be violated, the others together get as
-   * much as had been spent by then, and at least a turn each and 100,000 steps; what is not settled by that stays `undecided`.
+   * With `evidence`, keep checking all keys until the budget runs out. By default, once one key is violated, the other
+   * keys share as many steps as had been spent so far (at least 100,000, and one turn each). Keys that need more stay
+   * `undecided`.
    */
   readonly everyKey?: boolean;
-  /** Asked every few thousand steps: how a caller with a clock or a button ends a check. */
+  /** Polled every few thousand steps. Return true to cancel the check, for example on a timeout. */
   readonly shouldStop?: () => boolean;
 }
 
 /**
- * Is the history linearizable: could every operation have happened at one moment between its call and its return, one after
- * the other, as the model does them? Unanswered operations may have happened at any moment after their call, or never.
+ * Checks whether a history is linearizable (Herlihy and Wing, 1990): every operation appears to take effect atomically
+ * at some point between its invocation and its response, in an order that is legal for the model. An indeterminate
+ * operation may take effect at any time after its invocation, or never.
  *
- * Keys are judged apart, which is sound for linearizability (Herlihy and Wing 1990, locality) and not for weaker levels.
+ * Keys are checked independently. This is sound because linearizability is a local property, unlike the weaker levels.
  *
- * @throws HistoryError when the history is not well-formed or has operations that the model does not know.
+ * @throws HistoryError if the history is not well-formed or has operations that the model does not support.
  * @example
- * linearizable(history, register).verdict;                                        // 'ok', 'violation' or 'undecided'
- * linearizable(history, kv, { budget: { steps: 1_000_000 } });                     // undecided rather than endless
- * formatVerdict(linearizable(history, kv, { evidence: true }));                    // and why
+ * ```ts
+ * import { linearizable, readHistory, register } from 'splitbrain/checkers';
+ *
+ * const { history } = readHistory(`
+ * {:process 1 :type :invoke :f :write :value 1}
+ * {:process 1 :type :ok :f :write :value 1}
+ * {:process 2 :type :invoke :f :read :value nil}
+ * {:process 2 :type :ok :f :read :value nil}
+ * `);
+ * const result = linearizable(history, register, { evidence: true });
+ * result.verdict; // => "violation"
+ * result.keys[0]?.evidence?.fitsNowhere; // => 2
+ * ```
  */
 export function linearizable(history: History, model: AnyModel, options: CheckOptions = {}): LinearizabilityResult {
   const check = (operations: readonly Operation[]): LinearizabilityResult => {
@@ -51,7 +68,10 @@ export function linearizable(history: History, model: AnyModel, options: CheckOp
   return ordered ?? check(operationsFrom(history, pairing));
 }
 
-/** What registers that are all linearizable come to; undefined where the budget is too small to say so. */
+/**
+ * Builds the result for registers that are all linearizable. Returns undefined if the step budget would not have
+ * covered the work.
+ */
 function withinBudget(
   registers: readonly OrderedRegister[],
   model: AnyModel,
@@ -73,15 +93,15 @@ function withinBudget(
   };
 }
 
-/** What the other keys have at least, all together, once one is violated. */
+/** The minimum number of steps that the remaining keys share once one key is violated. */
 const OTHERS_STEPS_MIN = 100_000;
 
-/** A key, or one of several values of it that have nothing to do with one another. */
+/** A unit of work: one key, or one independent value of a key. */
 interface Cell {
   readonly operations: readonly Operation[];
   race: Race | undefined;
   order?: readonly Operation[];
-  /** The order by ids, noted as soon as there is one: later the operations are out of the processor's reach. */
+  /** The order as operation ids. It is computed immediately, while the operations are still in the CPU cache. */
   linearisation?: readonly number[];
   violation?: { readonly part: readonly Operation[] | undefined; readonly failing: Operation | undefined };
   outOfMemory?: boolean;
@@ -107,7 +127,7 @@ class Check {
   private readonly allowance: Allowance;
   private readonly tasks: readonly Task[];
   private exhausted: Exhausted | undefined;
-  /** How many steps may be spent until keys that are open are left so. */
+  /** The step count at which the remaining keys are left undecided. */
   private shareEnds = Infinity;
 
   constructor(
@@ -141,8 +161,8 @@ class Check {
   }
 
   /**
-   * Cells take turns, so that a violation of an easy one is found beside a hard one. One that goes well is soon done, and stays:
-   * to come back to it is to fetch all of it from memory again.
+   * Runs the cells in turns, so that a hard cell does not hide a violation in an easy one. A cell that is making good
+   * progress keeps its turn, because it will finish soon and switching would evict its data from the CPU cache.
    */
   private judgeAll(): void {
     let open = this.tasks.flatMap((task) => task.cells);
@@ -161,7 +181,7 @@ class Check {
     }
   }
 
-  /** One violated key is enough for the verdict: the others are judged as far as that is no long wait for what is known. */
+  /** One violated key settles the verdict, so limit the extra time spent on the other keys. */
   private limitOthers(): void {
     if (this.shareEnds !== Infinity || this.options.everyKey === true) return;
     const { steps } = this.allowance.spent;

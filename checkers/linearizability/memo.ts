@@ -4,20 +4,27 @@ const FIRST_PLACES = 64;
 const FIRST_ENTRIES = 32;
 
 /**
- * The configurations that were visited, in flat arrays. A configuration is: how far in the order of calls operations were
- * taken (`top`), which of those below it are still missing (one bit for each slot of operations open there), the state,
- * and how many optional operations of each group were used. Its size grows with how many operations are open at once and
- * never with the history's length: the mirror image of a window above the first missing operation, which one slow client
- * makes as long as the history.
+ * The set of visited configurations, stored in flat arrays. A configuration consists of:
  *
- * A configuration that used more optional operations than a visited one, and agrees in everything else, can do nothing
- * that the other could not: it counts as visited.
+ * - `top`, one past the highest-numbered operation linearized so far;
+ * - the operations below `top` that are not linearized yet, as one bit per slot;
+ * - the state;
+ * - the number of optional operations used from each group.
+ *
+ * Its size depends on the concurrency, not on the length of the history. The usual encoding, a window above the first
+ * missing operation, grows as long as the history when one client is slow.
+ *
+ * A configuration also counts as visited if it differs from a visited one only by having used more optional operations,
+ * because it can reach nothing new.
  */
 export class Memo {
-  /** Entries looked at so far. Many optional operations make long chains, whose cost must count. */
+  /**
+   * The number of entries compared so far. Many optional operations create long hash chains, which must be charged to
+   * the budget.
+   */
   compared = 0;
 
-  // Entry: top, state, next entry with the same hash chain (0: none), missing bits, used counts.
+  // Entry layout: top, state, next entry in the hash chain (0 for none), missing bits, used counts.
   private entries: Int32Array;
   private count = 1;
   private readonly stride: number;
@@ -28,7 +35,7 @@ export class Memo {
     private readonly missingWords: number,
     private readonly groups: number,
     private readonly memory: MemoryBudget,
-    /** Room for so many to begin with. */
+    /** The initial capacity, in entries. */
     expected = 0,
   ) {
     this.usedAt = 3 + missingWords;
@@ -44,7 +51,7 @@ export class Memo {
     return this.entries.byteLength + this.places.byteLength;
   }
 
-  /** Visits a configuration. @returns false when it, or one that can do at least as much, was visited before. */
+  /** Adds a configuration. Returns false if it, or one that subsumes it, was already visited. */
   visit(top: number, state: number, missing: Int32Array, used: Int32Array): boolean {
     const place = this.placeOf(top, state, missing);
     const { entries, stride } = this;
@@ -58,7 +65,7 @@ export class Memo {
     return true;
   }
 
-  /** How many configurations are remembered. They are numbered from 1. */
+  /** The number of stored configurations. Entries are numbered from 1. */
   get size(): number {
     return this.count - 1;
   }
@@ -67,14 +74,14 @@ export class Memo {
     return this.entries[entry * this.stride + 1] as number;
   }
 
-  /** Writes the bits and the counts of a configuration where the caller wants them. */
+  /** Copies a configuration's bits and counts into the given arrays. */
   read(entry: number, missing: Int32Array, used: Int32Array): void {
     const from = entry * this.stride + 3;
     for (let w = 0; w < this.missingWords; w++) missing[w] = this.entries[from + w] as number;
     for (let g = 0; g < this.groups; g++) used[g] = this.entries[from + this.missingWords + g] as number;
   }
 
-  /** Forgets everything, at a cost that grows with what was remembered and not with the room for it. */
+  /** Removes all entries, in time proportional to their number rather than to the capacity. */
   clear(): void {
     const missing = new Int32Array(this.missingWords);
     const used = new Int32Array(this.groups);
@@ -136,7 +143,7 @@ export class Memo {
     }
   }
 
-  // Of what must be equal only: configurations that differ in optional operations alone meet in one chain.
+  // The used counts are not hashed, so configurations that may subsume each other share a chain.
   private hash(top: number, state: number, missing: Int32Array): number {
     let h = Math.imul(top, 0x9e3779b1) ^ Math.imul(state + 1, 0x85ebca6b);
     h ^= h >>> 13;

@@ -14,14 +14,17 @@ const BISECT_STEPS_MAX = 2_000_000;
 const SHRINK_STEPS_MAX = 200_000;
 const END_STEPS_MAX = 5_000_000;
 const FRONTIER_STEPS_MAX = 1_000_000;
-/** A part that is larger than this is made smaller by taking answers back, too. */
+/** A counterexample larger than this is shrunk further by erasing responses. */
 const LARGE_PART = 8;
 const LONG_PART = 32;
-/** No answers are taken back in a part that is larger than this. */
+/** Responses are not erased from a counterexample larger than this. */
 const HUGE_PART = 250;
 const CHECKABLE_CONFIGURATIONS_MAX = 500;
 
-/** A part of a history: the operations of `part` count with their answers, those of `free` as if they had never been answered. */
+/**
+ * A candidate counterexample. Operations in `part` keep their responses, and those in `free` are treated as
+ * indeterminate.
+ */
 export interface Claim {
   readonly part: readonly Operation[];
   readonly free: readonly Operation[];
@@ -29,7 +32,7 @@ export interface Claim {
 
 type Shrunk = Claim & { readonly minimal: boolean };
 
-/** Asks about parts of a history, with one budget for all the questions. */
+/** Checks candidate counterexamples against a shared budget. */
 export class Trial {
   private allowance: Allowance;
   private readonly freed = new Map<Operation, Operation>();
@@ -44,9 +47,9 @@ export class Trial {
     this.allowance = this.given.part({ steps: BISECT_STEPS_MAX });
   }
 
-  /** Is this not linearizable up to the cut? Undefined when the budget ran out before there was an answer. */
+  /** Returns true if the claim is not linearizable up to the cut, or undefined if the budget ran out. */
   violated({ part, free }: Claim, cut: number): boolean | undefined {
-    // Preparing the operations takes steps, too.
+    // Preparing the operations also costs steps.
     if (this.shouldStop?.() === true || this.allowance.take(part.length + free.length) !== undefined) return undefined;
     const operations = this.asJudged({ part, free }, cut);
     const judged = judgeByMonitor(this.model, operations, cut, this.allowance.memory);
@@ -63,7 +66,9 @@ export class Trial {
     return judgeByMonitor(this.model, operations, cut, this.allowance.memory)?.found;
   }
 
-  /** The operation at whose return the frontier becomes empty; undefined if it does not, or the budget ends before. */
+  /**
+   * Returns the operation whose return empties the frontier. Returns undefined if there is none or the budget runs out.
+   */
   byFrontier(operations: readonly Operation[]): Operation | undefined {
     const bytes = operations.length * PROBLEM_BYTES_PER_OPERATION;
     if (this.allowance.take(operations.length, bytes) !== undefined) return undefined;
@@ -76,19 +81,19 @@ export class Trial {
     return outcome === 'violation' ? operations.find(({ id }) => id === frontier.failing?.id) : undefined;
   }
 
-  /** Counts steps that are spent outside a question. @returns false if the budget is exhausted. */
+  /** Charges steps for other work. Returns false if the budget is exhausted. */
   take(steps: number): boolean {
     return this.allowance.take(steps) === undefined;
   }
 
-  /** Allows so many further steps. */
+  /** Resets the step limit for the next phase. */
   allow(steps: number): void {
     this.allowance = this.given.part({ steps });
   }
 
   /**
-   * The operations of a claim in the order of their calls, without the answers of its `free` ones. Reads no longer show values that only the
-   * left-out operations had put there.
+   * Returns the operations of a claim in invocation order, with the responses of the `free` ones erased. Values
+   * contributed only by omitted operations are removed from the read results.
    */
   asJudged({ part, free }: Claim, cut: number): readonly Operation[] {
     const kept = new Set([...part, ...free]);
@@ -97,7 +102,10 @@ export class Trial {
     return projected(this.model, all, leftOut);
   }
 
-  /** Can the separate checker confirm the claim? If it cannot, the claim is no evidence, however few operations it has. */
+  /**
+   * True if the certificate checker can verify the claim cheaply. Otherwise the claim is useless as evidence, however
+   * small it is.
+   */
   isPlain(claim: Claim, cut: number): boolean {
     const evidence = { ...claim, cut };
     return partFault(this.model, this.whole, { evidence }, CHECKABLE_CONFIGURATIONS_MAX) === undefined;
@@ -112,15 +120,15 @@ export class Trial {
 
 const byCall = (a: Operation, b: Operation): number => a.call - b.call;
 
-/** The operations that were called before a place of the history. */
+/** Returns the operations invoked before history position `cut`. */
 export function calledBefore(operations: readonly Operation[], cut: number): readonly Operation[] {
   return operations.filter((operation) => operation.call < cut);
 }
 
 /**
- * The operation at whose return the history is no longer linearizable. Operations that were open at that moment may have happened or not.
- * The frontier finds it in one walk. If that would take too long it is found by bisection, since further returns never make a history
- * easier to order.
+ * Finds the first operation whose return makes the history non-linearizable. Operations pending at that point may or
+ * may not have taken effect. The frontier finds it in one pass. If that is too slow, bisection is used, which works
+ * because every extension of a non-linearizable prefix is non-linearizable.
  */
 export function fitsNowhere(trial: Trial, operations: readonly Operation[]): Operation {
   const returned = operations.filter((operation) => operation.return !== Infinity).sort((a, b) => a.return - b.return);
@@ -134,7 +142,7 @@ export function fitsNowhere(trial: Trial, operations: readonly Operation[]): Ope
     const middle = Math.floor((fitting + failing) / 2);
     const cut = (returned[middle] as Operation).return;
     const violated = trial.violated({ part: calledBefore(operations, cut), free: [] }, cut);
-    // Out of budget: the part up to the last return that is known to fail is still evidence.
+    // The budget ran out. The shortest prefix known to fail is still valid evidence.
     if (violated === undefined) break;
     if (violated) failing = middle;
     else fitting = middle;
@@ -142,7 +150,7 @@ export function fitsNowhere(trial: Trial, operations: readonly Operation[]): Ope
   return returned[failing] as Operation;
 }
 
-/** The claim that a part is a violation. Other operations that may not be left out beside it are kept as if they had never been answered. */
+/** Builds a claim from `part`. Other operations that cannot soundly be omitted are kept as indeterminate. */
 export function claimOf(model: AnyModel, part: readonly Operation[], operations: readonly Operation[]): Claim {
   const kept = new Set(part);
   const others = operations.filter((operation) => !kept.has(operation));
@@ -151,12 +159,12 @@ export function claimOf(model: AnyModel, part: readonly Operation[], operations:
 }
 
 /**
- * Makes a violation smaller in two sound ways: it leaves out operations that cannot be the reason (see `spareOperations`), and takes back the
- * answers of others. So if the smaller part is not linearizable, the whole history is not.
+ * Shrinks a counterexample by omitting operations that cannot be the cause (see `spareOperations`) and by erasing the
+ * responses of others. Both steps are sound: if the result is not linearizable, neither is the full history.
  */
 export function smallPart(trial: Trial, claim: Claim, failing: Operation): Shrunk {
   const withoutSpare = shrunkBySparing(trial, claim, failing);
-  // Taking answers back is slow for a long part, so its end is tried first.
+  // Erasing responses is slow for a long counterexample, so try its suffix first.
   const isLong = withoutSpare.part.length > LONG_PART;
   const early = isLong ? shrunkEnd(trial, failing) : undefined;
   if (early !== undefined && sizeOf(early) <= LARGE_PART) return early;
@@ -170,14 +178,16 @@ export function smallPart(trial: Trial, claim: Claim, failing: Operation): Shrun
 const sizeOf = ({ part, free }: Claim): number => part.length + free.length;
 
 /**
- * Looks for a counterexample among the last 1, 2, 4, … operations before the failure, and shrinks it. Shrinking the whole history fails
- * if values repeat: every compare-and-set needs the writes of its expected value, so no operation can be removed on its own.
+ * Looks for a counterexample among the last 1, 2, 4, … operations before the failure, and shrinks it. Shrinking the
+ * whole history fails if values repeat: every compare-and-set needs the writes of its expected value, so no operation
+ * can be removed on its own.
  */
 function shrunkEnd(trial: Trial, failing: Operation): Shrunk | undefined {
   const { model } = trial;
   const cut = failing.return;
   const before = calledBefore(trial.whole, cut);
-  // Without an operation that establishes the state, all earlier updates stay in the search, in any order, which is hopeless.
+  // Without an operation that establishes the state, every earlier update stays in the search in any order, which is
+  // too slow.
   if (!before.some((one) => establishesState(model, one))) return undefined;
   const returned = before.filter((one) => one.return <= cut).sort((a, b) => b.return - a.return);
   trial.allow(END_STEPS_MAX);
@@ -204,10 +214,13 @@ function establishesState(model: AnyModel, operation: Operation): boolean {
   return isBlind(model, operation) || model.rule(operation.f)?.moves !== undefined;
 }
 
-/** Like `claimOf`, but adds the operations that establish the state at the start of the part, and leaves out those before them. */
+/**
+ * Like `claimOf`, but adds the operations that establish the state at the start of the part, and leaves out those
+ * before them.
+ */
 function claimAmong(model: AnyModel, chosen: readonly Operation[], operations: readonly Operation[]): Claim {
   const barriers = barriersOf(model, chosen, operations);
-  // A transaction that also reads would need a barrier of its own, unless its answer is taken back.
+  // A transaction that also reads would need a barrier of its own, unless its response is erased.
   const part = [...new Set([...chosen, ...barriers.filter((one) => establishesState(model, one))])];
   const kept = new Set([...part, ...barriers]);
   const unobservable = unobservableUpdates(
@@ -226,7 +239,7 @@ function claimAmong(model: AnyModel, chosen: readonly Operation[], operations: r
 function shrunkBySparing(trial: Trial, claim: Claim, failing: Operation): Shrunk {
   const { model } = trial;
   const cut = failing.return;
-  // A pure operation that has not returned by the cut fits anywhere.
+  // A read-only operation that is still pending at the cut imposes no constraint.
   const part = claim.part.filter((operation) => operation.return <= cut || !isPure(model, operation));
   trial.allow(SHRINK_STEPS_MAX);
   return shrink(trial, { part, free: claim.free }, failing, (smaller, chosen) => {
@@ -255,16 +268,16 @@ function shrunkByTakingBack(trial: Trial, withoutSpare: Shrunk, failing: Operati
   return { ...plain, free: needed(trial, plain, cut) };
 }
 
-/** The operations without answers that the part needs to stay a violation. */
+/** Returns the indeterminate operations that the claim has to keep. */
 function needed(trial: Trial, { part, free }: Claim, cut: number): readonly Operation[] {
   const spare = spareOperations(trial.model, part, free, true);
   if (spare.size === 0) return free;
   const stay = free.filter((operation) => !spare.has(operation));
-  // Reads no longer show values that only the left-out operations put there. Such a value may have been the violation.
+  // Omitting operations also removes their values from reads, and one of those values may have been the violation.
   return trial.violated({ part, free: stay }, cut) === true ? stay : free;
 }
 
-/** Takes away as many operations as possible, in larger chunks first and from the end, until no single one can go. */
+/** Removes operations in chunks of decreasing size, starting from the end, until no single operation can be removed. */
 function shrink(
   trial: Trial,
   claim: Claim,
@@ -273,7 +286,7 @@ function shrink(
   isAccepted = (_smaller: Claim) => true,
 ): Shrunk {
   let now = claim;
-  // An operation that cannot go alone cannot go later either, when fewer others are left.
+  // If an operation cannot be removed now, it cannot be removed from a smaller claim either.
   const stays = new Set([failing]);
   for (let chunk = claim.part.length; ;) {
     const before = now.part.length;

@@ -4,22 +4,36 @@ import { counts, isPure, type AnyModel } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 import { canonical } from '../values.js';
 
-/** `gave-up`: there were too many possibilities for a key, which only a check of the whole history can judge now. */
+/**
+ * The state of an online check. `gave-up` means that some key cannot be checked online, for example because it has too
+ * many configurations, and needs a check of the complete history.
+ */
 export type OnlineAnswer = 'ok' | 'violation' | 'gave-up';
 
+/** The options of `OnlineLinearizability`. */
 export interface OnlineOptions {
-  /** At most this many possibilities are tried for a key at one event. Default 2,000. */
+  /** The maximum number of configurations to try for one key at one event. Defaults to 2,000. */
   readonly configurationsMax?: number;
 }
 
 /**
- * Linearizability of a history that is still being made: just-in-time linearisation (Lowe, "Testing for linearizability",
- * 2017), one event at a time. What it remembers depends on how many operations are open or were never answered, not on how
- * long the history is.
+ * Checks linearizability incrementally, one event at a time, by just-in-time linearization (Lowe, "Testing for
+ * linearizability", 2017). Memory use depends on the number of pending and indeterminate operations, not on the length
+ * of the history.
  *
  * @example
- * const check = new OnlineLinearizability(kv);
- * history.findIndex((event) => check.feed(event) === 'violation'); // the first event that no order explains; -1: none was found
+ * ```ts
+ * import { OnlineLinearizability, readHistory, register } from 'splitbrain/checkers';
+ *
+ * const { history } = readHistory(`
+ * {:process 1 :type :invoke :f :write :value 1}
+ * {:process 1 :type :ok :f :write :value 1}
+ * {:process 2 :type :invoke :f :read :value nil}
+ * {:process 2 :type :ok :f :read :value nil}
+ * `);
+ * const check = new OnlineLinearizability(register);
+ * history.findIndex((event) => check.feed(event) === 'violation'); // => 3
+ * ```
  */
 export class OnlineLinearizability {
   private readonly objects = new ValueMap<OnlineObject>();
@@ -33,8 +47,8 @@ export class OnlineLinearizability {
   ) {}
 
   /**
-   * The next event of the history, which is well-formed. `violation`: exactly now, no order of the operations explains it any
-   * more; that answer stays. `gave-up` says so of some key; a violation of another is still found.
+   * Processes the next event of a well-formed history. Returns `violation` from the first event that makes the history
+   * non-linearizable onwards. After `gave-up`, violations on other keys are still detected.
    */
   feed(event: HistoryEvent): OnlineAnswer {
     const at = this.place++;
@@ -52,7 +66,10 @@ export class OnlineLinearizability {
     return this.answer;
   }
 
-  /** How many operations are remembered, over all keys and possibilities: bounded by what is open or was never answered. */
+  /**
+   * The number of operations held in memory, over all keys and configurations. It is bounded in terms of the pending
+   * and indeterminate operations.
+   */
   get remembered(): number {
     let count = this.open.size;
     for (const object of this.objects.values()) count += object.remembered;
@@ -68,38 +85,40 @@ export class OnlineLinearizability {
   }
 }
 
-/** An operation, and what is known of it by now. `lost`: it was never answered and never will be. */
+/** An operation and its progress. `lost` means that it ended with an unknown outcome. */
 interface Pending {
   readonly id: number;
   operation: Operation;
   phase: 'open' | 'returned' | 'lost';
 }
 
-/** By identity. */
+/** A set of states, keyed by their identity. */
 type States = ReadonlyMap<unknown, unknown>;
 
-/** One possibility: who went before whom. What is known for good at the front is in `base`, and no longer listed. */
+/**
+ * One candidate linearization. Its settled prefix is folded into `base`, and only the remainder is listed in `order`.
+ */
 interface Configuration {
   readonly base: States;
   readonly order: readonly Pending[];
-  /** Lost operations that took effect within `base`, in the order of their ids. */
+  /** The lost operations that took effect within `base`, sorted by id. */
   readonly used: readonly Pending[];
-  /** Was a lost operation put last? */
+  /** True if the last operation placed was a lost one. */
   readonly loose: boolean;
-  /** What may hold after all of them. */
+  /** The states that are possible after `order`. */
   readonly states: States;
 }
 
 /**
- * One object of the history. An operation that is put before one that returned, and is open itself, may do whatever it can:
- * once its answer is known, what it did is worked out anew. What only reads is put into the orders when it has returned, at any
- * place that its call allows, and with it what was lost and is seen by nobody else.
+ * The online check for one key. A pending update that is ordered before a completed operation may have any effect at
+ * first; its effect is recomputed when its response arrives. A read is inserted only when it returns, at every position
+ * that real time allows, along with any lost updates that only this read observed.
  */
 class OnlineObject {
   private configurations = new Map<string, Configuration>();
-  /** Changes that may still be put into an order. */
+  /** Updates that may still be added to an order. */
   private changes: Pending[] = [];
-  /** Open operations that only read. */
+  /** Pending read-only operations. */
   private reads: Pending[] = [];
   private tried = 0;
   private gaveUp = false;
@@ -122,7 +141,7 @@ class OnlineObject {
   call(operation: Operation): Pending {
     const pending: Pending = { id: operation.id, operation, phase: 'open' };
     const rule = this.model.rule(operation.f);
-    // What is wrong with it is for a check of the whole history to say.
+    // Leave invalid or multi-step operations to the offline check.
     if (rule === undefined || rule.begin !== undefined || rule.badInput?.(operation.input) !== undefined) this.giveUp();
     else if (!this.gaveUp) (rule.pure === true ? this.reads : this.changes).push(pending);
     return pending;
@@ -153,9 +172,9 @@ class OnlineObject {
     return done.size === 0 ? 'violation' : 'ok';
   }
 
-  /** Puts the operation that returned at the end of each order, or others that are open before it. */
+  /** Extends each order with the returning operation, optionally preceded by other unplaced updates. */
   private goPast(returning: Pending, work: Map<string, Configuration>, done: Map<string, Configuration>): void {
-    // A map goes on to what is added to it on the way.
+    // Map iteration also visits the entries added during the loop.
     for (const configuration of work.values()) {
       keep(done, this.extended(configuration, returning));
       for (const next of this.changes) {
@@ -167,14 +186,14 @@ class OnlineObject {
 
   private extended({ base, order, used, loose, states }: Configuration, next: Pending): Configuration | undefined {
     this.tried++;
-    // A lost operation whose effect is written over at once may as well not have happened.
+    // A lost update that is immediately overwritten is equivalent to one that never happened.
     if (loose && this.overwrites(next)) return undefined;
     const after = this.stepped(states, next);
     if (after.size === 0) return undefined;
     return { base, order: [...order, next], used, loose: next.phase === 'lost', states: after };
   }
 
-  /** A read that has returned, at each place before the end that its call allows. */
+  /** Tries a completed read at every earlier position that real time allows. */
   private readEarlier(read: Pending, configuration: Configuration): Configuration[] {
     const found: Configuration[] = [];
     const { order } = configuration;
@@ -184,7 +203,7 @@ class OnlineObject {
     return found;
   }
 
-  /** There, or after lost operations that it is the one to see. */
+  /** Tries the read at `place`, both directly and after lost updates that only this read observed. */
   private readAt(read: Pending, configuration: Configuration, place: number, found: Configuration[]): void {
     if (this.tooMany()) return;
     const { base, order, used, loose } = configuration;
@@ -204,7 +223,7 @@ class OnlineObject {
     return states.size === 0 ? undefined : { base, order, used, loose: false, states };
   }
 
-  /** What stands before every open read, and is known for good, goes into the base. */
+  /** Folds into `base` the prefix of finished operations that no pending read can precede. */
   private settled(configuration: Configuration): Configuration {
     let { base, used } = configuration;
     const { order, states } = configuration;
@@ -224,7 +243,7 @@ class OnlineObject {
     const { model } = this;
     if (phase !== 'returned' && isPure(model, operation)) return states;
     const rule = model.rule(operation.f)!;
-    // An open one may turn out to be one that changes nothing, such as a refused compare-and-set.
+    // A pending update may turn out to have no effect, like a rejected compare-and-set.
     const after: unknown[] = phase === 'open' ? [...states.values()] : [];
     for (const state of states.values()) after.push(...rule.step(state, operation));
     return this.setOf(after);
@@ -257,7 +276,7 @@ function isPlaced({ order, used }: Configuration, pending: Pending): boolean {
   return order.includes(pending) || used.includes(pending);
 }
 
-/** Real time: nothing from this place on returned before the operation was called. */
+/** True if real time allows the operation at `place`: no operation from there on returned before it was invoked. */
 function mayStandAt({ operation }: Pending, order: readonly Pending[], place: number): boolean {
   return order.slice(place).every((later) => later.operation.return > operation.call);
 }
@@ -267,7 +286,7 @@ function withOneMore(used: readonly Pending[], one: Pending): Pending[] {
   return used.toSpliced(before + 1, 0, one);
 }
 
-/** Asked at every answer for every possibility, mostly of a few operations. */
+/** Builds a configuration's map key. This is a hot path, and the lists are usually short. */
 function nameOf({ order, used, loose }: Configuration): string {
   let name = loose ? 'loose ' : '';
   for (const { id } of order) name += `${id} `;
@@ -276,7 +295,7 @@ function nameOf({ order, used, loose }: Configuration): string {
   return name;
 }
 
-/** Two possibilities in which the same operations wait, in one order, are one with more states. */
+/** Adds a configuration, merging its states into an existing one that has the same order. */
 function keep(among: Map<string, Configuration>, configuration: Configuration | undefined): void {
   if (configuration === undefined) return;
   const { base, states } = configuration;
@@ -284,7 +303,7 @@ function keep(among: Map<string, Configuration>, configuration: Configuration | 
   const known = among.get(name);
   if (known === undefined) among.set(name, configuration);
   else if (![...base.keys()].every((identity) => known.base.has(identity))) {
-    // Deleted first, so that a walk over the map comes to it again.
+    // Delete and re-insert, so that an iteration in progress visits the entry again.
     among.delete(name);
     const both = { base: new Map([...known.base, ...base]), states: new Map([...known.states, ...states]) };
     among.set(name, { ...known, ...both });

@@ -4,7 +4,7 @@ import type { Problem } from './problem.js';
 
 const FIRST_ROOM = 1_024;
 
-/** Many orders that share their beginnings: each step points at the one before. */
+/** Stores many orders with shared prefixes as a tree, in which each step points to its predecessor. */
 export class OrderLog {
   private before = new Int32Array(FIRST_ROOM);
   private moves = new Int32Array(FIRST_ROOM);
@@ -17,7 +17,7 @@ export class OrderLog {
     memory.take(8 * FIRST_ROOM);
   }
 
-  /** @returns the number of the step `move` after the step `before` (-1: it is the first). */
+  /** Appends `move` after step `before` (-1 for the first step) and returns the index of the new step. */
   add(before: number, move: number): number {
     if (this.count === this.moves.length) {
       this.memory.take(8 * this.count);
@@ -29,7 +29,10 @@ export class OrderLog {
     return this.count++;
   }
 
-  /** The order that ends with this step. A move below the number of required operations is one of them, above it a group. */
+  /**
+   * Returns the order that ends at step `last`. Moves below the number of required operations are operation indices;
+   * the rest identify optional groups.
+   */
   operations(last: number): Operation[] {
     const moves: number[] = [];
     for (let step = last; step >= 0; step = this.before[step] as number) moves.push(this.moves[step] as number);

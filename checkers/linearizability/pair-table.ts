@@ -1,15 +1,18 @@
-// What stands for no number: the first one of a pair is held as one more.
+// Marks an empty slot. The first number of a pair is stored plus one, so that it is never 0.
 const FREE = 0;
 const FIRST_PLACES = 16;
 const WORDS = 3;
 
-/** A number for each pair of whole numbers from 0, in one flat array by open addressing: (first, second, value). */
+/**
+ * A hash table from pairs of non-negative integers to integers. It uses open addressing in a flat array of (first,
+ * second, value) triples.
+ */
 export class PairTable {
   private table: Int32Array;
   private mask: number;
   private entries = 0;
 
-  /** @param expected room for so many pairs, before it grows. */
+  /** @param expected the initial capacity, in pairs. */
   constructor(expected = 0) {
     let places = FIRST_PLACES;
     while (places < 2 * expected) places *= 2;
@@ -21,7 +24,7 @@ export class PairTable {
     return 4 * this.table.length;
   }
 
-  /** Where the pair is, or where it would be: good until the next one is put. */
+  /** Returns the slot that holds the pair, or where it would be inserted. The slot is valid until the next `put`. */
   find(first: number, second: number): number {
     const { table, mask } = this;
     let i = (Math.imul(first, 0x9e3779b1) ^ Math.imul(second, 0x85ebca6b)) >>> 0;
@@ -34,7 +37,7 @@ export class PairTable {
     }
   }
 
-  /** Is there no pair at this place? */
+  /** True if the slot is empty. */
   isFree(at: number): boolean {
     return this.table[at] === FREE;
   }
@@ -43,14 +46,14 @@ export class PairTable {
     return this.table[at + 2] as number;
   }
 
-  /** @param value any 32 bits, for the pair whose place this is. */
+  /** Stores a 32-bit value in the empty slot returned by `find`. */
   put(at: number, first: number, second: number, value: number): void {
     this.set(at, first, second, value);
     this.entries++;
     if (2 * this.entries > this.mask) this.grow();
   }
 
-  /** Pairs counted from 0 as they come: the number of this one, new or known. */
+  /** Interns a pair: returns its number, assigning the next number from 0 if the pair is new. */
   number(first: number, second: number): number {
     const at = this.find(first, second);
     if (!this.isFree(at)) return this.value(at);

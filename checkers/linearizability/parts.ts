@@ -3,20 +3,20 @@ import type { Operation } from '../history/operation.js';
 import { EVERYTHING, type AnyModel } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 
-/** Operations that are judged on their own. */
+/** A group of operations that can be checked independently. */
 export interface Part {
   readonly key: Value | undefined;
   readonly operations: Operation[];
 }
 
-/** The operations of each key that are wanted, in the order in which the keys first appear. */
+/** Groups the wanted operations by key, in order of first appearance. */
 export function partsOf(operations: readonly Operation[], wanted: (operation: Operation) => boolean): Part[] {
   return groupedBy(operations, (operation) => operation.key, wanted);
 }
 
 /**
- * Where the model says that operations about different values have nothing to do with one another, and each of these is about
- * one: the operations about each. Otherwise all of them.
+ * Splits a key's operations by value, if the model declares values independent and every operation concerns exactly one
+ * value. Otherwise returns a single group.
  */
 export function apart(model: AnyModel, { key, operations }: Part): Part[] {
   if (model.apart !== true) return [{ key, operations }];

@@ -5,20 +5,21 @@ import { stepsOf, stepwise } from '../models/steps.js';
 import { ValueMap } from '../value-map.js';
 import { PairTable } from './pair-table.js';
 
-/** Optional operations of one kind: any number of them may take effect, the earliest invoked first. */
+/** Interchangeable optional operations. Any number of them may take effect, and they are used in invocation order. */
 export interface OptionalGroup {
   readonly kind: number;
-  /** When each can take effect from, rising. */
+  /** The invocation position of each operation, in increasing order. */
   readonly calls: Int32Array;
   readonly operations: readonly Operation[];
 }
 
 /**
- * One object's operations as the search wants them. Those that returned are numbered in the order of their calls;
- * each sits in a *slot*, in which no two overlap, so that a bit a slot says which of the open ones are still to be ordered.
+ * The operations of one object, prepared for the search. Required operations are numbered in invocation order. Each is
+ * assigned a *slot* such that operations in the same slot never overlap. One bit per slot can then record which pending
+ * operations have been linearized.
  */
 export interface Problem {
-  /** By single steps. */
+  /** The model, with multi-step operations split into single steps. */
   readonly model: AnyModel;
   readonly operations: readonly Operation[];
   readonly call: Int32Array;
@@ -28,8 +29,8 @@ export interface Problem {
   readonly kind: Int32Array;
   readonly pure: Uint8Array;
   /**
-   * Are there operations of one kind, not pure, that are open at once? Of those only the one that returns first need be
-   * taken: in any order that takes another first, the two can change places.
+   * True if two identical updates overlap. Among such twins only the one that returns first needs to be tried, because
+   * any order that starts with another twin stays valid when the two are swapped.
    */
   readonly twins: boolean;
   readonly optional: readonly OptionalGroup[];
@@ -37,15 +38,16 @@ export interface Problem {
 }
 
 /**
- * What preparing takes at most: up to 110 bytes an operation stay, `Supply` and `foresee` included, as measured on 50,000 operations
- * of seven models; tables of kinds and of different values take twice as much besides while operations are told apart.
+ * An upper bound on the memory for preparing a problem. Up to 110 bytes per operation are retained, including `Supply`
+ * and `foresee` (measured on 50,000 operations of seven models). Temporary tables of kinds and values need twice that
+ * in addition.
  */
 export const PROBLEM_BYTES_PER_OPERATION = 384;
 
 /**
- * Prepares the operations of one object.
+ * Prepares the operations of one object for the search.
  *
- * @param cut only what returned at or before this place of the history must take effect, what returned later may.
+ * @param cut operations that returned at or before this history position are required. All others are optional.
  */
 export function problemOf(model: AnyModel, operations: readonly Operation[], cut = Infinity): Problem {
   const mustHappen = (operation: Operation): boolean => operation.return <= cut && operation.return !== Infinity;
@@ -86,7 +88,7 @@ export function problemOf(model: AnyModel, operations: readonly Operation[], cut
   };
 }
 
-/** Optional operations that change something that somebody may have seen; the others can be left out from the start. */
+/** Returns the optional operations whose effect may have been observed. The others can be dropped before the search. */
 function wanted(model: AnyModel, required: readonly Operation[], possible: readonly Operation[]): readonly Operation[] {
   if (possible.length === 0) return possible;
   const spare = spareOperations(model, required, possible);
@@ -110,17 +112,17 @@ function optionalGroups(possible: readonly Operation[], kinds: Kinds): OptionalG
 
 const OUTCOMES: readonly Operation['outcome'][] = ['ok', 'failed', 'unknown'];
 
-/** Operations with the same name, input and outcome behave alike. */
+/** Groups operations into kinds. Operations with the same name, input and result behave identically. */
 class Kinds {
   readonly samples: Operation[] = [];
   private readonly values = new ValueMap<number>();
   private known = 0;
-  // Name and outcome; with the error; with the input; with the output.
+  // A kind is interned in four stages: name and outcome, then error, then input, then output.
   private readonly named = new PairTable();
   private readonly failed = new PairTable();
   private readonly asked: PairTable;
   private readonly answered: PairTable;
-  // Of the operation before, without its values: mostly the next one is called the same.
+  // Caches the first two stages for the previous operation, because the next one often has the same name.
   private last: Operation | undefined;
   private lastCalled = 0;
 
@@ -165,7 +167,9 @@ function hasTwins(calls: Int32Array, returns: Int32Array, kind: Int32Array, pure
   return false;
 }
 
-/** First fit in the order of the calls: as many slots as operations are open at once. */
+/**
+ * Assigns slots first-fit in invocation order, which needs as many slots as the peak number of concurrent operations.
+ */
 function slotsOf(calls: Int32Array, returns: Int32Array): { slot: Int32Array; slots: number } {
   const slot = new Int32Array(calls.length);
   const busyUntil: number[] = [];

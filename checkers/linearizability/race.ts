@@ -7,25 +7,30 @@ import { RegisterWalk, WALK_BYTES_PER_OPERATION } from './register-walk.js';
 import { Search, type PartialOrder } from './search.js';
 import { summaryOfFrontier, type FrontierSummary } from './frontier-summary.js';
 
-/** What the search has for itself, in the order of the calls, before the others begin: enough for most histories that are linearizable. */
+/** The head start of the search in invocation order. It is enough for most linearizable histories. */
 const AHEAD_STEPS_PER_OPERATION = 24;
 const AHEAD_STEPS = 4_096;
 export const TURN_STEPS = 4_096;
-/** What these two have before a register is ordered by its values: that takes longer where they do not go astray. */
+/**
+ * The steps that the deadline search and the frontier get before `RegisterWalk` joins, since it is slower on easy
+ * histories.
+ */
 const OTHERS_STEPS_PER_OPERATION = 100;
-/** A search that has taken no more than this finds an order with hardly a step back. */
+/** A search that stays below this rate is making progress with almost no backtracking. */
 const STRAIGHT_STEPS_PER_OPERATION = 5;
-/** What the search has for each operation from the start: a place in the list of what is missing, a frame, and an entry of the memo. */
+/** The search's initial memory per operation: a list node, a stack frame and a memo entry. */
 const SEARCH_BYTES_PER_OPERATION = 76;
 
 /**
- * The search and the frontier over one object's operations, taking turns of so many steps: the first to have an answer ends it.
- * When they begin to, the search begins again, now with what returns first (it goes astray in other places than before).
- * The search finds orders, the frontier finds violations, and either can need exponentially long where the other does not.
- * A register on which both take long is ordered by its values, too.
+ * Runs several algorithms in turns on one object's operations, until one of them has a verdict. The search is good at
+ * finding orders and the frontier at finding violations, and either can take exponential time where the other does not.
+ *
+ * The search in invocation order runs alone first. It is then replaced by a search that prefers the earliest return,
+ * which gets stuck on different histories and alternates with the frontier. If both are slow on a register,
+ * `RegisterWalk` joins in.
  */
 export class Race {
-  /** Undefined where there is no room for it: then nothing can be done. */
+  /** Undefined if there is not enough memory to prepare the problem, in which case nothing can run. */
   private readonly problem: Problem | undefined;
   private readonly tables: ShareOfMemory;
   private readonly searching: Runner<Search>;
@@ -34,10 +39,10 @@ export class Race {
   private readonly choosing: Runner<RegisterWalk>;
   private orderFound: (() => readonly Operation[]) | undefined;
   private kept: FrontierSummary | undefined;
-  /** Which had the answer. */
+  /** The algorithm that produced the verdict. */
   winner: 'search' | 'frontier' = 'search';
 
-  /** @param cut only what returned at or before this place must take effect. */
+  /** @param cut only operations that returned at or before this history position are required to take effect. */
   constructor(
     model: AnyModel,
     private readonly operations: readonly Operation[],
@@ -73,32 +78,34 @@ export class Race {
     return this.searching.steps + this.urging.steps + this.walking.steps + this.choosing.steps;
   }
 
-  /** Everything that returned before this place can be ordered: the latest that is known. */
+  /** The furthest history position such that all operations that returned before it are known to be linearizable. */
   get furthest(): number {
     return Math.max(...[this.searching, this.urging, this.walking, this.choosing].map(({ reached }) => reached));
   }
 
-  /** Has the search come as far as its steps go, so that what is left should not take long? */
+  /** True if the search has hardly backtracked so far, and is therefore likely to finish soon. */
   get goesWell(): boolean {
     const search = this.searching.part;
     return search !== undefined && search.steps <= STRAIGHT_STEPS_PER_OPERATION * search.ordered;
   }
 
-  /** Where the frontier stands, or stood when it had to give up. */
+  /** A summary of the frontier at its current position, or at the point where it ran out of memory. */
   get standing(): FrontierSummary | undefined {
     const frontier = this.walking.part;
     if (frontier === undefined || this.problem === undefined) return this.kept;
     return summaryOfFrontier(this.problem.model, frontier);
   }
 
-  /** The first operation at whose return it shows, where the frontier found the violation and the model did not look ahead. */
+  /**
+   * The first operation that cannot be linearized. Only known if the frontier found the violation without look-ahead.
+   */
   get failing(): Operation | undefined {
     const frontier = this.walking.part;
     if (frontier?.exact !== true) return undefined;
     return this.operations.find(({ id }) => id === frontier.failing?.id);
   }
 
-  /** Goes on for about this many steps. `memory`: none can go on. */
+  /** Runs for about `stepsMax` more steps. Returns `memory` if every algorithm has run out of memory. */
   run(stepsMax: number): Outcome {
     const until = this.steps + stepsMax;
     while (this.steps < until) {
@@ -112,7 +119,7 @@ export class Race {
     return 'running';
   }
 
-  /** Once `run` answered `ok`: a linearisation. */
+  /** Returns a linearization, once `run` has returned `ok`. */
   order(): readonly Operation[] {
     return this.orderFound?.() ?? [];
   }
@@ -147,7 +154,7 @@ interface Part {
   order(): PartialOrder;
 }
 
-/** One of them: made when it first has its turn, and dropped with what it remembers when that is too much. */
+/** Manages one algorithm: creates it on its first turn, and discards it if it runs out of memory. */
 class Runner<P extends Part> {
   part: P | undefined;
   gaveUp = false;
@@ -157,10 +164,10 @@ class Runner<P extends Part> {
 
   constructor(
     memory: MemoryBudget,
-    /** What it takes as soon as it is made. */
+    /** The memory that the algorithm needs in order to start. */
     private readonly firstBytes: number,
     private readonly make: ((share: ShareOfMemory) => P) | undefined,
-    /** Called when what it remembers is too much. */
+    /** Called before the algorithm is discarded for lack of memory. */
     private readonly beforeDrop: (part: P) => unknown = () => undefined,
   ) {
     this.share = new ShareOfMemory(memory);

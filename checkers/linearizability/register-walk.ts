@@ -6,51 +6,56 @@ import type { PartialOrder } from './search.js';
 
 const NONE = -1;
 const WIDTH = 32;
-/** For each operation: tables, and the changes that led to what is kept. */
+/** Memory per operation, for the tables and for the changes that lead to the retained candidates. */
 export const WALK_BYTES_PER_OPERATION = 96;
 
-/** A write that happens just before this place of the history. */
+/** A write that takes effect just before history position `at`. */
 interface Change {
   readonly write: number;
   readonly at: number;
   readonly before: Change | undefined;
 }
 
-/** What may hold at one place of the history. */
+/** One candidate configuration of the register at the current history position. */
 interface Standing {
   readonly value: number;
-  /** Where that was written. */
+  /** The history position at which `value` was written. */
   readonly since: number;
-  /** A bit for the slot of each open operation: a read that did not find its value yet, or a write that was not needed yet. */
+  /**
+   * One bit per slot, set for a pending read that has not seen its value yet or a pending write that has not been used
+   * yet.
+   */
   readonly left: Int32Array;
   readonly changes: Change | undefined;
 }
 
 /**
- * Orders the operations of a register by choosing whose values are seen. Any other write happens just before one of these that
- * it overlaps, whichever that is, so that nothing depends on it. Walks along the returns, and changes the value only when one of
- * them asks for it; what was open at the last change may still turn out to have happened just before that.
+ * Linearizes a register by choosing only the writes whose values are observed. Any other write can be placed just
+ * before an overlapping write, where it has no visible effect. The walk goes through the returns in order and changes
+ * the value only when a returning operation requires it. An operation that was pending at the last change may still be
+ * placed just before that change.
  *
- * Of what may hold at a place it keeps the most promising. Where these lead nowhere and none had to be dropped, there is no order.
+ * This is a beam search that keeps the most promising candidates at each position. If all candidates fail and none was
+ * ever dropped, the history is not linearizable.
  */
 export class RegisterWalk {
   steps = 0;
-  /** Everything that returned before this place of the history can be ordered. */
+  /** All operations that returned before this history position can be linearized. */
   reached = 0;
 
   private readonly value: Int32Array;
   private readonly initial: number;
   private readonly byReturn: Int32Array;
-  /** How many operations were called, and how many returned. */
+  /** The numbers of invocations and returns processed so far. */
   private called = 0;
   private returned = 0;
-  /** The open ones, by their returns. */
+  /** The pending operations, sorted by return position. */
   private readonly open: number[] = [];
   private standings: Standing[];
-  /** Could more have held somewhere than was kept? */
+  /** True if a candidate was ever dropped because the beam was full. */
   private dropped = false;
 
-  /** Does every operation say what it reads or what it writes, and did every one return? */
+  /** True if every operation is a plain read or write and none is optional. */
   static fits({ model, kinds, optional, operations, kind, pure }: Problem): boolean {
     const isPure = new Uint8Array(kinds.length);
     for (let i = 0; i < operations.length; i++) isPure[kind[i] as number] = pure[i] as number;
@@ -65,7 +70,7 @@ export class RegisterWalk {
   constructor(
     private readonly problem: Problem,
     private readonly memory: MemoryBudget,
-    /** So many of the most promising are kept at each place. */
+    /** The beam width: the number of candidates kept at each position. */
     private readonly width = WIDTH,
   ) {
     const { model, operations, return: returns, kind, kinds, slots } = problem;
@@ -89,7 +94,7 @@ export class RegisterWalk {
     memory.take(operations.length * WALK_BYTES_PER_OPERATION);
   }
 
-  /** Goes on for about this many steps. `memory`: more than it can keep may hold somewhere. */
+  /** Runs for about `stepsMax` more steps. Also returns `memory` if all candidates failed after some were dropped. */
   run(stepsMax: number): 'ok' | 'violation' | 'running' | 'memory' {
     const until = this.steps + stepsMax;
     while (this.standings.length > 0) {
@@ -126,8 +131,9 @@ export class RegisterWalk {
   }
 
   /**
-   * What may follow when a read must have found its value, or a write must have happened: the write was overwritten at once where
-   * the value last changed, or its value is there now. Any other value can wait until its own write or a read of it returns.
+   * Adds the successors of a candidate when a read or write returns before it has been placed. The write (or a write of
+   * the read's value) either happened just before the last change and was overwritten at once, or it happens now. Other
+   * values can wait until their own write or a read of them returns.
    */
   private serve(standing: Standing, returning: number, next: Standing[]): void {
     const { pure, return: returns } = this.problem;
@@ -153,7 +159,7 @@ export class RegisterWalk {
     return ((left[slot >>> 5] as number) & (1 << (slot & 31))) !== 0;
   }
 
-  /** Of the writes of a value that were called before a place and not needed so far, the one that returns first. */
+  /** Returns the unused write of `value`, invoked before position `before`, that returns first. */
   private firstWrite(standing: Standing, value: number, before: number): number {
     const { pure } = this.problem;
     for (const i of this.open) {
@@ -167,14 +173,17 @@ export class RegisterWalk {
     return { value: this.value[write] as number, since: at, left: this.without(standing, write, at), changes };
   }
 
-  /** The write happens just before the last change. */
+  /** Places the write just before the last change, so the current value stays the same. */
   private passing(standing: Standing, write: number): Standing {
     const { value, since } = standing;
     const changes = { write, at: since, before: standing.changes };
     return { value, since, left: this.without(standing, write, since), changes };
   }
 
-  /** What is left after a write just before this place: neither that nor the reads of its value that were open there. */
+  /**
+   * Returns the `left` bits after placing a write just before `at`. This clears the write and the reads of its value
+   * that were pending there.
+   */
   private without(standing: Standing, write: number, at: number): Int32Array {
     const value = this.value[write] as number;
     const left = standing.left.slice();
@@ -185,7 +194,7 @@ export class RegisterWalk {
     return left;
   }
 
-  /** The most promising ones, none of which another one can stand for. */
+  /** Keeps the most promising candidates that are not dominated by another one. */
   private best(found: readonly Standing[]): Standing[] {
     const { pure, slot, slots } = this.problem;
     const reads = new Int32Array(Math.ceil(slots / 32));
@@ -205,7 +214,7 @@ export class RegisterWalk {
     return kept;
   }
 
-  /** How much is still to be done, less what there is to do it with. */
+  /** Scores a candidate by its outstanding obligations minus its unused writes. Lower is better. */
   private wanting(standing: Standing): number {
     let wanting = 0;
     for (const i of this.open) {
@@ -215,12 +224,13 @@ export class RegisterWalk {
     return wanting;
   }
 
-  /** Once `run` answered `ok`: a linearisation. */
+  /** Returns a linearization, once `run` has returned `ok`. */
   order(): PartialOrder {
     const { model, operations, call, pure } = this.problem;
     const changes: Change[] = [];
     for (let one = this.standings[0]?.changes; one !== undefined; one = one.before) changes.push(one);
-    // Of those at one place, the first to be noted is the one that stays. It comes last, as here already.
+    // Among changes at the same position, the one recorded first supplies the final value and must come last. The list
+    // is in reverse order and the sort is stable, so it does.
     changes.sort((a, b) => a.at - b.at);
     const order: Operation[] = [];
     let value = this.initial;
@@ -246,7 +256,10 @@ export class RegisterWalk {
   }
 }
 
-/** Can the one do all that the other can: does it hold the same, with no more to be done and no less to do it with? */
+/**
+ * True if `one` dominates `other`: it has the same value, written no earlier, no additional unsatisfied reads, and all
+ * of the other's unused writes.
+ */
 function canAll(one: Standing, other: Standing, reads: Int32Array): boolean {
   if (one.value !== other.value || one.since < other.since) return false;
   return reads.every((mask, w) => {

@@ -5,10 +5,10 @@ import { UNENDED, type EndVisitor, type Pairing } from '../history/pairing.js';
 import { counts, type AnyModel, type OperationRule } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 
-/** A register that is linearizable. */
+/** A register together with its linearization. */
 export interface OrderedRegister {
   readonly key: Value | undefined;
-  /** How many counted. */
+  /** The number of operations checked. */
   readonly operations: number;
   readonly linearisation: readonly number[];
 }
@@ -16,35 +16,36 @@ export interface OrderedRegister {
 const NONE = -1;
 const NEVER = 0x7fffffff;
 
-/** What the columns below take, the pairing of the events, and the table of values: an event's share, at most. */
+/** An upper bound on the memory per event, for the columns below, the pairing and the value table. */
 export const ZONES_BYTES_PER_EVENT = 128;
 
 /**
- * The register monitor (`monitors/register.ts`) for all keys at once, for the common case that there is nothing to explain:
- * it looks at each operation once, while its events are walked over, and keeps what it knows in typed columns. To make an
- * object of each operation, and to come back to it, takes longer than Gibbons and Korach's rule. Zones begin at places of the
- * history, no two at one: so they are put there, for all keys together, and need no sorting.
+ * A fast path that runs the register monitor (`monitors/register.ts`) on all keys at once, for the common case of a
+ * linearizable history. It visits each operation once, while the events are being paired, and stores its data in typed
+ * arrays, because creating an object per operation would cost more than Gibbons and Korach's algorithm itself. Each
+ * zone starts at a distinct history position, so zones are bucketed by position instead of sorted.
  *
- * Gives up where something is no register of which each value is written once, or not linearizable, or nothing that the model
- * can take: the monitor and the search know why.
+ * It gives up if a key is not a register with unique writes, is not linearizable, or has invalid operations. The
+ * monitor or the search then takes over and explains the result.
  */
 export class RegistersByZones implements EndVisitor {
   private qualifies = true;
   private readonly at = new AtOperation();
   private f: string | undefined;
   private rule: OperationRule<unknown> | undefined;
-  // By operation: its id, the cluster of its value, and in it the next read.
+  // Indexed by operation: its id, the cluster of its value, and the next read in that cluster.
   private readonly ids: Float64Array;
   private readonly clusterOf: Int32Array;
   private readonly nextRead: Int32Array;
-  // By cluster, the write of a value and all reads of it, from 1. Each key has one for its first value, `initials`.
+  // Indexed by cluster, starting at 1. A cluster is the write of a value plus all reads of it. `initials` holds the
+  // cluster of each key's initial value.
   private readonly keyOf: Int32Array;
   private readonly write: Int32Array;
   private readonly firstRead: Int32Array;
   private readonly firstReturn: Int32Array;
   private readonly lastCall: Int32Array;
   private clusters = 1;
-  // By key.
+  // Indexed by key.
   private readonly keys: (Value | undefined)[] = [];
   private readonly firstOf: number[] = [];
   private readonly counted: number[] = [];
@@ -52,7 +53,7 @@ export class RegistersByZones implements EndVisitor {
   private readonly valuesOf: ValueMap<number>[] = [];
   private readonly keyIds = new ValueMap<number>();
 
-  /** Can any operation of the model qualify? */
+  /** True if this fast path can apply to the model at all. */
   static fits(model: AnyModel): boolean {
     return model.apart !== true && Object.values(model.operations).some((rule) => rule.writes !== undefined);
   }
@@ -65,7 +66,7 @@ export class RegistersByZones implements EndVisitor {
     this.ids = new Float64Array(room);
     this.clusterOf = new Int32Array(room);
     this.nextRead = new Int32Array(room);
-    // Each operation brings at most one value and one key.
+    // Each operation adds at most one value and one key.
     this.keyOf = new Int32Array(2 * room + 1);
     this.write = new Int32Array(2 * room + 1);
     this.firstRead = new Int32Array(2 * room + 1);
@@ -73,7 +74,7 @@ export class RegistersByZones implements EndVisitor {
     this.lastCall = new Int32Array(2 * room + 1);
   }
 
-  /** Puts the operation to its value. */
+  /** Adds the operation to the cluster of its value. */
   ended(i: number, call: number, invocation: HistoryEvent, at: number, end: HistoryEvent | undefined): void {
     if (!this.qualifies) return;
     const { model } = this;
@@ -106,7 +107,7 @@ export class RegistersByZones implements EndVisitor {
     this.qualifies = false;
   }
 
-  /** All keys in the order in which they appear, each in an order that explains it; undefined where there is more to find out. */
+  /** Returns a linearization of each key, in order of first appearance, or undefined if the general check is needed. */
   ordered({ size, calls, ends }: Pairing): readonly OrderedRegister[] | undefined {
     for (let i = 0; i < size && this.qualifies; i++) {
       if (ends[i] !== UNENDED) continue;
@@ -149,7 +150,7 @@ export class RegistersByZones implements EndVisitor {
     return cluster;
   }
 
-  /** Was every value that was read also written, and not read before that? */
+  /** True if every value that was read was also written, and no read of it returned before its write was invoked. */
   private areFounded(calls: Int32Array): boolean {
     for (const initial of this.initials) this.firstReturn[initial] = NONE;
     for (let cluster = 1; cluster < this.clusters; cluster++) {
@@ -160,7 +161,10 @@ export class RegistersByZones implements EndVisitor {
     return true;
   }
 
-  /** Not the values that nobody saw: as if never written. Nor the first ones, which stand before everything. */
+  /**
+   * An indeterminate write that was never read has no zone and is ignored. An initial value has none either, because it
+   * precedes everything.
+   */
   private hasZone(cluster: number): boolean {
     const returned = this.firstReturn[cluster];
     return returned !== NEVER && returned !== NONE;
@@ -168,7 +172,7 @@ export class RegistersByZones implements EndVisitor {
 
   private inOrder(): OrderedRegister[] | undefined {
     const orders = this.keys.map((): number[] => []);
-    // Of each key, where the latest forward zone ends.
+    // For each key, the end of its latest forward zone.
     const forwardEnd = this.keys.map(() => NONE);
     for (const [key, initial] of this.initials.entries()) {
       forwardEnd[key] = this.lastCall[initial] as number;
@@ -182,7 +186,8 @@ export class RegistersByZones implements EndVisitor {
       const called = this.lastCall[cluster] as number;
       const isForward = begin !== called;
       const until = forwardEnd[key] as number;
-      // One that begins inside a forward zone must be a backward one, and end behind it: in a forward one the first return comes first.
+      // A zone that starts inside a forward zone must be a backward zone that ends after it. A forward zone starts at
+      // its first return, so one comparison covers both cases.
       if ((this.firstReturn[cluster] as number) < until) return undefined;
       if (isForward) forwardEnd[key] = called;
       this.append(cluster, orders[key] as number[]);
@@ -195,7 +200,7 @@ export class RegistersByZones implements EndVisitor {
     }));
   }
 
-  /** For each place of the history, the cluster whose zone begins there. */
+  /** Maps each history position to the cluster whose zone starts there. */
   private clustersByBegin(): Int32Array {
     const clusterAt = new Int32Array(this.history.length);
     for (let cluster = 1; cluster < this.clusters; cluster++) {
@@ -205,7 +210,7 @@ export class RegistersByZones implements EndVisitor {
     return clusterAt;
   }
 
-  /** Of each cluster, in the order of their calls. */
+  /** Links the reads of each cluster in invocation order. */
   private listReads(size: number): void {
     for (let i = size - 1; i >= 0; i--) {
       const cluster = this.clusterOf[i] as number;
@@ -224,7 +229,10 @@ export class RegistersByZones implements EndVisitor {
   }
 }
 
-/** One operation after the other in the place of one object: what rules are asked about is gone when they have answered. */
+/**
+ * A reusable `Operation` that avoids one allocation per operation. This is safe because model rules do not retain their
+ * argument.
+ */
 class AtOperation implements Operation {
   id = 0;
   process: ProcessId = 0;

@@ -8,35 +8,35 @@ import { Supply } from './supply.js';
 const NOTHING = -1;
 const BITS = 32;
 
-/** An order of some operations that fits, and where it ends. */
+/** A legal order of some of the operations, and the resulting state. */
 export interface PartialOrder {
   readonly operations: readonly Operation[];
   readonly state: unknown;
 }
 
 /**
- * Wing and Gong's search as Lowe improved it ("Testing for linearizability", 2017): take, in every way, an operation that
- * no missing one precedes; remember configurations; go back when stuck. Pure operations are taken as soon as they fit.
- * It can be stopped after any number of steps and go on later.
+ * The Wing-Gong-Lowe search (Lowe, "Testing for linearizability", 2017). It tries each operation that no remaining
+ * operation precedes in real time, caches visited configurations, and backtracks when stuck. A read-only operation is
+ * taken as soon as it is legal. The search can be paused after any number of steps and resumed.
  */
 export class Search {
   steps = 0;
-  /** A place of the history such that everything that returned before it was ordered: the latest one that was met. */
+  /** The furthest history position such that some order has covered every operation that returned before it. */
   reached = 0;
 
   private readonly space: StateSpace;
   private readonly memo: Memo;
   private readonly supply: Supply | undefined;
   private readonly n: number;
-  // The missing operations as a doubly linked list; index n is its head and its end.
+  // The operations not yet linearized, as a circular doubly linked list with a sentinel at index n.
   private readonly next: Int32Array;
   private readonly previous: Int32Array;
-  // The configuration at hand.
+  // The current configuration.
   private top = 0;
   private state: number;
   private readonly missing: Int32Array;
   private readonly used: Int32Array;
-  // One frame for each operation of the order at hand.
+  // The search stack, with one frame per operation of the current order.
   private depth = 0;
   private readonly chosen: Int32Array;
   private readonly alternative: Int32Array;
@@ -45,23 +45,26 @@ export class Search {
   private readonly urgent: Int32Array;
   private readonly stateBefore: Int32Array;
   private readonly topBefore: Int32Array;
-  // For each kind that is open in the configuration at hand, the operation that returns first.
+  // For each kind of pending operation, the one that returns first.
   private readonly firstTwin: Int32Array;
   private entered = false;
-  // Did anything fit in the configuration at hand, visited or not?
+  // True if any operation was legal in the current configuration, even if it led to a visited one.
   private fitted = false;
   private ended: 'ok' | 'violation' | undefined;
 
   constructor(
     private readonly problem: Problem,
     private readonly memory: MemoryBudget,
-    /** Called with every order that cannot be continued. No order is then given up before it is stuck. */
+    /**
+     * Called for every order that cannot be extended. Passing it disables pruning, so that orders are followed until
+     * they are stuck.
+     */
     private readonly onStuck?: (returnAt: number, order: () => PartialOrder) => void,
-    /** May the model rule states out by what comes later? */
+    /** Whether the model may prune states using later operations. */
     lookAhead = onStuck === undefined,
     /**
-     * Is what returns first to be tried first, or what lets it happen? Where many operations are open at once this hardly ever
-     * goes astray; otherwise they are tried in the order of their calls.
+     * Whether to try the operation that returns first, and writes that enable it, before the others. This rarely
+     * backtracks when concurrency is high. By default, operations are tried in invocation order.
      */
     private readonly byDeadline = false,
   ) {
@@ -70,7 +73,8 @@ export class Search {
     const optional = problem.optional.flatMap((group) => group.operations);
     const plausible = lookAhead ? model.foresee?.(problem.operations, optional) : undefined;
     this.space = new StateSpace(model, problem.kinds, this.memory, plausible);
-    // An order passes through as many as it has operations. Where optional ones are counted, each may be as large as the history.
+    // A complete order visits one configuration per operation. With optional groups an entry can be as large as the
+    // history, so do not preallocate.
     const expected = problem.optional.length === 0 ? n : 0;
     this.memo = new Memo(Math.ceil(problem.slots / BITS), problem.optional.length, this.memory, expected);
     this.next = new Int32Array(n + 1);
@@ -96,7 +100,7 @@ export class Search {
     this.memory.take(4 * (2 * n + 6 * frames + this.urgent.length));
   }
 
-  /** Goes on for about this many steps. */
+  /** Runs for about `stepsMax` more steps. */
   run(stepsMax: number): 'ok' | 'violation' | 'running' | 'memory' {
     const until = this.steps + stepsMax;
     while (this.ended === undefined) {
@@ -110,12 +114,12 @@ export class Search {
     return this.ended;
   }
 
-  /** How many operations the order at hand has. */
+  /** The length of the current order. */
   get ordered(): number {
     return this.depth;
   }
 
-  /** The order at hand: once `run` answered `ok`, a linearisation. */
+  /** Returns the current order, which is a linearization once `run` has returned `ok`. */
   order(): PartialOrder {
     const used = new Int32Array(this.used.length);
     const operations: Operation[] = [];
@@ -135,7 +139,10 @@ export class Search {
     return this.problem.optional[move - this.n] as OptionalGroup;
   }
 
-  /** Looks at a new configuration: is it the end, how far does it reach, does a pure operation fit? */
+  /**
+   * Enters a new configuration: detects completion, computes the earliest outstanding return and looks for a legal
+   * read-only operation.
+   */
   private enter(): void {
     const { n, next, depth } = this;
     const { call, return: returns, pure, kind } = this.problem;
@@ -162,7 +169,7 @@ export class Search {
     this.reached = Math.max(this.reached, horizon);
   }
 
-  /** Takes the next operation that leads to a configuration not visited yet. */
+  /** Takes the next operation that leads to an unvisited configuration. */
   private advance(): boolean {
     const { depth } = this;
     const fresh = this.chosen[depth] === NOTHING;
@@ -195,7 +202,10 @@ export class Search {
     return false;
   }
 
-  /** Takes a required operation, from the last one on (NOTHING: from the first) and there from the alternative `from` on. */
+  /**
+   * Tries the required operations, resuming at operation `last` and its alternative `from`. If `last` is NOTHING,
+   * starts with the first operation.
+   */
   private takeFrom(last: number, from: number, urgent: boolean): boolean {
     const { n } = this;
     const { call, pure, kind } = this.problem;
@@ -203,7 +213,7 @@ export class Search {
     let move = last === NOTHING ? (this.next[n] as number) : last;
     let alternative = last === NOTHING ? 0 : from;
     while (move < n && (call[move] as number) < horizon) {
-      // A pure operation that did not force itself does not fit here.
+      // A legal read-only operation would have been forced, so the remaining ones are illegal here.
       const isHere = pure[move] === 0 && this.isUrgent(move) === urgent && !this.hasTwinBefore(move);
       if (isHere && this.takeAny(move, kind[move] as number, alternative)) return true;
       alternative = 0;
@@ -212,14 +222,14 @@ export class Search {
     return false;
   }
 
-  /** Is this what returns first, or does it leave the state in which that can happen? */
+  /** True if the operation returns first, or writes the value that the first-returning operation reads. */
   private isUrgent(move: number): boolean {
     if (!this.byDeadline) return false;
     const first = this.urgent[this.depth] as number;
     return move === first || this.supply?.serves(move, first) === true;
   }
 
-  /** Notes, for each kind that is open, the operation that returns first. */
+  /** Records the operation that returns first for each kind of pending operation. */
   private findTwins(horizon: number): void {
     const { n, next, firstTwin } = this;
     const { call, return: returns, kind } = this.problem;
@@ -246,7 +256,7 @@ export class Search {
     const several = this.space.several(code);
     for (let i = from; i < several; i++) {
       const next = this.space.pick(code, i);
-      // An optional operation that changes nothing is as well left out.
+      // An optional operation that changes nothing can be skipped.
       if (move >= this.n && next === this.state) continue;
       this.alternative[this.depth] = i;
       if (this.take(move, next)) return true;

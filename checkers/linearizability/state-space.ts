@@ -4,37 +4,37 @@ import { canonical } from '../values.js';
 import type { MemoryBudget } from '../budget.js';
 import { PairTable } from './pair-table.js';
 
-/** What `step` answers when the operation cannot happen in the state. */
+/** Returned by `step` when the operation is not legal in the state. */
 export const ILLEGAL = -1;
 
-// Codes from here down this name a list of several states.
+// Codes at or below this value refer to a list of several states.
 const FIRST_LIST = -2;
 
 const NODE_BYTES = 64;
 
 /**
- * The states of one object as integers, and what operations do to them as a table: a model's `step` is asked once for each
- * state and kind of operation (two operations with the same name, input and outcome are one kind).
+ * Interns the states of one object as integers and memoizes the transitions. The model's `step` is called once per
+ * state and kind of operation, where a kind is a combination of name, input and result.
  */
 export class StateSpace {
   private readonly states: unknown[] = [];
   private readonly ids = new Map<unknown, number>();
-  // Apart, or an object would be taken for the text that looks like it.
+  // A separate map, so that an object is not confused with a string equal to its serialization.
   private readonly idsOfObjects = new Map<unknown, number>();
   private readonly lists: (readonly number[])[] = [];
-  // By state and kind.
+  // The transitions, keyed by state and kind.
   private readonly codes: PairTable;
   readonly initial: number;
-  // What the operation before was called, and its rule.
+  // Caches the rule for the most recent operation name.
   private f: string | undefined;
   private rule: OperationRule<unknown> | undefined;
 
   constructor(
     private readonly model: AnyModel,
-    /** One operation of each kind. */
+    /** A representative operation of each kind. */
     private readonly kinds: readonly Operation[],
     private readonly memory: MemoryBudget,
-    /** Which states are worth going to. */
+    /** Returns false for states that can be pruned. */
     private readonly plausible: ((state: unknown) => boolean) | undefined,
   ) {
     this.codes = new PairTable(kinds.length);
@@ -42,12 +42,14 @@ export class StateSpace {
     this.initial = this.intern(model.init(kinds[0]?.key));
   }
 
-  /** The state itself. */
   state(id: number): unknown {
     return this.states[id];
   }
 
-  /** The state after the operation; ILLEGAL when there is none; where there are several, a code for `several`. */
+  /**
+   * Returns the next state, or ILLEGAL. If there are several next states, returns a code to pass to `several` and
+   * `pick`.
+   */
   step(state: number, kind: number): number {
     const { codes } = this;
     const place = codes.find(state, kind);
@@ -59,13 +61,13 @@ export class StateSpace {
     return code;
   }
 
-  /** How many states a code stands for. */
+  /** Returns the number of states that a code represents. */
   several(code: number): number {
     if (code >= 0) return 1;
     return code === ILLEGAL ? 0 : (this.lists[FIRST_LIST - code] as readonly number[]).length;
   }
 
-  /** The `i`-th state of a code. */
+  /** Returns the `i`-th state of a code. */
   pick(code: number, i: number): number {
     return code >= 0 ? code : ((this.lists[FIRST_LIST - code] as readonly number[])[i] as number);
   }
@@ -74,12 +76,12 @@ export class StateSpace {
     const operation = this.kinds[kind] as Operation;
     if (operation.f !== this.f) this.rule = this.model.rule((this.f = operation.f));
     const { rule } = this;
-    if (rule === undefined) throw new Error(`model ${this.model.name} lost its operation ${operation.f}`);
+    if (rule === undefined) throw new Error(`model ${this.model.name} has no rule for operation ${operation.f}`);
     const before = this.states[state];
     const states = rule.step(before, operation);
     const kept = this.plausible === undefined ? states : states.filter(this.plausible);
     if (kept.length === 0) return ILLEGAL;
-    // What changes nothing, as most of what fits does, needs no look-up.
+    // Most legal operations leave the state unchanged, which needs no lookup.
     if (kept.length === 1) return kept[0] === before ? state : this.intern(kept[0]);
     const next = [...new Set(kept.map((s) => this.intern(s)))];
     if (next.length === 1) return next[0] as number;
@@ -98,7 +100,7 @@ export class StateSpace {
     const id = this.states.length;
     this.states.push(state);
     ids.set(identity, id);
-    // An object costs about twice as much again as the text that tells it apart.
+    // An object takes about twice as much memory as its canonical string, and both are kept.
     const chars = typeof identity === 'string' ? identity.length * (byContent ? 3 : 1) : 0;
     this.memory.take(NODE_BYTES + 2 * chars);
     return id;

@@ -7,11 +7,13 @@ import type { OptionalGroup } from './problem.js';
 const NO_VALUE = -1;
 
 /**
- * Counts, for each value, the reads and the writes that are still to be ordered. A state may not be left while a read of it is to come and no
- * write can bring it back in time. Otherwise the search would overwrite a value, and find out much later that a read of it fits nowhere.
+ * Prunes the search by counting the remaining reads and writes of each value. The search must not overwrite a value
+ * while a read of it remains and no remaining write can restore it in time. Without this rule, it would discover the
+ * dead end much later.
  *
- * A write is in time for a read unless it was called after the read returned. If the write that is called first is in time for the read that
- * returns first, it is in time for all reads. This needs `writes` for every update of the model; without it every state may be left.
+ * A write is in time for a read unless it was invoked after the read returned. If the earliest-invoked write is in time
+ * for the earliest-returning read, it is in time for all of them. Pruning requires the model to declare `writes` for
+ * every update.
  */
 export class Supply {
   private readonly reads: Int32Array;
@@ -21,10 +23,10 @@ export class Supply {
   private readonly readers: Int32Array;
   private readonly writers: Int32Array;
   private readonly optionalWriters: Int32Array;
-  // By value: the required operations that are still to be ordered, reads by their returns and writes by their calls.
+  // For each value, the remaining required reads (sorted by return) and writes (sorted by invocation).
   private readonly missingReads: Lists;
   private readonly missingWrites: Lists;
-  // By state id, filled in as states are met.
+  // Indexed by state id, and filled in lazily.
   private readonly valueOfState: number[] = [];
 
   private constructor(
@@ -59,7 +61,7 @@ export class Supply {
     this.missingWrites = new Lists(this.writes, byCall, this.ids.size);
   }
 
-  /** Undefined if the model does not tell what every update writes. */
+  /** Returns undefined unless the model declares the value that every update writes. */
   static of(model: AnyModel, required: readonly Operation[], groups: readonly OptionalGroup[]): Supply | undefined {
     const says = (operation: Operation): boolean => model.rule(operation.f)?.writes?.(operation) !== undefined;
     const plain = required.every((operation) => isPure(model, operation) || says(operation));
@@ -68,19 +70,21 @@ export class Supply {
       : undefined;
   }
 
-  /** Is there a read of a value that no operation writes, and that is not the initial one? */
+  /** True if some read returned a value that is neither the initial value nor written by any operation. */
   lacking(initial: unknown): boolean {
     const given = this.ids.get(initial);
     return this.readers.some((wanted, id) => wanted > 0 && this.writers[id] === 0 && id !== given);
   }
 
-  /** Does the one required operation write the value that the other one reads? */
+  /** True if `writer` writes the value that `reader` reads. Both must be required operations. */
   serves(writer: number, reader: number): boolean {
     const value = this.reads[reader];
     return value !== NO_VALUE && this.writes[writer] === value;
   }
 
-  /** Notes that a required operation was ordered (-1), or taken back (1). They are taken back in reverse order. */
+  /**
+   * Records that a required operation was linearized (-1) or undone (1). Operations must be undone in reverse order.
+   */
   count(operation: number, change: 1 | -1): void {
     for (const list of [this.missingReads, this.missingWrites]) {
       if (change === -1) list.takeOut(operation);
@@ -90,12 +94,12 @@ export class Supply {
     this.add(this.writers, this.writes[operation], change);
   }
 
-  /** Notes that an optional operation of this group was ordered (-1), or taken back (1). */
+  /** Records that an optional operation of this group was linearized (-1) or undone (1). */
   countOptional(group: number, change: 1 | -1): void {
     this.add(this.writers, this.groupWrites[group], change);
   }
 
-  /** May the search leave this state, given the operations that are still to be ordered? */
+  /** True if the search may leave this state, given the remaining operations. */
   mayLeave(stateId: number, state: () => unknown): boolean {
     let value = this.valueOfState[stateId];
     if (value === undefined) {
@@ -107,7 +111,7 @@ export class Supply {
     return (this.optionalWriters[value] as number) > 0 || this.isInTime(value);
   }
 
-  /** Of the operations on the value that are still to be ordered: was the first write called before the first read returned? */
+  /** True if the value's earliest remaining write was invoked before its earliest remaining read returned. */
   private isInTime(value: number): boolean {
     const write = this.required[this.missingWrites.first(value)];
     const read = this.required[this.missingReads.first(value)];
@@ -131,13 +135,18 @@ function returnOf(operation: Operation | undefined): number {
   return operation?.return ?? Infinity;
 }
 
-/** For each value a list of operations, which are taken out and put back in the reverse order (Knuth's dancing links). */
+/**
+ * One linked list of operations per value. Removed entries can be restored in reverse order (Knuth's dancing links).
+ */
 class Lists {
-  // By operation; behind these the beginning and end of each value's list, at which it is closed to a ring.
+  // Indexed by operation, followed by one sentinel per value that closes its circular list.
   private readonly next: Int32Array;
   private readonly previous: Int32Array;
 
-  /** @param valueOf of each operation, or NO_VALUE. @param order of the operations in every list. */
+  /**
+   * @param valueOf the value of each operation, or NO_VALUE.
+   * @param order the order of the operations within each list.
+   */
   constructor(
     private readonly valueOf: Int32Array,
     order: ArrayLike<number>,
@@ -157,7 +166,7 @@ class Lists {
     }
   }
 
-  /** The first of a value; none is a number at which there is no operation. */
+  /** Returns the first operation of a value, or an out-of-range index if its list is empty. */
   first(value: number): number {
     return this.next[this.valueOf.length + value] as number;
   }

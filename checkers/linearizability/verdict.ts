@@ -3,73 +3,97 @@ import type { Micros } from '../../engine/time.js';
 import type { Exhausted, Spent } from '../budget.js';
 import type { FrontierSummary } from './frontier-summary.js';
 
+/** The outcome of a check. `undecided` means that neither `ok` nor `violation` could be proved. */
 export type Verdict = 'ok' | 'violation' | 'undecided';
 
-/** What was found about one key. Operations are named by the `index` of their invocation. */
+/** The linearizability verdict for one key. Operations are identified by the `index` of their invocation. */
 export interface KeyVerdict {
-  /** Undefined where the history has one object only. */
+  /** Undefined if the history has no keys. */
   readonly key: Value | undefined;
   readonly verdict: Verdict;
+  /** The number of operations checked for this key. */
   readonly operations: number;
-  /** `ok`: an order in which everything that returned, and some that never did, could have happened one by one (by step, where they span several). */
+  /**
+   * For `ok`: a valid order of all completed operations and possibly some indeterminate ones. A multi-step operation
+   * appears once per step.
+   */
   readonly linearisation?: readonly number[];
-  /** `violation`, with `evidence: true`. */
+  /** Present for a `violation` if the check was run with `evidence: true`. */
   readonly evidence?: Evidence;
-  /** `undecided`: what ran out, if something did. */
+  /** For `undecided`: the resource that ran out, if any. */
   readonly exhausted?: Exhausted;
-  /** `undecided` although nothing ran out: a violation was known already. `everyKey` judges these keys, too. */
+  /**
+   * Set if the key is `undecided` only because another key was already violated. Use `everyKey` to check such keys too.
+   */
   readonly openBecause?: 'another-key-violated';
-  /** `undecided`: how many operations had returned before the latest place that was got past: these can be ordered. */
+  /** For `undecided`: the number of completed operations in the longest prefix known to be linearizable. */
   readonly returnedBefore?: number;
-  /** `undecided`: what may hold at the place that the frontier reached, where it has begun. */
+  /** For `undecided`: the configurations at the position that the frontier reached, if it was started. */
   readonly frontier?: FrontierSummary;
-  /** What decided it: `search`, `frontier`, or the name of the monitor that needed neither. */
+  /** The algorithm that decided the key: `search`, `frontier` or the name of a monitor. */
   readonly by?: string;
 }
 
+/** The result of `linearizable`. */
 export interface LinearizabilityResult extends Spent {
   readonly verdict: Verdict;
   readonly consistency: 'linearizable';
+  /** The name of the model. */
   readonly model: string;
-  /** Operations that counted: without those that surely failed. */
+  /** The number of operations checked, excluding those that definitely failed. */
   readonly operations: number;
+  /** The verdict for each key, in order of first appearance. */
   readonly keys: readonly KeyVerdict[];
+  /** For `undecided`: the resource that ran out. */
   readonly exhausted?: Exhausted;
 }
 
-/** One operation as evidence shows it: plain data. */
+/** An operation as it appears in evidence. It is plain data. */
 export interface ShownOperation {
   /** The `index` of its invocation. */
   readonly id: number;
   readonly process: ProcessId;
   readonly node?: string;
-  /** In words: `write x=2`. */
+  /** A short description, such as `write x=2`. */
   readonly text: string;
   readonly f: string;
   readonly input: Value;
   readonly output?: Value;
-  /** `open`: it returned too, but only after the place where nothing fits any more, and so may still be to come there. */
+  /** `open` means that the operation returned after the cut, so it was still pending at the point of the violation. */
   readonly outcome: 'ok' | 'failed' | 'unknown' | 'open';
-  /** Places in the history. */
+  /** The history position of the invocation. */
   readonly call: number;
+  /** The history position of the completion, or null if the outcome is unknown. */
   readonly return: number | null;
+  /** The time of the invocation, in microseconds. */
   readonly invokedAt: Micros;
+  /** The time of the completion in microseconds, or null if the outcome is unknown. */
   readonly returnedAt: Micros | null;
 }
 
-/** Why one key's history is not linearizable. Plain data: it can be written as JSON (see `valueToJson` for bigints). */
+/**
+ * Evidence that one key's history is not linearizable. It is plain data and can be written as JSON (use `valueToJson`
+ * for bigints).
+ */
 export interface Evidence {
-  /** The operation that fits nowhere, by the `index` of its invocation. */
+  /** The operation that cannot be linearized, by the `index` of its invocation. */
   readonly fitsNowhere: number;
-  /** In words, beginning with a verb: `returned after write x=2 was acknowledged at 1.204 s`. */
+  /** An explanation that starts with a verb, such as `returned after write x=2 was acknowledged at 1.204 s`. */
   readonly why: string;
-  /** Up to the return at this place of the history, these operations alone are already not linearizable. */
+  /**
+   * The history position of the failing return. Up to this position, the operations in `part` are not linearizable on
+   * their own.
+   */
   readonly cut: number;
+  /** The operations of the counterexample, in invocation order. */
   readonly part: readonly ShownOperation[];
-  /** Others that are needed, but not their answers: they may have happened at any moment after their call, or not at all. */
+  /**
+   * Operations that must be included, but whose responses are irrelevant. They may take effect at any time after their
+   * invocation, or never.
+   */
   readonly free: readonly { readonly id: number; readonly text: string }[];
-  /** True when no single operation can be left out (by the rules that keep this sound); false when that took too long. */
+  /** True if no single operation can soundly be removed. False if minimization ran out of budget. */
   readonly minimal: boolean;
-  /** The longest orders of the part's operations that do fit, and the state in which each ends. */
+  /** The longest legal orders of the operations in `part`, each with its final state. */
   readonly longest: readonly { readonly order: readonly number[]; readonly state: string }[];
 }

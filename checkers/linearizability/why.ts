@@ -1,22 +1,23 @@
+import { formatSeconds } from '../format-time.js';
 import type { Operation } from '../history/operation.js';
 import { describe, type AnyModel } from '../models/model.js';
 import { canonical, sameValue, showExactly, showValue } from '../values.js';
 
 export interface Stuck {
   readonly model: AnyModel;
-  /** The operation that fits nowhere. */
+  /** The operation that cannot be linearized. */
   readonly failing: Operation;
-  /** The small part that shows it. */
+  /** The minimized counterexample. */
   readonly part: readonly Operation[];
-  /** Everything else about this key. */
+  /** All operations of this key. */
   readonly all: readonly Operation[];
-  /** What surely failed. */
+  /** The failed operations of this key. */
   readonly aborted: readonly Operation[];
-  /** In which the longest orders of the others end. */
+  /** The final states of the longest legal orders. */
   readonly states: readonly string[];
 }
 
-/** Says in words why the operation fits nowhere: the plainest true reason that is found. */
+/** Explains why the operation cannot be linearized, using the simplest reason that applies. */
 export function whyNowhere(stuck: Stuck): string {
   const { model, failing } = stuck;
   const wanted = model.rule(failing.f)?.reads?.(failing);
@@ -39,7 +40,7 @@ function writersOf(model: AnyModel, operations: readonly Operation[], value: unk
   });
 }
 
-/** Does every update say what it writes? Otherwise a value can come about without a writer. */
+/** True if every update declares the value it writes. Otherwise a value may arise without a write of it. */
 function plainWriters(model: AnyModel, operations: readonly Operation[]): boolean {
   return operations.every((operation) => {
     const rule = model.rule(operation.f);
@@ -53,13 +54,13 @@ function neverThere({ model, failing, all, aborted }: Stuck, wanted: unknown): s
   if (writers.some((writer) => writer.call < failing.return)) return undefined;
   const what = showExactly(wanted);
   const failed = writersOf(model, aborted, wanted).find((writer) => writer.call < failing.return);
-  if (failed !== undefined) return `saw ${what}, which only ${describe(model, failed)} wrote, and that failed`;
+  if (failed !== undefined) return `saw ${what}, which was only written by the failed ${describe(model, failed)}`;
   const later = writers[0];
-  if (later === undefined) return `saw ${what}, which nobody wrote`;
-  return `returned before ${describe(model, later)} was called at ${moment(later.invokedAt, later.call, all)}`;
+  if (later === undefined) return `saw ${what}, which was never written`;
+  return `returned before ${describe(model, later)} was invoked at ${moment(later.invokedAt, later.call, all)}`;
 }
 
-/** A list, or a text, without something whose append was acknowledged before. */
+/** Explains a read of a list or string that lacks an acknowledged append. */
 function lacking({ model, failing, part, all }: Stuck, seen: unknown): string | undefined {
   const items = typeof seen === 'string' ? seen : Array.isArray(seen) ? seen.map((item) => canonical(item)) : undefined;
   if (items === undefined && seen !== null) return undefined;
@@ -73,7 +74,7 @@ function lacking({ model, failing, part, all }: Stuck, seen: unknown): string | 
   return `returned without ${describe(model, last)}, acknowledged at ${moment(last.returnedAt, last.return, all)}`;
 }
 
-/** A stale value: another one was acknowledged in between. */
+/** Explains a stale read: a different value was written and acknowledged before the read began. */
 function overwritten({ model, failing, part, all }: Stuck, wanted: unknown): string | undefined {
   if (!plainWriters(model, part)) return undefined;
   const lastWritten = Math.max(-1, ...writersOf(model, part, wanted).map((writer) => writer.return));
@@ -87,7 +88,7 @@ function overwritten({ model, failing, part, all }: Stuck, wanted: unknown): str
   return `returned after ${describe(model, last)} was acknowledged at ${moment(last.returnedAt, last.return, all)}`;
 }
 
-/** An old value: somebody else had already seen a newer one. */
+/** Explains a stale read: an earlier operation had already observed a different value. */
 function seenToChange({ model, failing, part, all }: Stuck, wanted: unknown): string | undefined {
   if (!plainWriters(model, part)) return undefined;
   const seen = part.filter((operation) => {
@@ -96,17 +97,17 @@ function seenToChange({ model, failing, part, all }: Stuck, wanted: unknown): st
   });
   const last = latest(seen);
   if (last === undefined) return undefined;
-  return `was called after ${describe(model, last)} returned at ${moment(last.returnedAt, last.return, all)}`;
+  return `was invoked after ${describe(model, last)} returned at ${moment(last.returnedAt, last.return, all)}`;
 }
 
 function noRoom({ states, failing }: Stuck): string {
   const object = failing.key === undefined ? 'the state' : showValue(failing.key);
-  if (states.length === 0) return 'fits in no order of the others';
+  if (states.length === 0) return 'cannot be linearized in any order of the other operations';
   const others = states.length === 1 ? '' : `, or ${states.length - 1} other state${states.length === 2 ? '' : 's'},`;
-  const found = `${object} is ${states[0]}${others} wherever the others leave room for it`;
+  const found = `${object} is ${states[0]}${others} at every point where it could take effect`;
   return failing.outcome === 'failed'
     ? `failed with ${showValue(failing.error ?? null)}, but ${found}`
-    : `fits nowhere: ${found}`;
+    : `cannot be linearized: ${found}`;
 }
 
 function latest(operations: readonly Operation[]): Operation | undefined {
@@ -116,8 +117,8 @@ function latest(operations: readonly Operation[]): Operation | undefined {
   );
 }
 
-/** `1.204 s`, or the event's place where the history has no times. */
+/** Formats a time as `1.204 s`, or as the event's position if the history has no timestamps. */
 function moment(us: number | undefined, at: number, all: readonly Operation[]): string {
   const timed = us !== undefined && all.some((operation) => operation.invokedAt !== operation.call);
-  return timed ? `${(us / 1_000_000).toFixed(3)} s` : `event ${at}`;
+  return timed ? formatSeconds(us) : `event ${at}`;
 }

@@ -6,10 +6,10 @@ import type { Gathered } from './gathered.js';
 import { defineModel } from './model.js';
 import { readOfList } from './read-of-list.js';
 
-/** A list to which values are appended, and which is read as a whole. What is absent reads as the empty list, or as null. */
+/** A list that supports appending a value and reading the whole list. An absent list reads as empty or as null. */
 export const appendList = defineModel<readonly Value[]>({
   name: 'append-list',
-  summary: 'a list with append and read of all of it',
+  summary: 'a list with append and read',
   init: () => [],
   operations: {
     append: { blind: true, step: (state, operation) => [[...state, operation.input]], about: ({ input }) => input },
@@ -36,7 +36,7 @@ function gathers({ f, input, output }: Operation): Gathered | undefined {
   return Array.isArray(output) ? { shows: output as readonly Value[], ordered: true } : undefined;
 }
 
-/** With appends and reads only, every state is a beginning of what the longest read saw, or begins with it. */
+/** With only appends and reads, every reachable state is a prefix or an extension of the longest list that was read. */
 function alongLongestRead(operations: readonly Operation[]): (state: readonly Value[]) => boolean {
   let longest: readonly string[] = [];
   for (const { f, output } of operations) {

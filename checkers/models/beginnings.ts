@@ -4,18 +4,18 @@ import { ValueMap } from '../value-map.js';
 import { elementsOf, sameValue } from '../values.js';
 import { counts, describe, modelWith, type Access, type AnyModel, type InitialValues } from './model.js';
 
-/** A value that a register held at first, and the read that shows it. */
+/** A register's inferred initial value, and the read that revealed it. */
 export interface FirstValue {
   readonly key: Value | undefined;
-  /** Of several registers in one object: which. */
+  /** The register's name, if the object has several registers. */
   readonly name: Value | undefined;
   readonly value: Value;
-  /** The `index` of its invocation, and what it did in words. */
+  /** The `index` of the read's invocation. `text` describes the read. */
   readonly by: number;
   readonly text: string;
 }
 
-/** A value that was seen, by the operation that returned first with it. */
+/** An observed value, and the operation that returned it first. */
 interface Seen {
   readonly key: Value | undefined;
   readonly name: Value | undefined;
@@ -26,24 +26,26 @@ interface Seen {
 const CANDIDATES_MAX = 4;
 
 /**
- * What registers held before the first write, as the reads of a history show.
+ * Infers the initial values of registers from the reads of a history.
  *
- * - A value that no operation can have written, read before any write of the register was acknowledged, was there at first. What a
- *   failed write would have written is none, as a broken store may show it nevertheless.
- * - If one register was read empty before any write, all registers start empty, and any other unwritten value is a violation.
- * - Registers that show nothing start as all the others do, if these start alike.
- * - Where no register shows anything, but values are compared or written again and again, a read may have seen either a write or the
- *   same value from before: such a value is a candidate. Jepsen's usual register starts at 0, and 0 is written to it all the time.
+ * - A value is initial if no operation could have written it and it was read before any write of the register was
+ *   acknowledged. The value of a failed write does not qualify, because a faulty store may expose it.
+ * - If any register was read as empty before its first write, all registers start empty, and any other unwritten value
+ *   is a violation.
+ * - A register that reveals nothing gets the initial value of the other registers, if they all agree.
+ * - If no register reveals anything and values are compared or written repeatedly, a read may have seen either a write
+ *   or an equal initial value. Such a value is only a candidate. For example, Jepsen's usual register starts at 0, and
+ *   0 is also written often.
  *
- * Where each value is written once, and only read otherwise, it is known whose write a read saw. A value that is written is then never
- * taken for the first one, even if it is read too early.
+ * If the history has only reads and unique writes, each read identifies its write. A written value is then never taken
+ * to be initial, even if it was read too early.
  */
 export class Beginnings {
   private readonly registers: Register[] = [];
   private readonly byKey = new ValueMap<ValueMap<Register>>();
-  /** Is nothing done but reading and writing, each value at most once? */
+  /** True if the history has only reads and writes, and no value is written twice. */
   private readonly areToldApart: boolean;
-  /** Of each register that shows it, what the model would have it hold included. */
+  /** The initial value of each register that reveals one, even if it equals the model's default. */
   private readonly known: readonly Seen[];
   /** Unwritten values that are not accepted as initial values, because another register was read empty. */
   private readonly rejected: readonly Seen[];
@@ -60,7 +62,7 @@ export class Beginnings {
         const register = this.at(operation.key, access.name);
         if (access.sees !== undefined && counts(model, operation)) register.see(access.sees, operation);
         if (isChange(access)) register.change(access, operation);
-        // Where it took effect all the same, this is what it saw.
+        // If the operation did take effect, it saw the value that it expected.
         if (access.expects !== undefined && operation.outcome === 'unknown')
           register.suspect(access.expects, operation);
         if (access.appends !== undefined || access.expects !== undefined) isPlain = false;
@@ -73,18 +75,20 @@ export class Beginnings {
     this.rejected = empty.length === 0 ? [] : firsts.filter(({ value }) => !isEmptyValue(value));
   }
 
-  /** A value that would be an initial value, and the read of an empty register that rules it out. */
+  /** A rejected initial value, and the read of an empty register that rules it out. */
   get refused(): { readonly value: Value; readonly empty: FirstValue } | undefined {
     const [first] = this.rejected;
     return first && { value: first.value, empty: this.told(this.known[0] as Seen) };
   }
 
-  /** Registers that held something else than the model says, in the order in which they appear. */
+  /** The registers whose initial value differs from the model's default, in order of first appearance. */
   get shown(): readonly FirstValue[] {
     return this.known.filter((one) => this.isNew(one)).map((one) => this.told(one));
   }
 
-  /** What each register was found to hold; others what all of these hold, if that is one value. */
+  /**
+   * The inferred initial values. A register that revealed nothing gets the value common to the others, if there is one.
+   */
   get initial(): InitialValues {
     const [first] = this.known;
     if (first === undefined) return this.assumed;
@@ -97,7 +101,10 @@ export class Beginnings {
     };
   }
 
-  /** Values that all registers may have held, where none shows any: 0 if it is one of them, then in the order of the reads. */
+  /**
+   * Possible initial values for all registers, if none is certain. 0 comes first, and the rest are in the order of the
+   * reads.
+   */
   get candidates(): readonly FirstValue[] {
     if (this.areToldApart || this.known.length > 0) return [];
     const values = new ValueMap<Seen>();
@@ -110,7 +117,7 @@ export class Beginnings {
     return inOrder.slice(0, CANDIDATES_MAX).map((one) => this.told(one));
   }
 
-  /** A value that no operation wrote, and that was read too late to be the first one. */
+  /** A value that was never written, and was read too late to be an initial value. */
   get late(): FirstValue | undefined {
     const late = this.registers.flatMap((register) => register.late() ?? []).find((one) => this.isNew(one));
     return late && this.told(late);
@@ -136,17 +143,17 @@ export class Beginnings {
   }
 }
 
-/** Is this a value that stores return for a key that was never written? */
+/** True for the values that stores typically return for a key that was never written. */
 export function isEmptyValue(value: Value): boolean {
   return value === null || value === '' || elementsOf(value)?.length === 0;
 }
 
 class Register {
   isWrittenTwice = false;
-  /** Of each value, the read that returned first. */
+  /** For each value, the read that returned first. */
   private readonly reads = new ValueMap<Seen>();
   private readonly suspected = new ValueMap<Seen>();
-  /** Of each value, when its first write was called, and whether one did not fail. */
+  /** For each value, when its first write was invoked, and whether any write of it may have succeeded. */
   private readonly writes = new ValueMap<{ readonly call: number; readonly mayHold: boolean }>();
   private readonly appends: { readonly value: Value; readonly call: number }[] = [];
   private acknowledged = Infinity;
@@ -179,12 +186,14 @@ class Register {
     this.writes.set(writes, { call: known?.call ?? call, mayHold: mayHold || known?.mayHold === true });
   }
 
-  /** @param once is every value written once? Then a read saw the one write of its value, whenever that was. */
+  /**
+   * @param once true if every value is written once. A read then saw the only write of its value, regardless of timing.
+   */
   first(once: boolean): Seen | undefined {
     return this.early().find((one) => !this.isFromWrite(one, once));
   }
 
-  /** Values that may have been there, without those that only a failed write can have left. */
+  /** Returns the possible initial values, excluding those whose only writes failed. */
   undenied(): Seen[] {
     const all = [...this.early(), ...this.suspected.values()];
     return all.filter(({ value }) => this.writes.get(value)?.mayHold !== false);
@@ -194,7 +203,7 @@ class Register {
     return [...this.reads.values()].find((one) => one.by.call > this.acknowledged && !this.isFromWrite(one, true));
   }
 
-  /** Values that were read before any write was acknowledged, the one that was read first at the beginning. */
+  /** Returns the values read before any write was acknowledged, in the order of the reads. */
   private early(): Seen[] {
     const early = [...this.reads.values()].filter(({ by }) => by.call < this.acknowledged);
     return early.sort((a, b) => a.by.return - b.by.return);
@@ -207,7 +216,7 @@ class Register {
   }
 }
 
-/** None where the model cannot take the operation, which is for the check itself to say. */
+/** Returns no accesses for an operation that is invalid for the model. The check itself reports that error. */
 function accessesOf(model: AnyModel, operation: Operation): readonly Access[] {
   const rule = model.rule(operation.f);
   return rule?.badInput?.(operation.input) === undefined ? (rule?.accesses?.(operation) ?? []) : [];
@@ -221,8 +230,9 @@ function endsWith(value: Value, end: Value): boolean {
 }
 
 /**
- * May the history show that something else was there than the model says: a value that nobody had begun to write when it was read? Looks
- * only at what was called before a write of its key was acknowledged, which is little: most histories need no closer look.
+ * A quick test for whether the initial value may differ from the model's: some read returned a value before any write
+ * of it was invoked. It only examines operations invoked before their key's first acknowledged write, so most histories
+ * skip the full analysis.
  */
 export function mayBeginElsewhere(model: AnyModel, history: History): boolean {
   const { initial } = model;
@@ -236,7 +246,7 @@ export function mayBeginElsewhere(model: AnyModel, history: History): boolean {
       const operation = invoked(event, at);
       open.set(event.process, operation);
       for (const { writes, expects } of accessesOf(model, operation)) {
-        // Whether a compare-and-set will write is open yet.
+        // It is not yet known whether a compare-and-set will write.
         if (writes === undefined || expects !== undefined) continue;
         if (begun.get(event.key) === undefined) begun.set(event.key, new ValueMap());
         begun.get(event.key)!.set(writes, true);
@@ -254,14 +264,14 @@ export function mayBeginElsewhere(model: AnyModel, history: History): boolean {
       return name !== undefined || begun.get(operation.key)?.get(sees) !== true;
     };
     if (accesses.some(isNew)) return true;
-    // Of several registers in one object, others may still be untouched.
+    // In an object with several registers, the others may still hold their initial values.
     if (operation.outcome === 'ok' && accesses.some((one) => isChange(one) && one.name === undefined))
       isWritten.set(operation.key, true);
   }
   return false;
 }
 
-/** The operations of which less is known where null may mean anything: reads that were answered with it. */
+/** Returns the reads that returned null, whose meaning depends on the `nil` option. */
 export function answeredWithNull(model: AnyModel, history: History): readonly Operation[] {
   if (model.given === undefined) return [];
   const [absent, unknown] = [modelWith(model, { nil: 'absent' }), modelWith(model, { nil: 'unknown' })];

@@ -11,17 +11,19 @@ import { failedWith } from './refusal.js';
 
 type Contents = readonly Value[];
 
-/** A container with one way in and one way out. Taking from an empty one gives null, or fails with the error `empty`. */
+/**
+ * A container with one insert operation and one remove operation. Removing from an empty container returns null or
+ * fails with the error `empty`.
+ */
 interface Container {
   readonly name: string;
   readonly summary: string;
   readonly put: { readonly name: string; readonly also: readonly string[] };
   readonly take: { readonly name: string; readonly also: readonly string[] };
-  /** Adds a value. */
   insert(contents: Contents, value: Value): Contents;
-  /** The place of the value that is taken next. */
+  /** Returns the index of the value that is removed next. */
   next(contents: Contents): number;
-  /** Values are taken from the beginning of the contents; otherwise from the end. */
+  /** True if values are removed from the front of the contents, false if from the back. */
   readonly firstGoesFirst: boolean;
   readonly monitor: (role: RoleOf) => Monitor;
 }
@@ -40,14 +42,14 @@ function container({ name, summary, put, take, insert, next, firstGoesFirst, mon
     blind: true,
     moves: ({ input }) => [input, 1],
     step: (contents, { input }) => [insert(contents, input)],
-    badInput: (input) => (input === null ? 'a value; null says that there is none' : undefined),
+    badInput: (input) => (input === null ? 'a value other than null, which stands for an empty container' : undefined),
     about: ({ input }) => input,
   };
   const takeRule: OperationRule<Contents> = {
     also: take.also,
     step(contents, operation) {
       if (foundNothing(operation)) return contents.length === 0 ? [contents] : [];
-      // A take that was never answered may have taken any value.
+      // An indeterminate take may have removed any value.
       if (contents.length === 0) return operation.output === undefined ? [contents] : [];
       const at = next(contents);
       const fits = operation.output === undefined || sameValue(contents[at], operation.output);
@@ -73,15 +75,15 @@ function container({ name, summary, put, take, insert, next, firstGoesFirst, mon
   });
 }
 
-/** The earliest and the latest moment at which a value is taken. */
+/** The interval in which a value was taken. */
 interface Taken {
   from: number;
   to: number;
 }
 
 /**
- * Answered takes tell when each value was taken. So no state has a value in the way of another that was surely taken before it. Values that
- * were put or taken twice tell nothing.
+ * Returns a pruning test. Completed takes show when each value was removed, so a state is impossible if a value is
+ * ahead of another that was definitely taken earlier. Values that were put or taken twice are not constrained.
  */
 function takenInOrder(
   operations: readonly Operation[],
@@ -90,7 +92,7 @@ function takenInOrder(
 ): (contents: Contents) => boolean {
   const taken = new ValueMap<Taken>();
   const puts = new ValueMap<true>();
-  // The call of the first take that may have taken any value.
+  // The invocation of the first indeterminate take, which may have removed any value.
   let anyFrom = Infinity;
   for (const operation of operations) {
     const what = role(operation);
@@ -127,10 +129,10 @@ const QUEUE_NAMES = {
   take: { name: 'dequeue', also: ['deq', 'poll'] },
 } as const;
 
-/** First in, first out. */
+/** A FIFO queue with `enqueue` and `dequeue`. Dequeuing from an empty queue returns null. */
 export const queue = container({
   name: 'queue',
-  summary: 'first in, first out: enqueue, and dequeue that gives null when there is nothing',
+  summary: 'a FIFO queue with enqueue and dequeue (null when empty)',
   ...QUEUE_NAMES,
   insert: (contents, value) => [...contents, value],
   next: () => 0,
@@ -138,10 +140,10 @@ export const queue = container({
   monitor: queueMonitor,
 });
 
-/** Last in, first out. */
+/** A LIFO stack with `push` and `pop`. Popping an empty stack returns null. */
 export const stack = container({
   name: 'stack',
-  summary: 'last in, first out: push, and pop that gives null when there is nothing',
+  summary: 'a LIFO stack with push and pop (null when empty)',
   put: { name: 'push', also: [] },
   take: { name: 'pop', also: [] },
   insert: (contents, value) => [...contents, value],
@@ -150,10 +152,13 @@ export const stack = container({
   monitor: stackMonitor,
 });
 
-/** The least goes first: numbers by size, everything else by its text, equal ones in any order. */
+/**
+ * A min-priority queue with `insert` and `extract-min`. Numbers are compared numerically, and other values by their
+ * canonical string. Extracting from an empty queue returns null.
+ */
 export const priorityQueue = container({
   name: 'priority-queue',
-  summary: 'the least first: insert, and extract-min that gives null when there is nothing',
+  summary: 'a priority queue with insert and extract-min (null when empty)',
   put: { name: 'insert', also: ['enqueue', 'enq', 'offer', 'add'] },
   take: { name: 'extract-min', also: ['delete-min', 'dequeue', 'deq', 'poll'] },
   insert: (contents, value) => {

@@ -10,11 +10,14 @@ function counterGiven(known: ModelOptions): Model<number> {
   const initial = initially(known, 0);
   return defineModel<number>({
     name: 'counter',
-    summary: 'a number, 0 at first, with add (increment, decrement) and read',
+    summary: 'a counter that starts at 0, with add (increment, decrement) and read',
     init(key) {
       const first = initial(key);
       if (Number.isSafeInteger(first)) return first as number;
-      throw new ModelOptionError(`a counter cannot start at ${showValue(first)}`, 'A whole number was expected.');
+      throw new ModelOptionError(
+        `a counter cannot start at ${showValue(first)}`,
+        'The initial value must be an integer.',
+      );
     },
     given: (more) => counterGiven({ ...known, ...more }),
     operations: {
@@ -37,7 +40,10 @@ function counterGiven(known: ModelOptions): Model<number> {
   });
 }
 
-/** A number that is added to and read. `increment` and `decrement` add 1 and -1 where they are given no number. */
+/**
+ * An integer counter with `add` and `read`, starting at 0. Without an argument, `increment` adds 1 and `decrement`
+ * subtracts 1.
+ */
 export const counter = counterGiven({});
 
 function roleOf({ f, input, output }: Operation): CounterRole {
@@ -50,5 +56,5 @@ function amount(input: unknown): number {
 }
 
 function badInput(input: unknown): string | undefined {
-  return input === null || Number.isSafeInteger(input) ? undefined : 'a whole number, or null for 1';
+  return input === null || Number.isSafeInteger(input) ? undefined : 'an integer, or null for 1';
 }

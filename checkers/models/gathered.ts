@@ -1,15 +1,16 @@
 import type { Value } from '../../engine/history.js';
 
 /**
- * What one operation does to, or shows of, an object that gathers its updates: a set, a list or a counter. The answer of a read follows
- * from the updates that the read sees (for a list, also from their order), so that levels weaker than sequential can be judged.
+ * The effect or result of one operation on an object that accumulates updates: a set, a list or a counter. A read's
+ * result is determined by the updates it sees (and their order, for a list), which makes it possible to check levels
+ * weaker than sequential consistency.
  */
 export type Gathered =
   | { readonly adds: Value }
   | { readonly removes: Value }
-  /** All elements. Those of a list are `ordered`. */
+  /** A read of all elements. `ordered` is true for lists. */
   | { readonly shows: readonly Value[]; readonly ordered: boolean }
-  /** Whether this element is there. */
+  /** A membership query and its result. */
   | { readonly asks: Value; readonly there: boolean }
   | { readonly amount: number }
   | { readonly sum: number };

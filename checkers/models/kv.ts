@@ -2,15 +2,15 @@ import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import { appendMonitor } from '../monitors/append-list.js';
 import { appendedTextMonitor, type TextRole } from '../monitors/appended-text.js';
-import { canonical, showValue } from '../values.js';
+import { canonical, isList, showValue } from '../values.js';
 import type { Gathered } from './gathered.js';
 import { defineModel, initially, type AnyModel, type ModelOptions, type Model, type OperationRule } from './model.js';
 import { casRule, readNames, readRule, writeNames, writeRule } from './register.js';
 import { TextPieces } from './text-pieces.js';
 
 /**
- * Adds to the end of a text or of a list. What cannot be added to is replaced, as if the key were absent: an append of 2 to a key that
- * holds the number 1 leaves [2], and so it does in the stores of this project (`applyCommand`).
+ * Appends to a string or a list. Any other state is treated as absent: appending 2 to a key that holds the number 1
+ * gives [2]. The built-in stores behave the same way (`applyCommand`).
  */
 function appended(state: Value, value: Value): Value {
   if (Array.isArray(state)) return [...(state as readonly Value[]), value];
@@ -27,7 +27,9 @@ const appendRule: OperationRule<Value> = {
     `append${operation.key === undefined ? '' : ` ${showValue(operation.key)}`} ${showValue(operation.input)}`,
 };
 
-/** With appends and reads only, every state is a beginning of what the longest read saw, or begins with it. */
+/**
+ * With only appends and reads, every reachable state is a prefix or an extension of the longest value that was read.
+ */
 function alongLongestRead(
   initial: Value,
   required: readonly Operation[],
@@ -53,8 +55,8 @@ function alongLongestRead(
 }
 
 /**
- * Where texts are written and appended to: a state whose last piece was read is a beginning of what was read. Any other ends
- * with a piece that was put there once more than it was read.
+ * The pruning test for strings that are both written and appended to. A state must either be a prefix of some read, or
+ * end with a piece that has more updates than the reads account for.
  */
 function alongReads(
   required: readonly Operation[],
@@ -87,14 +89,13 @@ function alongReads(
     pieces.isEnd(state, (number) => (unread[number] as number) > 0);
 }
 
-function isList(value: Value | undefined): value is readonly Value[] {
-  return Array.isArray(value);
-}
-
-/** Does a key hold nothing at first, to which anything can be added? */
+/** True if the initial value is empty, so that either strings or list items can be appended. */
 const startsEmpty = (initial: unknown): boolean => initial === null || initial === '';
 
-/** The operation as the monitor of texts takes it; undefined if it is no write, append or read of a text. */
+/**
+ * Classifies the operation for the appended-text monitor. Returns undefined unless it writes, appends or reads a
+ * string.
+ */
 function textRole(model: AnyModel, operation: Operation): TextRole | undefined {
   const { f, input, key } = operation;
   const initial: unknown = model.init(key);
@@ -107,7 +108,10 @@ function textRole(model: AnyModel, operation: Operation): TextRole | undefined {
   return f === 'append' ? { append: input } : writeNames.has(f) ? { write: input } : undefined;
 }
 
-/** The operation as one on a list; undefined if it is no append or read of one. Appended texts make a longer text, and no list. */
+/**
+ * Classifies the operation as a list append or a list read, or returns undefined. Appending a string builds a string,
+ * not a list.
+ */
 function gathers(model: AnyModel, operation: Operation): Gathered | undefined {
   const initial: unknown = model.init(operation.key);
   if (!startsEmpty(initial)) return undefined;
@@ -118,7 +122,7 @@ function gathers(model: AnyModel, operation: Operation): Gathered | undefined {
   return isList(seen) && seen.length > 0 ? { shows: seen, ordered: true } : undefined;
 }
 
-/** @param absent the answer to a read of a key that was never written. */
+/** @param absent the result of reading a key that was never written. */
 function keyValue(modelName: string, summary: string, absent: Value, known: ModelOptions): Model<Value> {
   const initial = initially(known, absent);
   const model: Model<Value> = defineModel<Value>({
@@ -140,7 +144,10 @@ function keyValue(modelName: string, summary: string, absent: Value, known: Mode
   return model;
 }
 
-/** A key-value store whose reads of an absent key return null. Each key is an object of its own. */
+/**
+ * A key-value store with `read`, `write`, `cas` and `append`. An absent key reads as null. Each key is an independent
+ * object.
+ */
 export const kv = keyValue(
   'kv',
   'a key-value store with read, write, cas and append; an absent key reads as null',
@@ -148,5 +155,10 @@ export const kv = keyValue(
   {},
 );
 
-/** The same where an absent key reads as the empty text (so that writing `''` and never writing look alike). */
-export const kvText = keyValue('kv-text', 'kv whose absent keys read as the empty text, as in Porcupine logs', '', {});
+/** Like `kv`, but an absent key reads as the empty string, so writing `''` is indistinguishable from never writing. */
+export const kvText = keyValue(
+  'kv-text',
+  'like kv, but an absent key reads as the empty string, as in Porcupine logs',
+  '',
+  {},
+);

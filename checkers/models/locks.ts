@@ -6,14 +6,17 @@ import { canonical, sameValue, showValue } from '../values.js';
 import { defineModel, EVERYTHING, type Model, type OperationRule } from './model.js';
 import { failedWith } from './refusal.js';
 
-// A try that found the lock taken answers false, or fails saying so.
+// An attempt on a held lock either returns false or fails with one of these errors.
 const failedAsTaken = failedWith(['taken', 'held', 'busy', 'locked']);
 
 function refused(operation: Operation): boolean {
   return operation.outcome === 'ok' ? operation.output === false : failedAsTaken(operation);
 }
 
-/** `release by alice`. The holder’s name releases the lock, not the ticket that `acquire` returned. */
+/**
+ * Describes an operation as `release by alice`. A lock is released by the holder's name, not by a ticket that `acquire`
+ * returned.
+ */
 function byName({ f, input, output }: Operation): string | undefined {
   if (input === null) return undefined;
   return `${f} by ${showValue(input)}${output === false ? ' → false' : ''}`;
@@ -21,16 +24,16 @@ function byName({ f, input, output }: Operation): string | undefined {
 
 const RELEASE_NAMES: readonly string[] = ['unlock'];
 
-// Who holds it: the input of its acquire. The empty list: nobody.
+// The input of the holder's acquire as a one-element list, or an empty list if the lock is free.
 type Holder = readonly Value[];
 
 /**
- * A lock. The input of acquire and release names who asks (null where that is not known), and only the holder may release.
- * An acquire that answers `false`, or fails with the error `taken`, met a lock that was held.
+ * A lock. The input of `acquire` and `release` names the client (null if unknown), and only the holder may release. An
+ * acquire that returns `false`, or fails with the error `taken`, found the lock held.
  */
 export const mutex = defineModel<Holder>({
   name: 'mutex',
-  summary: 'a lock with acquire and release, whose inputs name who asks',
+  summary: 'a lock with acquire and release, whose inputs name the client',
   init: () => [],
   operations: {
     acquire: {
@@ -63,9 +66,15 @@ export const mutex = defineModel<Holder>({
   show: (holder) => (holder.length === 0 ? 'free' : `held by ${canonical(holder[0])}`),
 });
 
-/** As many may hold it at once as there are permits; the input is how many are asked for (null: one). */
+/**
+ * Returns the model of a counting semaphore. The input of `acquire` and `release` is the number of permits (null means
+ * one).
+ *
+ * @throws RangeError if `permits` is not a positive integer.
+ */
 export function semaphoreOf(permits: number): Model<number> {
-  if (!Number.isSafeInteger(permits) || permits < 1) throw new RangeError(`a semaphore of ${permits} permits`);
+  if (!Number.isSafeInteger(permits) || permits < 1)
+    throw new RangeError(`expected a positive integer number of permits for a semaphore, got ${permits}`);
   const asked = (input: Value): number => (typeof input === 'number' ? input : 1);
   const badInput = (input: Value): string | undefined =>
     input === null || (Number.isSafeInteger(input) && (input as number) > 0)
@@ -84,7 +93,7 @@ export function semaphoreOf(permits: number): Model<number> {
   };
   return defineModel<number>({
     name: permits === SEMAPHORE_PERMITS ? 'semaphore' : `semaphore:${permits}`,
-    summary: `a semaphore of ${permits} permits with acquire and release (semaphore:N for N of them)`,
+    summary: `a semaphore with ${permits} permits, with acquire and release (use semaphore:N for N permits)`,
     init: () => permits,
     operations: {
       acquire,
@@ -99,9 +108,10 @@ export function semaphoreOf(permits: number): Model<number> {
 
 const SEMAPHORE_PERMITS = 2;
 
+/** A counting semaphore with 2 permits. Use `semaphoreOf` for another number. */
 export const semaphore = semaphoreOf(SEMAPHORE_PERMITS);
 
-/** The highest token that was given, the highest that the store has seen, and what is stored. */
+/** The highest token issued, the highest token that the store has seen, and the stored value. */
 interface Fenced {
   readonly given: number;
   readonly seen: number;
@@ -111,17 +121,18 @@ interface Fenced {
 const isStale = ({ output }: Operation): boolean => output === false;
 
 /**
- * Leases with fencing tokens, and the store that they guard. A lease may run out at any time, so who acquires gets one
- * always, with a token (the output) above all that were given before. `write` takes `[token, value]`: a token that is below one
- * the store has seen is answered `false`, and any other is taken.
+ * A lease with fencing tokens, and the store that it guards. A lease may expire at any time, so `acquire` always
+ * succeeds and returns a token higher than all earlier ones. `write` takes `[token, value]`. It returns `false` if the
+ * store has seen a higher token, and otherwise stores the value.
  */
 export const lease = defineModel<Fenced>({
   name: 'lease',
-  summary: 'a lease with fencing tokens: acquire gives rising tokens, write [token, value] refuses stale ones, read',
+  summary:
+    'a lease with fencing tokens: acquire returns increasing tokens, write [token, value] rejects stale ones, read',
   init: () => ({ given: 0, seen: 0, value: null }),
   operations: {
     acquire: {
-      // What token an unanswered one was given is not known, and no other depends on it.
+      // The token of an indeterminate acquire is unknown, and no other operation depends on it.
       step: (state, { output }) => {
         if (output === undefined) return [state];
         return typeof output === 'number' && output > state.given ? [{ ...state, given: output }] : [];
@@ -137,7 +148,7 @@ export const lease = defineModel<Fenced>({
         return operation.output === undefined ? [state] : [];
       },
       pure: isStale,
-      // A stale one was refused because of some higher token, whatever was written with it.
+      // A stale write may have been rejected because of any write with a higher token.
       about: (operation) =>
         isStale(operation) ? EVERYTHING : ['value', (operation.input as unknown as readonly [number, Value])[1]],
       badInput: (input) =>

@@ -6,12 +6,12 @@ import { defineModel } from './model.js';
 type Entries = readonly Value[];
 
 /**
- * A log with offsets from 0. `append` answers with the offset of what was appended; `read` takes an offset and gives what is
- * there, null beyond the end; `length` gives the first offset that is free.
+ * A log with offsets starting at 0. `append` returns the offset of the new entry. `read` takes an offset and returns
+ * its entry, or null beyond the end. `length` returns the first free offset.
  */
 export const log = defineModel<Entries>({
   name: 'log',
-  summary: 'a log: append gives the offset, read takes one (null beyond the end), length',
+  summary: 'a log: append returns the offset, read takes an offset (null beyond the end), length',
   init: () => [],
   operations: {
     append: {
@@ -35,7 +35,7 @@ export const log = defineModel<Entries>({
   foresee: (required) => whereOffsetsAreKnown(required),
 });
 
-/** No state has anything else at an offset than who appended there was told, or than was read there. */
+/** Returns a pruning test: each entry must match what an append or a read reported for its offset. */
 function whereOffsetsAreKnown(required: readonly Operation[]): (state: Entries) => boolean {
   const known = new Map<number, string>();
   for (const { f, input, output } of required) {
@@ -45,7 +45,7 @@ function whereOffsetsAreKnown(required: readonly Operation[]): (state: Entries) 
       known.set(input, canonical(output));
     }
   }
-  // Only the last entry is new in a state.
+  // Earlier entries were already tested in earlier states.
   return (state) => {
     const at = state.length - 1;
     const wanted = known.get(at);

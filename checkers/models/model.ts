@@ -5,179 +5,218 @@ import { HistoryError, type HistoryProblem } from '../history/well-formed.js';
 import { canonical, nearestName, showValue } from '../values.js';
 import type { Gathered } from './gathered.js';
 
-/** `about` answers this for an operation that depends on all values, such as finding a lock taken. */
+/** Returned by `about` for an operation that depends on all values, such as an acquire that found the lock held. */
 export const EVERYTHING = Symbol('everything');
 
-/** What an operation saw of a register, or did to it. */
+/** How an operation read or modified one register. */
 export interface Access {
-  /** The name of the register, where one object has several. */
+  /** The name of the register, if the object has several. */
   readonly name?: Value;
   readonly sees?: Value | undefined;
   readonly writes?: Value | undefined;
-  /** Adds this to the end. */
+  /** The value appended to the register. */
   readonly appends?: Value;
-  /** Writes only if it sees this. */
+  /** The value that a conditional write requires. */
   readonly expects?: Value | undefined;
 }
 
-/** What one kind of operation does to an object. */
+/** The specification of one kind of operation in a model. */
 export interface OperationRule<State> {
-  /** Other names that histories use for it. */
+  /** Alternative names that histories may use for the operation. */
   readonly also?: readonly string[];
   /**
-   * The states that the operation may leave when it takes effect in `state`; none when it cannot have happened there with
-   * this outcome. Asked of operations that returned `ok`, of those that `observed` keeps, and of unanswered ones
-   * (`outcome` is `unknown`, no output), for these it says what happens *if* they take effect.
+   * Returns the states that can result if the operation takes effect in `state`, or an empty list if it cannot have
+   * produced its result there. It is called for `ok` operations, for failed operations that `observed` keeps, and for
+   * indeterminate operations. For an indeterminate one (`outcome` is `unknown` and there is no output), return what
+   * happens *if* it takes effect.
    */
   step(state: State, operation: Operation): readonly State[];
   /**
-   * Where the operation spans several steps of the object (is *interval-sequential*: Castañeda, Rajsbaum and Raynal, JACM
-   * 2018): it begins with this one and ends with `step`, at a later moment, and others may come between. Like `step` it gives the
-   * states that may follow. Such a rule does without `pure`, `reads` and `writes`.
+   * The first step of an *interval-sequential* operation (Castañeda, Rajsbaum and Raynal, JACM 2018). The operation
+   * starts with `begin` and ends with `step`, and other operations may take effect in between. Like `step`, it returns
+   * the possible next states. A rule with `begin` must not declare `pure`, `reads` or `writes`.
    */
   begin?(state: State, operation: Operation): readonly State[];
   /**
-   * In *every* state the operation either cannot happen or changes nothing (a read, a refused compare-and-set). It is then
-   * ordered as soon as it fits, and never branched on; left out when unanswered. Wrongly declared, verdicts are wrong.
+   * Declares the operation read-only: in *every* state it is either illegal or has no effect, like a read or a rejected
+   * compare-and-set. The search takes it as soon as it is legal, without branching, and drops it if it is
+   * indeterminate. A wrong declaration causes wrong verdicts.
    */
   readonly pure?: boolean | ((operation: Operation) => boolean);
   /**
-   * The operation is legal in every state and its result says nothing about the state, such as a plain write. A history of only such
-   * operations compares nothing, and is reported as not checked.
+   * Declares that the operation is legal in every state and that its result reveals nothing about the state, like a
+   * plain write. A history with only such operations tests nothing, and is reported as not checked.
    */
   readonly blind?: boolean | ((operation: Operation) => boolean);
   /**
-   * Only for objects that hold values which operations put in and take out, such as queues and locks: the value, and +1 or -1 for the
-   * direction. Asked of answered operations that are not pure. A counterexample omits the operations before a moment at which these
-   * cancel out. Wrongly declared, the evidence is wrong.
+   * For objects into which values are put and later removed, such as queues and locks: returns the value, and +1 for a
+   * put or -1 for a removal. It is called for completed operations that are not pure. A counterexample omits the
+   * operations before a point at which these cancel out. A wrong declaration causes wrong evidence.
    */
   moves?(operation: Operation): readonly [value: Value, count: 1 | -1];
-  /** Does this failed operation tell something about the state (a compare-and-set that met another value)? Others are left out. */
+  /**
+   * Returns true if a failed operation still reveals something about the state, like a compare-and-set that found a
+   * different value. Other failed operations are ignored.
+   */
   observed?(operation: Operation): boolean;
-  /** Does this answer tell nothing, so that the operation can be left out? */
+  /** Returns true if the result carries no information, so that the operation can be ignored. */
   silent?(operation: Operation): boolean;
   /**
-   * Only where `step` is legal in exactly one state: that state. With `writes`, it lets the checker leave out writes that no read
-   * saw, and say in words why an operation fits nowhere.
+   * If `step` is legal in exactly one state, returns that state. Together with `writes`, this lets the checker drop
+   * unobserved writes and explain violations in words.
    */
   reads?(operation: Operation): Value | undefined;
-  /** Only where the operation leaves the same state wherever it happens: that state. */
+  /** If the operation always results in the same state, returns that state. */
   writes?(operation: Operation): Value | undefined;
   /**
-   * Only where the operation adds to the end of what is there, a text or an item of a list, or replaces it: what it adds. From then on
-   * every state has it, until an operation replaces the whole state. So where no read has it, it may be left out.
+   * If the operation appends to a string or a list (replacing any other kind of value), returns what it appends. Every
+   * later state contains that value until the whole state is overwritten, so the operation can be dropped if no read
+   * contains it.
    */
   adds?(operation: Operation): Value | undefined;
   /**
-   * The value that the operation is about. Only for objects whose correct histories stay correct without *all* operations about one value:
-   * a queue stays first in, first out without some of its values. Undefined for an operation that is about no single value: it may only be
-   * left out if it is pure, and does not keep others from being left out. Operations about EVERYTHING do, unless the rule has `project`; so
-   * do operations whose rule has no `about`.
+   * Returns the value that the operation concerns. Declare this only if a valid history stays valid when *all*
+   * operations on one value are removed. For example, a queue is still FIFO without some of its values.
+   *
+   * Return undefined for an operation that concerns no single value. It can then only be dropped if it is pure, and it
+   * does not prevent dropping others. An operation that returns EVERYTHING, or whose rule has neither `about` nor
+   * `project`, prevents any update from being dropped.
    */
   about?(operation: Operation): Value | typeof EVERYTHING | undefined;
-  /** Only for operations about many values: the same operation as if some of these values had never been there. */
+  /**
+   * For operations that involve many values: returns the operation as it would be if only the values accepted by
+   * `isThere` existed.
+   */
   project?(operation: Operation, isThere: (value: Value) => boolean): Operation;
   /**
-   * What the operation saw of registers and did to them. If all operations of a model have this, reads may tell the initial values. An
-   * operation that was never answered saw nothing.
+   * Returns how the operation read and modified registers. If every rule of a model declares this, initial values can
+   * be inferred from reads. An indeterminate operation has read nothing.
    */
   accesses?(operation: Operation): readonly Access[];
-  /** What is expected, when the input is not of the right shape. */
+  /** Validates the input. Returns a description of what was expected if it is invalid, or undefined if it is valid. */
   badInput?(input: Value): string | undefined;
-  /** For people: `write x=2`. */
+  /** Returns a short description for reports, such as `write x=2`. */
   describe?(operation: Operation): string | undefined;
 }
 
-/** What is known of the objects of a history that its events do not say. */
+/** Facts about the objects in a history that its events do not record. */
 export interface ModelOptions {
   /**
-   * What an object holds before the first operation. A function tells it for each key and, where one object is several registers,
-   * for each of their names.
+   * The value of an object before the first operation. A function returns it for each key and, if an object has several
+   * registers, for each register name.
    */
   readonly initial?: Value | InitialValues | undefined;
   /**
-   * How a read that returned null is taken: it found nothing there (`absent`, as in Porcupine), or it tells nothing (`unknown`, as in
-   * Knossos). Default `absent`.
+   * The meaning of a read that returned null: the key was `absent` (as in Porcupine), or the result is `unknown` (as in
+   * Knossos). Defaults to `absent`.
    */
   readonly nil?: 'absent' | 'unknown' | undefined;
 }
 
+/** Returns the initial value for a key and, in an object with several registers, a register name. */
 export type InitialValues = (key: Value | undefined, name?: Value) => Value;
 
-/** What an object holds at first: the given initial value, or else `otherwise`. */
+/** Returns the initial values from the options, with `otherwise` as the default. */
 export function initially({ initial }: ModelOptions, otherwise: Value): InitialValues {
   if (typeof initial === 'function') return initial;
   return () => (initial === undefined ? otherwise : initial);
 }
 
-/** A sequential object: what a history is compared with. Histories over several keys have one such object a key. */
+/**
+ * The sequential specification that a history is checked against. In a history with keys, each key is a separate
+ * object.
+ */
 export interface ModelDefinition<State> {
   readonly name: string;
-  /** One sentence for lists. */
+  /** A one-line description for listings. */
   readonly summary: string;
-  /** The first state of the object; that of a key, where there are several. */
+  /** Returns the initial state of the object for the given key. */
   init(key?: Value): State;
-  /** What its registers hold at first. Only for a register, or an object of several: then histories may tell it (`Beginnings`). */
+  /**
+   * The initial register values. Declare this only for objects made of registers; it allows initial values to be
+   * inferred from a history.
+   */
   readonly initial?: InitialValues;
-  /** The same model with other options: `modelWith` calls this. */
+  /** Returns the same model with different options. Called by `modelWith`. */
   given?(known: ModelOptions): Model<State>;
+  /** The rule for each operation, keyed by the `f` of its events. */
   readonly operations: Readonly<Record<string, OperationRule<State>>>;
   /**
-   * Looks ahead: given the operations of one key that surely happened and those that may have, it returns a test that every state of
-   * a correct order passes. The search then gives up early on states that fail it. Wrongly declared, verdicts are wrong.
+   * An optional look-ahead. Given the operations of one key that must take effect and those that may, it returns a
+   * predicate that holds for every state of a valid order. The search prunes states that fail it. A wrong predicate
+   * causes wrong verdicts.
    */
   foresee?(required: readonly Operation[], optional: readonly Operation[]): ((state: State) => boolean) | undefined;
   /**
-   * Asked one after the other until one can judge the history. Wrongly declared, verdicts are wrong. A model whose operations all have
-   * `reads` or `writes` needs none for histories in which each value is written once: `registerMonitor` judges these.
+   * Specialized checkers, tried in order until one can decide the history. A wrong monitor causes wrong verdicts. If
+   * all operations declare `reads` or `writes`, the built-in register monitor already handles histories in which each
+   * value is written once.
    */
   readonly monitors?: readonly Monitor[];
-  /** Only for objects that gather their updates, as sets, lists and counters do. Undefined for any other operation. */
+  /**
+   * For objects that accumulate updates, such as sets, lists and counters: classifies the operation, or returns
+   * undefined if it is of no such kind.
+   */
   gathers?(operation: Operation): Gathered | undefined;
-  /** Operations `about` different values have nothing to do with one another; where all are about one, these are judged apart. */
+  /**
+   * Declares that operations `about` different values are independent. If every operation concerns one value, each
+   * value is checked separately.
+   */
   readonly apart?: boolean;
-  /** The fewest results of operations that are not `blind` from which a violation can follow. Default 1. */
+  /** The minimum number of results from non-`blind` operations needed to detect a violation. Defaults to 1. */
   readonly answersMin?: number;
-  /** Tells states apart; by content when left out. Two states with one identity must behave alike for ever. */
+  /**
+   * Returns a key that identifies the state. By default, states are compared by content. States with the same key must
+   * behave identically.
+   */
   identity?(state: State): string | number;
-  /** A state for people. */
+  /** Formats a state for reports. */
   show?(state: State): string;
 }
 
+/** A sequential specification created by `defineModel`. */
 export interface Model<State = unknown> extends ModelDefinition<State> {
-  /** The rule of an operation, by its name or a synonym. */
+  /** Returns the rule for an operation name or alias. */
   rule(f: string): OperationRule<State> | undefined;
 }
 
-/** Any model, its state forgotten. */
-// Models of every state stand side by side in the registry, and `step` is contravariant in it: only `any` fits them all.
+/** A model with any state type. */
+// The registry holds models with different state types, and `step` is contravariant in the state, so only `any` fits
+// them all.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 export type AnyModel = Model<any>;
 
-/** Judges the histories of one kind of object without a search, in near-linear time. Most need that every value is written once. */
+/**
+ * A checker that decides linearizability for one kind of object in near-linear time, without a search. Most monitors
+ * require every value to be written once.
+ */
 export interface Monitor {
   readonly name: string;
   /**
-   * @param operations one object's, in the order of their calls, without those that say nothing.
-   * @param cut only what returned at or before this place of the history must take effect; what returned later may.
-   * @returns undefined when the monitor cannot judge this history.
+   * @param operations the relevant operations of one object, in invocation order.
+   * @param cut operations that returned at or before this history position must take effect. All others are optional.
+   * @returns undefined if the monitor cannot decide this history.
    */
   judge(model: AnyModel, operations: readonly Operation[], cut: number): MonitorVerdict | undefined;
 }
 
 /**
- * An order that explains the operations, or a `part` of them that is no correct history on its own. The part stays incorrect when the
- * other operations are left out by the rules of `spareOperations`, and when reads no longer show what only those had put there (`project`).
+ * Either a linearization of the operations, or a `part` of them that is non-linearizable on its own. The part must
+ * remain a violation when the other operations are omitted as in `spareOperations`, and their values are removed from
+ * reads (`project`).
  */
 export type MonitorVerdict =
   | { readonly verdict: 'ok'; readonly order: readonly Operation[] }
   | { readonly verdict: 'violation'; readonly part: readonly Operation[] };
 
 /**
- * Declares a model.
+ * Defines a model from its sequential specification.
  *
- * @throws TypeError when two operations claim one name.
+ * @throws TypeError if two operations have the same name or alias.
  * @example
+ * ```ts
+ * import { defineModel, linearizable } from 'splitbrain/checkers';
+ *
  * const counter = defineModel<number>({
  *   name: 'counter',
  *   summary: 'a number that starts at 0',
@@ -187,19 +226,25 @@ export type MonitorVerdict =
  *     read: { pure: true, step: (state, op) => (op.output === state ? [state] : []) },
  *   },
  * });
+ * const history = [
+ *   { index: 0, time: 0, type: 'invoke', process: 0, f: 'read', value: null },
+ *   { index: 1, time: 1, type: 'ok', process: 0, f: 'read', value: 5 },
+ * ] as const;
+ * linearizable(history, counter).verdict; // => "violation"
+ * ```
  */
 export function defineModel<State>(definition: ModelDefinition<State>): Model<State> {
   const rules = new Map<string, OperationRule<State>>();
   for (const [name, rule] of Object.entries(definition.operations)) {
     for (const called of [name, ...(rule.also ?? [])]) {
-      if (rules.has(called)) throw new TypeError(`model ${definition.name}: two operations are called ${called}`);
+      if (rules.has(called)) throw new TypeError(`model ${definition.name} has two operations named ${called}`);
       rules.set(called, rule);
     }
   }
   return Object.freeze({ ...definition, rule: (f: string) => rules.get(f) });
 }
 
-/** The model cannot start as it was asked to. */
+/** Thrown when a model does not support a requested option or initial value. */
 export class ModelOptionError extends CheckError {
   override readonly name = 'ModelOptionError';
   readonly code = 'model-option';
@@ -213,41 +258,55 @@ export class ModelOptionError extends CheckError {
 }
 
 /**
- * The model with other initial values, or another way to take null.
+ * Returns a copy of the model with different initial values or a different meaning of null.
  *
- * @throws ModelOptionError where the model has nothing of the kind, or cannot hold the value.
+ * @throws ModelOptionError if the model does not support the option. An invalid initial value is reported when the
+ *   model is used.
  * @example
- * linearizable(history, modelWith(casRegister, { initial: 0 })); // as Jepsen's registers mostly start
- * linearizable(history, modelWith(register, { nil: 'unknown' })); // as Knossos reads nil
+ * ```ts
+ * import { linearizable, modelWith, readHistory, register } from 'splitbrain/checkers';
+ *
+ * const { history } = readHistory(`
+ * {:process 0 :type :invoke :f :read :value nil}
+ * {:process 0 :type :ok :f :read :value 0}
+ * `);
+ * linearizable(history, register).verdict; // => "violation"
+ * linearizable(history, modelWith(register, { initial: 0 })).verdict; // => "ok"
+ * ```
  */
 export function modelWith<State>(model: Model<State>, known: ModelOptions): Model<State> {
   const { initial, nil } = known;
   if (model.given !== undefined)
     return model.given({ ...(initial !== undefined && { initial }), ...(nil !== undefined && { nil }) });
   if (initial === undefined && nil !== 'unknown') return model;
-  const what = initial === undefined ? 'no other way to take null' : 'no initial value';
-  throw new ModelOptionError(`model ${model.name} has ${what}`, 'Registers, key-value stores and counters do.');
+  const what = initial === undefined ? 'no nil option' : 'no initial value';
+  throw new ModelOptionError(
+    `model ${model.name} has ${what}`,
+    'Only registers, key-value stores and counters support this option.',
+  );
 }
 
-/** Is the operation pure, as its model declares it? */
+/** True if the model declares the operation read-only. */
 export function isPure(model: AnyModel, operation: Operation): boolean {
   const pure = model.rule(operation.f)?.pure ?? false;
   return typeof pure === 'boolean' ? pure : pure(operation);
 }
 
-/** Is the operation blind, as its model declares it? */
+/** True if the model declares the operation blind. */
 export function isBlind(model: AnyModel, operation: Operation): boolean {
   const blind = model.rule(operation.f)?.blind ?? false;
   return typeof blind === 'boolean' ? blind : blind(operation);
 }
 
-/** Does the operation tell anything about the object? A failed one does not, unless the model keeps it (`observed`). */
+/**
+ * True if the operation is relevant to the check. A failed operation is relevant only if its rule's `observed` says so.
+ */
 export function counts(model: AnyModel, operation: Operation): boolean {
   const rule = model.rule(operation.f);
   return operation.outcome === 'failed' ? rule?.observed?.(operation) === true : rule?.silent?.(operation) !== true;
 }
 
-/** For people: `write x=2`, `read x → 1`. */
+/** Describes an operation for reports, such as `write x=2` or `read x → 1`. */
 export function describe(model: AnyModel | undefined, operation: Operation): string {
   const own = model?.rule(operation.f)?.describe?.(operation);
   if (own !== undefined) return own;
@@ -260,7 +319,7 @@ export function describe(model: AnyModel | undefined, operation: Operation): str
   return words.join(' ');
 }
 
-/** @throws HistoryError when there are operations that the model does not know, or with inputs that it cannot take. */
+/** @throws HistoryError if an operation is unknown to the model or has an invalid input. */
 export function assertKnownOperations(model: AnyModel, operations: readonly Operation[]): void {
   const problems: HistoryProblem[] = [];
   let f: string | undefined;
@@ -278,16 +337,16 @@ export function assertKnownOperations(model: AnyModel, operations: readonly Oper
         code: 'unknown-operation',
         message: `model ${model.name} has no operation ${showValue(operation.f)}`,
         expected: names.join(', '),
-        hint: near === undefined ? 'Is this the right model for the history?' : `Did you mean ${near}?`,
+        hint: near === undefined ? 'Check that this is the right model for the history.' : `Did you mean ${near}?`,
       });
       continue;
     }
     problems.push({
       ...where,
       code: 'bad-input',
-      message: `${operation.f} cannot take ${showValue(operation.input)}`,
+      message: `invalid input ${showValue(operation.input)} for ${operation.f}`,
       expected,
-      hint: 'Is this the right model for the history?',
+      hint: 'Check that this is the right model for the history.',
     });
   }
   if (problems.length > 0) throw new HistoryError(problems);

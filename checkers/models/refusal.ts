@@ -1,8 +1,9 @@
 import type { Operation } from '../history/operation.js';
 
 /**
- * Recognises a failure that tells something about the object, by what its error says first: `mismatch`,
- * `[:precondition-failed "expected 1, had 0"]`, or as the code that Maelstrom has for it, `[22 "expected 1, had 0"]`.
+ * Returns a predicate for failures that reveal something about the state. It matches the start of the error, as in
+ * `mismatch` or `[:precondition-failed "expected 1, had 0"]`, or a Maelstrom error code, as in `[22 "expected 1, had
+ * 0"]`.
  */
 export function failedWith(names: readonly string[], code?: number): (operation: Operation) => boolean {
   const named = `\\[?[:"]*(?:${names.join('|')})\\b`;

@@ -4,25 +4,26 @@ import { sameValue, showExactly, showValue } from '../values.js';
 import { defineModel, initially, type ModelOptions, type Model, type OperationRule } from './model.js';
 import { failedWith } from './refusal.js';
 
-/** `x`, or nothing where the history has one object only: `read x`, `read`. */
+/** Returns the key with a leading space, or an empty string if there is no key, for `read x` or `read`. */
 function name(operation: Operation): string {
   return operation.key === undefined ? '' : ` ${showValue(operation.key)}`;
 }
 
-// How clients say that the value was another one: ours, Maelstrom's, and those of Jepsen's tests of etcd.
+// The errors with which splitbrain, Maelstrom and Jepsen's etcd tests report a compare-and-set mismatch.
 const metAnother = failedWith(['mismatch', 'precondition-failed', 'did-not-succeed', 'not-found'], 22);
 const metNothing = failedWith(['key-does-not-exist'], 20);
 
-/** What a read may be called. */
+/** Aliases of `read`. */
 export const READ_SYNONYMS: readonly string[] = ['get', 'r'];
 export const readNames: ReadonlySet<string> = new Set(['read', ...READ_SYNONYMS]);
 export const WRITE_SYNONYMS: readonly string[] = ['put', 'set', 'w'];
 export const writeNames: ReadonlySet<string> = new Set(['write', ...WRITE_SYNONYMS]);
 
 /**
- * Reading gives the state.
+ * The rule for a read, which returns the state.
  *
- * @param absent what a key that was never written reads as; null is another name for it, and so is a failure that says so.
+ * @param absent the value of a key that was never written. A null result or a `key-does-not-exist` failure means the
+ *   same.
  */
 export function readRule(absent: Value, { nil }: ModelOptions): OperationRule<Value> {
   const seen = (operation: Operation): Value | undefined =>
@@ -57,7 +58,9 @@ export function writeRule(absent: Value): OperationRule<Value> {
   };
 }
 
-/** Did the compare-and-set surely meet another value? A failure for another reason, such as a time-out, tells nothing. */
+/**
+ * True if the compare-and-set definitely found a different value. Other failures, such as a timeout, reveal nothing.
+ */
 function refused(operation: Operation): boolean {
   if (operation.outcome === 'ok') return operation.output === false;
   return metAnother(operation) || metNothing(operation);
@@ -83,7 +86,7 @@ export function casRule(absent: Value): OperationRule<Value> {
     accesses(operation) {
       const [expects, writes] = pair(operation);
       if (metNothing(operation)) return [{ expects, sees: absent }];
-      // One that failed for another reason mostly met another value as well, and wrote nothing.
+      // A compare-and-set that failed for another reason usually also found a different value, and it wrote nothing.
       if (refused(operation) || operation.outcome === 'failed') return [{ expects }];
       return [{ expects, writes, ...(operation.outcome === 'ok' && { sees: expects }) }];
     },
@@ -97,7 +100,7 @@ function registerGiven(known: ModelOptions): Model<Value> {
   const initial = initially(known, null);
   return defineModel<Value>({
     name: 'register',
-    summary: 'read and write of one value, null before the first write',
+    summary: 'a single value with read and write; null before the first write',
     init: initial,
     initial,
     given: (more) => registerGiven({ ...known, ...more }),
@@ -105,7 +108,7 @@ function registerGiven(known: ModelOptions): Model<Value> {
   });
 }
 
-/** One value, read and written. */
+/** A read/write register that starts as null. */
 export const register = registerGiven({});
 
 function casRegisterGiven(known: ModelOptions): Model<Value> {
@@ -121,7 +124,8 @@ function casRegisterGiven(known: ModelOptions): Model<Value> {
 }
 
 /**
- * A register with compare-and-set: input `[from, to]`. Refused means `ok` with `false`, or `fail` with an error that says so
- * (`mismatch`, `precondition-failed`, `key-does-not-exist`, …); any other `fail` says only that nothing happened.
+ * A register with compare-and-set, whose input is `[from, to]`. A mismatch is reported as `ok` with the value `false`,
+ * or as `fail` with an error such as `mismatch`, `precondition-failed` or `key-does-not-exist`. Any other `fail` only
+ * means that the operation had no effect.
  */
 export const casRegister = casRegisterGiven({});

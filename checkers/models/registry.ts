@@ -13,7 +13,7 @@ import { exchanger, writeSnapshot } from './spanning.js';
 import { multiRegister, transactionalRegister } from './several-registers.js';
 import { uniqueIds } from './unique-ids.js';
 
-/** The models that ship. */
+/** The built-in models. */
 export const models: readonly AnyModel[] = Object.freeze([
   register,
   casRegister,
@@ -36,7 +36,7 @@ export const models: readonly AnyModel[] = Object.freeze([
   exchanger,
 ]);
 
-/** There is no model of this name. */
+/** Thrown when a name does not refer to a model. */
 export class UnknownModelError extends CheckError {
   override readonly name = 'UnknownModelError';
   readonly code = 'unknown-model';
@@ -46,15 +46,15 @@ export class UnknownModelError extends CheckError {
     const names = [...models.map((model) => model.name), ...others];
     super(`unknown model '${given}'; expected ${names.join(', ')}`);
     const near = nearestName(given, names);
-    this.hint = near === undefined ? 'splitbrain list shows the models.' : `Did you mean ${near}?`;
+    this.hint = near === undefined ? 'Run splitbrain list to see the models.' : `Did you mean ${near}?`;
   }
 }
 
 /**
- * The model of this name; `semaphore:5` is a semaphore of 5 permits.
+ * Returns the built-in model with this name. `semaphore:5` is a semaphore with 5 permits.
  *
- * @param others what else the name may be where it was given: an error lists these too
- * @throws UnknownModelError
+ * @param others additional names that the caller accepts, to be listed in the error message.
+ * @throws UnknownModelError if there is no such model.
  */
 export function modelNamed(name: string, others?: readonly string[]): AnyModel {
   const permits = /^semaphore:([1-9]\d{0,8})$/.exec(name)?.[1];

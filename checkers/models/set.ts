@@ -6,7 +6,7 @@ import { canonical, elementsOf } from '../values.js';
 import type { Gathered } from './gathered.js';
 import { defineModel, type OperationRule } from './model.js';
 
-// The members as texts, which tell values apart.
+// The members, as canonical strings.
 type Members = ReadonlySet<string>;
 
 const element = ({ input }: Operation): Value => input;
@@ -18,7 +18,7 @@ const contains: OperationRule<Members> = {
   about: element,
 };
 
-/** Values that are added and removed; `contains` answers true or false, `read` lists all that are there, in any order. */
+/** A set with `add`, `remove`, `contains` (true or false) and `read` (all members, in any order). */
 export const set = defineModel<Members>({
   name: 'set',
   summary: 'a set with add, remove, contains and read of all members',
@@ -48,7 +48,7 @@ export const set = defineModel<Members>({
   show: (state) => `{${[...state].join(', ')}}`,
 });
 
-/** Are these, in any order and none twice, the members? */
+/** True if `output` lists exactly the members, in any order and without duplicates. */
 export function holds(state: Members, output: Value): boolean {
   if (output === null) return state.size === 0;
   const read = elementsOf(output);

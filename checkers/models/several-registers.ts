@@ -11,7 +11,7 @@ import {
 } from './model.js';
 import { readNames, READ_SYNONYMS, WRITE_SYNONYMS } from './register.js';
 
-// What was written, by the text that tells a register's name apart.
+// The written values, keyed by the canonical string of the register name.
 type Registers = { readonly [name: string]: Value };
 
 function written(state: Registers, values: readonly (readonly [Value, Value])[]): Registers {
@@ -20,7 +20,7 @@ function written(state: Registers, values: readonly (readonly [Value, Value])[])
   return next;
 }
 
-/** What a register holds. */
+/** Returns the value of one register. */
 type At = (state: Registers, key: Value | undefined, name: Value) => Value;
 
 function heldFrom(initial: InitialValues): At {
@@ -30,7 +30,7 @@ function heldFrom(initial: InitialValues): At {
   };
 }
 
-/** What a read tells of a register: nothing, where it was answered with null and null may mean anything. */
+/** Returns a function that gives the value a read observed, or undefined for a null result with `nil: 'unknown'`. */
 function toldWith({ nil }: ModelOptions): (seen: Value) => Value | undefined {
   return (seen) => (seen === null && nil === 'unknown' ? undefined : seen);
 }
@@ -41,7 +41,7 @@ function multiRegisterGiven(known: ModelOptions): Model<Registers> {
   const told = toldWith(known);
   return defineModel<Registers>({
     name: 'multi-register',
-    summary: 'several registers written and read at one moment: write {x: 1, y: 2}, read [x, y]',
+    summary: 'several registers written and read atomically: write {x: 1, y: 2}, read [x, y]',
     init: () => ({}),
     initial,
     given: (more) => multiRegisterGiven({ ...known, ...more }),
@@ -51,7 +51,7 @@ function multiRegisterGiven(known: ModelOptions): Model<Registers> {
         blind: true,
         step: (state, { input }) => [written(state, Object.entries(input as Registers))],
         accesses: ({ input }) => Object.entries(input as Registers).map(([name, value]) => ({ name, writes: value })),
-        badInput: (input) => (isRecord(input) ? undefined : 'names and values, as {"x": 1}'),
+        badInput: (input) => (isRecord(input) ? undefined : 'an object of names and values, such as {"x": 1}'),
       },
       read: {
         also: READ_SYNONYMS,
@@ -80,14 +80,15 @@ function multiRegisterGiven(known: ModelOptions): Model<Registers> {
 }
 
 /**
- * Several registers: `write` takes `{name: value, …}`, `read` takes `[name, …]` and gives `{name: value, …}`, each at one moment.
- * The model of this name in Knossos has `txn` instead, which is accepted too, as in `transactionalRegister`.
+ * Several registers accessed atomically. `write` takes `{name: value, …}`; `read` takes `[name, …]` and returns `{name:
+ * value, …}`. Knossos's model of the same name uses `txn` instead, which is also accepted, as in
+ * `transactionalRegister`.
  */
 export const multiRegister = multiRegisterGiven({});
 
 type Micro = readonly [f: string, name: Value, value: Value];
 
-// Elle calls them r and w, Knossos read and write.
+// Elle uses r and w, and Knossos uses read and write.
 const isRead = (f: Value | undefined): boolean => typeof f === 'string' && readNames.has(f);
 const isWrite = (f: Value | undefined): boolean => f === 'write' || WRITE_SYNONYMS.includes(f as string);
 
@@ -121,7 +122,7 @@ function transactionRule(known: ModelOptions): OperationRule<Registers> {
 function transactionalRegisterGiven(known: ModelOptions): Model<Registers> {
   return defineModel<Registers>({
     name: 'transactional-register',
-    summary: 'registers under transactions [["r", x, null], ["w", y, 1]]: strict serializability',
+    summary: 'registers with transactions such as [["r", x, null], ["w", y, 1]]; checks strict serializability',
     init: () => ({}),
     initial: initially(known, null),
     given: (more) => transactionalRegisterGiven({ ...known, ...more }),
@@ -130,8 +131,8 @@ function transactionalRegisterGiven(known: ModelOptions): Model<Registers> {
 }
 
 /**
- * Registers under transactions: `txn` takes `[["r", name, null], ["w", name, value], …]` and gives the same with what was read.
- * Each happens at one moment, which makes a linearizable history a strictly serializable one.
+ * Registers with transactions. `txn` takes `[["r", name, null], ["w", name, value], …]` and returns the same list with
+ * the read values filled in. Each transaction is atomic, so a linearizable history is strictly serializable.
  */
 export const transactionalRegister = transactionalRegisterGiven({});
 

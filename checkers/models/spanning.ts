@@ -4,13 +4,13 @@ import { defineModel } from './model.js';
 import { holds } from './set.js';
 
 /**
- * Who writes a value sees all that are there when it ends: the task that led Castañeda, Rajsbaum and Raynal to
- * interval-sequential objects ("Unifying concurrent objects and distributed tasks", JACM 2018). Two that overlap may both see
- * both, and one of them may see what came in between and the other not, which no order of whole operations explains.
+ * Write-snapshot: each operation adds a value and returns all values present when it ends. Two overlapping operations
+ * may each see the other's value, which no order of atomic operations explains. This task motivated interval-sequential
+ * objects (Castañeda, Rajsbaum and Raynal, "Unifying concurrent objects and distributed tasks", JACM 2018).
  */
 export const writeSnapshot = defineModel<ReadonlySet<string>>({
   name: 'write-snapshot',
-  summary: 'writes a value, then answers all that are there; others may come between the two',
+  summary: 'adds a value, then returns all values; other operations may run between the two steps',
   init: () => new Set(),
   operations: {
     'write-snapshot': {
@@ -23,7 +23,7 @@ export const writeSnapshot = defineModel<ReadonlySet<string>>({
 
 type Offer = readonly [id: number, value: Value];
 
-/** Who waits with what, and who was given what and has not left yet. */
+/** The offers waiting for a partner, and the values received by operations that have not returned yet. */
 interface Meeting {
   readonly waiting: readonly Offer[];
   readonly given: readonly Offer[];
@@ -31,10 +31,13 @@ interface Meeting {
 
 const leave = (offers: readonly Offer[], id: number): readonly Offer[] => offers.filter((offer) => offer[0] !== id);
 
-/** Two meet and exchange what they brought; null: nobody came. Both are there at once, so their operations overlap. */
+/**
+ * An exchanger: two overlapping `exchange` operations swap their inputs. An operation that finds no partner returns
+ * null.
+ */
 export const exchanger = defineModel<Meeting>({
   name: 'exchanger',
-  summary: 'two at a time exchange what they brought; null when nobody came',
+  summary: 'two concurrent operations swap their values; null if there is no partner',
   init: () => ({ waiting: [], given: [] }),
   operations: {
     exchange: {
@@ -50,7 +53,7 @@ export const exchanger = defineModel<Meeting>({
         const fits = output === undefined || sameValue(output, own === undefined ? null : own[1]);
         return fits ? [{ waiting: leave(waiting, id), given: leave(given, id) }] : [];
       },
-      badInput: (input) => (input === null ? 'a value; null says that nobody came' : undefined),
+      badInput: (input) => (input === null ? 'a value other than null, which stands for no partner' : undefined),
     },
   },
   show: ({ waiting }) => `${waiting.length} waiting`,

@@ -7,18 +7,22 @@ import { unanswered } from './unanswered.js';
 import { unobservableUpdates } from './unobservable.js';
 
 /**
- * Which of `candidates` may be left out, together, without making the rest harder to order. Always pure operations. Where
- * rules say what operations are `about`: all operations about a value that nothing which stays is about. Elsewhere updates
- * whose value nobody in what stays reads, which is sound where *every* operation that stays says what it reads and writes:
- * in an order of all, the update just before a reader stays, so the reader finds the same state without those that go. What an
- * append adds is in every state up to the next write: where nobody read it, nobody who stays came between the two. A
- * refused compare-and-set and the like say no such thing: with one of them among what stays, no update may go.
+ * Returns the `candidates` that can all be omitted without turning a linearizable history into a non-linearizable one.
+ *
+ * - Read-only operations can always be omitted.
+ * - If the rules declare `about`, all operations on a value can be omitted when no kept operation concerns that value.
+ * - Otherwise, an update can be omitted if no kept operation reads its value. In any linearization, the update just
+ *   before a kept read is itself kept, so the read sees the same state. Likewise, an appended value stays in the state
+ *   until the next write, so if no kept read contains it, no kept read lies between the two.
+ *
+ * The last rule requires *every* kept operation to declare what it reads and writes. A rejected compare-and-set does
+ * not, so if one is kept, no update can be omitted.
  */
 export function spareOperations(
   model: AnyModel,
   kept: readonly Operation[],
   candidates: readonly Operation[],
-  /** Will what stays be `projected`? Then what is about many values is in no other's way. */
+  /** True if the kept operations will be `projected`. Operations on many values then do not prevent omitting others. */
   projecting = false,
 ): Set<Operation> {
   const rules = Object.values(model.operations);
@@ -82,12 +86,12 @@ function spareUpdates(model: AnyModel, kept: readonly Operation[], candidates: r
   }
   const isAddition = (operation: Operation): boolean => model.rule(operation.f)?.adds?.(operation) !== undefined;
   if (added === 'nothing' || ![...spare].some(isAddition)) return spare;
-  // Without these additions, more may be gone without a trace.
+  // With those appends gone, more writes may become unobservable.
   const others = candidates.filter((operation) => !spare.has(operation));
   return new Set([...spare, ...spareUpdates(model, kept, others)]);
 }
 
-/** What operations add to what is there: `texts` where it is nothing but these. */
+/** Classifies what the operations append. Returns `texts` if they only append strings. */
 function addedBy(model: AnyModel, lists: readonly (readonly Operation[])[]): 'nothing' | 'texts' | 'other things' {
   let added: ReturnType<typeof addedBy> = 'nothing';
   for (const operations of lists) {
@@ -101,10 +105,10 @@ function addedBy(model: AnyModel, lists: readonly (readonly Operation[])[]): 'no
   return added;
 }
 
-/** What those that stay have read, as far as it tells whether an update is missed. */
+/** The values read by the kept operations, used to decide whether an update was observed. */
 class WhatWasRead {
   private readonly values = new ValueMap<true>();
-  /** None of them a beginning of another. */
+  /** The strings read, excluding any that is a prefix of another. */
   private texts: string[] = [];
 
   constructor(private readonly added: ReturnType<typeof addedBy>) {}
@@ -117,24 +121,24 @@ class WhatWasRead {
     this.texts = [...this.texts.filter((text) => !value.startsWith(text)), value];
   }
 
-  /** Did nobody see what this update left? */
+  /** True if no kept operation observed this update. */
   lacks(model: AnyModel, update: Operation): boolean {
     const rule = model.rule(update.f);
     const written = rule?.writes?.(update);
     if (written !== undefined && this.added === 'nothing') return this.values.get(written) === undefined;
-    // A number that is written is gone without a trace when something is added to it, and so is a text where that makes a list.
+    // An append can erase a written value without a trace: any number, or a string if the append creates a list.
     const value = written === undefined ? rule?.adds?.(update) : this.added === 'texts' ? written : undefined;
     if (value === undefined || value === '' || (written !== undefined && typeof value !== 'string')) return false;
     return this.values.get(value) === undefined && !this.texts.some((text) => text.includes(value as string));
   }
 }
 
-/** A question that was never answered: it neither asks nor changes anything. */
+/** True for an indeterminate read, which neither observes nor changes anything. */
 function isIdle(model: AnyModel, operation: Operation): boolean {
   return operation.outcome === 'unknown' && isPure(model, operation);
 }
 
-/** What operations that stay would have said, had the values never been there that only operations left out are about. */
+/** Returns the kept operations, with the values that only omitted operations concern removed from their results. */
 export function projected(
   model: AnyModel,
   kept: readonly Operation[],
@@ -143,20 +147,20 @@ export function projected(
   if (leftOut.length === 0 || Object.values(model.operations).every((rule) => rule.project === undefined)) return kept;
   const about = (operation: Operation): string => canonical(model.rule(operation.f)?.about?.(operation) as Value);
   const stay = new Set(kept.map(about));
-  // Leaving out what is pure takes no value away: one that was read and that nobody added stays as wrong as it is.
+  // Omitting a read removes no value. A value that was read but never added must remain a violation.
   const updates = leftOut.filter((operation) => !isPure(model, operation));
   const gone = new Set(updates.map(about).filter((value) => !stay.has(value)));
   const isThere = (value: Value): boolean => !gone.has(canonical(value));
   return kept.map((operation) => model.rule(operation.f)?.project?.(operation, isThere) ?? operation);
 }
 
-/** Operations of a history that are said to show, by themselves, what is wrong with the whole. */
+/** A subset of a history's operations that is claimed to be a counterexample on its own. */
 export interface Claim {
-  /** As they were answered. */
+  /** The operations that keep their responses. */
   readonly part: readonly Shown[];
-  /** As if they never had been answered, by the `index` of their invocations. */
+  /** The operations treated as indeterminate, by the `index` of their invocation. */
   readonly free: readonly { readonly id: number }[];
-  /** A place of the history: what was called after it has no say. */
+  /** A history position. Operations invoked after it are ignored. */
   readonly cut: number;
 }
 
@@ -167,9 +171,9 @@ export interface Claimed {
 type Shown = Pick<Operation, 'id' | 'f' | 'input' | 'call'> & { readonly output?: Value | undefined };
 
 /**
- * A history with only what is claimed, as it is claimed: what is left of a correct history is correct.
+ * Reduces a history to the claimed operations, in a way that keeps a linearizable history linearizable.
  *
- * @returns undefined where one of the others may not be left out, or where a claimed operation is not of the history.
+ * @returns undefined if an omitted operation is needed, or if a claimed operation is not in the history.
  */
 export function withOnly(
   model: AnyModel,

@@ -3,13 +3,13 @@ import type { Operation } from '../history/operation.js';
 import { sameValue, showValue } from '../values.js';
 import { defineModel, type AnyModel, type OperationRule } from './model.js';
 
-/** The object's state, and which operations have begun and not ended, by the `index` of their invocations, rising. */
+/** The object's state, and the sorted ids of the operations that have begun but not ended. */
 interface Underway {
   readonly begun: readonly number[];
   readonly state: unknown;
 }
 
-// The input of a step: the operation that it is one of.
+// The input of a step: the id and the input of its operation.
 type StepInput = readonly [id: number, input: Value];
 
 const BEGINS = ' begins';
@@ -18,7 +18,10 @@ const ENDS = ' ends';
 const hasSpans = ({ operations }: AnyModel): boolean =>
   Object.values(operations).some((rule) => rule.begin !== undefined);
 
-/** Operations that span several steps of the object as two of one step each, with one `id`; others as they are. */
+/**
+ * Splits each interval-sequential operation into two single-step operations with the same `id`. Other operations are
+ * unchanged.
+ */
 export function stepsOf(model: AnyModel, operations: readonly Operation[]): readonly Operation[] {
   if (!hasSpans(model)) return operations;
   return operations.flatMap((one) => {
@@ -31,7 +34,10 @@ export function stepsOf(model: AnyModel, operations: readonly Operation[]): read
   });
 }
 
-/** The model by single steps, where a step that ends an operation comes after the one that began it. Others as they are. */
+/**
+ * Converts a model with interval-sequential operations into a single-step model in which each end must follow its
+ * beginning. Other models are unchanged.
+ */
 export function stepwise(model: AnyModel): AnyModel {
   if (!hasSpans(model)) return model;
   const operations: Record<string, OperationRule<Underway>> = {};
@@ -71,18 +77,18 @@ export function stepwise(model: AnyModel): AnyModel {
   });
 }
 
-/** The states after a step; none when it cannot happen there. */
+/** Returns the states after a step, or none if the step is illegal. */
 export function after(model: AnyModel, state: unknown, step: Operation): readonly unknown[] {
   return model.rule(step.f)?.step(state, step) ?? [];
 }
 
-/** The states after a step from any of these, each once: what may hold where a model lets several follow. */
+/** Returns the distinct states that a step can lead to from any of `states`, for nondeterministic models. */
 export function afterAny(model: AnyModel, states: readonly unknown[], step: Operation): unknown[] {
   const next = states.flatMap((state) => after(model, state, step));
   return next.filter((state, i) => next.findIndex((other) => sameValue(state, other)) === i);
 }
 
-/** Of steps that are alike the first: where one may be taken, it stands for the others. */
+/** Keeps the first of each group of identical steps, since they are interchangeable. */
 export function eachKind(steps: readonly Operation[]): readonly Operation[] {
   return steps.filter((one, i) => steps.findIndex((other) => isAlike(one, other)) === i);
 }
@@ -97,7 +103,7 @@ function isAlike(a: Operation, b: Operation): boolean {
   );
 }
 
-/** May there be an order of the steps up to a place of the history that goes through a state, as far as the model foresees? */
+/** Returns the model's look-ahead predicate for the steps up to `cut`, or one that accepts every state. */
 export function foreseen(model: AnyModel, steps: readonly Operation[], cut: number): (state: unknown) => boolean {
   const required = steps.filter((one) => one.return <= cut);
   const optional = steps.filter((one) => one.return > cut);

@@ -1,17 +1,17 @@
-/** More lengths than this among the pieces, and texts are not taken apart. */
+/** Strings are not split if the pieces have more distinct lengths than this. */
 const LENGTHS_MAX = 24;
 
-/** Why a text cannot be taken apart: somewhere no piece fits, or several do. */
+/** The reason a string cannot be split: at some offset, either no piece or several pieces match. */
 export type Stopped = 'nothing fits' | 'several fit';
 
-/** Different texts of which longer ones are made up. They are numbered from 0, in the order in which they first came. */
+/** The distinct strings from which longer strings are concatenated, numbered from 0 in order of first appearance. */
 export class TextPieces {
   private constructor(
     private readonly numbers: ReadonlyMap<string, number>,
     private readonly lengths: readonly number[],
   ) {}
 
-  /** @returns undefined where they cannot tell what a text is made of: one is empty, or their lengths are too many. */
+  /** Returns undefined if splitting is impractical, because a piece is empty or there are too many distinct lengths. */
   static of(texts: Iterable<string>): TextPieces | undefined {
     const numbers = new Map<string, number>();
     const lengths = new Set<number>();
@@ -31,13 +31,16 @@ export class TextPieces {
     return this.numbers.get(text);
   }
 
-  /** Calls `each` with the number of every piece and the place where it ends, as far as they can be told. */
+  /**
+   * Splits a string, calling `each` with the number and end offset of every piece. Returns the reason if it cannot
+   * finish.
+   */
   takeApart(text: string, each: (number: number, end: number) => void): Stopped | undefined {
     for (let place = 0; place < text.length;) {
       let [found, end] = [-1, place];
       for (const length of this.lengths) {
         const number = this.numbers.get(text.slice(place, place + length));
-        // At the end of the text, a greater length gives the same piece again.
+        // At the end of the string, a longer slice yields the same piece again.
         if (number === undefined || number === found) continue;
         if (found !== -1) return 'several fit';
         [found, end] = [number, Math.min(text.length, place + length)];
@@ -49,7 +52,7 @@ export class TextPieces {
     return undefined;
   }
 
-  /** The piece that a text begins with, where that is one. */
+  /** Returns the piece that a string starts with, if it is unique. */
   firstOf(text: string): number | Stopped {
     let found: number | undefined;
     for (const length of this.lengths) {
@@ -61,7 +64,7 @@ export class TextPieces {
     return found ?? 'nothing fits';
   }
 
-  /** Do any of these end the text? */
+  /** True if the string ends with one of the wanted pieces. */
   isEnd(text: string, wanted: (number: number) => boolean): boolean {
     return this.lengths.some((length) => {
       const number = this.numbers.get(text.slice(-length));

@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.js';
 
-/** An operation as if it had never been answered: it may happen at any moment after its call, or never, with any outcome. */
+/** Erases an operation's response, so that it may take effect at any time after its invocation, or never. */
 export function unanswered(operation: Operation): Operation {
   return {
     ...operation,

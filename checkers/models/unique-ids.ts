@@ -2,10 +2,10 @@ import { uniqueIdsMonitor } from '../monitors/unique-ids.js';
 import { canonical } from '../values.js';
 import { defineModel } from './model.js';
 
-/** Gives ids, never one twice. */
+/** An id generator whose `generate` operation never returns the same id twice. */
 export const uniqueIds = defineModel<ReadonlySet<string>>({
   name: 'unique-ids',
-  summary: 'a generator of ids, none of which is given twice',
+  summary: 'an id generator that never returns the same id twice',
   init: () => new Set(),
   operations: {
     generate: {
@@ -20,5 +20,5 @@ export const uniqueIds = defineModel<ReadonlySet<string>>({
   },
   answersMin: 2,
   monitors: [uniqueIdsMonitor],
-  show: (state) => `${state.size} ids given`,
+  show: (state) => `${state.size} ids issued`,
 });

@@ -3,23 +3,28 @@ import { ValueMap } from '../value-map.js';
 import { isPure, type Access, type AnyModel } from './model.js';
 
 /*
- * A counterexample does not need the updates that were overwritten before any of its reads. Take 400 operations followed by `write 3`,
- * `write 0` and `read → 3`, none of which overlap. Every linearization puts the 400 operations and `write 3` before `write 0`, and the
- * state after `write 0` does not depend on them. So `write 0, read → 3` is a counterexample on its own, and `write 0` is its barrier.
- * A compare-and-set cannot be a barrier, because it depends on the state before it.
+ * A counterexample does not need the updates that were overwritten before any of its reads. Take 400 operations
+ * followed by `write 3`, `write 0` and `read → 3`, none of which overlap. Every linearization puts the 400 operations
+ * and `write 3` before `write 0`, and the state after `write 0` does not depend on them. So `write 0, read → 3` is a
+ * counterexample on its own, and `write 0` is its barrier. A compare-and-set cannot be a barrier, because it depends on
+ * the state before it.
  *
- * Locks and queues have no such writes. Their counterexamples start at a moment when everything that was put in has been taken out.
+ * Locks and queues have no such writes. Their counterexamples start at a moment when everything that was put in has
+ * been taken out.
  */
 
-/** The reads of one register among the answered operations of a counterexample. */
+/** The completed reads of one register in a counterexample. */
 interface Reads {
   readonly values: ValueMap<true>;
   firstCall: number;
-  /** The last write to be called among those that returned before `firstCall`. */
+  /** The last-invoked write among those that returned before `firstCall`. */
   barrier: Operation | undefined;
 }
 
-/** The operations among `candidates` that establish the state at the start of `part`: for each register that it reads, the best barrier. */
+/**
+ * Returns the `candidates` that establish the state at the start of `part`: the best barrier for each register that it
+ * reads.
+ */
 export function barriersOf(model: AnyModel, part: readonly Operation[], candidates: readonly Operation[]): Operation[] {
   if (!isOfRegisters(model)) {
     const balance = lastBalance(model, part, candidates);
@@ -32,13 +37,14 @@ export function barriersOf(model: AnyModel, part: readonly Operation[], candidat
 }
 
 /**
- * The operations among `others` that no operation of `part` can have observed. A linearizable history stays linearizable
- * without them, provided that all remaining operations outside `part` are treated as unanswered.
+ * Returns the operations among `others` that no operation of `part` can have observed. A linearizable history stays
+ * linearizable without them, provided that all remaining operations outside `part` are treated as indeterminate.
  *
- * These are the updates that returned before a barrier was called. In an object of several registers, they also include the writes of
- * values that `part` never reads. (For a single register, `spareOperations` has that rule.)
+ * These are the updates that returned before a barrier was invoked. In an object with several registers, they also
+ * include writes of values that `part` never reads. (For a single register, `spareOperations` applies that rule.)
  *
- * @param kept `part` and the other operations of the counterexample. Only they count as barriers, so that a reader can see the barrier.
+ * @param kept `part` and the other operations of the counterexample. Only these can be barriers, so that the report
+ *   shows the barrier.
  */
 export function unobservableUpdates(
   model: AnyModel,
@@ -65,11 +71,12 @@ export function unobservableUpdates(
 }
 
 /**
- * The latest position, up to the first return among `kept`, at which the operations that have returned cancel out; -1 if there is none.
+ * Returns the latest position, up to the first return among `kept`, at which the completed operations cancel out, or
+ * -1.
  *
- * Say 100 acquires and 100 releases have returned. The state at that position is then the result of the pending operations that took
- * effect early. These all overlap, so they can be reordered to produce the same state from the initial one. That is not true of a
- * pending refusal, so none of `kept` may be pending there.
+ * Suppose that 100 acquires and 100 releases have returned. The state at that position then results only from pending
+ * operations that took effect early. These all overlap, so they can be reordered to produce the same state from the
+ * initial one. This does not hold for a pending rejected operation, so none in `kept` may be pending there.
  */
 function lastBalance(model: AnyModel, kept: readonly Operation[], others: readonly Operation[]): number {
   if (Object.values(model.operations).some((rule) => rule.moves === undefined)) return -1;

@@ -6,17 +6,20 @@ import { sameValue } from '../values.js';
 /** An operation on one value of a set. */
 export type MemberRole = 'add' | 'remove' | { readonly contains: boolean };
 
-/** The operations about one value. */
+/** The operations on one value. */
 interface Member {
   readonly add: Operation | undefined;
   readonly remove: Operation | undefined;
-  /** The answered `contains` that found the value, and those that did not. */
+  /** The completed `contains` operations that found the value (`there`) and that did not (`absent`). */
   readonly there: readonly Operation[];
   readonly absent: readonly Operation[];
   readonly returned: (operation: Operation) => number;
 }
 
-/** The time in which the value is in the set: from `from` until `to`, which is Infinity if it stays. `idle`: a remove that came before. */
+/**
+ * The interval during which the value is in the set. `to` is Infinity if it is never removed. `idle` is an earlier
+ * remove that had no effect.
+ */
 interface Stay {
   readonly from: number;
   readonly to: number;
@@ -24,10 +27,10 @@ interface Stay {
 }
 
 /**
- * One value of a set, added at most once and removed at most once, in O(n) (sets as in Abdulla et al., PLDI 2025, arXiv 2509.17795). Either
- * the add comes before the remove, or the remove finds nothing. In both cases the intervals and the answers bound the two moments; the best
- * ones are the latest for the add and the earliest for the remove. The values of a set do not depend on one another, so each is judged on
- * its own.
+ * Checks one value of a set that is added at most once and removed at most once, in O(n) (see Abdulla et al., PLDI
+ * 2025, arXiv 2509.17795). Either the add precedes the remove, or the remove has no effect. In both cases, the
+ * operations' intervals and results bound the two linearization points, and the best choice is the latest point for the
+ * add and the earliest for the remove. Values are independent, so each is checked separately.
  */
 export function addRemoveSetMonitor(role: (operation: Operation) => MemberRole | undefined): Monitor {
   return {
@@ -42,7 +45,7 @@ export function addRemoveSetMonitor(role: (operation: Operation) => MemberRole |
         if (isPure(model, operation) && returned(operation) === Infinity) continue;
         const what = role(operation);
         value ??= operation.input;
-        // An operation on all values, or values that differ.
+        // Give up on a read of the whole set, or on operations on different values.
         if (what === undefined || !sameValue(value, operation.input)) return undefined;
         if (typeof what === 'object') (what.contains ? there : absent).push(operation);
         else if (updates[what] !== undefined) return undefined;
@@ -58,7 +61,7 @@ function judged(member: Member): MonitorVerdict {
   for (const stay of stays(member)) {
     if (stay !== undefined) return { verdict: 'ok', order: inOrder(member, stay) };
   }
-  // Together these operations rule out every way in which the value may have come and gone.
+  // Together, these operations rule out every possible interval for the value.
   const part = [
     add,
     remove,
@@ -70,7 +73,10 @@ function judged(member: Member): MonitorVerdict {
   return { verdict: 'violation', part: [...new Set(part)].filter((operation) => operation !== undefined) };
 }
 
-/** The ways in which the value may have come and gone; undefined for a way that the history rules out. */
+/**
+ * Returns the candidate intervals during which the value is in the set, with undefined for each that the history rules
+ * out.
+ */
 function stays(member: Member): (Stay | undefined)[] {
   const { add, remove, there, returned } = member;
   const mustAdd = add !== undefined && returned(add) !== Infinity;
@@ -95,13 +101,13 @@ function forAWhile(member: Member, add: Operation, remove: Operation): Stay | un
   const { absent, returned } = member;
   const { latest, earliest } = bounds(member, add, remove);
   if (add.call > latest || returned(remove) < earliest) return undefined;
-  // Add and remove can happen at one moment, with every `contains` that found the value between them.
+  // The add and the remove can happen at the same instant, with every successful `contains` between them.
   if (earliest < latest) return { from: earliest + 0.5, to: earliest + 0.5, idle: undefined };
   const fits = absent.every((one) => one.call < latest || one.return > earliest);
   return fits ? { from: latest - 0.5, to: earliest + 0.5, idle: undefined } : undefined;
 }
 
-/** The latest moment for the add, and the earliest for the remove. */
+/** Returns the latest possible linearization point of the add and the earliest of the remove. */
 function bounds({ there, returned }: Member, add: Operation, remove: Operation): { latest: number; earliest: number } {
   return {
     latest: Math.min(returned(add), returned(remove), ...returnsOf(least(there, returned))),
@@ -109,7 +115,7 @@ function bounds({ there, returned }: Member, add: Operation, remove: Operation):
   };
 }
 
-/** A `contains` that did not find the value, although the value surely was there from its call to its return. */
+/** Finds a `contains` that missed the value, although the value was definitely present throughout that operation. */
 function inside(member: Member): Operation | undefined {
   const { add, remove, absent } = member;
   if (add === undefined || remove === undefined) return undefined;

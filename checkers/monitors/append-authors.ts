@@ -2,21 +2,22 @@ import type { Operation } from '../history/operation.js';
 import type { MonitorVerdict } from '../models/model.js';
 import { violation, type Epoch, type Updates } from './text-epochs.js';
 
-/** By epoch: the update that brought each piece of its longest read. */
+/** For each epoch, the update that produced each piece of its longest read. */
 export type Authors = ReadonlyMap<Epoch, readonly Operation[]>;
 
-/** The place of a piece that was read: `at` pieces of the epoch come before it. */
+/** The position of a piece in a read: it is preceded by `at` pieces of its epoch. */
 interface Spot {
   readonly epoch: Epoch;
   readonly at: number;
 }
 
-/** If there are more ways than this to match appends with places, none is tried. */
+/** The monitor gives up if there are more ways than this to match appends to positions. */
 const WAYS_MAX = 64;
 
 /**
- * All ways to match updates with the places where their pieces were read. Mostly each piece has one update, and there is one way. If a piece
- * was appended several times, an append may stand at a place if it can have happened after the pieces before it and before those after it.
+ * Lists all ways to match updates to the positions at which their pieces were read. Usually each piece has one update,
+ * so there is one way. If a piece was appended several times, an append matches a position if it can have happened
+ * after the preceding pieces and before the following ones.
  *
  * @returns undefined if there are too many ways.
  */
@@ -52,7 +53,7 @@ export function waysToAppend(
       return appends.filter((one) => one.call < (before[at] as number) && returned(one) > (after[at] as number));
     });
     const choices = choicesOf(spots, fitting);
-    // If no way is possible, any of them proves the violation.
+    // If no assignment is possible, an arbitrary one demonstrates the violation.
     if (choices.length === 0) choices.push(spots.map((spot, i) => ({ ...spot, operation: appends[i] as Operation })));
     if (choices.length * ways.length > WAYS_MAX) return undefined;
     if (choices.length === 1) for (const way of choices[0]!) sure.get(way.epoch)![way.at] = way.operation;
@@ -69,7 +70,10 @@ interface Choice extends Spot {
   readonly operation: Operation;
 }
 
-/** By the place of a piece: it was appended after the latest call among the pieces before it, and before the first return among those after. */
+/**
+ * For each position, the window in which its piece was appended: after the latest invocation among earlier pieces, and
+ * before the earliest return among later ones.
+ */
 interface Windows {
   readonly after: readonly number[];
   readonly before: readonly number[];
@@ -81,7 +85,7 @@ function windowsOf(
   returned: (operation: Operation) => number,
 ): Windows {
   const n = pieces.length;
-  // By number of pieces: bounds from the operations that saw so many, or that brought the last one of them.
+  // Indexed by piece count: bounds from the reads that saw that many pieces and the update that added the last of them.
   const calls = new Array<number>(n + 1).fill(-1);
   const returns = new Array<number>(n + 1).fill(Infinity);
   const see = (count: number, operation: Operation): void => {
@@ -96,7 +100,7 @@ function windowsOf(
   return { after, before };
 }
 
-/** All ways to give each of these spots an operation of its own. Stops soon after there are more than `WAYS_MAX`. */
+/** Lists all ways to assign a distinct operation to each spot. Stops early once there are more than `WAYS_MAX`. */
 function choicesOf(spots: readonly Spot[], fitting: readonly (readonly Operation[])[]): Choice[][] {
   let choices: Choice[][] = [[]];
   for (const [i, spot] of spots.entries()) {

@@ -18,9 +18,9 @@ interface Read {
 }
 
 /**
- * A list to which every value is appended once; the model tells appends and reads by its `gathers`. The longest read gives the order of the
- * appends, and the length of every other read its place among them. Appends that no read shows come last. The time is O(n log n) plus the
- * length of everything that was read.
+ * Checks a list to which every value is appended once, using the model's `gathers` to identify appends and reads. The
+ * longest read gives the order of the appends, and the length of each other read gives its position in that order.
+ * Unobserved appends come last. Takes O(n log n) time plus the total length of the reads.
  */
 export const appendMonitor: Monitor = {
   name: 'append-list',
@@ -30,7 +30,7 @@ export const appendMonitor: Monitor = {
     for (const operation of operations) {
       const does = model.gathers?.(operation);
       if (does !== undefined && 'adds' in does) appends.push({ value: does.adds, operation });
-      // A read that was never answered tells nothing.
+      // An incomplete read imposes no constraint.
       else if (isPure(model, operation) && (operation.outcome === 'unknown' || operation.return > cut)) continue;
       else if (does === undefined || !('shows' in does)) return undefined;
       else reads.push({ items: does.shows, operation });
@@ -82,7 +82,7 @@ function ranked(
   }
   for (const append of appends) {
     const at = place.get(append);
-    // An append that never returned and that no read shows need not have happened.
+    // An indeterminate append that no read observed need not have happened.
     if (at === undefined && returned(append.operation) === Infinity) continue;
     operations.push(append.operation);
     ranks.push(at === undefined ? 2 * order.length + 1 : 2 * at + 1);
@@ -90,7 +90,10 @@ function ranked(
   return inOrderOfRanks(operations, ranks, returned, longest === undefined ? [] : [longest.operation]);
 }
 
-/** The appends of the two items at which the lists first differ. Without them, one list may be a beginning of the other. */
+/**
+ * Returns the appends of the items at which two lists first differ. Without them, one list could be a prefix of the
+ * other.
+ */
 function appendsThatDiffer(items: Items, longest: Items, appends: readonly Append[]): Operation[] {
   const at = items.findIndex((item, i) => !sameValue(item, longest[i]));
   const either = [items[at], longest[at]];

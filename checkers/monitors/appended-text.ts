@@ -6,17 +6,21 @@ import { inOrderOfRanks } from './ranks.js';
 import { inOrderOfZones, newCluster, widen, type Cluster } from './register.js';
 import { epochsOf, violation, type Read, type Updates } from './text-epochs.js';
 
-/** An operation on a text. A write replaces the whole text. An absent text reads as the empty one. */
+/** An operation on a string. A write replaces the whole string, and an absent string reads as empty. */
 export type TextRole = { readonly write: string } | { readonly append: string } | { readonly read: string };
 type Role = readonly [TextRole, Operation];
 export type TextRoleOf = (model: AnyModel, operation: Operation) => TextRole | undefined;
 
 /**
- * A text that is written and appended to, where nearly all updates bring a new piece. An *epoch* lasts from one write to the next. Its
- * longest read gives the order of the pieces, and the length of every other read its place among them. So an epoch is like one value of a
- * register: operations of other epochs may not come in between, and Gibbons and Korach's zones tell whether there is room for all epochs
- * (`register.ts`). An update that no read saw is an epoch of its own. If one piece was appended several times, every way to match the
- * appends with the places where it was read is tried. Each takes O(n log n) plus the length of everything that was read.
+ * Checks a string that is written and appended to, where almost every update uses a unique piece of text.
+ *
+ * An *epoch* lasts from one write to the next. Its longest read gives the order of its pieces, and the length of each
+ * other read gives that read's position. Operations of different epochs cannot interleave, so an epoch behaves like one
+ * value of a register, and Gibbons and Korach's zones decide whether the epochs can be ordered (`register.ts`). An
+ * unobserved update forms its own epoch.
+ *
+ * If a piece was appended several times, every matching of those appends to the positions read is tried. Each attempt
+ * takes O(n log n) time plus the total length of the reads.
  */
 export function appendedTextMonitor(role: TextRoleOf): Monitor {
   return {
@@ -24,7 +28,7 @@ export function appendedTextMonitor(role: TextRoleOf): Monitor {
     judge(model, operations, cut) {
       const roles: Role[] = [];
       for (const operation of operations) {
-        // A read that was never answered tells nothing.
+        // An incomplete read imposes no constraint.
         if (isPure(model, operation) && (operation.outcome === 'unknown' || operation.return > cut)) continue;
         const what = role(model, operation);
         if (what === undefined) return undefined;
@@ -40,9 +44,9 @@ export function appendedTextMonitor(role: TextRoleOf): Monitor {
 }
 
 /**
- * If one piece was written or appended several times, the part that was found may be a violation only together with the operations that
- * tell these updates apart. The evidence must be a violation even if all other updates may happen at any moment. So operations are added to
- * it until it is.
+ * Extends a counterexample until it is a violation even if all other updates are indeterminate. This is needed when a
+ * piece was written or appended several times, because the violation may depend on operations that distinguish those
+ * updates.
  */
 function provedWith(
   part: readonly Operation[],
@@ -99,7 +103,7 @@ function judge(roles: readonly Role[], pieces: TextPieces, cut: number): Monitor
   return first;
 }
 
-/** Orders the epochs, and the updates that no read saw, given the author of each piece that was read. */
+/** Orders the epochs and the unobserved updates, given the update that produced each observed piece. */
 function inOrder(
   updates: readonly Updates[],
   authors: Authors,
@@ -128,7 +132,7 @@ function inOrder(
   }
   for (const { writes, appends } of updates) {
     for (const operation of [...writes, ...appends]) {
-      // An update that never returned and that no read saw need not have happened.
+      // An indeterminate update that no read observed need not have happened.
       if (!seen.has(operation) && returned(operation) !== Infinity) clusters.push(clusterOf([operation]));
     }
   }
@@ -136,13 +140,16 @@ function inOrder(
   return found.verdict === 'ok' ? found : withReaders(found.part, authors);
 }
 
-/** The part, with the read of the shortest text for each piece in it: this read tells the epoch of the piece, and the pieces before it. */
+/**
+ * For each update in `part`, adds the shortest read that contains its piece. That read establishes the piece's epoch
+ * and predecessors.
+ */
 function withReaders(part: readonly Operation[], authors: Authors): MonitorVerdict {
   const readers: Operation[] = [];
   for (const [{ piecesAt, reads }, own] of authors) {
     for (const [at, author] of own.entries()) {
       if (!part.includes(author)) continue;
-      // The reads come by length, the longest first.
+      // The reads are sorted by length, longest first.
       const reader = reads.findLast(({ text }) => (piecesAt.get(text.length) as number) > at);
       if (reader !== undefined) readers.push(reader.operation);
     }

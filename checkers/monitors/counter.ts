@@ -4,22 +4,25 @@ import type { Monitor, MonitorVerdict } from '../models/model.js';
 import { MaximumTree } from './range-tree.js';
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
 
-/** An operation of a counter. `read` is undefined for a read that was never answered. */
+/** A counter operation. `read` is undefined for an incomplete read. */
 export type CounterRole = { readonly add: number } | { readonly read: Value | undefined };
 
 interface Read {
   readonly operation: Operation;
-  /** The number of additions that it saw. */
+  /** The number of additions that the read saw. */
   readonly seen: number;
 }
 
 /**
- * A counter to which the same amount is always added, in O(n log n). All additions are alike then, and only their number counts. The number
- * is kept as low as possible. An addition happens when it returns, or earlier if a read returns that saw more: then the open addition that
- * returns first happens. So a read is correct if, when it was called, the number was not above the one that it saw: the number rises by one
- * at a time. An addition that was never answered counts as one that returns last.
+ * Checks a counter whose additions all have the same amount, in O(n log n). The additions are then interchangeable, and
+ * only their count matters.
  *
- * If different amounts are added, a search must judge: to find the additions that a read saw is the subset sum problem.
+ * The monitor keeps the count as low as possible. An addition takes effect when it returns, or earlier if a returning
+ * read needs a higher count, in which case the pending addition that returns first is used. The count rises by one at a
+ * time, so a read is valid if the count at its invocation does not exceed what it saw. An indeterminate addition is
+ * treated as returning last.
+ *
+ * Unequal amounts are left to the search, because finding the additions that a read saw is the subset sum problem.
  */
 export function counterMonitor(role: (operation: Operation) => CounterRole): Monitor {
   return {
@@ -54,7 +57,7 @@ class Count {
   private readonly order: Operation[] = [];
   private count = 0;
   private readonly waiting = new Map<number, Operation[]>();
-  /** Additions by their returns: 1 for an addition that was called and has not happened yet. */
+  /** The additions in return order. An entry is 1 if the addition has been invoked but has not taken effect. */
   private readonly open: MaximumTree;
   private readonly place: Int32Array;
   private readonly byReturn: Float64Array;
@@ -72,7 +75,7 @@ class Count {
 
   judge(): MonitorVerdict {
     const { adds, reads } = this;
-    // Additions first, then reads. Their calls and returns are visited in the order of the history.
+    // Additions are numbered first, then reads. Their invocations and returns are visited in history order.
     const calls = [...adds.map((add) => add.call), ...reads.map((read) => read.operation.call)];
     const returns = [...adds.map((add) => this.returned(add)), ...reads.map((read) => read.operation.return)];
     const called = sortedBy(calls.length, (i) => calls[i] as number);
@@ -123,7 +126,7 @@ class Count {
     const { operation, seen } = this.reads[i - this.adds.length] as Read;
     while (this.count < seen) {
       const first = this.open.firstAbove(0, this.adds.length - 1, 0);
-      // The read saw more additions than had been called.
+      // The read saw more additions than had been invoked.
       if (first === -1) return { verdict: 'violation', part: [operation] };
       this.happen(first);
     }
@@ -138,7 +141,10 @@ class Count {
     this.waiting.delete(this.count);
   }
 
-  /** Evidence that more than `seen` additions had happened before `by`: additions that returned, and perhaps a read that saw earlier ones. */
+  /**
+   * Returns evidence that more than `seen` additions took effect before position `by`: completed additions, and
+   * possibly a read that saw earlier ones.
+   */
   private tooMany(seen: number, by: number): Operation[] {
     const returned = this.adds.filter((add) => this.returned(add) < by);
     const before = this.reads.filter(({ operation }) => operation.return < by);

@@ -4,7 +4,7 @@ import { isPure, type Monitor, type MonitorVerdict } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 import { inOrderOfRanks } from './ranks.js';
 
-/** An operation of the set: it added a value, or read all values. */
+/** A set operation: adding a value, or reading all values. */
 export type SetRole = { readonly add: Value } | { readonly read: readonly Value[] };
 
 interface Read {
@@ -13,9 +13,9 @@ interface Read {
 }
 
 /**
- * A set that only grows, and to which every value is added once. Each read has all values of every smaller read. So the reads are ordered by
- * size, and every add has a place among them: after the last read without its value, and before the first with it. The time is O(n log n)
- * plus the size of everything that was read.
+ * Checks a grow-only set to which every value is added once. Each read must contain every smaller read, so the reads
+ * are ordered by size. Each add goes after the last read without its value and before the first read with it. Takes O(n
+ * log n) time plus the total size of the reads.
  */
 export function growOnlySetMonitor(role: (operation: Operation) => SetRole | undefined): Monitor {
   return {
@@ -40,7 +40,7 @@ export function growOnlySetMonitor(role: (operation: Operation) => SetRole | und
   };
 }
 
-/** The reads by size, each after the adds of the values that it was the first to see. */
+/** Orders the reads by size, each preceded by the adds of the values that it saw first. */
 class Chain {
   private readonly found: Operation[] = [];
   private readonly ranks: number[] = [];
@@ -64,7 +64,7 @@ class Chain {
     const returned = ({ return: at }: Operation): number => (at <= cut ? at : Infinity);
     const isRead = new Set(this.reads.map(({ operation }) => operation));
     for (const operation of operations) {
-      // Reads, and adds that a read saw, have their ranks. An add that never returned and that no read saw need not have happened.
+      // Reads and observed adds already have ranks. An indeterminate add that no read observed need not have happened.
       if (isRead.has(operation) || isSeen.has(operation) || returned(operation) === Infinity) continue;
       this.found.push(operation);
       this.ranks.push(this.rank + 1);
@@ -72,7 +72,7 @@ class Chain {
     return inOrderOfRanks(this.found, this.ranks, returned, []);
   }
 
-  /** Takes a read into the chain, with the values that it is the first to see. */
+  /** Appends a read to the chain, preceded by the adds of its new values. */
   private add(
     { values, operation }: Read,
     before: Read | undefined,
@@ -105,7 +105,10 @@ class Chain {
   }
 }
 
-/** The first value that the others lack. If each of two reads has such a value, neither can have come first. */
+/**
+ * Returns the first of `values` that is not in `others`. If each of two reads has such a value, neither can precede the
+ * other.
+ */
 function onlyIn(values: readonly Value[], others: readonly Value[]): Value {
   const known = new ValueMap<true>();
   for (const value of others) known.set(value, true);

@@ -1,23 +1,27 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import type { MonitorVerdict } from '../models/model.js';
+import { partitionPoint } from '../partition-point.js';
 import { ValueMap } from '../value-map.js';
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
 
-/** An operation of a queue or a stack: it put a value in, took one out, or found the container empty. */
+/** A queue or stack operation: it put a value, took a value, or found the container empty. */
 export type Role = { readonly put: Value } | { readonly took: Value } | 'found-nothing';
 
-/** Undefined for an operation that tells nothing, such as a take that was never answered. */
+/** Classifies an operation. Returns undefined if its result is unknown, as for an indeterminate take. */
 export type RoleOf = (operation: Operation) => Role | undefined;
 
-/** One value's way through the container. */
+/** The put and take of one value. */
 export interface Item {
   readonly value: Value;
   readonly put: Operation;
   readonly take: Operation | undefined;
-  /** If there is no sure take: a take of this value that may have happened. */
+  /** If there is no definite take, a take of this value that may have happened. */
   readonly may: Operation | undefined;
-  /** Bounds of the moments of put and take. A value is not taken before its put was called, and not put after its take returned. */
+  /**
+   * Bounds on the linearization points. A value cannot be taken before its put is invoked, or put after its take
+   * returns.
+   */
   readonly putFrom: number;
   readonly putTo: number;
   /** Infinity for a value that was never taken. */
@@ -28,15 +32,16 @@ export interface Item {
 export interface Items {
   readonly items: readonly Item[];
   readonly foundNothing: readonly Operation[];
-  /** Takes that were never answered, by their calls: each may have taken anything at any time, or never. */
+  /** The indeterminate takes, in invocation order. Each may have taken any value at any later time, or nothing. */
   readonly pending: readonly Operation[];
 }
 
 /**
- * Sorts operations by the values that they put and take. A put that never returned counts only if its value was taken, and then as if it
- * returned last. A take that returns after the cut may happen or not.
+ * Groups operations by the value that they put or take. An indeterminate put counts only if its value was taken, and is
+ * then treated as returning last. A take that returns after the cut is optional.
  *
- * @returns undefined if a value is put twice, as these monitors cannot judge that; a violation if a value was taken that was not there.
+ * @returns undefined if a value is put twice, which these monitors cannot handle, or a violation if a value was taken
+ *   that was not there.
  */
 export function itemsOf(
   operations: readonly Operation[],
@@ -102,23 +107,25 @@ function itemOf({ value, put, take, may }: Entry, putReturned: number): Item {
   return { value, put, take, may, putFrom: put.call, putTo: Math.min(putReturned, takeTo), takeFrom, takeTo };
 }
 
-/** A value without a known take that must have been taken all the same: later operations show that it was gone. */
+/** A value without a known take that must have been taken anyway, because later operations show that it was gone. */
 export interface MustGo {
   readonly item: Item;
   readonly because: readonly Operation[];
-  /** The latest moment at which it can have been taken. */
+  /** The latest position at which the value can have been taken. */
   readonly by: number;
 }
 
 /**
- * Judges a history with takes that were never answered, or only after the cut. Of some it is known which value they would have taken
- * (`may`), of others not (`pending`). They are given to the values that must have gone: a value goes with its own take if there is one,
- * otherwise the pending take that was called first takes the value that had to go first. If there are too few takes, that is a violation.
+ * Checks a history with takes that are indeterminate or return after the cut. For some, the value they would take is
+ * known (`may`); for others it is not (`pending`). They are assigned to the values that must have been removed. A value
+ * gets its own take if it has one. Otherwise the earliest-invoked pending take goes to the value with the earliest
+ * deadline. Having too few takes is a violation.
  *
- * If this assignment fails, another may work. So the history is judged once more, with a take for every value, at any moment from the first
- * call of its own or of a pending take on. If even that fails, it is a violation. If not, a search has to decide.
+ * If this assignment fails, another might succeed. The history is therefore checked again in a relaxed form, in which
+ * every value may be taken at any time after its own take or the first pending take is invoked. If even that fails, it
+ * is a violation.
  *
- * @returns undefined if a search has to decide.
+ * @returns undefined if only the relaxed form passes, so that a search has to decide.
  */
 export function withPendingTakes(
   found: Items,
@@ -144,7 +151,7 @@ export function withPendingTakes(
   return { verdict: 'violation', part: relaxed.part.filter((operation) => known.has(operation)) };
 }
 
-/** A take that is called after everything else. */
+/** A take that is invoked after all other events. */
 const END = { call: MAX_PLACE } as Operation;
 
 function earlier(a: Operation | undefined, b: Operation): Operation {
@@ -156,14 +163,17 @@ function takenBy(item: Item, take: Operation | undefined): Item {
   return { ...item, take, takeFrom: Math.max(item.putFrom, take.call) };
 }
 
-/** A stretch of the history throughout which something surely is in the container. */
+/** An interval during which the container is definitely not empty. */
 interface Span {
   readonly from: number;
-  /** Infinity where something was never taken. */
+  /** Infinity if some value is never taken. */
   to: number;
 }
 
-/** The items that surely are in the container for a while: from the return of the put to the call of the take. Sorted by that return. */
+/**
+ * Returns the items that are definitely in the container for some time, from the put's return to the take's invocation.
+ * They are sorted by the put's return.
+ */
 export function sureItems(items: readonly Item[]): Item[] {
   const sure = items.filter((item) => item.putTo < item.takeFrom);
   const sorted: Item[] = [];
@@ -171,7 +181,9 @@ export function sureItems(items: readonly Item[]): Item[] {
   return sorted;
 }
 
-/** The stretches during which the container surely is not empty. @param sure by the return of the put, rising. */
+/**
+ * Returns the intervals during which the container is definitely not empty. `sure` must be sorted by the put's return.
+ */
 function spansOf(sure: readonly Item[]): Span[] {
   const spans: Span[] = [];
   for (const { putTo, takeFrom } of sure) {
@@ -183,9 +195,9 @@ function spansOf(sure: readonly Item[]): Span[] {
 }
 
 /**
- * As few items as cover the time from one moment to another without a gap.
+ * Returns a minimal set of items that covers the interval from `from` to `to` without a gap.
  *
- * @param sure by the return of the put, rising; together they cover it.
+ * @param sure items that together cover the interval, sorted by the put's return.
  */
 export function coverOf(sure: readonly Item[], from: number, to: number): Item[] {
   const cover: Item[] = [];
@@ -204,20 +216,13 @@ export function coverOf(sure: readonly Item[], from: number, to: number): Item[]
   return best === undefined ? cover : [...cover, best];
 }
 
-/** The first moment after `from` at which the container may be empty. It lies between two events. */
+/** Returns the first point after `from` at which the container may be empty. The point lies between two events. */
 function emptyMoment(spans: readonly Span[], from: number): number {
-  let low = 0;
-  let high = spans.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((spans[middle] as Span).from <= from) low = middle + 1;
-    else high = middle;
-  }
-  const span = spans[low - 1];
+  const span = spans[partitionPoint(spans, (one) => one.from <= from) - 1];
   return span === undefined || span.to <= from ? from + 0.5 : span.to + 0.5;
 }
 
-/** Items in groups, between which the container is empty, and the operations that found it so. */
+/** Groups of items between which the container is empty, and the operations that found it empty. */
 export interface Groups {
   readonly groups: readonly (readonly Item[])[];
   /** `foundNothing[g]`: the operations after group g - 1 and before group g. */
@@ -225,8 +230,8 @@ export interface Groups {
 }
 
 /**
- * Gives each operation that found nothing the first moment at which the container may be empty, and cuts the items at these moments. An
- * item whose put and take were both called before such a moment belongs before it.
+ * Places each operation that found the container empty at the first possible point, and splits the items into groups at
+ * those points. An item belongs before a point if both its put and its take were invoked before it.
  */
 export function groupsOf({ items, foundNothing }: Items): Groups | MonitorVerdict {
   const sure = sureItems(items);
@@ -248,16 +253,9 @@ export function groupsOf({ items, foundNothing }: Items): Groups | MonitorVerdic
   return { groups, foundNothing: found };
 }
 
-/** The number of cuts before the moment. */
+/** Returns the number of cuts before `moment`. */
 function indexOfCut(cuts: readonly number[], moment: number): number {
-  let low = 0;
-  let high = cuts.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((cuts[middle] as number) < moment) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(cuts, (cut) => cut < moment);
 }
 
 export function operationsOfItem({ put, take }: Item): Operation[] {

@@ -2,11 +2,12 @@ import type { Value } from '../../engine/history.js';
 import { merged } from '../history/merged.js';
 import type { Operation } from '../history/operation.js';
 import { isPure, type Monitor, type MonitorVerdict } from '../models/model.js';
+import { partitionPoint } from '../partition-point.js';
 import { ValueMap } from '../value-map.js';
 import { inOrderOfRanks } from './ranks.js';
 import { inOrderOfZones, newCluster, widen, type Cluster } from './register.js';
 
-/** An operation of a lease, or of the store that it guards. The token of an acquire that was never answered is undefined. */
+/** An operation on a lease or on the store that it guards. An indeterminate acquire has an undefined token. */
 export type LeaseRole =
   | { readonly acquired: Value | undefined }
   | { readonly written: Value; readonly token: number }
@@ -21,10 +22,13 @@ interface Taken extends Cluster {
 }
 
 /**
- * A lease with fencing tokens and the store that it guards, in O(n log n), if every value that was read is written once. Lease and store are
- * judged apart. The lease gives tokens in rising order, none twice. The store accepts writes in the order of their tokens; writes of one
- * token are ordered like those of a register (Gibbons and Korach 1997, zones). A write that was refused comes after the first write with a
- * higher token, which is therefore placed as early as possible.
+ * Checks a lease with fencing tokens and the store that it guards, in O(n log n). Every value that is read must be
+ * written only once.
+ *
+ * The lease and the store are checked separately. The lease must issue strictly increasing tokens. The store must
+ * accept writes in token order, and writes with the same token are ordered like those of a register (zones, Gibbons and
+ * Korach 1997). A rejected write must follow the first write with a higher token, so that write is placed as early as
+ * possible.
  */
 export function leaseMonitor(role: (operation: Operation) => LeaseRole): Monitor {
   return {
@@ -53,7 +57,7 @@ function violation(...part: readonly Operation[]): MonitorVerdict {
   return { verdict: 'violation', part: [...new Set(part)] };
 }
 
-/** Tokens above 0, each given once, in their order. */
+/** Checks that the tokens are positive, unique and increasing in real time. */
 function inOrderOfTokens(given: readonly Operation[]): MonitorVerdict {
   const wrong = given.find(({ output }) => !(typeof output === 'number' && output > 0));
   if (wrong !== undefined) return violation(wrong);
@@ -103,7 +107,7 @@ class Store {
         this.clusterOf.set(operation, cluster);
       }
     }
-    // Writes that never returned and that no read saw need not have happened.
+    // Indeterminate writes that no read observed need not have happened.
     const kept = this.written.filter(({ firstReturn }) => firstReturn !== Infinity);
     if (kept.some(({ token }) => Number.isNaN(token))) return undefined;
     const below = kept.find(({ token }) => token < 0);
@@ -112,7 +116,7 @@ class Store {
     return this.outOfOrder(first, groups) ?? this.ordered(first, groups, kept.length < this.written.length);
   }
 
-  /** An operation of a lower token that comes after one of a higher token. */
+  /** Finds an operation with a lower token that follows one with a higher token in real time. */
   private outOfOrder(first: readonly Operation[], groups: readonly Group[]): MonitorVerdict | undefined {
     const operations = [...first];
     const ranks = first.map(() => 0);
@@ -127,7 +131,10 @@ class Store {
     return violation(...found.part.flatMap((one) => this.proofOf(one)));
   }
 
-  /** An operation with the write of its value, and the first answer that proves the write: its own, or that of a read. */
+  /**
+   * Returns the operation, the write of its value, and the first response that proves the write happened (its own or a
+   * read's).
+   */
   private proofOf(operation: Operation): Operation[] {
     const { write = operation, first = operation } = this.clusterOf.get(operation) ?? {};
     return [write, operation, first];
@@ -139,7 +146,7 @@ class Store {
     mayExplainMore: boolean,
   ): MonitorVerdict | undefined {
     const order = [...first];
-    // By group: the number of operations in the order after which the store has seen its token.
+    // For each group, the length of the order at which the store has seen the group's token.
     const seenAfter: number[] = [];
     for (const { clusters } of groups) {
       const found = inOrderOfZones(clusters);
@@ -167,7 +174,7 @@ class Store {
 
 const TWICE = Symbol('twice');
 
-/** The writes of one token. */
+/** The writes with one token. */
 interface Group {
   readonly token: number;
   readonly clusters: Taken[];
@@ -183,23 +190,16 @@ function groupsOf(clusters: readonly Taken[]): Group[] {
   return groups;
 }
 
-/** The number of the first group with a token above this one; that of all groups if there is none. */
+/** Returns the index of the first group with a higher token, or the number of groups if there is none. */
 function firstAbove(groups: readonly Group[], token: number): number {
-  let low = 0;
-  let high = groups.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((groups[middle] as Group).token > token) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return partitionPoint(groups, (group) => !(group.token > token));
 }
 
 function operationsOf({ write, reads }: Taken): Operation[] {
   return [write, ...reads];
 }
 
-/** The write that was called first, among those that can come before all others. */
+/** Returns the earliest-invoked write among those that can precede all others. */
 function earliest(clusters: readonly Taken[]): Taken {
   const [first, second] = [...clusters].sort((a, b) => a.firstReturn - b.firstReturn) as [Taken, Taken | undefined];
   const can = clusters.filter(

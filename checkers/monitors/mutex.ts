@@ -1,20 +1,21 @@
 import type { ProcessId, Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import type { Monitor, MonitorVerdict } from '../models/model.js';
+import { partitionPoint } from '../partition-point.js';
 import { ValueMap } from '../value-map.js';
 import { sortedBy } from './sorted-by.js';
 
-/** An operation of a lock, with the name of the holder; null if the history gives none. */
+/** A lock operation with the holder's name, which is null if the history does not record it. */
 export type LockRole = { readonly acquire: Value } | { readonly release: Value } | 'refused';
 
-/** An acquire with the release that belongs to it. */
+/** An acquire and its matching release. */
 interface Hold {
   readonly name: Name;
   readonly acquire: Operation;
   release: Operation | undefined;
 }
 
-/** A hold with the bounds of its moments: acquired by `surely`, and not released before `until`. */
+/** A hold with bounds on its linearization points: it is acquired by `surely` and not released before `until`. */
 interface Zone {
   readonly hold: Hold;
   readonly surely: number;
@@ -23,7 +24,7 @@ interface Zone {
   readonly releaseTo: number;
 }
 
-/** A hold with its moments. */
+/** A hold with its linearization points. */
 interface Timed {
   readonly hold: Hold;
   readonly from: number;
@@ -31,13 +32,14 @@ interface Timed {
 }
 
 /**
- * A lock whose holders do one thing at a time, in O(n log n). Each acquire then belongs to the next release of the same name. Between the
- * return of the acquire and the call of the release the lock surely was held, and no two of these zones may overlap (Gibbons and Korach
- * 1997, for values that are written once). An operation that was refused must meet a moment at which the lock can have been held. There is
- * one, unless it falls between two holds that cannot be extended to touch.
+ * Checks a lock whose holders each issue one operation at a time, in O(n log n). Each acquire is then matched with the
+ * holder's next release. The lock is definitely held from the acquire's return to the release's invocation, and no two
+ * such zones may overlap (as in Gibbons and Korach 1997). A rejected acquire must overlap a point at which the lock may
+ * have been held. It does, unless it falls between two holds that cannot be extended to reach it.
  *
- * An acquire or release without a name is taken to belong to its process. That is a guess, so a violation that follows from it is left to
- * the search. So is a history that an unanswered operation, or a hold of an instant, may still explain.
+ * An acquire or release without a name is attributed to its process. That is a guess, so any resulting violation is
+ * left to the search. The same applies if an indeterminate operation or an instantaneous hold could still explain the
+ * history.
  */
 export function mutexMonitor(role: (operation: Operation) => LockRole): Monitor {
   return {
@@ -71,19 +73,19 @@ function operationsOf({ hold: { acquire, release } }: Zone): Operation[] {
   return release === undefined ? [acquire] : [acquire, release];
 }
 
-/** What is known of one name so far. */
+/** The operations and the latest hold of one holder. */
 interface Name {
   readonly operations: Operation[];
   hold: Hold | undefined;
 }
 
-/** Finds the release of each acquire. */
+/** Matches each acquire with its release. */
 class Pairing {
   readonly holds: Hold[] = [];
   readonly refused: Operation[] = [];
-  /** Did the history leave out a name, so that the pairs are a guess? */
+  /** True if some operation has no holder name, so that the matching is a guess. */
   unsure = false;
-  /** A release by a name that did not hold the lock, with all earlier operations of that name. */
+  /** A release by a client that did not hold the lock, together with that client's earlier operations. */
   lonely: readonly Operation[] | undefined;
   private readonly names = new ValueMap<Name>();
   private readonly processes = new Map<ProcessId, Name>();
@@ -93,7 +95,7 @@ class Pairing {
     private readonly returned: (operation: Operation) => number,
   ) {}
 
-  /** Adds the next operation. @returns false if its name did two things at once, or if it is open which acquire a release belongs to. */
+  /** Adds the next operation. Returns false if its holder has overlapping operations or the matching is ambiguous. */
   add(operation: Operation): boolean {
     const what = this.role(operation);
     if (what === 'refused') {
@@ -128,7 +130,8 @@ class Pairing {
 
   private mayFollow(own: Name, last: Operation, operation: Operation, isAcquire: boolean): boolean {
     if (this.returned(last) !== Infinity) return this.returned(last) < operation.call;
-    // The last operation was never answered, and yet must have happened: a release between two acquires, or an acquire before a release.
+    // The previous operation is indeterminate but must have happened: it is a release between two acquires, or an
+    // acquire before a release.
     if (this.returned(operation) === Infinity || own.hold === undefined) return false;
     if (isAcquire) return last === own.hold.release;
     const before = own.operations.at(-2);
@@ -142,7 +145,7 @@ class Pairing {
   }
 }
 
-/** The zones of all holds of which the acquire or the release surely happened, sorted by their beginnings. */
+/** Returns the zones of all holds whose acquire or release definitely happened, sorted by start. */
 function zonesOf(holds: readonly Hold[], returned: (operation: Operation) => number): Zone[] {
   const zones: Zone[] = [];
   for (const hold of holds) {
@@ -159,7 +162,9 @@ function zonesOf(holds: readonly Hold[], returned: (operation: Operation) => num
   );
 }
 
-/** Two holds at once: their zones overlap, or one needs only an instant and has none outside of the other. */
+/**
+ * Finds two simultaneous holds: either their zones overlap, or an instantaneous hold lies entirely inside another zone.
+ */
 function overlapping(zones: readonly Zone[]): [Zone, Zone] | undefined {
   let held: Zone | undefined;
   for (const zone of zones) {
@@ -172,7 +177,7 @@ function overlapping(zones: readonly Zone[]): [Zone, Zone] | undefined {
   return undefined;
 }
 
-/** The holds with their moments, each acquired as early and released as late as possible. */
+/** Assigns linearization points, acquiring each hold as early and releasing it as late as possible. */
 function timed(zones: readonly Zone[]): Timed[] {
   const times: Timed[] = [];
   let free = -1;
@@ -188,15 +193,9 @@ function timed(zones: readonly Zone[]): Timed[] {
 
 const NO_HOLD = -1;
 
-/** The first hold during which this operation can have been refused. */
+/** Returns the first hold during which the operation can have been rejected. */
 function holdAt(times: readonly Timed[], refused: Operation): number {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((times[middle] as Timed).to > refused.call) high = middle;
-    else low = middle + 1;
-  }
+  const low = partitionPoint(times, ({ to }) => to <= refused.call);
   const hold = times[low];
   return hold !== undefined && hold.from < refused.return ? low : NO_HOLD;
 }

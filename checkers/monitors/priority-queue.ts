@@ -1,6 +1,7 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import type { Monitor, MonitorVerdict } from '../models/model.js';
+import { partitionPoint } from '../partition-point.js';
 import {
   itemsOf,
   operationsOfItem,
@@ -13,11 +14,13 @@ import {
 import { sortedBy } from './sorted-by.js';
 
 /**
- * A priority queue in which every value is put once, in O(n log n) (Lee and Mathur, arXiv 2410.04581, show that this time is enough). A
- * value is taken at a moment at which no better value is there; worse values do not matter. So the values are placed from the best to the
- * worst. Each is put as late as possible, and taken as early as possible: at the first moment after the call of its take at which no better
- * value is there. Any other place would keep it in the queue for longer, and in the way of worse values. Finding the queue empty is like
- * taking a value that is worse than all.
+ * Checks a priority queue in which every value is put once, in O(n log n) (the bound shown by Lee and Mathur, arXiv
+ * 2410.04581).
+ *
+ * A value can be taken only when no smaller value is present, and larger values do not matter. Values are therefore
+ * placed greedily, smallest first. Each is put as late as possible, and taken at the first point after its take's
+ * invocation at which no smaller value is present. Any other choice would block larger values for longer. Finding the
+ * queue empty is like taking a value larger than all others.
  */
 export function priorityQueueMonitor(role: RoleOf, isLess: (a: Value, b: Value) => boolean): Monitor {
   return {
@@ -35,7 +38,10 @@ export function priorityQueueMonitor(role: RoleOf, isLess: (a: Value, b: Value) 
   };
 }
 
-/** Values without a take that must have gone, since a worse value was taken after they were put, or the queue was found empty. */
+/**
+ * Finds values without a take that must have been removed, because a larger value was taken or the queue was found
+ * empty after they were put.
+ */
 function mustGo({ items, foundNothing }: Items): MustGo[] {
   const stuck: MustGo[] = [];
   let latest: { readonly from: number; readonly operations: readonly Operation[]; readonly by: number } | undefined;
@@ -54,16 +60,19 @@ function mustGo({ items, foundNothing }: Items): MustGo[] {
   return stuck;
 }
 
-/** The moments at which a value may be taken. A moment is free while no better value is in the queue; otherwise it has that value as owner. */
+/**
+ * The candidate points at which values are taken. A point is free until a smaller value occupies the queue there and
+ * becomes its owner.
+ */
 class Line {
   private readonly moments: Float64Array;
-  /** From each moment a way to the next free one: itself if it is free. */
+  /** Union-find pointers from each point to the next free one. A free point refers to itself. */
   private readonly next: Int32Array;
   private readonly owner: (Item | undefined)[] = [];
-  /** The moment at which each value was taken, by number. A value that never was has the number of all moments. */
+  /** The index of the point at which each value is taken, or the number of points if it is never taken. */
   private readonly takenAt = new Map<Item, number>();
 
-  /** @param found items from the best to the worst. */
+  /** @param found the items, smallest value first. */
   constructor(private readonly found: Items) {
     const { items, foundNothing } = found;
     const places = [
@@ -96,23 +105,16 @@ class Line {
     return this.fault(lost.call, [lost], lost.return);
   }
 
-  /** The number of the first moment at or after this place. */
+  /** Returns the index of the first point at or after history position `at`. */
   private place(at: number): number {
-    let low = 0;
-    let high = this.moments.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.moments[middle] as number) >= at) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return partitionPoint(this.moments, (moment) => moment < at);
   }
 
   private moment(i: number): number {
     return this.moments[i] ?? Infinity;
   }
 
-  /** The first free moment from this one on. */
+  /** Returns the first free point at or after `from`, with path compression. */
   private free(from: number): number {
     let end = from;
     while (this.next[end] !== end) end = this.next[end] as number;
@@ -124,7 +126,10 @@ class Line {
     return end;
   }
 
-  /** The values that left no free moment between two places, and those that kept these from being taken earlier. */
+  /**
+   * Builds a counterexample from the values that occupy every point between two positions and, transitively, the values
+   * that delayed their takes.
+   */
   private fault(from: number, late: readonly Operation[], to: number): MonitorVerdict {
     const inTheWay = new Set<Item>();
     const ranges: [number, number][] = [[this.place(from), this.place(to)]];
@@ -141,7 +146,7 @@ class Line {
     return { verdict: 'violation', part: [...late, ...[...inTheWay].flatMap(operationsOfItem)] };
   }
 
-  /** All operations by their moments. At one moment the better value is taken first, and puts come after takes. */
+  /** Orders all operations by their points. At one point, smaller values are taken first, and takes precede puts. */
   private order(nothing: readonly number[]): Operation[] {
     const { items, foundNothing } = this.found;
     const steps: { readonly operations: readonly Operation[]; readonly at: number }[] = [];

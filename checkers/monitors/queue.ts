@@ -13,9 +13,10 @@ import {
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
 
 /**
- * A first-in-first-out queue in which every value is put once, in O(n log n). The four ways to go wrong are those of Henzinger,
- * Sezgin and Vafeiadis ("Aspect-oriented linearizability proofs", CONCUR 2013) and Bouajjani et al. (ICALP 2015): a value is taken that
- * was not put; a value is taken twice; a value overtakes another; the queue is found empty although a value surely was there.
+ * Checks a FIFO queue in which every value is put once, in O(n log n). It looks for the four violations identified by
+ * Henzinger, Sezgin and Vafeiadis ("Aspect-oriented linearizability proofs", CONCUR 2013) and Bouajjani et al. (ICALP
+ * 2015): a value is taken that was never put, a value is taken twice, a value overtakes another, or the queue is found
+ * empty while a value is definitely in it.
  */
 export function queueMonitor(role: RoleOf): Monitor {
   return {
@@ -40,7 +41,10 @@ function ordered(items: Items): MonitorVerdict {
   return { verdict: 'ok', order };
 }
 
-/** Values that were surely put before a later one that was taken, or before the queue was found empty. */
+/**
+ * Finds values without a take that were definitely put before another value that was taken, or before the queue was
+ * found empty.
+ */
 function mustGo({ items, foundNothing }: Items): MustGo[] {
   const certain = items.filter((item) => item.take !== undefined && item.takeTo !== Infinity);
   const later = [
@@ -51,7 +55,7 @@ function mustGo({ items, foundNothing }: Items): MustGo[] {
     sortedBy(later.length, (i) => (later[i] as { from: number }).from),
     (i) => later[i] as (typeof later)[number],
   );
-  // Each entry becomes the one that ends first among itself and all after it.
+  // Replace each entry by the one with the earliest deadline in its suffix.
   for (let i = byFrom.length - 2; i >= 0; i--) {
     const next = byFrom[i + 1] as (typeof later)[number];
     if (next.by < (byFrom[i] as typeof next).by) byFrom[i] = { ...next, from: (byFrom[i] as typeof next).from };
@@ -72,7 +76,7 @@ function conflict(...items: readonly Item[]): MonitorVerdict {
   return { verdict: 'violation', part: items.flatMap(operationsOfItem) };
 }
 
-/** A value that was never taken, and was surely put before another that was. */
+/** Finds a value that was never taken although it was definitely put before a value that was taken. */
 function overtaken(group: readonly Item[]): MonitorVerdict | undefined {
   const left = group.filter((item) => item.take === undefined);
   const first = left.reduce<Item | undefined>((a, b) => (a === undefined || b.putTo < a.putTo ? b : a), undefined);
@@ -82,8 +86,9 @@ function overtaken(group: readonly Item[]): MonitorVerdict | undefined {
 }
 
 /**
- * Orders the items one after the other. The next may be any item whose put may come before all other puts, and whose take before all other
- * takes. If there is none, two items contradict each other: the one whose put returns first, and the one whose take returns first.
+ * Orders the items greedily. The next item can be any whose put may precede all remaining puts and whose take may
+ * precede all remaining takes. If there is none, the item whose put returns first conflicts with the item whose take
+ * returns first.
  */
 function orderGroup(group: readonly Item[], order: Operation[]): MonitorVerdict | undefined {
   const taken = group.filter((item) => item.take !== undefined);
@@ -119,9 +124,9 @@ function orderGroup(group: readonly Item[], order: Operation[]): MonitorVerdict 
   return undefined;
 }
 
-/** Merges the puts and the takes, each in the order of the items. A take comes as soon as no put has to come before it. */
+/** Merges the puts and takes, both in item order. Each take is placed as soon as no remaining put has to precede it. */
 function interleave(sequence: readonly Item[], takes: number, order: Operation[]): void {
-  // The earliest end of a put from here on.
+  // The earliest return of a put in each suffix.
   const putTo = new Float64Array(sequence.length + 1).fill(Infinity);
   for (let i = sequence.length - 1; i >= 0; i--)
     putTo[i] = Math.min(putTo[i + 1] as number, (sequence[i] as Item).putTo);

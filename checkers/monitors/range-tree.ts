@@ -1,4 +1,4 @@
-/** The greatest of a range of numbers, any of which may change: a segment tree. Empty places hold -Infinity. */
+/** A segment tree for range maximum queries with point updates. Empty positions hold -Infinity. */
 export class MaximumTree {
   private readonly leaves: number;
   private readonly values: Float64Array;
@@ -17,7 +17,7 @@ export class MaximumTree {
     this.values[node] = value;
     for (node >>>= 1; node >= 1; node >>>= 1) {
       const greater = this.greater(node);
-      // Nor does anything above change.
+      // If this node is unchanged, so are its ancestors.
       if (greater === this.values[node]) return;
       this.values[node] = greater;
     }
@@ -27,7 +27,7 @@ export class MaximumTree {
     return this.values[this.leaves + index] as number;
   }
 
-  /** The greatest number in [from, to]. */
+  /** Returns the maximum in [from, to]. */
   greatest(from: number, to: number): number {
     let best = -Infinity;
     let low = this.leaves + from;
@@ -39,11 +39,11 @@ export class MaximumTree {
     return best;
   }
 
-  /** The first index in [from, to] whose number is above the bound; -1 when there is none. */
+  /** Returns the first index in [from, to] whose value exceeds `bound`, or -1 if there is none. */
   firstAbove(from: number, to: number, bound: number): number {
     const { leaves, values } = this;
     let node = leaves + from;
-    // What is to the right of the path from here to the root, the nearest first.
+    // Visit the subtrees to the right of the path to the root, nearest first.
     while (!((values[node] as number) > bound)) {
       while ((node & 1) === 1) node >>>= 1;
       if (node === 0) return -1;
@@ -61,10 +61,11 @@ export class MaximumTree {
   }
 }
 
-/** How often each of a row of places is covered, where coverings come and go: a segment tree that finds what is bare. */
+/** A segment tree that counts how many intervals cover each position and finds uncovered positions. */
 export class CoverTree {
   private readonly leaves: number;
-  // Of each node's places the least cover, without what covers all of a node above; and what covers all of it.
+  // For each node, the minimum count in its range (ignoring its ancestors), and the number of intervals that cover its
+  // whole range.
   private readonly least: Int32Array;
   private readonly whole: Int32Array;
 
@@ -76,13 +77,13 @@ export class CoverTree {
     this.whole = new Int32Array(2 * leaves);
   }
 
-  /** Covers all places in [from, to] once more, or once less. */
+  /** Adds `change` to the count of every position in [from, to]. */
   cover(from: number, to: number, change: 1 | -1): void {
     if (from > to) return;
     const { whole, least } = this;
     let low = this.leaves + from;
     let high = this.leaves + to + 1;
-    // The two ends: whatever changes stands above one of them, or beside what does.
+    // Every updated node lies on or next to the path from one of the two ends to the root.
     let left = low;
     let right = high - 1;
     for (; low < high; low >>>= 1, high >>>= 1) {
@@ -103,16 +104,16 @@ export class CoverTree {
     }
   }
 
-  /** The first bare place in [from, to]; -1 when there is none. */
+  /** Returns the first uncovered position in [from, to], or -1 if there is none. */
   firstBare(from: number, to: number): number {
     const { leaves, whole, least } = this;
     if (from > to) return -1;
     let node = leaves + from;
-    // What covers all of the node at hand from above.
+    // The count contributed by the current node's ancestors.
     let above = 0;
     for (let up = node >>> 1; up >= 1; up >>>= 1) above += whole[up] as number;
     while ((least[node] as number) + above > 0) {
-      // On to what is to the right of the path from here to the root, the nearest first.
+      // Move to the nearest subtree to the right of the path to the root.
       while ((node & 1) === 1) {
         node >>>= 1;
         above -= whole[node] as number;

@@ -3,10 +3,10 @@ import type { MonitorVerdict } from '../models/model.js';
 import { sortedBy } from './sorted-by.js';
 
 /**
- * Judges operations that must take effect in the order of their ranks, those of one rank in any order. They fit unless one of them
- * returned before another of a lower rank was called.
+ * Checks operations that must take effect in rank order, with equal ranks in any order. There is a violation if an
+ * operation returned before one of lower rank was invoked.
  *
- * @param reason the operations from which the ranks follow; they are part of the evidence.
+ * @param reason the operations that determine the ranks, which are added to the evidence.
  */
 export function inOrderOfRanks(
   operations: readonly Operation[],
@@ -16,11 +16,11 @@ export function inOrderOfRanks(
 ): MonitorVerdict {
   const order: Operation[] = [];
   let latest: Operation | undefined;
-  // The first operation of a higher rank than `latest`. It may be what tells two ranks apart: a read that saw `latest` and not yet the
-  // operation of the higher rank.
+  // The first operation ranked above `latest`. The evidence may need it to separate the ranks, for example if it is a
+  // read that saw `latest` but not a later update.
   let behind: Operation | undefined;
   let highest = -1;
-  // The latest call of the current rank. It is compared with operations of higher ranks only.
+  // The last-invoked operation of the current rank. It is only compared with operations of higher ranks.
   let latestOfRank: Operation | undefined;
   for (const i of sortedBy(operations.length, (index) => rank[index] as number)) {
     const operation = operations[i] as Operation;

@@ -8,7 +8,7 @@ export interface Cluster {
   /** Undefined for the initial value, and for a value without a write. */
   write: Operation | undefined;
   readonly reads: Operation[];
-  /** The operation of the cluster that returned first, and the one that was called last. */
+  /** The cluster's operation that returned first, and the one that was invoked last. */
   first: Operation | undefined;
   last: Operation | undefined;
   firstReturn: number;
@@ -16,13 +16,17 @@ export interface Cluster {
 }
 
 /**
- * A register in which every value is written at most once (Gibbons and Korach, "Testing shared memories", 1997), O(n log n).
- * A value whose first return is before its last call was surely there between the two: its *forward zone*. No two of these
- * may overlap. Any other value needs one instant only, anywhere from its last call to its first return, its *backward
- * zone*, and that may not lie wholly inside a forward zone. The first value is as if written before everything.
+ * Checks a register in which every value is written at most once, in O(n log n) (Gibbons and Korach, "Testing shared
+ * memories", 1997).
  *
- * Works for every model whose operations have `reads` or `writes`. A write that never returned counts as one that returns last if its value
- * was read. Otherwise it is left out.
+ * Consider the write and all reads of one value. If one of them returns before another is invoked, the register must
+ * hold the value from the first return to the last invocation. This is the value's *forward zone*, and no two forward
+ * zones may overlap. Otherwise the value needs only one instant between the last invocation and the first return. This
+ * is its *backward zone*, which must not lie entirely inside a forward zone. The initial value is treated as written
+ * before everything else.
+ *
+ * The monitor works for any model whose operations declare `reads` or `writes`. An indeterminate write is treated as
+ * returning last if its value was read, and is dropped otherwise.
  */
 export const registerMonitor: Monitor = {
   name: 'register',
@@ -35,7 +39,7 @@ export const registerMonitor: Monitor = {
 };
 
 function clustersOf(model: AnyModel, operations: readonly Operation[], cut: number): Cluster[] | undefined {
-  // The initial value is there before all operations, and needs no write.
+  // The initial value precedes all operations and needs no write.
   const clusters = [newCluster()];
   const ofValue = new ValueMap<Cluster>();
   ofValue.set(model.init(operations[0]?.key), clusters[0] as Cluster);
@@ -63,7 +67,7 @@ function clustersOf(model: AnyModel, operations: readonly Operation[], cut: numb
   }
   const initial = clusters[0] as Cluster;
   initial.firstReturn = -1;
-  // Writes that never returned and whose values no read saw need not have happened.
+  // Indeterminate writes that no read observed need not have happened.
   return clusters.filter((cluster) => cluster === initial || cluster.firstReturn !== Infinity);
 }
 
@@ -71,7 +75,7 @@ export function newCluster(): Cluster {
   return { write: undefined, reads: [], first: undefined, last: undefined, firstReturn: Infinity, lastCall: -1 };
 }
 
-/** Adds an operation on the value to the bounds of its cluster. */
+/** Extends a cluster's bounds to include an operation. */
 export function widen(cluster: Cluster, operation: Operation, returned: number): void {
   if (cluster.first === undefined || returned < cluster.firstReturn) cluster.first = operation;
   if (cluster.last === undefined || operation.call > cluster.lastCall) cluster.last = operation;
@@ -79,7 +83,7 @@ export function widen(cluster: Cluster, operation: Operation, returned: number):
   cluster.lastCall = Math.max(cluster.lastCall, operation.call);
 }
 
-/** A value that was read and never written, or read before its write was called. */
+/** Finds a value that was read but never written, or read before its write was invoked. */
 function unfounded(initial: Cluster, clusters: readonly Cluster[]): MonitorVerdict | undefined {
   for (const cluster of clusters) {
     if (cluster === initial) continue;
@@ -91,14 +95,15 @@ function unfounded(initial: Cluster, clusters: readonly Cluster[]): MonitorVerdi
   return undefined;
 }
 
-/** Orders clusters by their zones, each without a gap. */
+/** Orders the clusters by their zones, keeping each cluster's operations together. */
 export function inOrderOfZones(clusters: readonly Cluster[]): MonitorVerdict {
   const begin = ({ firstReturn, lastCall }: Cluster): number => Math.min(firstReturn, lastCall) + 1;
   const end = ({ firstReturn, lastCall }: Cluster): number => Math.max(firstReturn, lastCall);
   const isForward = ({ firstReturn, lastCall }: Cluster): boolean => firstReturn < lastCall;
   const order: Operation[] = [];
   let forward: Cluster | undefined;
-  // In the order of their beginnings: a backward zone that begins inside a forward one and ends behind it comes right after it.
+  // Process zones by start. A backward zone that starts inside a forward zone and ends after it is placed right after
+  // that zone.
   for (const i of sortedBy(clusters.length, (c) => begin(clusters[c] as Cluster))) {
     const cluster = clusters[i] as Cluster;
     const inside = forward !== undefined && begin(cluster) < end(forward) + 1;
@@ -112,7 +117,7 @@ export function inOrderOfZones(clusters: readonly Cluster[]): MonitorVerdict {
   return { verdict: 'ok', order };
 }
 
-/** The operations that bound the zone of a value. */
+/** Returns the operations that determine a value's zone. */
 function witnesses({ write, first, last }: Cluster): Operation[] {
   return [...new Set([write, first, last])].filter((operation) => operation !== undefined);
 }

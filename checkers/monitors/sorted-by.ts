@@ -1,4 +1,7 @@
-/** The numbers from 0 to `count - 1`, sorted by `key`. Keys are whole numbers from 0; `count` and all keys are below 2^26. */
+/**
+ * Returns the indices 0 to `count - 1`, sorted by `key`. The count and all keys must be non-negative integers below
+ * 2^26.
+ */
 export function sortedBy(count: number, key: (index: number) => number): Float64Array {
   const packed = new Float64Array(count);
   let isSorted = true;
@@ -16,5 +19,5 @@ export function sortedBy(count: number, key: (index: number) => number): Float64
 
 const PLACES = 67_108_864;
 
-/** A place behind every event of a history: the key of an event that never happens. */
+/** A position after every event, used as the sort key of an event that never happens. */
 export const MAX_PLACE = PLACES / 4;

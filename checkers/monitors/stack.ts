@@ -16,13 +16,15 @@ import { CoverTree, MaximumTree } from './range-tree.js';
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
 
 /**
- * A stack in which every value is put once, in O(n log n). By decomposition, as in Abdulla et al. (PLDI 2025, arXiv 2509.17795):
+ * Checks a stack in which every value is put once, in O(n log n), by the decomposition of Abdulla et al. (PLDI 2025,
+ * arXiv 2509.17795):
  *
- * - A value whose put and take can happen at one instant contradicts no other, and is left out at first.
- * - At a moment at which no other value surely is in the stack, the stack may be empty: the parts before and after it are judged apart.
- * - Such a part has no gap, so it needs a bottom value: its put can come before all others, and its take after all others. Any such value
- *   will do, since in any correct order it can be moved to the bottom. It is taken out, and the rest is judged in the same way.
- *   If there is no bottom value, the values that cover the time of the part are already no history of a stack.
+ * - A value whose put and take can happen at the same instant conflicts with no other, and is set aside.
+ * - Wherever no value is definitely in the stack, the stack may be empty, so the parts before and after are checked
+ *   separately.
+ * - A part without such a gap needs a bottom value, whose put can come first and whose take can come last. Any such
+ *   value works, because it can be moved to the bottom in any valid order. It is removed, and the rest is checked
+ *   recursively. If there is no bottom value, the values that cover the part form a counterexample.
  */
 export function stackMonitor(role: RoleOf): Monitor {
   return {
@@ -48,7 +50,10 @@ function ordered(items: Items): MonitorVerdict {
   return { verdict: 'ok', order };
 }
 
-/** Values that must have gone: a value below them was taken later, or the stack was found empty after they were put. */
+/**
+ * Finds values without a take that must have been removed, because a value below them was taken or the stack was found
+ * empty after they were put.
+ */
 function mustGo({ items, foundNothing }: Items): MustGo[] {
   const nothing = foundNothing.reduce<Operation | undefined>(
     (a, b) => (a !== undefined && a.call > b.call ? a : b),
@@ -75,21 +80,24 @@ function mustGo({ items, foundNothing }: Items): MustGo[] {
   return stuck;
 }
 
-/** Values that are never taken leave after all others, in any order. */
+/** Values that are never taken are treated as leaving after all others, in any order. */
 const AT_THE_END = Number.MAX_SAFE_INTEGER;
 
 class Nesting {
   private readonly end: readonly number[];
-  /** By item: the last item that begins before this one ends. The item covers the gaps before all items from the next one to that one. */
+  /**
+   * For each item, the last item that starts before it ends. Item i covers the gaps in front of items i + 1 to
+   * `lastCovered[i]`.
+   */
   private readonly lastCovered: Int32Array;
   private readonly cover: CoverTree;
   private readonly ends: MaximumTree;
-  // Items whose put can come first in their part have the return of their take in `takes`. The others have minus the call of their put in
-  // `puts`.
+  // An item whose put can come first in its part is stored in `takes`, by its take's return. All other items are stored
+  // in `puts`, by their put's negated invocation.
   private readonly takes: MaximumTree;
   private readonly puts: MaximumTree;
 
-  /** @param items as `sureItems` gives them. */
+  /** @param items the result of `sureItems`. */
   constructor(private readonly items: readonly Item[]) {
     const n = items.length;
     this.end = items.map((item) => Math.min(item.takeFrom, AT_THE_END));
@@ -108,7 +116,7 @@ class Nesting {
 
   order(): Operation[] | MonitorVerdict {
     const order: Operation[] = [];
-    // The rest of the order, the next entry last: a take, or a part, which is given by its first and its last item.
+    // A stack of remaining work. Each entry is either a take, or a part given by its first and last item.
     const rest: (Operation | readonly [number, number])[] = [[0, this.items.length - 1]];
     for (let next = rest.pop(); next !== undefined; next = rest.pop()) {
       if (!isPart(next)) {
@@ -132,7 +140,7 @@ class Nesting {
     return order;
   }
 
-  /** The parts of a range, between which the stack may be empty. */
+  /** Splits a range into parts between which the stack may be empty. */
   private partsOf(from: number, to: number): (readonly [number, number])[] {
     const parts: (readonly [number, number])[] = [];
     for (let begin = this.cover.firstBare(from, to); begin !== -1;) {
@@ -143,7 +151,7 @@ class Nesting {
     return parts;
   }
 
-  /** An item of this part whose put can come before all others and its take after all others; -1 if there is none. */
+  /** Returns an item whose put can come first and whose take can come last in this part, or -1 if there is none. */
   private bottomOf(from: number, to: number): number {
     const firstPutTo = (this.items[from] as Item).putTo;
     for (;;) {
@@ -158,7 +166,7 @@ class Nesting {
   private remove(i: number): void {
     for (const tree of [this.puts, this.takes, this.ends]) tree.set(i, -Infinity);
     this.cover.cover(i + 1, this.lastCovered[i] as number, -1);
-    // No item begins here any more, so no part may begin here.
+    // The item is gone, so no part may start at its position.
     this.cover.cover(i, i, 1);
   }
 
@@ -173,7 +181,7 @@ function isPart(entry: Operation | readonly [number, number]): entry is readonly
   return Array.isArray(entry);
 }
 
-/** Inserts the items that need only an instant into the order of the others, each at a moment at which it can happen. */
+/** Inserts the instantaneous items into the order of the others, each at a point that real time allows. */
 function withInstants(nested: readonly Operation[], group: readonly Item[], order: Operation[]): void {
   const instants = group.filter((item) => item.takeFrom < item.putTo);
   const byMoment = sortedBy(instants.length, (i) => (instants[i] as Item).takeFrom);

@@ -1,26 +1,27 @@
 import type { Operation } from '../history/operation.js';
 import type { MonitorVerdict } from '../models/model.js';
 import type { TextPieces } from '../models/text-pieces.js';
+import { partitionPoint } from '../partition-point.js';
 
 export interface Read {
   readonly text: string;
   readonly operation: Operation;
 }
 
-/** The updates that bring one piece of text: some write it, in place of the whole text, and others append it. */
+/** The updates that write or append one piece of text. */
 export interface Updates {
   readonly writes: Operation[];
   readonly appends: Operation[];
 }
 
-/** The time from one write to the next, or from the beginning to the first write, as far as reads tell of it. */
+/** The period from one write to the next, or from the start to the first write, as observed by reads. */
 export interface Epoch {
-  /** The write; undefined for the first epoch. */
+  /** The write that starts the epoch, or undefined for the first epoch. */
   readonly begin: Operation | undefined;
-  /** The texts of all other reads of the epoch are beginnings of this one. */
+  /** The longest read. Every other read of the epoch returns a prefix of it. */
   readonly longest: Read;
   readonly pieces: readonly number[];
-  /** By length of a beginning: the number of its pieces. */
+  /** Maps the length of a prefix to the number of pieces in it. */
   readonly piecesAt: ReadonlyMap<number, number>;
   readonly reads: Read[];
 }
@@ -29,7 +30,7 @@ export function violation(...part: readonly Operation[]): MonitorVerdict {
   return { verdict: 'violation', part: [...new Set(part)] };
 }
 
-/** Sorts reads into epochs. Undefined if a read may belong to several. */
+/** Groups reads into epochs. Returns undefined if a read could belong to several. */
 export function epochsOf(
   reads: readonly Read[],
   pieces: TextPieces,
@@ -71,12 +72,12 @@ function epochOf(
   return stopped ?? { begin, longest, pieces: own, piecesAt, reads: [longest] };
 }
 
-/** If one text was written more often than this, its writes are not told apart. */
+/** The monitor gives up on distinguishing writes of the same string if there are more than this many. */
 const SAME_WRITES_MAX = 8;
 
-/** Finds the write with which the epoch of a read began, from the first piece that the read saw. */
+/** Finds the write that started a read's epoch, based on the first piece in the read. */
 class Beginnings {
-  /** Writes by their returns, and the latest call among those up to each. */
+  /** The return positions of the writes in sorted order, and the latest invocation in each prefix. */
   private readonly returns: Float64Array;
   private readonly latestCalls: Float64Array;
 
@@ -92,7 +93,7 @@ class Beginnings {
     }
   }
 
-  /** Undefined for the first epoch, which begins with an append to nothing. */
+  /** Returns undefined for the first epoch, which starts with an append to the empty string. */
   of(first: number, read: Operation): Operation | undefined | 'several' {
     const { writes, appends } = this.updates[first] as Updates;
     if (writes.length === 0 || (writes.length === 1 && appends.length === 0)) return writes[0];
@@ -102,18 +103,15 @@ class Beginnings {
     const firstReturn = Math.min(read.return, this.returns[0] ?? Infinity);
     const mayBeFirst = overwritten === -1 && appends.some(({ call }) => call < firstReturn);
     if (fitting.length + (mayBeFirst ? 1 : 0) > 1) return 'several';
-    // If no write fits, any of them proves the violation.
+    // If no write fits, an arbitrary one demonstrates the violation.
     return mayBeFirst ? undefined : (fitting[0] ?? writes[0]);
   }
 
-  /** The latest call among the writes that had returned before a place. All writes that returned before that call were overwritten. */
+  /**
+   * Returns the latest invocation among the writes that returned before `place`. Every write that returned before that
+   * invocation has been overwritten.
+   */
   private latestWriteBefore(place: number): number {
-    let [low, high] = [0, this.returns.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.returns[middle] as number) < place) low = middle + 1;
-      else high = middle;
-    }
-    return low === 0 ? -1 : (this.latestCalls[low - 1] as number);
+    return this.latestCalls[partitionPoint(this.returns, (at) => at < place) - 1] ?? -1;
   }
 }

@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.js';
 import type { Monitor } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 
-/** A generator of ids that gives none twice. If all answers differ, any order is correct. Operations that were never answered tell nothing. */
+/** Checks that no id is returned twice. If all ids differ, any order is valid. Indeterminate operations are ignored. */
 export const uniqueIdsMonitor: Monitor = {
   name: 'unique-ids',
   judge(_model, operations, cut) {

@@ -1,8 +1,8 @@
-/** One event at a node. A message is known by its id, and each id is broadcast once. */
+/** One event of a broadcast trace. Each message has a unique id and is broadcast once. */
 export interface BroadcastEvent {
   readonly type: 'broadcast' | 'deliver' | 'crash';
   readonly node: string;
-  /** Left out for a crash. */
+  /** The message id. Omitted for a crash. */
   readonly message?: string;
 }
 
@@ -20,4 +20,5 @@ export const BROADCAST_PROPERTIES = [
   'uniform causal order',
 ] as const;
 
+/** The name of a broadcast property. */
 export type BroadcastProperty = (typeof BROADCAST_PROPERTIES)[number];

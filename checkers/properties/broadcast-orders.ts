@@ -3,13 +3,14 @@ import { broken, type PropertyFinding, type PropertyOptions } from './finding.js
 import { OnlineProperty } from './online-property.js';
 
 /*
- * The properties that a single event can break. Each is given the nodes that it binds: all of them for a uniform property, else those that
- * never crash, which are known only at the end of the trace. Each remembers the ids of all messages, as any of them may come again.
+ * The broadcast properties that a single event can violate. Each applies to a given set of nodes: all nodes for a
+ * uniform property, and otherwise the correct nodes, which are only known at the end of the trace. Each checker stores
+ * all message ids, because any message may be delivered again.
  */
 
 type Found = PropertyFinding<BroadcastProperty> | undefined;
 
-/** By node: the messages that it delivered, each with the position of the first delivery. */
+/** For each node, the messages it delivered and the position of each first delivery. */
 type Delivered = ReadonlyMap<string, Map<string, number>>;
 
 function nothingYet(nodes: readonly string[]): Delivered {
@@ -49,7 +50,7 @@ export class Integrity extends OnlineProperty<BroadcastEvent, BroadcastProperty>
   }
 }
 
-/** The last message that two nodes have both delivered, with the position of each delivery. */
+/** The last message that two nodes have both delivered, and the position of each delivery. */
 interface Common {
   readonly message: string;
   readonly mine: number;
@@ -58,7 +59,7 @@ interface Common {
 
 /** No two nodes deliver two messages in opposite orders. */
 export class TotalOrder extends OnlineProperty<BroadcastEvent, BroadcastProperty> {
-  /** By message: the nodes that have delivered it, each with the position of its first delivery. */
+  /** For each message, the nodes that delivered it and the position of each first delivery. */
   private readonly delivered = new Map<string, Map<string, number>>();
   private readonly common: ReadonlyMap<string, Map<string, Common>>;
 
@@ -81,7 +82,7 @@ export class TotalOrder extends OnlineProperty<BroadcastEvent, BroadcastProperty
     for (const [other, theirs] of others) {
       const last = mine.get(other);
       if (last !== undefined && theirs < last.theirs) {
-        const says = `${other} delivered ${message} before ${last.message}, and ${node} delivered ${last.message} before ${message}`;
+        const says = `${other} delivered ${message} before ${last.message}, but ${node} delivered ${last.message} before ${message}`;
         return broken(this.property, says, [theirs, last.theirs, last.mine, at]);
       }
       if (last === undefined) this.remember(2);
@@ -95,15 +96,16 @@ export class TotalOrder extends OnlineProperty<BroadcastEvent, BroadcastProperty
 }
 
 /**
- * A node delivers the causes of a message before the message itself. In a FIFO order the causes are the earlier messages of its sender;
- * in a causal order, also all messages that the sender had delivered when it broadcast this one.
+ * A node must deliver a message's predecessors before the message itself. For FIFO order, these are the sender's
+ * earlier messages. For causal order, they also include all messages that the sender had delivered before broadcasting.
  */
 export class CausesFirst extends OnlineProperty<BroadcastEvent, BroadcastProperty> {
   private readonly isCausal: boolean;
   private readonly delivered: Delivered;
   /**
-   * Only direct causes are kept: a cause that lacks its own causes is found when it is delivered itself. So the causes of a broadcast reach
-   * back to the sender's last broadcast, and all of them together are no more than there are events.
+   * Only direct predecessors are stored, because a missing indirect one is detected when the direct one is delivered.
+   * Each set reaches back only to the sender's previous broadcast, so the total size is bounded by the number of
+   * events.
    */
   private readonly causes = new Map<string, ReadonlySet<string>>();
   private readonly past = new Map<string, Set<string>>();
@@ -138,7 +140,10 @@ export class CausesFirst extends OnlineProperty<BroadcastEvent, BroadcastPropert
     return this.withoutCause(node, message, at, [at]);
   }
 
-  /** A node may have delivered a message before it was broadcast. Its causes are known only now, so that delivery is judged now. */
+  /**
+   * If a node delivered the message before it was broadcast, its predecessors were unknown then, so that delivery is
+   * checked now.
+   */
   private deliveredTooEarly(message: string, sent: number): Found {
     this.spend(this.delivered.size);
     for (const [node, mine] of this.delivered) {
@@ -156,7 +161,11 @@ export class CausesFirst extends OnlineProperty<BroadcastEvent, BroadcastPropert
     for (const cause of causes) {
       const before = this.delivered.get(node)?.get(cause);
       if (cause === message || (before !== undefined && before < at)) continue;
-      return broken(this.property, `${node} delivered ${message} without ${cause}, which comes before it`, shown);
+      return broken(
+        this.property,
+        `${node} delivered ${message} without first delivering its predecessor ${cause}`,
+        shown,
+      );
     }
     return undefined;
   }

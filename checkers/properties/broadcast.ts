@@ -11,18 +11,19 @@ import {
 } from './finding.js';
 import { ENTRY_BYTES, judgedOnline, type OnlineProperty } from './online-property.js';
 
+/** The options of `broadcastProperties`. */
 export interface BroadcastOptions extends PropertyOptions {
-  /** The properties to judge; all when left out. */
+  /** The properties to check. Defaults to all of them. */
   readonly properties?: readonly BroadcastProperty[];
-  /** The run has ended: a message that was not delivered never will be. */
+  /** True if the run has ended, so that an undelivered message will never be delivered. */
   readonly complete?: boolean;
 }
 
 /**
- * Judges a trace by the properties of broadcasts (Hadzilacos and Toueg, *A Modular Approach to Fault-Tolerant Broadcasts*, 1994). A node
- * is correct if it never crashes in the trace. A property binds correct nodes only; its uniform variant also binds a node that crashes,
- * until it does. Validity has no uniform variant: a node may crash before it delivers its own message. A message that some node has not
- * delivered leaves a property `undecided`, as the node may still do so, unless the trace is `complete`.
+ * Checks a trace against the broadcast properties of Hadzilacos and Toueg (*A Modular Approach to Fault-Tolerant
+ * Broadcasts*, 1994). A node is correct if it never crashes in the trace. A property applies only to correct nodes, and
+ * its uniform variant also applies to faulty nodes until they crash. Validity has no uniform variant, because a node
+ * may crash before delivering its own message. A missing delivery gives `undecided` unless the trace is `complete`.
  */
 export function broadcastProperties(
   trace: readonly BroadcastEvent[],
@@ -47,8 +48,9 @@ export function broadcastProperties(
 }
 
 /**
- * A property of broadcasts that is judged while the trace is being made. Undefined for a property that no single event can break:
- * agreement and validity depend on the end of the trace, and a property that is not uniform does not bind a node that crashes later.
+ * Returns an incremental checker for a broadcast property, or undefined if the property cannot be checked online.
+ * Agreement and validity depend on the end of the trace, and a non-uniform property does not apply to a node that
+ * crashes later.
  */
 export function onlineBroadcast(
   property: BroadcastProperty,
@@ -62,7 +64,7 @@ function isUniform(property: BroadcastProperty): boolean {
   return property.startsWith('uniform');
 }
 
-/** Undefined for a property that can be judged only at the end of the trace. */
+/** Returns undefined for a property that can only be checked at the end of the trace. */
 function judgeOf(
   property: BroadcastProperty,
   among: readonly string[],
@@ -85,9 +87,9 @@ function judgeOf(
 }
 
 interface Run {
-  /** By message: the node that broadcast it first, and the position in the trace. */
+  /** For each message, the node that first broadcast it and the position in the trace. */
   readonly sent: ReadonlyMap<string, { readonly node: string; readonly at: number }>;
-  /** By node: the messages that it delivered, each with the position of the first delivery. */
+  /** For each node, the messages it delivered and the position of each first delivery. */
   readonly delivered: ReadonlyMap<string, ReadonlyMap<string, number>>;
 }
 
@@ -117,13 +119,13 @@ function validity(
 ): PropertyFinding<BroadcastProperty> {
   for (const [message, { node, at }] of sent) {
     if (!correct.includes(node) || delivered.get(node)?.has(message) === true) continue;
-    return missing('validity', complete, `${node} broadcast ${message} and never delivered it`, [at]);
+    return missing('validity', complete, `${node} broadcast ${message} but never delivered it`, [at]);
   }
   return kept('validity');
 }
 
 interface Bound {
-  /** The nodes that the property binds. */
+  /** The nodes to which the property applies. */
   readonly among: readonly string[];
   readonly correct: readonly string[];
   readonly complete: boolean;
@@ -142,7 +144,7 @@ function agreement(
       if (out !== undefined) return out;
       const without = correct.find((other) => delivered.get(other)?.has(message) !== true);
       if (without === undefined) continue;
-      return missing(property, complete, `${node} delivered ${message}, and ${without} never did`, [at]);
+      return missing(property, complete, `${node} delivered ${message}, but ${without} never did`, [at]);
     }
   }
   return kept(property);

@@ -9,13 +9,13 @@ import {
 } from './finding.js';
 import { judgedOnline, OnlineProperty } from './online-property.js';
 
-/** A node began to lead a term. */
+/** A node became the leader of a term. */
 export interface LeadershipEvent {
   readonly node: string;
   readonly term: number;
 }
 
-/** Election Safety: at most one node leads a term. */
+/** Checks Election Safety: each term has at most one leader. */
 export function leaderUniqueness(
   trace: readonly LeadershipEvent[],
   options?: PropertyOptions,
@@ -23,7 +23,7 @@ export function leaderUniqueness(
   return judgedOnline('one leader a term', trace, new LeaderUniqueness(options));
 }
 
-/** Remembers the first leader of each term. */
+/** The incremental form of `leaderUniqueness`. It stores the first leader of each term. */
 export class LeaderUniqueness extends OnlineProperty<LeadershipEvent, 'one leader a term'> {
   private readonly first = new Map<number, { readonly node: string; readonly at: number }>();
 
@@ -35,18 +35,19 @@ export class LeaderUniqueness extends OnlineProperty<LeadershipEvent, 'one leade
       return undefined;
     }
     if (before.node === node) return undefined;
-    return broken('one leader a term', `${before.node} and ${node} both lead term ${term}`, [before.at, at]);
+    return broken('one leader a term', `${before.node} and ${node} are both leaders of term ${term}`, [before.at, at]);
   }
 }
 
-/** Somebody entered, or left, the critical section that a lock guards. */
+/** A client entered or left the critical section of a lock. */
 export interface LockEvent {
   readonly type: 'enter' | 'leave';
+  /** The name of the client. */
   readonly who: string;
   readonly lock: string;
 }
 
-/** Mutual exclusion: nobody is inside while another is. */
+/** Checks that no two clients are in the critical section of the same lock at the same time. */
 export function mutualExclusion(
   trace: readonly LockEvent[],
   options?: PropertyOptions,
@@ -54,7 +55,7 @@ export function mutualExclusion(
   return judgedOnline('mutual exclusion', trace, new MutualExclusion(options));
 }
 
-/** Remembers who is inside. */
+/** The incremental form of `mutualExclusion`. It stores the current holders of each lock. */
 export class MutualExclusion extends OnlineProperty<LockEvent, 'mutual exclusion'> {
   private readonly inside = new Map<string, Map<string, number>>();
 
@@ -67,7 +68,10 @@ export class MutualExclusion extends OnlineProperty<LockEvent, 'mutual exclusion
     }
     const other = [...holders].find(([name]) => name !== who);
     if (other !== undefined)
-      return broken('mutual exclusion', `${who} entered ${lock} while ${other[0]} was inside`, [other[1], at]);
+      return broken('mutual exclusion', `${who} entered the critical section of ${lock} while ${other[0]} was in it`, [
+        other[1],
+        at,
+      ]);
     if (!holders.has(who)) this.remember(1);
     holders.set(who, at);
     this.inside.set(lock, holders);
@@ -75,20 +79,25 @@ export class MutualExclusion extends OnlineProperty<LockEvent, 'mutual exclusion
   }
 }
 
-/** A message was sent, or its effect took place at the receiver. */
+/** A message was sent, or was delivered to its receiver. */
 export interface DeliveryEvent {
   readonly type: 'sent' | 'delivered';
   readonly message: string;
 }
 
+/** The name of a delivery guarantee. */
 export type DeliveryProperty = 'at most once' | 'at least once' | 'exactly once';
 
+/** The options of `deliveryCounts`. */
 export interface DeliveryOptions extends PropertyOptions {
-  /** Nothing more will happen: what has not arrived never will. */
+  /** True if the run has ended, so that an undelivered message will never be delivered. */
   readonly complete?: boolean;
 }
 
-/** How often what was sent arrived. What has not arrived yet is a violation only where the trace is complete. */
+/**
+ * Checks at-most-once, at-least-once and exactly-once delivery. An undelivered message is a violation only if the trace
+ * is `complete`.
+ */
 export function deliveryCounts(
   trace: readonly DeliveryEvent[],
   { complete = false, ...options }: DeliveryOptions = {},
@@ -105,7 +114,7 @@ export function deliveryCounts(
     withSpent(name, twice === undefined ? (exhausted ?? kept(name)) : { ...twice, property: name }, spent);
   const least = (name: DeliveryProperty): PropertyVerdict<DeliveryProperty> => {
     const found =
-      lost === undefined ? kept(name) : missing(name, complete, `${lost[0]} was sent and not delivered`, [lost[1]]);
+      lost === undefined ? kept(name) : missing(name, complete, `${lost[0]} was sent but not delivered`, [lost[1]]);
     return withSpent(name, exhausted ?? found, spent);
   };
   return [
@@ -115,7 +124,9 @@ export function deliveryCounts(
   ];
 }
 
-/** Remembers the name of each message: it may come again at any time. */
+/**
+ * Checks at-most-once delivery incrementally. It stores every message id, because a duplicate may arrive at any time.
+ */
 export class AtMostOnce extends OnlineProperty<DeliveryEvent, 'at most once'> {
   private readonly sent = new Map<string, number>();
   private readonly arrived = new Map<string, number>();
@@ -130,26 +141,27 @@ export class AtMostOnce extends OnlineProperty<DeliveryEvent, 'at most once'> {
     if (type === 'sent') return undefined;
     if (before !== undefined) return broken('at most once', `${message} was delivered twice`, [before, at]);
     if (this.sent.has(message)) return undefined;
-    return broken('at most once', `${message} was delivered and never sent`, [at]);
+    return broken('at most once', `${message} was delivered but never sent`, [at]);
   }
 
-  /** The first message that was sent and has not arrived, and where it was sent. */
+  /** Returns the first undelivered message and the position at which it was sent. */
   undelivered(): readonly [message: string, at: number] | undefined {
     return [...this.sent].find(([message]) => !this.arrived.has(message));
   }
 }
 
-/** What one read of all accounts showed. */
+/** The result of one read of all accounts. */
 export interface BalanceRead {
   readonly balances: Readonly<Record<string, number | bigint>>;
 }
 
+/** The options of `conservation`. */
 export interface ConservationOptions extends PropertyOptions {
-  /** Default: no account ever holds less than nothing. */
+  /** Whether balances may be negative. Defaults to false. */
   readonly mayOverdraw?: boolean;
 }
 
-/** Conservation: transfers neither make nor destroy money, so that every read of all accounts adds up to the same total. */
+/** Checks that transfers neither create nor destroy money: every read of all accounts must add up to `total`. */
 export function conservation(
   reads: readonly BalanceRead[],
   total: number | bigint,
@@ -158,7 +170,7 @@ export function conservation(
   return judgedOnline('conservation', reads, new Conservation(total, options));
 }
 
-/** Remembers nothing. */
+/** The incremental form of `conservation`. It uses constant memory. */
 export class Conservation extends OnlineProperty<BalanceRead, 'conservation'> {
   private readonly total: bigint;
   private readonly mayOverdraw: boolean;
@@ -175,9 +187,10 @@ export class Conservation extends OnlineProperty<BalanceRead, 'conservation'> {
     let sum = 0n;
     for (const [account, balance] of accounts) {
       sum += BigInt(balance);
-      if (!this.mayOverdraw && balance < 0) return broken('conservation', `account ${account} holds ${balance}`, [at]);
+      if (!this.mayOverdraw && balance < 0)
+        return broken('conservation', `account ${account} has a negative balance of ${balance}`, [at]);
     }
     if (sum === this.total) return undefined;
-    return broken('conservation', `the accounts hold ${sum}, and should hold ${this.total}`, [at]);
+    return broken('conservation', `the balances add up to ${sum}, expected ${this.total}`, [at]);
   }
 }

@@ -1,4 +1,5 @@
 import type { Micros } from '../../engine/time.js';
+import { formatSeconds } from '../format-time.js';
 import {
   broken,
   judgedWithin,
@@ -7,35 +8,37 @@ import {
   type PropertyOptions,
   type PropertyVerdict,
 } from './finding.js';
-import { shown } from './temporal.js';
 
-/** A node stood for a term, began to lead, or leads no longer (also because it crashed). */
+/** A node became a candidate (`stands`), became the leader (`leads`), or stepped down or crashed (`leaves`). */
 export interface ElectionEvent {
   readonly type: 'stands' | 'leads' | 'leaves';
   readonly node: string;
+  /** The time of the event, in microseconds. */
   readonly time: Micros;
-  /** Term, ballot or view that it stood for. */
+  /** The term, ballot or view of the candidacy. */
   readonly term?: string;
 }
 
+/** The election events of a run, in time order. */
 export interface ElectionTrace {
   readonly events: readonly ElectionEvent[];
-  /** Until when it was observed. */
+  /** The time at which observation ended, in microseconds. */
   readonly end: Micros;
 }
 
+/** The limits that `shortElections` checks. */
 export interface ElectionBounds {
-  /** When the last fault ended; 0 when left out. Nothing before it counts. */
+  /** The time at which the last fault ended, in microseconds. Earlier events are not counted. Defaults to 0. */
   readonly from?: Micros;
-  /** The longest time without a leader. */
+  /** The maximum time without a leader, in microseconds. */
   readonly within: Micros;
-  /** The most terms for which nodes may stand before one of them leads. */
+  /** The maximum number of terms with candidates before one of them becomes the leader. */
   readonly termsMax: number;
 }
 
 /**
- * Once the last fault is over, there is soon a leader, and always soon another one. An election that is still going on when the trace ends
- * breaks nothing that it has not broken by then.
+ * Checks that, after the last fault, a leader is elected within the bounds whenever there is none. An election still in
+ * progress at the end of the trace is a violation only if it has already exceeded a bound.
  */
 export function shortElections(
   { events, end }: ElectionTrace,
@@ -56,7 +59,7 @@ export function shortElections(
         since = null;
         continue;
       }
-      // One that stands leads no longer.
+      // A node that becomes a candidate is no longer a leader.
       if (leaders.delete(node) && leaders.size === 0) since = Math.max(time, from);
       if (type === 'leaves' || time < from) continue;
       terms.add(term);
@@ -69,10 +72,14 @@ export function shortElections(
 type Finding = PropertyFinding<'short elections'>;
 
 function leaderless(since: Micros, until: Micros, events: readonly number[]): Finding {
-  return broken('short elections', `no node led from ${shown(since)} to ${shown(until)}`, events);
+  return broken(
+    'short elections',
+    `there was no leader from ${formatSeconds(since)} to ${formatSeconds(until)}`,
+    events,
+  );
 }
 
 function tooManyTerms(terms: ReadonlySet<string>, time: Micros, at: number): Finding {
-  const said = `nodes had stood for ${terms.size} terms by ${shown(time)} (${[...terms].join(', ')}), and none led`;
+  const said = `${terms.size} terms (${[...terms].join(', ')}) had candidates but no leader by ${formatSeconds(time)}`;
   return broken('short elections', said, [at]);
 }

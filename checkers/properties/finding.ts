@@ -1,26 +1,29 @@
 import { Allowance, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
 import { endedAfter } from '../report/spent.js';
 
-/** What a trace says about a property. */
+/** The result of checking one property on a trace. */
 export interface PropertyFinding<Name extends string = string> {
   readonly property: Name;
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  /** In words, with names: why it is broken, or what is still missing. */
+  /** A description of the violation, or of what has not happened yet. */
   readonly says?: string;
-  /** Positions in the trace, from 0, of the events that show it. */
+  /** The positions in the trace, starting at 0, of the events involved. */
   readonly events: readonly number[];
 }
 
-/** The same, and what it took. `undecided`: the trace ends too early to tell, or the budget did. */
+/**
+ * A property's result and the resources used. `undecided` means that the trace ended too early or the budget ran out.
+ */
 export interface PropertyVerdict<Name extends string = string> extends PropertyFinding<Name>, Spent {
-  /** What ran out, where that is why. */
+  /** The resource that ran out, if that is why the verdict is `undecided`. */
   readonly exhausted?: Exhausted;
 }
 
+/** The options that every property check accepts. */
 export interface PropertyOptions {
-  /** What each property has for itself. */
+  /** The budget for each property. */
   readonly budget?: Partial<Budget>;
-  /** Asked every few thousand steps. */
+  /** Polled every few thousand steps. Return true to cancel the check. */
   readonly shouldStop?: () => boolean;
 }
 
@@ -36,7 +39,7 @@ export function broken<Name extends string>(
   return { property, verdict: 'violation', says, events };
 }
 
-/** Something that has to happen did not: that is a violation only once nothing more can. */
+/** Reports that a required event did not happen. This is a violation only if the trace is complete. */
 export function missing<Name extends string>(
   property: Name,
   complete: boolean,
@@ -50,7 +53,7 @@ export function allowanceOf({ budget, shouldStop }: PropertyOptions): Allowance 
   return new Allowance({ ...DEFAULT_BUDGET, ...budget }, shouldStop);
 }
 
-/** Judges a property within its budget. */
+/** Checks a property within its budget. */
 export function judgedWithin<Name extends string>(
   property: Name,
   options: PropertyOptions,

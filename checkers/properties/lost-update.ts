@@ -3,21 +3,20 @@ import { canonical, showValue } from '../values.js';
 import { broken, type PropertyFinding, type PropertyOptions, type PropertyVerdict } from './finding.js';
 import { judgedOnline, OnlineProperty } from './online-property.js';
 
-/** A client has read a value, or has put another one in its place. */
+/** A client read or replaced the value of a key. */
 export interface UpdateEvent {
   readonly type: 'read' | 'write';
+  /** The name of the client. */
   readonly who: string;
   readonly key: Value;
-  /** What was read; of a write it is not needed. */
+  /** The value that was read. It is not needed for a write. */
   readonly value?: Value;
 }
 
 /**
- * No lost update (P4 of Berenson et al., A Critique of ANSI SQL Isolation Levels, 1995): what one client writes after reading is never
- * overwritten by another that had read the same value. Every value has to be written once only, so that it names a version.
- *
- * @example
- * a reads 1, b reads 1, a writes 2, b writes 3: the update of a is lost.
+ * Checks for lost updates (P4 in Berenson et al., *A Critique of ANSI SQL Isolation Levels*, 1995): two clients must
+ * not both read the same value and then replace it. For example, if a and b both read 1, then a writes 2 and b writes
+ * 3, a's update is lost. Every value must be written only once, so that it identifies a version.
  */
 export function noLostUpdate(
   trace: readonly UpdateEvent[],
@@ -26,7 +25,10 @@ export function noLostUpdate(
   return judgedOnline('no lost update', trace, new NoLostUpdate(options));
 }
 
-/** Remembers what each client has read and not yet written to, and who was the first to replace each value. */
+/**
+ * The incremental form of `noLostUpdate`. It stores each client's reads that have no write yet, and the first client to
+ * replace each value.
+ */
 export class NoLostUpdate extends OnlineProperty<UpdateEvent, 'no lost update'> {
   private readonly read = new Map<string, Value>();
   private readonly replaced = new Map<string, { readonly who: string; readonly at: number }>();
@@ -39,7 +41,7 @@ export class NoLostUpdate extends OnlineProperty<UpdateEvent, 'no lost update'> 
       this.read.set(place, value ?? null);
       return undefined;
     }
-    // A client that writes without having read replaces nothing that it knew.
+    // A blind write cannot cause a lost update.
     if (known === undefined) return undefined;
     this.read.delete(place);
     const version = canonical([key, known]);
@@ -51,8 +53,8 @@ export class NoLostUpdate extends OnlineProperty<UpdateEvent, 'no lost update'> 
     const what = `${showValue(key)} = ${showValue(known)}`;
     const says =
       before.who === who
-        ? `${who} replaced ${what} twice: its first update is lost`
-        : `${before.who} and ${who} both read ${what} and replaced it: the update of ${before.who} is lost`;
+        ? `${who} replaced ${what} twice, so its first update is lost`
+        : `${before.who} and ${who} both read ${what} and replaced it, so ${before.who}'s update is lost`;
     return broken('no lost update', says, [before.at, at]);
   }
 }

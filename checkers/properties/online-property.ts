@@ -8,10 +8,13 @@ import {
   type PropertyVerdict,
 } from './finding.js';
 
-/** Bytes of a name in a map, with what is kept of it. */
+/** The estimated size in bytes of one map entry, including its key and value. */
 export const ENTRY_BYTES = 100;
 
-/** A property that can be judged while the trace is being made. What it remembers, each says of itself. */
+/**
+ * Base class for properties that are checked incrementally, one event at a time. Each subclass documents its memory
+ * use.
+ */
 export abstract class OnlineProperty<Event, Name extends string = string> {
   private readonly allowance: Allowance;
   private place = 0;
@@ -21,7 +24,10 @@ export abstract class OnlineProperty<Event, Name extends string = string> {
     this.allowance = allowanceOf(options);
   }
 
-  /** The next event. Undefined as long as nothing is broken, and once its budget has ended. */
+  /**
+   * Processes the next event and returns the violation it causes, if any. Always returns undefined once the budget is
+   * exhausted.
+   */
   feed(event: Event): PropertyFinding<Name> | undefined {
     this.ranOut ??= this.allowance.take(1);
     if (this.ranOut !== undefined) return undefined;
@@ -30,30 +36,31 @@ export abstract class OnlineProperty<Event, Name extends string = string> {
     return found;
   }
 
-  /** What ran out: nothing more is found from there on. */
+  /** The resource that ran out, if any. No violations are detected after that point. */
   get exhausted(): Exhausted | undefined {
     return this.ranOut;
   }
 
+  /** The resources used so far. */
   get spent(): Spent {
     return this.allowance.spent;
   }
 
-  /** @param at its place in the trace, from 0. */
+  /** Checks the event at position `at` of the trace (from 0), and returns the violation it causes, if any. */
   protected abstract judge(event: Event, at: number): PropertyFinding<Name> | undefined;
 
-  /** Counts steps beside the one that each event is. */
+  /** Charges steps in addition to the one step per event. */
   protected spend(steps: number): void {
     this.allowance.spend(steps);
   }
 
-  /** Counts names that are remembered from now on; below 0: that are forgotten. */
+  /** Charges memory for new map entries, or releases it if `names` is negative. */
   protected remember(names: number): void {
     this.allowance.memory.take(names * ENTRY_BYTES);
   }
 }
 
-/** Judges a whole trace, up to the first event that breaks the property. */
+/** Runs an incremental checker over a whole trace, stopping at the first violation. */
 export function judgedOnline<Event, Name extends string>(
   name: Name,
   trace: readonly Event[],

@@ -1,5 +1,6 @@
 import type { Micros } from '../../engine/time.js';
 import type { Allowance, Exhausted } from '../budget.js';
+import { formatSeconds } from '../format-time.js';
 import {
   broken,
   judgedWithin,
@@ -9,31 +10,30 @@ import {
   type PropertyVerdict,
 } from './finding.js';
 
-/** A state of a system and since when it was in it, until the next one. Times never fall. */
+/** A system state that holds from `time` (in microseconds) until the next state. Times must not decrease. */
 export interface TimedState<State> {
   readonly time: Micros;
   readonly state: State;
 }
 
-/** What is observed: states from the first one's time to the end. */
+/** A sequence of states, observed from the first state's time until `end`. */
 export interface ObservedTrace<State> {
   readonly states: readonly TimedState<State>[];
-  /** Until when it was observed. */
+  /** The time at which observation ended, in microseconds. */
   readonly end: Micros;
 }
 
-/** When progress counts: from the last fault on, and how long it may take. */
+/** A deadline for progress: `within` microseconds after `from`. */
 export interface Window {
-  /** When the last fault ended; 0 when left out. */
+  /** The time at which the last fault ended, in microseconds. Defaults to 0. */
   readonly from?: Micros;
+  /** The length of the window, in microseconds. */
   readonly within: Micros;
 }
 
 type Holds<State> = (state: State) => boolean;
 
-/**
- * `p` in every state. Never decided by time: what was observed is all that can be said.
- */
+/** Checks that `p` holds in every observed state. */
 export function always<State>(
   trace: ObservedTrace<State>,
   p: Holds<State>,
@@ -41,11 +41,16 @@ export function always<State>(
 ): PropertyVerdict<'always'> {
   return judged('always', trace, options, () => {
     const at = trace.states.findIndex(({ state }) => !p(state));
-    return at === -1 ? kept('always') : broken('always', `does not hold at ${shown(trace.states[at]!.time)}`, [at]);
+    return at === -1
+      ? kept('always')
+      : broken('always', `does not hold at ${formatSeconds(trace.states[at]!.time)}`, [at]);
   });
 }
 
-/** `p` in some state from the last fault on, within the window. A trace that ends before the window does cannot deny it. */
+/**
+ * Checks that `p` holds in some state within the window. If the trace ends before the window does and `p` has not held,
+ * the verdict is `undecided`.
+ */
 export function eventually<State>(
   trace: ObservedTrace<State>,
   p: Holds<State>,
@@ -57,13 +62,19 @@ export function eventually<State>(
     const found = trace.states.some(({ state }, at) => isDuring(trace, at, from, until) && p(state));
     return found
       ? kept('eventually')
-      : late('eventually', trace.end, until, `did not hold between ${shown(from)} and ${shown(until)}`, []);
+      : late(
+          'eventually',
+          trace.end,
+          until,
+          `did not hold between ${formatSeconds(from)} and ${formatSeconds(until)}`,
+          [],
+        );
   });
 }
 
 /**
- * Each state in which `p` begins to hold is followed, within the window, by one in which `q` does (at once counts). Where that was
- * before the last fault ended, the window begins there.
+ * Checks that every state satisfying `p` is followed by one satisfying `q` (possibly the same state) within the time
+ * limit. If `p` held before the last fault ended, the time limit counts from the end of that fault.
  */
 export function leadsTo<State>(
   trace: ObservedTrace<State>,
@@ -75,7 +86,7 @@ export function leadsTo<State>(
   return judged('leadsTo', trace, options, (allowance) => {
     const noRoom = allowance.take(trace.states.length, trace.states.length * PLACE_BYTES);
     if (noRoom !== undefined) return noRoom;
-    // From the back, the first state from each place on in which q holds.
+    // For each position, the first state at or after it in which q holds.
     const next: number[] = [];
     for (let at = trace.states.length - 1; at >= 0; at--)
       next[at] = q(trace.states[at]!.state) ? at : (next[at + 1] ?? Infinity);
@@ -84,17 +95,23 @@ export function leadsTo<State>(
       const answer = next[at] as number;
       const until = Math.max(time, from) + within;
       if (answer !== Infinity && trace.states[answer]!.time <= until) continue;
-      // A p that q has answered is one story; it goes on until then.
-      // Those that begin later have as long or longer: they cannot tell what this one cannot.
-      return late('leadsTo', trace.end, until, `what began at ${shown(time)} was not answered by ${shown(until)}`, [
-        at,
-      ]);
+      // Later occurrences of p have the same or a later deadline, so if this one is undecided, they are too.
+      return late(
+        'leadsTo',
+        trace.end,
+        until,
+        `the condition at ${formatSeconds(time)} was not followed by its response by ${formatSeconds(until)}`,
+        [at],
+      );
     }
     return kept('leadsTo');
   });
 }
 
-/** From some time within the window on, `p` in every state to the end. The end must lie behind the window. */
+/**
+ * Checks that `p` holds from some time within the window until the end of the trace. The verdict is `undecided` if the
+ * trace ends before the window does.
+ */
 export function eventuallyAlways<State>(
   trace: ObservedTrace<State>,
   p: Holds<State>,
@@ -105,15 +122,15 @@ export function eventuallyAlways<State>(
     const until = from + within;
     const last = trace.states.findLastIndex(({ state }) => !p(state));
     if (trace.states.length === 0 || trace.end < until)
-      return late('eventuallyAlways', trace.end, until, `was observed until ${shown(trace.end)} only`, []);
+      return late('eventuallyAlways', trace.end, until, `was only observed until ${formatSeconds(trace.end)}`, []);
     if (last === -1) return kept('eventuallyAlways');
-    // The state lasts until the next one begins.
+    // A state lasts until the next one begins.
     const over = trace.states[last + 1]?.time ?? Infinity;
     return over <= until
       ? kept('eventuallyAlways')
       : broken(
           'eventuallyAlways',
-          `was to hold from ${shown(until)} on, and did not at ${shown(Math.max(until, trace.states[last]!.time))}`,
+          `should have held from ${formatSeconds(until)} onwards, but did not hold at ${formatSeconds(Math.max(until, trace.states[last]!.time))}`,
           [last],
         );
   });
@@ -121,7 +138,7 @@ export function eventuallyAlways<State>(
 
 const PLACE_BYTES = 8;
 
-/** Each state is a step. */
+/** Charges one step per state, then runs the check. */
 function judged<State, Name extends string>(
   name: Name,
   { states }: ObservedTrace<State>,
@@ -131,7 +148,7 @@ function judged<State, Name extends string>(
   return judgedWithin(name, options, (allowance) => allowance.take(states.length) ?? judge(allowance));
 }
 
-/** Does a part of this state lie in [from, until]? */
+/** True if the state overlaps the interval [from, until]. */
 function isDuring<State>({ states, end }: ObservedTrace<State>, at: number, from: Micros, until: Micros): boolean {
   return states[at]!.time <= until && (states[at + 1]?.time ?? end + 1) > from;
 }
@@ -144,10 +161,10 @@ function late<Name extends string>(
   events: readonly number[],
 ): PropertyFinding<Name> {
   if (end >= until) return broken(property, says, events);
-  return { property, verdict: 'undecided', says: `the trace ends at ${shown(end)}, before ${shown(until)}`, events };
-}
-
-/** A time in the words of a verdict. */
-export function shown(us: Micros): string {
-  return `${(us / 1_000_000).toFixed(3)} s`;
+  return {
+    property,
+    verdict: 'undecided',
+    says: `the trace ends at ${formatSeconds(end)}, before ${formatSeconds(until)}`,
+    events,
+  };
 }

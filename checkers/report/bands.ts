@@ -1,17 +1,21 @@
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import { showValue } from '../values.js';
 
-/** Time during which something was so: a fault, a leader. */
+/** A time interval during which a fault was active or a node was the leader. */
 export interface EvidenceBand {
   readonly from: number;
+  /** Null if the band lasts until the end of the history. */
   readonly to: number | null;
   readonly text: string;
   readonly kind: 'fault' | 'leader';
-  /** Bands of one row do not overlap. */
+  /** The row to draw the band in. Bands in one row do not overlap. */
   readonly row: number;
 }
 
-/** What a nemesis of ours writes down: in words, and by what the end is known to belong to its beginning. */
+/**
+ * The value of a nemesis event written by splitbrain: a description (`says`), and an id (`of`) that links the end to
+ * its start.
+ */
 export interface NemesisNote {
   readonly [name: string]: Value;
   readonly says: string;
@@ -26,13 +30,14 @@ interface OpenBand {
   readonly name: string;
 }
 
-// What nemeses call the end of something, and leaders.
+// The prefixes of nemesis operations that end a fault or a leadership.
 const ENDS = /^(stop|heal|end|resume|restart|recover|reset|fast|unclog)/;
 const BEGINS_OR_ENDS = /^(start|stop|begin|end|heal)[-_]?/;
 
 /**
- * Faults and leaders, where the nemesis wrote them down: from `start-partition` to `stop-partition`; from one `leader` to the next,
- * or, as we write it, from `start-leader` to `stop-leader`, so that two can be seen to lead at once.
+ * Extracts faults and leaders from nemesis events. A fault lasts, for example, from `start-partition` to
+ * `stop-partition`. A leadership lasts from one `leader` event to the next or, in splitbrain's own histories, from
+ * `start-leader` to `stop-leader`, which can show two simultaneous leaders.
  */
 export function bandsOf(history: History, timed: boolean): EvidenceBand[] {
   const bands: OpenBand[] = [];
@@ -46,7 +51,7 @@ export function bandsOf(history: History, timed: boolean): EvidenceBand[] {
     const open = bands.find((band) => band.to === null && band.kind === kind && (band.name === name || name === ''));
     const ends = ENDS.test(event.f);
     if (open !== undefined && (ends || succeeds)) open.to = at(event, place);
-    // Jepsen writes down what it asked for, and again what came of it.
+    // Jepsen logs each nemesis operation twice: once for the request and once for the result.
     if (ends || (open !== undefined && !succeeds)) continue;
     const value = event.value === null ? '' : ` ${showValue(event.value)}`;
     bands.push({ from: at(event, place), to: null, text: note?.says ?? `${event.f}${value}`, kind, name });
@@ -60,7 +65,7 @@ function noteOf(value: Value): NemesisNote | undefined {
   return typeof says === 'string' && typeof of === 'string' ? { says, of } : undefined;
 }
 
-/** Each into the first row that is free by then; leaders above faults. */
+/** Assigns each band to the first free row, with leaders above faults. */
 function inRows(bands: readonly OpenBand[]): EvidenceBand[] {
   const rows: number[] = [];
   let above = 0;

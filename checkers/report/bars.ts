@@ -5,19 +5,19 @@ import type { Painter } from './paint.js';
 const MARGIN = '    ';
 const OPERATIONS_SHOWN = 16;
 
-/** Operations to draw, and the one that stands out. */
+/** The operations to draw, and the one to highlight. */
 export interface Drawn {
   readonly part: readonly ShownOperation[];
-  /** What returns after this place of the history runs on to the right. */
+  /** Operations that return after this history position are drawn as still pending. */
   readonly cut: number;
-  /** By the `index` of its invocation; -1 for none. */
+  /** The operation to highlight, by the `index` of its invocation, or -1 for none. */
   readonly fitsNowhere: number;
   readonly why: string;
 }
 
 /**
- * Draws operations as bars over time, one a line, in the order of their calls. Places are in the order of what happened, not
- * to scale: what matters is which bar ends before which begins. A bar that never ends runs on to the right.
+ * Draws operations as bars on a timeline, one per line, in invocation order. The columns show the order of events and
+ * are not to scale. A pending operation extends to the right edge.
  */
 export function drawBars(evidence: Drawn, paint: Painter, columnsMax: number): string[] {
   const shown = chosen(evidence);
@@ -33,10 +33,10 @@ export function drawBars(evidence: Drawn, paint: Painter, columnsMax: number): s
     return at ? `${paint.bad(text)}      ${evidence.why}` : text;
   });
   const hidden = evidence.part.length - shown.length;
-  return hidden === 0 ? lines : [paint.dim(`${MARGIN}… ${hidden} more before these`), ...lines];
+  return hidden === 0 ? lines : [paint.dim(`${MARGIN}… ${hidden} earlier operations`), ...lines];
 }
 
-/** The last ones, and always the one that fits nowhere. */
+/** Selects the last operations, always including the highlighted one. */
 function chosen(evidence: Drawn): readonly ShownOperation[] {
   const last = evidence.part.slice(-OPERATIONS_SHOWN);
   if (evidence.fitsNowhere === -1 || last.some((operation) => operation.id === evidence.fitsNowhere)) return last;
@@ -45,12 +45,12 @@ function chosen(evidence: Drawn): readonly ShownOperation[] {
 
 interface Layout {
   readonly from: readonly number[];
-  /** Infinity for what has not returned. */
+  /** Infinity for a pending operation. */
   readonly to: readonly number[];
   readonly width: number;
 }
 
-/** Columns for calls and returns that keep their order and leave each bar room for what stands in it. */
+/** Assigns columns to invocations and returns, preserving their order and leaving room for each label. */
 function layout(shown: readonly ShownOperation[], cut: number, room: (operation: ShownOperation) => number): Layout {
   const from: number[] = [];
   const to: number[] = [];

@@ -1,31 +1,33 @@
 import type { EvidenceBand } from './bands.js';
 
-/** One bar. Times in µs; a place in the history where it has no times. */
+/** One operation in a timeline. Times are in microseconds, or history positions if the history has no timestamps. */
 export interface EvidenceBar {
+  /** The `index` of the operation's invocation. */
   readonly id: number;
-  /** Row. */
+  /** The row, as an index into `lanes`. */
   readonly lane: number;
   readonly from: number;
-  /** Null if it may never have returned. */
+  /** Null if the operation is indeterminate. */
   readonly to: number | null;
   readonly text: string;
   readonly outcome: 'ok' | 'failed' | 'unknown';
-  /** Number of its key in `keys`; -1 for none. */
+  /** The index of its key in `keys`, or -1 for none. */
   readonly key: number;
 }
 
-/** Something found, with the operations that it is about. */
+/** One violation and the operations involved in it. */
 export interface EvidenceFinding {
   readonly title: string;
   readonly says: string;
+  /** The ids of the bars involved. */
   readonly operations: readonly number[];
-  /** The operation that fits nowhere; -1 for none. */
+  /** The operation that cannot be linearized, or -1 for none. */
   readonly fitsNowhere: number;
-  /** Orders of operations that do fit, longest first, each with the state in which it ends. */
+  /** Legal partial orders of the operations, longest first, each with its final state. */
   readonly orders: readonly { readonly operations: readonly number[]; readonly state: string }[];
-  /** The steps of a circle, each with its reason. */
+  /** The edges of a cycle, each with its explanation. */
   readonly steps: readonly (EvidenceArrow & { readonly says: string })[];
-  /** Arrows between bars: the steps of a circle, or one transaction that read, missed or overwrote the other. */
+  /** Arrows between bars: the edges of a cycle, or dependencies between two transactions. */
   readonly arrows: readonly EvidenceArrow[];
 }
 
@@ -35,30 +37,35 @@ export interface EvidenceArrow {
   readonly label: string;
 }
 
-/** An order of operations that explains all answers. */
+/** An order of operations that explains all results. */
 export interface EvidenceOrder {
-  /** The key whose operations are ordered; empty for an order of all operations. */
+  /** The key whose operations are ordered, or an empty string for an order of all operations. */
   readonly of: string;
   readonly operations: readonly number[];
-  /** The moment of each, in the time of the bars; null where the order does not keep real time. */
+  /**
+   * The linearization point of each operation, in the time unit of the bars. Null if the order does not respect real
+   * time.
+   */
   readonly moments: readonly number[] | null;
 }
 
-/** Everything that the picture of a verdict shows: plain data. */
+/** All the data needed to draw a verdict as a timeline. It is plain data. */
 export interface EvidenceData {
   readonly title: string;
   readonly verdict: 'ok' | 'violation' | 'undecided';
+  /** True if times are in microseconds, and false if they are history positions. */
   readonly timed: boolean;
+  /** The row labels, one per process. */
   readonly lanes: readonly string[];
   readonly keys: readonly string[];
   readonly bars: readonly EvidenceBar[];
   readonly bands: readonly EvidenceBand[];
   readonly findings: readonly EvidenceFinding[];
-  /** The proof of a verdict `ok`. */
+  /** The orders that prove an `ok` verdict. */
   readonly orders?: readonly EvidenceOrder[];
-  /** The assumptions that the verdict rests on, one sentence each. */
+  /** The assumptions behind the verdict, one sentence each. */
   readonly assumed?: readonly string[];
 }
 
-/** The part of the data that each kind of verdict makes itself. The rest comes from the history. */
+/** The fields that depend on the kind of check. The others are derived from the history. */
 export type Picture = Pick<EvidenceData, 'verdict' | 'title' | 'findings' | 'assumed'>;

@@ -2,20 +2,25 @@ import type { ConsistencyResult, LevelVerdict } from '../consistency/consistency
 import type { Unjudged } from '../consistency/judge.js';
 import type { LevelEvidence } from '../consistency/evidence.js';
 import { consistencyLevels, presentName, type ConsistencyLevel } from '../consistency/levels.js';
+import { formatMillis } from '../format-time.js';
+import { describeImplication } from '../lattice.js';
 import { drawBars } from './bars.js';
 import { formatVerdict, type FormatOptions } from './format-verdict.js';
-import { painter, type Painter } from './paint.js';
+import { mark, painter, type Painter } from './paint.js';
 import { endedAfter } from './spent.js';
 
 const COLUMNS_MAX = 120;
 const NAME_WIDTH = 20;
 
 const BROKEN_NAMED = 3;
-const OTHER_OPERATIONS = 'judged on reads and writes, and this history has other operations';
+const OTHER_OPERATIONS = 'only checked for reads and writes, and this history has other operations';
 
-/** What holds and what breaks, as a person reads it: the levels first where several were asked for, then the evidence. */
+/**
+ * Formats a consistency result as text: a table of the levels if several were requested, followed by the evidence for
+ * each violation.
+ */
 export function formatConsistency(all: ConsistencyResult, options: FormatOptions = {}): string {
-  // An older name of a level that has a row already needs none.
+  // An alias needs no row if its level already has one.
   const result = { ...all, levels: all.levels.filter(({ level, follows }) => follows !== presentName(level)) };
   const paint = painter(options.colour === true);
   const counted = paint.dim(`${result.operations} operations, model ${result.model}`);
@@ -29,7 +34,7 @@ export function formatConsistency(all: ConsistencyResult, options: FormatOptions
       ...measured(result, paint),
     );
   } else if (only !== undefined && only.verdict !== 'violation') {
-    const open = only.unjudged === undefined ? '' : ` undecided: ${whyOpen(only, only.unjudged)}`;
+    const open = only.unjudged === undefined ? '' : ` undecided: ${whyUndecided(only.unjudged, only)}`;
     lines.push(
       `${mark(only.verdict, paint)} ${only.level}${open}   ${counted}`,
       ...(isMeasured(only.level) ? measured(result, paint) : []),
@@ -48,30 +53,27 @@ function isMeasured(level: ConsistencyLevel): boolean {
   return level === 'bounded-staleness' || level === 'eventual' || level === 'strong-eventual';
 }
 
-function mark(verdict: LevelVerdict['verdict'], paint: Painter): string {
-  return verdict === 'ok' ? paint.good('✓') : verdict === 'violation' ? paint.bad('✗') : paint.unsure('?');
-}
-
-/** What is broken, of the weakest, and the strongest that holds. */
+/** Names the weakest violated levels and the strongest levels that hold. */
 function headline({ verdict, strongest, levels }: ConsistencyResult): string {
   if (verdict === 'ok') return `holds: ${strongest.join(', ')}`;
   const broken = levels.filter((one) => one.verdict === 'violation' && one.follows === undefined);
   const named = broken.slice(0, BROKEN_NAMED).map(({ level }) => level);
   const more = broken.length > named.length ? ` and ${broken.length - named.length} more` : '';
   const what = verdict === 'violation' ? `not ${named.join(', ')}${more}` : 'undecided';
-  if (strongest.length > 0) return `${what}; the strongest that holds: ${strongest.join(', ')}`;
-  return `${what}; nothing ${levels.every((one) => one.verdict === 'violation') ? 'holds' : 'is known to hold'}`;
+  if (strongest.length > 0) return `${what}; strongest that holds: ${strongest.join(', ')}`;
+  return `${what}; no level ${levels.every((one) => one.verdict === 'violation') ? 'holds' : 'is known to hold'}`;
 }
 
-function whyOpen({ spent, longest }: LevelVerdict, unjudged: Unjudged): string {
+/** Explains why a level is undecided, with the resources used and the longest order found if they are given. */
+export function whyUndecided(unjudged: Unjudged, { spent, longest }: Partial<LevelVerdict> = {}): string {
   if (unjudged === 'operations') return `it is ${OTHER_OPERATIONS}`;
-  if (unjudged === 'hidden') return 'nobody can tell: the answers do not show which updates were seen';
-  if (unjudged === 'no-late-reads') return 'nobody can tell: nothing was read after the last write had ended';
+  if (unjudged === 'hidden') return 'the results do not reveal which updates each read saw';
+  if (unjudged === 'no-late-reads') return 'there are no reads after the last write completed';
   const order = longest && `; the longest order found has ${longest.operations} of ${longest.of} operations`;
   return `${endedAfter(unjudged, spent)}${order ?? ''}`;
 }
 
-/** The levels that cannot be judged for what the clients did, all at once. */
+/** Lists, as one entry, the levels that cannot be checked because of the kinds of operation in the history. */
 function ofOtherOperations({ levels }: ConsistencyResult, paint: Painter, columnsMax: number): string[] {
   const names = levels.filter(({ unjudged }) => unjudged === 'operations').map(({ level }) => level);
   if (names.length === 0) return [];
@@ -93,12 +95,10 @@ function row(one: LevelVerdict, paint: Painter): string {
   const { level, verdict, follows, unjudged } = one;
   const why =
     unjudged !== undefined
-      ? whyOpen(one, unjudged)
+      ? whyUndecided(unjudged, one)
       : follows === undefined
         ? consistencyLevels[level].says
-        : verdict === 'ok'
-          ? `follows from ${follows}`
-          : `falls with ${follows}`;
+        : describeImplication(verdict, follows);
   return `  ${mark(verdict, paint)} ${level.padEnd(NAME_WIDTH)} ${paint.dim(why)}`;
 }
 
@@ -107,22 +107,20 @@ function measured({ staleness, convergence }: ConsistencyResult, paint: Painter)
   if (staleness !== null) {
     const { staleReads, reads, versions, us } = staleness;
     const worst =
-      staleReads === 0 ? '' : `, at most ${versions} version${versions === 1 ? '' : 's'} and ${ms(us)} (at the least)`;
-    lines.push(paint.dim(`  ${staleReads} of ${reads} reads were behind${worst}`));
+      staleReads === 0
+        ? ''
+        : `; the worst by at least ${versions} version${versions === 1 ? '' : 's'} and ${formatMillis(us)}`;
+    lines.push(paint.dim(`  ${staleReads} of ${reads} reads were stale${worst}`));
   }
   if (convergence !== null && convergence.keysRead > 0) {
     const { keysRead, keys, us } = convergence;
     lines.push(
       paint.dim(
-        `  ${keysRead} of ${keys} keys were read after their last write; the last answer that was not the final one: ${us === 0 ? 'none' : `${ms(us)} after it`}`,
+        `  ${keysRead} of ${keys} keys were read after their last write; ${us === 0 ? 'all those reads returned the final value' : `the last outdated read began ${formatMillis(us)} after it`}`,
       ),
     );
   }
   return lines;
-}
-
-function ms(us: number): string {
-  return `${(us / 1000).toFixed(3)} ms`;
 }
 
 function violation(one: LevelVerdict, paint: Painter, counted: string, columnsMax: number): string[] {
@@ -135,12 +133,12 @@ function violation(one: LevelVerdict, paint: Painter, counted: string, columnsMa
 
 function because({ pattern, says, steps, operations, minimal }: LevelEvidence, paint: Painter): string[] {
   const size = paint.dim(
-    `  ${operations.length} operation${operations.length === 1 ? '' : 's'}${minimal ? ', none of which can be left out' : ''}`,
+    `  ${operations.length} operation${operations.length === 1 ? '' : 's'}${minimal ? ', none of which can be removed' : ''}`,
   );
   if (steps.length === 0) return [`  ${paint.bad(pattern)}: ${says}`, size];
   const texts = new Map(operations.map((operation) => [operation.id, operation.text]));
   return [
-    `  ${paint.bad(pattern)}: what must come before what goes round in a circle`,
+    `  ${paint.bad(pattern)}: these ordering constraints form a cycle`,
     ...steps.map(
       (step) =>
         `    ${texts.get(step.from) ?? String(step.from)}  →  ${texts.get(step.to) ?? String(step.to)}   ${paint.dim(step.says)}`,

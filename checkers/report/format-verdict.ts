@@ -4,17 +4,21 @@ import { drawBars } from './bars.js';
 import { painter, type Painter } from './paint.js';
 import { endedAfter } from './spent.js';
 
+/** The options of the text reports. */
 export interface FormatOptions {
-  /** With ANSI colours. */
+  /** Whether to use ANSI colours. Defaults to false. */
   readonly colour?: boolean;
-  /** How wide a drawing may be, in characters. */
+  /** The maximum width of a timeline, in characters. Defaults to 120. */
   readonly columnsMax?: number;
 }
 
 const KEYS_SHOWN = 5;
 const COLUMNS_MAX = 120;
 
-/** The verdict as a person reads it, several lines without a line end at the last: the evidence first. */
+/**
+ * Formats a linearizability result as multi-line text, with a timeline for each violated key that has evidence. There
+ * is no trailing newline.
+ */
 export function formatVerdict(result: LinearizabilityResult, options: FormatOptions = {}): string {
   const paint = painter(options.colour === true);
   const counted = `${result.operations} operations, model ${result.model}`;
@@ -28,12 +32,12 @@ export function formatVerdict(result: LinearizabilityResult, options: FormatOpti
     .slice(0, KEYS_SHOWN)
     .map((key) => violation(key, paint, counted, options.columnsMax ?? COLUMNS_MAX));
   if (violated.length > KEYS_SHOWN) parts.push(`  and ${violated.length - KEYS_SHOWN} more keys`);
-  // Without evidence nothing was asked for but the first.
+  // Without evidence, the check stops at the first violation by design, so the other keys are not worth mentioning.
   const isExplained = violated.some((key) => key.evidence !== undefined);
   return [...parts, ...(isExplained ? leftOpen(result.keys, paint) : [])].join('\n');
 }
 
-/** Keys that nobody waited for, once another one was violated. */
+/** Lists the keys left undecided because another key was violated. */
 function leftOpen(keys: readonly KeyVerdict[], paint: Painter): string[] {
   const open = keys.filter(({ openBecause }) => openBecause !== undefined);
   if (open.length === 0) return [];
@@ -41,26 +45,28 @@ function leftOpen(keys: readonly KeyVerdict[], paint: Painter): string[] {
   const more = open.length > KEYS_SHOWN ? ` and ${open.length - KEYS_SHOWN} more` : '';
   const which = `${open.length === 1 ? 'key' : 'keys'} ${names.join(', ')}${more}`;
   return [
-    paint.dim(`  ${which}: not judged to the end, as this is a violation already (--every-key, or everyKey, does)`),
+    paint.dim(
+      `  ${which}: not fully checked, because a violation was already found (use --every-key or everyKey to check all keys)`,
+    ),
   ];
 }
 
 function undecided(result: LinearizabilityResult, paint: Painter, counted: string): string {
   const open = result.keys.filter((key) => key.verdict === 'undecided');
   const lines = open.slice(0, KEYS_SHOWN).map((key) => {
-    return `    ${named(key)}the first ${key.returnedBefore ?? 0} of ${key.operations} operations to return can be ordered; the rest is open${standing(key)}`;
+    return `    ${named(key)}the first ${key.returnedBefore ?? 0} of ${key.operations} operations to return are linearizable; the rest are undecided${standing(key)}`;
   });
   const head = `${paint.unsure('?')} undecided: ${endedAfter(result.exhausted ?? 'steps', result)}   ${paint.dim(counted)}`;
   return [head, ...lines].join('\n');
 }
 
-/** What may hold where the frontier stood. */
+/** Describes the possible states at the position that the frontier reached. */
 function standing({ frontier }: KeyVerdict): string {
   const first = frontier?.shown[0];
   if (frontier === undefined || first === undefined) return '';
   const { configurations } = frontier;
   const more = configurations === 1 ? '' : `, or one of ${configurations - 1} others`;
-  return `; the state there may be ${first.state}${more}`;
+  return `; the state at that point may be ${first.state}${more}`;
 }
 
 function named(key: KeyVerdict): string {
@@ -92,13 +98,13 @@ function longest(evidence: Evidence, paint: Painter): string[] {
   const more = evidence.longest.length - 1;
   const others = more === 0 ? '' : `   (and ${more} more such order${more === 1 ? '' : 's'})`;
   const order = shown.length === 0 ? 'nothing' : shown.join(', ');
-  return [paint.dim(`  the longest order that fits: ${order}; then the state is ${best.state}${others}`)];
+  return [paint.dim(`  longest valid order: ${order}; the state is then ${best.state}${others}`)];
 }
 
 function footing(key: KeyVerdict, evidence: Evidence, paint: Painter): string {
   const size = evidence.part.length;
-  const free = evidence.free.length === 0 ? '' : `, and ${evidence.free.length} as if never answered`;
+  const free = evidence.free.length === 0 ? '' : `, plus ${evidence.free.length} whose results are ignored`;
   const kept = size === key.operations ? `all ${size} operations` : `${size} of ${key.operations} operations${free}`;
-  const rest = evidence.minimal ? 'already not linearizable without the others' : 'perhaps not the smallest such part';
+  const rest = evidence.minimal ? 'these alone are not linearizable' : 'possibly not minimal';
   return paint.dim(`  ${kept}${size === key.operations ? '' : `: ${rest}`}`);
 }

@@ -11,22 +11,24 @@ import type { EvidenceBar, EvidenceData, EvidenceOrder, Picture } from './eviden
 import { momentsOf } from './orders.js';
 import { pictureOfKeys, pictureOfLevels, pictureOfTransactions, type TransactionsFound } from './pictures.js';
 
+/** The input of `evidenceData`. */
 export interface EvidenceSource {
   readonly history: History;
-  /** Events of faults and leaders, if they are not in the history itself. */
+  /** Fault and leader events, if they are not part of `history`. */
   readonly nemesis?: History | undefined;
   /** Undefined for transactions and workloads. */
   readonly model?: AnyModel | undefined;
+  /** The check result to draw. */
   readonly judgement?: Judgement | undefined;
-  /** @deprecated Give the `judgement`. */
+  /** @deprecated Pass `judgement` instead. */
   readonly linearizability?: LinearizabilityResult | undefined;
-  /** @deprecated Give the `judgement`. */
+  /** @deprecated Pass `judgement` instead. */
   readonly levels?: ConsistencyResult | undefined;
-  /** @deprecated Give the `judgement`. */
+  /** @deprecated Pass `judgement` instead. */
   readonly transactions?: TransactionsFound | undefined;
 }
 
-/** The data of a picture, from a history and the verdict on it. */
+/** Builds the data for a timeline diagram from a history and its check result. */
 export function evidenceData(source: EvidenceSource): EvidenceData {
   const operations = operationsOf(source.history);
   const timed = operations.some(({ invokedAt, call }) => invokedAt !== call);

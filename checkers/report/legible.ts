@@ -1,15 +1,12 @@
 /**
- * What a terminal acts on, or hides, instead of showing it: control characters (ESC and the 8-bit CSI among them), line and
- * paragraph separators, halves of surrogate pairs, and what turns the direction of the text after it.
+ * Characters that a terminal interprets or hides: control characters (including ESC and the 8-bit CSI), line and
+ * paragraph separators, lone surrogates and bidirectional controls.
  */
 const UNSHOWN = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 
 /**
- * A text from elsewhere on one line, as it may be shown: what a terminal would act on is written as JSON writes it, so that
- * JSON stays the same JSON.
- *
- * @example
- * legible('a\u001b[31mb'); // => "a\\u001b[31mb"
+ * Makes untrusted text safe to print on one line. Characters that a terminal would interpret are replaced by JSON
+ * escapes, so JSON text keeps its meaning.
  */
 export function legible(text: string): string {
   return text.replace(UNSHOWN, escaped);

@@ -7,9 +7,9 @@ const FIRST_SHOWN = 12;
 const LAST_SHOWN = 3;
 
 /**
- * The orders that prove a verdict, one line each. A long one is cut in its middle, with the number of operations that were left out.
+ * Formats the orders that prove a verdict, one per line. The middle of a long order is replaced by a count.
  *
- * @param text the text of an operation, given the `index` of its invocation.
+ * @param text returns the description of an operation, given the `index` of its invocation.
  */
 export function formatOrders(
   orders: readonly FoundOrder[],
@@ -26,22 +26,23 @@ export function formatOrders(
   const more = orders.length - ORDERS_SHOWN;
   if (more > 0) lines.push(`    and ${more} more keys`);
   const isCut = more > 0 || orders.some(({ operations }) => operations.length > FIRST_SHOWN + LAST_SHOWN + 1);
-  const all = isCut ? paint.dim('  (all of it: --json, or --html)') : '';
-  return [`  an order that explains what was seen${all}`, ...lines].join('\n');
+  const all = isCut ? paint.dim('  (use --json or --html to see it in full)') : '';
+  return [`  an order that explains the results${all}`, ...lines].join('\n');
 }
 
 interface Span {
   readonly from: number;
-  /** Null if it may never have returned. */
+  /** Null if the operation is indeterminate. */
   readonly to: number | null;
 }
 
-/** A moment leaves room for so many of the operations that follow. */
+/** Each point leaves room for at most this many of the following operations. */
 const AHEAD_MAX = 16;
 
 /**
- * A moment for each operation of an order, rising, each between its call and its return. Undefined where the order is not that of the
- * times: a serializable history need not keep real time, and clocks may disagree with the order of events.
+ * Assigns increasing linearization points to an order, each between its operation's invocation and return. Returns
+ * undefined if the order contradicts the timestamps. This can happen because a serializable history need not respect
+ * real time, or because clocks disagree with the event order.
  */
 export function momentsOf(spans: readonly Span[]): readonly number[] | undefined {
   const latest = new Array<number>(spans.length);

@@ -6,11 +6,11 @@ import type { TransactionsResult } from '../transactions/transactions.js';
 import { showValue } from '../values.js';
 import type { EvidenceArrow, EvidenceData, EvidenceFinding, Picture } from './evidence-data.js';
 
-/** The part of a verdict on transactions that their picture shows. */
+/** The fields of a transaction result that a diagram needs. */
 export type TransactionsFound = Pick<TransactionsResult, 'verdict' | 'anomalies'> &
   Partial<Pick<TransactionsResult, 'strongest'>> & { readonly consistency: string };
 
-/** The findings on transactions: each anomaly with its circle, or with arrows between its two transactions. */
+/** Builds the findings for transactions: each anomaly with its cycle, or with arrows between its two transactions. */
 export function pictureOfTransactions(found: TransactionsFound): Picture {
   const findings = found.anomalies.map((one): EvidenceFinding => ({
     title: [one.name, one.alias, one.sql && `SQL: ${one.sql}`].filter((name) => name !== undefined).join(', '),
@@ -22,16 +22,21 @@ export function pictureOfTransactions(found: TransactionsFound): Picture {
     ...(one.cycle.length === 0 && { arrows: arrowsOf(one) }),
   }));
   const { verdict, consistency: level, strongest = [] } = found;
-  const left = `may still be: ${strongest.length === 0 ? 'nothing' : strongest.join(', ')}`;
+  const left = `strongest not ruled out: ${strongest.length === 0 ? 'none' : strongest.join(', ')}`;
   return { verdict, title: level === 'all' ? left : headOf(verdict, level), findings };
 }
 
-/** The findings on linearizability: for each key that breaks it, the operation that fits nowhere. */
+/**
+ * Builds the findings for linearizability: one per violated key, highlighting the operation that cannot be linearized.
+ */
 export function pictureOfKeys({ verdict, keys }: Pick<LinearizabilityResult, 'verdict' | 'keys'>): Picture {
   return { verdict, title: headOf(verdict, 'linearizable'), findings: keysFound(keys) };
 }
 
-/** The findings on levels of consistency: the evidence against each broken level. A level that is broken only because a weaker one is has none. */
+/**
+ * Builds the findings for consistency levels. A level that is violated only because a weaker one is has no finding of
+ * its own.
+ */
 export function pictureOfLevels({ verdict, levels, strongest, linearizability }: ConsistencyResult): Picture {
   const findings = keysFound(linearizability?.keys ?? []);
   for (const { level, evidence } of levels) {
@@ -74,7 +79,10 @@ function circleOf(
   return { steps: labelled, arrows: labelled };
 }
 
-/** For an anomaly of two transactions that is no circle: the labels of the arrow from the first to the second, and of the one back. */
+/**
+ * For two-transaction anomalies without a cycle, the labels of the arrow from the first to the second and of the arrow
+ * back.
+ */
 const BETWEEN: Readonly<Partial<Record<AnomalyName, readonly [there: string, back?: string]>>> = {
   'duplicate-append': ['wr'],
   G1a: ['wr'],

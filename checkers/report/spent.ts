@@ -1,14 +1,19 @@
 import type { Exhausted, Spent } from '../budget.js';
 
 const WHAT: Readonly<Record<Exhausted, string>> = {
-  steps: 'the budget of steps',
-  memory: 'the budget of memory',
-  stopped: 'the time that was given',
+  steps: 'the step budget',
+  memory: 'the memory budget',
+  stopped: 'the time limit',
 };
 
-/** What ran out, and what had been spent by then. */
+/** Describes which resource ran out. */
+export function ranOut(exhausted: Exhausted): string {
+  return `${WHAT[exhausted]} ran out`;
+}
+
+/** Describes which resource ran out and how much had been used. */
 export function endedAfter(exhausted: Exhausted, spent: Spent | undefined): string {
-  return `${WHAT[exhausted]} ended${spent === undefined ? '' : ` after ${spentInWords(spent)}`}`;
+  return `${ranOut(exhausted)}${spent === undefined ? '' : ` after ${spentInWords(spent)}`}`;
 }
 
 function spentInWords({ steps, memoryBytes }: Spent): string {

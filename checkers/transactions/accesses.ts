@@ -1,14 +1,14 @@
 import { NOBODY, type ReadsFrom } from './dependencies.js';
 import type { Read, Table, Write } from './table.js';
 
-/** One read of what another transaction wrote. */
+/** A read of another transaction's write. */
 export interface ReadFrom {
   readonly key: number;
   /** The writer, or INITIAL. */
   readonly from: number;
 }
 
-/** Which versions each transaction read and which keys it wrote, whatever the keys hold. */
+/** The versions that each transaction read and the keys that it wrote, independent of the data type. */
 export class Accesses {
   private known:
     { readonly reads: readonly (readonly ReadFrom[])[]; readonly written: readonly (readonly number[])[] } | undefined;
@@ -19,17 +19,17 @@ export class Accesses {
     private readonly sourceOf: ReadsFrom['sourceOf'],
   ) {}
 
-  /** In the order of the steps. */
+  /** The reads of each transaction, in program order. */
   get reads(): readonly (readonly ReadFrom[])[] {
     return this.all.reads;
   }
 
-  /** Each key once. */
+  /** The distinct keys that each transaction wrote. */
   get written(): readonly (readonly number[])[] {
     return this.all.written;
   }
 
-  /** Made when first asked for: most histories of lists do without. */
+  /** Computed lazily, because most list-append histories do not need it. */
   private get all(): NonNullable<Accesses['known']> {
     const { table } = this;
     return (this.known ??= {
@@ -49,7 +49,7 @@ export class Accesses {
     return found;
   }
 
-  /** The transactions that read what this one wrote to the key. */
+  /** Returns the transactions that read `writer`'s write of the key. */
   readonly readersOf = (key: number, writer: number): readonly number[] => {
     let byWriter = this.readers.get(key);
     if (byWriter === undefined) {

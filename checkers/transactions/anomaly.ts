@@ -6,62 +6,77 @@ import { describePhenomena, PHENOMENA, phenomenonOf, type Phenomenon } from './p
 import type { Table } from './table.js';
 import { textOf } from './transaction.js';
 
-/** A transaction as evidence shows it: plain data, enough to draw it as a bar or a box. */
+/** A transaction as it appears in evidence. It is plain data, with enough detail to draw it. */
 export interface ShownTransaction {
   /** The `index` of its invocation. */
   readonly id: number;
+  /** The name used in messages, such as `T4`. */
   readonly name: string;
   readonly process: ProcessId;
   readonly node?: string;
+  /** The steps, such as `r x = [1], append y 2`. */
   readonly text: string;
   readonly outcome: 'ok' | 'failed' | 'unknown';
-  /** Positions in the history; null when it never surely returned. */
+  /** The history position of the invocation. */
   readonly call: number;
+  /** The history position of the completion, or null if the outcome is unknown. */
   readonly return: number | null;
+  /** The time of the invocation, in microseconds. */
   readonly invokedAt: Micros;
+  /** The time of the completion in microseconds, or null if the outcome is unknown. */
   readonly returnedAt: Micros | null;
 }
 
-/** One arrow of a cycle: `from` comes before `to`. */
+/** One edge of a dependency cycle: `from` must precede `to`. */
 export interface CycleStep {
-  /** `id`s of transactions. */
+  /** The `id` of the source transaction. */
   readonly from: number;
+  /** The `id` of the target transaction. */
   readonly to: number;
-  /** Overwrote, was read by, was missed by; did before in one session; ended before the other began. */
+  /**
+   * `ww`: `to` overwrote a write of `from`. `wr`: `to` read a write of `from`. `rw`: `from` missed a write of `to`.
+   * `process`: session order. `realtime`: `from` completed before `to` began.
+   */
   readonly type: 'ww' | 'wr' | 'rw' | 'process' | 'realtime';
+  /** The key of a `ww`, `wr` or `rw` edge. */
   readonly key?: Value;
-  /** How this is known: `T4 read x = [1] without T2's append of 2`. */
+  /** The reason for the edge, such as `T4 read x = [1] without T2's append of 2`. */
   readonly says: string;
 }
 
+/** One anomaly found in a history of transactions, with its evidence. */
 export interface Anomaly {
   readonly name: AnomalyName;
-  /** What textbooks call it, where that is another name. */
+  /** The common textbook name, if it differs from `name`. */
   readonly alias?: string;
-  /** What the SQL standard, or the critique of it (Berenson et al., 1995), calls it: `write skew (A5B)`. */
+  /** The name in the SQL standard or in Berenson et al.'s critique of it (1995), such as `write skew (A5B)`. */
   readonly sql?: string;
-  /** The same by its codes. */
+  /** The codes of the phenomena in `sql`. */
   readonly phenomena: readonly Phenomenon[];
+  /** A description of what happened, with the values involved. */
   readonly says: string;
-  /** The weakest levels that it refutes. */
+  /** The weakest isolation levels that this anomaly violates. */
   readonly refutes: readonly IsolationLevel[];
   readonly key?: Value;
+  /** The transactions involved. */
   readonly transactions: readonly ShownTransaction[];
-  /** Empty for anomalies that are no cycles. The last step ends where the first began. */
+  /**
+   * The edges of the cycle, or an empty list if the anomaly is not a cycle. The last edge ends where the first begins.
+   */
   readonly cycle: readonly CycleStep[];
-  /** Where writers may have followed each other in several ways, and each way closes a cycle of its own: all of them. */
+  /** If the order of some writes is unknown and every possible order leads to a cycle, one case for each order. */
   readonly cases?: readonly RefutedCase[];
 }
 
 export interface RefutedCase {
-  /** `T0 committed before T1`. */
+  /** The assumption for this case, such as `T0 committed before T1`. */
   readonly assumed: string;
   readonly cycle: readonly CycleStep[];
 }
 
 const SHOWN_MAX = 4;
 
-/** Gathers anomalies: of each name the first few whole, and the smallest; of the others the number. */
+/** Collects anomalies. For each name it counts all occurrences and keeps a few examples, preferring small ones. */
 export class Findings {
   readonly counts = new Map<AnomalyName, number>();
   readonly refuted = new Set<IsolationLevel>();
@@ -71,8 +86,8 @@ export class Findings {
   constructor(private readonly table: Table) {}
 
   /**
-   * @param says asked only for those that are kept.
-   * @param involved numbers of transactions.
+   * @param involved the indices of the transactions.
+   * @param says is only called if the anomaly is kept.
    */
   add(
     name: AnomalyName,
@@ -111,7 +126,7 @@ export class Findings {
     };
   }
 
-  /** What was found already may refute more levels than its name tells. @returns false where there is no such anomaly. */
+  /** Records that an existing anomaly violates additional levels. Returns false if there is no such anomaly. */
   refuteMore(name: AnomalyName, says: string, levels: readonly IsolationLevel[]): boolean {
     const at = this.anomalies.findIndex((one) => one.name === name && one.says === says);
     const found = this.anomalies[at];
@@ -121,7 +136,10 @@ export class Findings {
     return true;
   }
 
-  /** Where to keep it: at the end, or instead of a larger one that refutes the same. */
+  /**
+   * Returns the index at which to store an anomaly: at the end, or in place of a larger one that refutes no other
+   * levels. Undefined means discard it.
+   */
   private placeFor(
     name: AnomalyName,
     count: number,
@@ -136,7 +154,7 @@ export class Findings {
     return larger === -1 ? undefined : larger;
   }
 
-  /** How often each phenomenon of SQL was found. */
+  /** Returns how often each SQL phenomenon was found. */
   phenomena(): Readonly<Record<Phenomenon, number>> {
     return Object.fromEntries(PHENOMENA.map((one) => [one, this.seen.get(one) ?? 0])) as Record<Phenomenon, number>;
   }

@@ -1,30 +1,30 @@
 import type { Allowance } from '../budget.js';
 
-/** Numbers of a yes-or-no question: 2q says yes, 2q + 1 says no. */
+/** A Boolean literal: 2q means that variable q is true, and 2q + 1 that it is false. */
 export type Literal = number;
 
 export const not = (literal: Literal): Literal => literal ^ 1;
 
-/** Answers that cannot all be right, and what shows it. */
+/** A set of literals that cannot all be true, with supporting evidence. */
 export interface Conflict {
   readonly answers: readonly Literal[];
-  /** Nodes of the graph that take part. */
+  /** The graph nodes involved. */
   readonly shownBy: readonly number[];
 }
 
-/** What an answer has to do with the rest of the world. */
+/** The theory solver that gives the literals their meaning, as in SMT. */
 export interface Theory {
-  /** Lets the answer count. @returns a conflict of it with others that count. */
+  /** Asserts a literal. Returns a conflict if it contradicts the literals asserted so far. */
   accept(answer: Literal): Conflict | undefined;
   takeBack(answer: Literal): void;
 }
 
-/** At least one of its literals is true. */
+/** A disjunction of literals. */
 interface Clause {
-  /** The first two are watched: a clause is looked at when one of them becomes false. */
+  /** The first two literals are watched: the clause is visited when one of them becomes false. */
   readonly literals: Literal[];
   readonly shownBy: readonly number[];
-  /** What it was derived from. */
+  /** The clauses from which this one was derived. */
   readonly parents: readonly Clause[];
 }
 
@@ -34,18 +34,19 @@ const LITERAL_BYTES = 16;
 const QUESTION_BYTES = 80;
 
 /**
- * Looks for answers to questions that go together with a theory. From each conflict it learns a clause that forbids its reason
- * (the first unique implication point), and goes back to where that clause decides something: Marques-Silva and Sakallah,
- * *GRASP*, 1999; clauses are watched as in Moskewicz et al., *Chaff*, 2001.
+ * A conflict-driven clause learning (CDCL) solver that searches for an assignment consistent with a theory. From each
+ * conflict it learns a clause at the first unique implication point and backjumps to the level at which that clause
+ * becomes unit (Marques-Silva and Sakallah, *GRASP*, 1999). It uses two watched literals per clause (Moskewicz et al.,
+ * *Chaff*, 2001).
  */
 export class ClauseLearner {
-  /** By literal: is it the answer? */
+  /** Indexed by literal. */
   private readonly isTrue: boolean[] = [];
   private readonly watchers: Clause[][] = [];
-  /** By question: how many decisions had been made when it was answered, and the clause that forced it. */
+  /** For each variable, the decision level at which it was assigned. `reason` is the clause that implied it. */
   private readonly depth: number[] = [];
   private readonly reason: (Clause | undefined)[] = [];
-  /** Answers in the order in which they were given. */
+  /** The assigned literals, in assignment order. */
   private readonly trail: Literal[] = [];
   private readonly decidedAt: number[] = [];
   private next = 0;
@@ -56,7 +57,7 @@ export class ClauseLearner {
     private readonly allowance: Allowance,
   ) {}
 
-  /** @returns the number of a new question. */
+  /** Creates a variable and returns its number. */
   ask(): number {
     this.allowance.memory.take(QUESTION_BYTES);
     this.isTrue.push(false, false);
@@ -74,19 +75,19 @@ export class ClauseLearner {
     return !this.holds(2 * question) && !this.holds(2 * question + 1);
   }
 
-  /** Tries an answer to an open question, and learns until nothing contradicts. */
+  /** Assigns a literal as a decision, then propagates and resolves any conflicts. */
   decide(answer: Literal): void {
     this.decidedAt.push(this.trail.length);
     this.answer(answer, undefined);
     this.settle(this.propagate());
   }
 
-  /** Learns from a conflict that was found elsewhere. */
+  /** Learns from a conflict that the caller found. */
   learn(conflict: Conflict): void {
     this.settle(clauseOf(conflict));
   }
 
-  /** Everything that shows that there are no such answers; undefined as long as there may be some. */
+  /** The graph nodes involved in the proof of unsatisfiability, or undefined if there is no such proof yet. */
   get refutedBy(): ReadonlySet<number> | undefined {
     if (this.refutation === undefined) return undefined;
     const found = new Set<number>();
@@ -106,7 +107,7 @@ export class ClauseLearner {
     const question = literal >> 1;
     this.isTrue[literal] = true;
     this.depth[question] = this.decidedAt.length;
-    // What no decision led to stays true: from now on it stands for all that it follows from.
+    // An assignment at level 0 is permanent, so store its whole derivation as one unit clause.
     this.reason[question] =
       reason !== undefined && this.decidedAt.length === 0 ? this.certain(reason, literal) : reason;
     this.trail.push(literal);
@@ -118,7 +119,7 @@ export class ClauseLearner {
     return { literals: [literal], shownBy: [], parents: [reason, ...parents] };
   }
 
-  /** Draws all conclusions. @returns a clause that has become false. */
+  /** Runs unit and theory propagation. Returns a falsified clause if there is a conflict. */
   private propagate(): Clause | undefined {
     while (this.next < this.trail.length) {
       const answer = this.trail[this.next++] as Literal;
@@ -129,7 +130,7 @@ export class ClauseLearner {
     return undefined;
   }
 
-  /** Looks at the clauses that watch a literal which has become false. */
+  /** Visits the clauses that watch a literal that has become false. */
   private visit(wrong: Literal): Clause | undefined {
     const watching = this.watchers[wrong] as Clause[];
     this.allowance.spend(watching.length);
@@ -166,7 +167,7 @@ export class ClauseLearner {
     }
   }
 
-  /** Goes back to the first place where a new clause leaves one literal, which is thereby true. */
+  /** Backjumps to the lowest level at which a learned clause is unit, and asserts its remaining literal. */
   private follow(clause: Clause): Clause | undefined {
     const { literals } = clause;
     const depths = literals.map((literal) => this.depth[literal >> 1] as number);
@@ -181,7 +182,10 @@ export class ClauseLearner {
     return this.propagate();
   }
 
-  /** From a clause that is false: the one that names, of the last decision and what followed from it, a single answer, first. */
+  /**
+   * Resolves a falsified clause until it has one literal from the current decision level (the first UIP). That literal
+   * comes first in the result.
+   */
   private learned(broken: Clause): Clause {
     const now = this.decidedAt.length;
     const seen = new Set<number>();

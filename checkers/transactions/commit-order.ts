@@ -5,23 +5,26 @@ import { guaranteeOf, type Guarantee, type IsolationLevel } from './levels.js';
 import type { Transaction, TransactionKind } from './transaction.js';
 import { INITIAL, VersionsInOrder, type ReadInOrder } from './versions-in-order.js';
 
-/** The order that proves a level: replay it and every read comes out as it was seen. */
+/** A commit order that proves an isolation level: replaying it reproduces the result of every read. */
 export interface CommitOrder {
-  /** Transactions by `id` (the `index` of their invocation), in the order in which they committed. */
+  /** The `id` of each transaction (the `index` of its invocation), in commit order. */
   readonly order: readonly number[];
-  /** Snapshot levels only: for each place in `order`, how many of `order` had committed when that transaction took its snapshot. */
+  /**
+   * For snapshot levels only: for each transaction in `order`, the number of transactions that had committed when it
+   * took its snapshot.
+   */
   readonly snapshots?: readonly number[];
 }
 
 type Fault = string | undefined;
 
 /**
- * Confirms an order of commits without a search, by code of its own: replays it, and compares each read with what the level lets it
- * see. The versions of a key follow each other as their writers do.
+ * Verifies a commit order independently of the search. It replays the order and compares each read with what the level
+ * allows it to see. The versions of a key are ordered by the commits of their writers.
  *
- * @param options `initial`: what registers hold at first, each or by key; null when left out
- * @returns what is wrong with it, or undefined.
- * @throws HistoryError as `transactions` does.
+ * @param options `initial` is the initial value of the registers, or a function of the key. It defaults to null.
+ * @returns a description of the flaw, or undefined if the order is valid.
+ * @throws HistoryError in the same cases as `transactions`.
  */
 export function commitOrderFault(
   history: History,
@@ -34,11 +37,12 @@ export function commitOrderFault(
   const order: Transaction[] = [];
   for (const id of proof.order) {
     const t = left.get(id);
-    if (t === undefined || t.outcome === 'failed') return `T${id} did not commit, or is in the order twice`;
+    if (t === undefined || t.outcome === 'failed') return `T${id} did not commit, or appears twice in the order`;
     left.delete(id);
     order.push(t);
   }
-  // Who got no answer and is not in the order counts as undone: read uncommitted lets others read that.
+  // An indeterminate transaction that is not in the order is treated as aborted. Only read uncommitted allows reading
+  // its writes.
   const undone = [...left.values()];
   const missing = undone.find(({ outcome }) => outcome === 'ok');
   if (missing !== undefined) return `T${missing.id} committed, but is not in the order`;
@@ -56,13 +60,15 @@ function first<T>(all: readonly T[], faultOf: (one: T, at: number) => Fault): Fa
   return undefined;
 }
 
-/** Goes through the order once; a transaction is known by its place there. */
+/** Replays a commit order once. Transactions are identified by their position in the order. */
 class Replay {
-  /** The transaction of its session before each one, and all whom each must see at once: through these it sees others. */
+  /** For each transaction, its predecessor in the session, and the transactions it must see directly (`causes`). */
   private readonly previous: number[] = [];
   private readonly causes: (readonly number[])[] = [];
   private readonly sessions = new ValueMap<number>();
-  /** Of each session or key, who so far was called last; and the same of those that read the latest version. */
+  /**
+   * For each session or key, the last-invoked transaction so far. `readersCalled` tracks this separately for readers.
+   */
   private readonly called = new ValueMap<Transaction>();
   private readonly readersCalled = new ValueMap<Transaction>();
 
@@ -73,7 +79,10 @@ class Replay {
     private readonly snapshots: readonly number[],
   ) {}
 
-  /** What had returned before another was called comes before it: anywhere, in a session, or where both use a key. */
+  /**
+   * Verifies that a transaction does not follow one that was invoked after it returned. Depending on the level, this
+   * applies globally, per session or per key.
+   */
   timeFault(t: Transaction, at: number): Fault {
     const { keeps } = this.guarantee;
     if (keeps === 'nothing') return undefined;
@@ -83,16 +92,16 @@ class Replay {
       const reads = ofKeys && lastBelow(this.versions.key(scope).writers, at + 1) !== at;
       const last = reads ? this.called.get(scope) : later(this.called.get(scope), this.readersCalled.get(scope));
       if (last !== undefined && t.return < last.call) {
-        return `T${t.id} had returned before T${last.id} was called, but comes after it`;
+        return `T${t.id} returned before T${last.id} was invoked, but is ordered after it`;
       }
-      // Those that read one version may stand in any order.
+      // Readers of the same version may be in any order.
       const among = reads ? this.readersCalled : this.called;
       among.set(scope, later(reads ? among.get(scope) : last, t) as Transaction);
       return undefined;
     });
   }
 
-  /** Does it read only what is there, and nothing that one of those overwrote whom it must see? */
+  /** Verifies that each read returns an existing version that no visible transaction has overwritten. */
   sightFault(t: Transaction, at: number): Fault {
     const reads = t.outcome === 'ok' ? this.versions.readsOf(at) : [];
     if (typeof reads === 'string') return reads;
@@ -105,23 +114,27 @@ class Replay {
     const besides = sees === 'causes' ? [previous] : sees === 'versions' ? overwritten : [];
     this.causes.push([...reads.map(({ from }) => from), ...besides]);
     const end = sees === 'snapshot' ? this.snapshots[at] : at;
-    if (end === undefined || !(end >= 0 && end <= at)) return `T${t.id} has no snapshot at or before its place`;
+    if (end === undefined || !(end >= 0 && end <= at))
+      return `T${t.id} has no snapshot at or before its position in the order`;
     const late = sees === 'snapshot' ? this.missingInSnapshot(t, end, at, overwritten) : undefined;
     if (late !== undefined)
-      return `T${t.id} took its snapshot before ${this.versions.nameOf(late)} committed, which it may not miss`;
+      return `T${t.id} took its snapshot before ${this.versions.nameOf(late)} committed, but must see that transaction`;
     return first(reads, (read, i) => {
       const { key, from, says } = read;
-      if (from >= end) return `${says()} of ${this.versions.nameOf(from)}, which committed after its snapshot`;
+      if (from >= end) return `${says()}, written by ${this.versions.nameOf(from)}, which committed after the snapshot`;
       if (lastBelow(key.writers, end) <= from) return undefined;
       const seen = this.seenBy(at, reads, i);
       const stale = key.writers.find((place) => place > from && place < end && (seen === 'all' || seen.has(place)));
       return stale === undefined
         ? undefined
-        : `${says()}, and must see ${this.versions.nameOf(stale)}, which overwrote that`;
+        : `${says()}, but must see ${this.versions.nameOf(stale)}, which overwrote that value`;
     });
   }
 
-  /** Of two that write one key, the later one sees the other; so it is in a session, and in real time, where they count. */
+  /**
+   * Returns a transaction that the snapshot must include but does not: an earlier writer of the same key or, depending
+   * on the level, a predecessor in the session or in real time.
+   */
   private missingInSnapshot(
     t: Transaction,
     end: number,
@@ -136,7 +149,10 @@ class Replay {
     return undefined;
   }
 
-  /** Whom the transaction at this place must see, as far as they come after the version that its read `i` returned. */
+  /**
+   * Returns the transactions that the one at position `at` must see. Only those after the version returned by its read
+   * `i` are guaranteed to be included.
+   */
   private seenBy(at: number, reads: readonly ReadInOrder[], i: number): ReadonlySet<number> | 'all' {
     const { sees, keeps } = this.guarantee;
     if (sees === 'latest' || sees === 'snapshot') return 'all';
@@ -149,7 +165,7 @@ class Replay {
       for (; place > floor; place = this.previous[place] as number) seen.add(place);
       return seen;
     }
-    // A Set also walks over what is added on the way.
+    // Set iteration also visits the items added during the loop.
     for (const place of seen) if (place > floor) for (const cause of this.causes[place] as number[]) seen.add(cause);
     return seen;
   }
@@ -159,7 +175,7 @@ function later(a: Transaction | undefined, b: Transaction | undefined): Transact
   return a === undefined || (b !== undefined && b.call > a.call) ? b : a;
 }
 
-/** The last of these places, which rise, before `end`; INITIAL where there is none. */
+/** Returns the last of the sorted `places` that is below `end`, or INITIAL if there is none. */
 function lastBelow(places: readonly number[], end: number): number {
   let [low, high] = [0, places.length];
   while (low < high) {

@@ -10,33 +10,39 @@ import { showRead } from './transaction.js';
 import type { Missed, VisibleWrites } from './visible-writes.js';
 import type { Guarantee } from './levels.js';
 
-/** A circle of commits with its reasons, and everybody who takes part in it. */
+/** A cycle in the commit order, with its explanation and all transactions involved. */
 export interface FoundCircle {
   readonly transactions: readonly number[];
   readonly says: string;
   readonly cycle: readonly CycleStep[];
 }
 
-/** Says of each edge between commits why it is there; for those that were inferred, who read what and had to see whom. */
+/**
+ * Explains the edges of a commit-order cycle. For an inferred edge, it names the read and the transaction that the
+ * reader had to see.
+ */
 export class CommitReasons {
   constructor(
     private readonly table: Table,
     private readonly reads: ReadsFrom,
-    /** Session order or real time, and reads. */
+    /** The reads-from edges, plus session order or real time. */
     private readonly given: Graph,
     private readonly visible: VisibleWrites,
     private readonly guarantee: Guarantee,
     private readonly allowance: Allowance,
   ) {}
 
-  /** Somebody read the initial value although a write of it came before: what it had to see comes before it, and after it. */
+  /**
+   * Explains a read of the initial value by a transaction that had to see a write of that key. The writer must both
+   * precede and follow the reader.
+   */
   ofMissed({ reader, key, write }: Missed): FoundCircle {
     const path = this.pathTo(write, reader);
     const steps = path.nodes
       .slice(1)
       .map((to, i) => this.step(path.nodes[i] as number, to, path.kinds[i]!, path.keys[i]!));
     const name = showValue(this.table.key(key).name);
-    const says = `${this.readBy(reader, key, (read) => this.reads.sourceOf(read) === INITIAL)}, without ${this.table.nameOf(write)}’s ${this.wrote(write, key)}`;
+    const says = `${this.readBy(reader, key, (read) => this.reads.sourceOf(read) === INITIAL)}, without ${this.table.nameOf(write)}’s write of ${this.wrote(write, key)}`;
     const last: CycleStep = {
       from: this.id(reader),
       to: this.id(write),
@@ -47,7 +53,7 @@ export class CommitReasons {
     const why = steps.length === 0 ? '' : `: ${steps.map((step) => step.says).join('; then ')}`;
     return {
       transactions: path.nodes,
-      says: `${this.table.nameOf(reader)} read the initial value of ${name}, and had to see ${this.table.nameOf(write)}, which wrote it${why}`,
+      says: `${this.table.nameOf(reader)} read the initial value of ${name}, but had to see ${this.table.nameOf(write)}, which wrote that key${why}`,
       cycle: [...steps, last],
     };
   }
@@ -75,7 +81,7 @@ export class CommitReasons {
     const reader = path.at(-1) as number;
     const read = this.readBy(reader, key, (one) => this.reads.sourceOf(one) === to);
     const way = path.length > 2 ? ` (${path.map((t) => this.table.nameOf(t)).join(' → ')})` : '';
-    const says = `${read} of ${b} and had to see ${a}’s ${this.wrote(from, key)}${way}, so that ${a} committed before ${b}`;
+    const says = `${read} from ${b} and had to see ${a}’s write of ${this.wrote(from, key)}${way}, so ${a} committed before ${b}`;
     return { from: this.id(from), to: this.id(to), type: 'ww', key: this.table.key(key).name, says };
   }
 
@@ -83,23 +89,24 @@ export class CommitReasons {
     const common = { from: this.id(from), to: this.id(to) };
     if (kind === PROCESS) {
       const { process } = this.table.transaction(from);
-      const says = `process ${process} did ${this.table.nameOf(from)} before ${this.table.nameOf(to)}`;
+      const says = `process ${process} ran ${this.table.nameOf(from)} before ${this.table.nameOf(to)}`;
       return { ...common, type: 'process', says };
     }
     if (kind === REALTIME) {
-      const says = `${this.table.nameOf(from)} had returned before ${this.table.nameOf(to)} was called`;
+      const says = `${this.table.nameOf(from)} completed before ${this.table.nameOf(to)} began`;
       return { ...common, type: 'realtime', says };
     }
     const says = this.reads.explain(from, to, kind, key);
     return { ...common, type: kind === WR ? 'wr' : 'ww', key: this.table.key(key).name, says };
   }
 
-  /** Of each of these inferred edges, the first reader from whose reads it follows. */
+  /** For each of the given inferred edges, finds the first reader that implies it. */
   private readersOf(edges: readonly (readonly number[])[]): Map<string, number> {
     const wanted = new Set(edges.map((edge) => edge.join(' ')));
     const readers = new Map<string, number>();
     if (wanted.size === 0) return readers;
-    // As much again as it took to find the circle, which is not to be left without its reasons.
+    // Repeat the inference without a limit, so that the cycle is always explained. This costs as much as the first
+    // pass.
     const again = new Allowance({ steps: Infinity, memoryBytes: Infinity });
     this.visible.infer(
       this.guarantee.sees,
@@ -114,7 +121,7 @@ export class CommitReasons {
     return readers;
   }
 
-  /** The shortest way through sessions and reads. */
+  /** Returns the shortest path along session and reads-from edges. */
   private pathTo(from: number, to: number): { nodes: number[]; kinds: number[]; keys: number[] } {
     const { start, to: targets, kind, key } = this.given;
     const by = new Map<number, readonly [node: number, edge: number]>();

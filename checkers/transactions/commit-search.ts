@@ -7,27 +7,35 @@ import { CERTAIN, MovingOrder, type Circle, type KnownOrder } from './moving-ord
 import { CausalReplay, SerialReplay, SnapshotReplay, type Dispute, type Pair, type Replay } from './replay.js';
 import type { Transaction } from './transaction.js';
 
-/** The points in an order that explains every read; or all that shows that there is none; or what ran out before. */
+/**
+ * The result of the search: an order of points that explains every read, the transactions that prove there is none, or
+ * the exhausted resource.
+ */
 export type Searched =
   { readonly order: Int32Array } | { readonly refutedBy: readonly number[] } | { readonly ranOut: Exhausted };
 
-/** What is known before the search. */
+/** The input of the search. */
 export interface Given {
   readonly transactions: readonly Transaction[];
   readonly accesses: Accesses;
-  /** How many keys there are. */
+  /** The number of keys. */
   readonly keys: number;
-  /** With missed writes (RW) everybody sees the latest versions, without them only what caused theirs. */
+  /**
+   * The known dependencies. If their mask includes RW edges, every read must see the latest version; otherwise only its
+   * causal past.
+   */
   readonly known: KnownOrder;
-  /** What is known besides. */
+  /** Additional real-time constraints between transactions on the same key. */
   readonly times: readonly KeyTime[];
 }
 
 /**
- * Looks for an order of commits. It replays the transactions in the order that it has; where a read, or a write over a snapshot,
- * does not fit, it decides which of two writers came first, and moves what that concerns. So it only asks about pairs of writers
- * that are in each other's way, where a polygraph (Papadimitriou 1979; Tan et al., *Cobra*, OSDI 2020) has a choice for each pair.
- * Both orders of two writers are refuted by the circles that they close.
+ * Searches for a commit order. It replays the transactions in its current order. When a read returns the wrong version
+ * or a write conflicts with a snapshot, it decides which of two writers committed first and reorders the affected
+ * transactions. Each decision that closes a cycle is refuted by that cycle.
+ *
+ * Variables are created only for pairs of writers that actually conflict. A polygraph (Papadimitriou 1979; Tan et al.,
+ * *Cobra*, OSDI 2020) has one for every pair.
  */
 export class CommitSearch implements Theory {
   private readonly order: MovingOrder;
@@ -35,13 +43,13 @@ export class CommitSearch implements Theory {
   private readonly replay: Replay;
   private readonly split: boolean;
   private readonly seesLatest: boolean;
-  /** Of each question, two writers of one key: did the first commit before the second? */
+  /** For each variable, two writers of one key. The variable is true if the first committed before the second. */
   private readonly pairs: Pair[] = [];
   private readonly questions = new Map<number, number>();
-  /** What follows from an answer, once it was given. */
+  /** The edges that each literal implies, computed when it is first asserted. */
   private readonly edgesOf: (readonly number[] | undefined)[] = [];
 
-  /** @param first the points in an order that follows what is known. */
+  /** @param first an order of the points that respects the known dependencies. */
   constructor(
     private readonly given: Given,
     first: Int32Array,
@@ -76,7 +84,7 @@ export class CommitSearch implements Theory {
   }
 
   private settle({ pairs, reader, late, shownBy }: Dispute): void {
-    // What it read was there at first: so whoever wrote the key comes later.
+    // The reader saw the initial value, so it precedes every writer of the key.
     if (this.seesLatest && pairs.length === 0) return this.add(this.snapshotOf(reader as number), this.commitOf(late));
     const open = pairs.find((pair) => this.learner.isOpen(this.answerOf(pair) >> 1));
     if (open === undefined) this.learner.learn({ answers: pairs.map((pair) => this.answerOf(pair)), shownBy });
@@ -95,7 +103,10 @@ export class CommitSearch implements Theory {
     if (circle !== undefined) this.learner.learn(this.conflictOf(circle));
   }
 
-  /** In which order two probably committed: as they returned, unless the first overwrote a version long before it was read. */
+  /**
+   * Guesses the commit order of two writers. Without a reader, it is their return order. With one, the order is
+   * reversed if `late` returned before the reader began and real time does not force `early` first.
+   */
   private likely([early, late]: Pair, reader: number | undefined): Pair {
     const at = (t: number): Transaction => this.given.transactions[t] as Transaction;
     const isOther =
@@ -105,7 +116,7 @@ export class CommitSearch implements Theory {
     return isOther ? [late, early] : [early, late];
   }
 
-  /** The answer that says that the one committed before the other. */
+  /** Returns the literal that states that `early` committed before `late`. */
   private answerOf([early, late]: Pair): Literal {
     const isTurned = early > late;
     const pair: Pair = isTurned ? [late, early] : [early, late];
@@ -136,7 +147,10 @@ export class CommitSearch implements Theory {
     for (const edge of this.edgesOf[answer] ?? []) this.order.takeBack(edge);
   }
 
-  /** The later writer comes after the earlier one and, where everybody sees the latest, after all who read what it overwrote. */
+  /**
+   * Returns the edges implied by a literal. The later writer follows the earlier one and, if reads see the latest
+   * version, also follows the readers of the version it overwrote.
+   */
   private consequences(answer: Literal): number[] {
     const [early, late] = this.pairOf(answer);
     const { order, seesLatest } = this;

@@ -22,11 +22,11 @@ export interface NamedCycle {
 
 interface Variant {
   readonly suffix: '' | '-process' | '-realtime';
-  /** Edges besides ww, wr and rw. */
+  /** The edge kinds allowed in addition to ww, wr and rw. */
   readonly extra: number;
 }
 
-// What a process did one after the other also is so in real time.
+// Session order implies real-time order.
 const VARIANTS: readonly Variant[] = [
   { suffix: '', extra: 0 },
   { suffix: '-process', extra: PROCESS },
@@ -36,13 +36,13 @@ const VARIANTS: readonly Variant[] = [
 const CYCLES_OF_A_CLASS_MAX = 4;
 
 /**
- * The shortest cycle of each class in each strongly connected component, at most four of a class. A class that needs the
- * session or real time is looked for only where it refutes a level that still stands.
+ * Finds the shortest cycle of each class in each strongly connected component, reporting at most four per class. A
+ * class that needs session or real-time edges is searched only if it would refute a level that is not refuted yet.
  *
- * Components tell in linear time where there is a cycle, and where one in which no two rw edges are adjacent; which class its
- * shortest one is takes a search from many edges.
+ * Components show in linear time whether there is a cycle, and whether there is one without adjacent rw edges. Finding
+ * the shortest cycle of a class takes a search from many edges.
  *
- * @returns `anyCycle`: false when there is no cycle of any kind; `ranOut`: what did before a search had its answer.
+ * @returns `anyCycle`, which is false if the graph is acyclic, and `ranOut`, the resource that ended a search early.
  */
 export function findCycles(
   graph: Graph,
@@ -68,7 +68,7 @@ export function findCycles(
   return { anyCycle: found.length > 0, ranOut };
 }
 
-/** Looks at one component of the whole graph with the edges of one variant. */
+/** Searches one component of the graph, using the edge kinds of one variant. */
 class VariantSearch {
   ranOut: Exhausted | undefined;
   private readonly dependencies: number;
@@ -101,12 +101,15 @@ class VariantSearch {
     }
   }
 
-  /** Components are found in one walk over the part. */
+  /** Charges the budget for one pass that finds components. */
   private mayLook(): boolean {
     return this.takes(this.graph.to.length);
   }
 
-  /** What has no room for one search has none for those after it: else a larger budget would find less. */
+  /**
+   * Charges the budget. If the steps are insufficient, it uses up the rest, so that no later search runs. Otherwise a
+   * larger budget could find fewer anomalies than a smaller one.
+   */
   private takes(steps: number, bytes = 0): boolean {
     const missing = this.allowance.take(steps, bytes);
     if (missing === 'steps') this.allowance.spend(this.allowance.left);
@@ -114,7 +117,7 @@ class VariantSearch {
     return missing === undefined;
   }
 
-  /** See `apartEdges`; none where there is no room to look. */
+  /** Calls `apartEdges`, or returns undefined if the budget does not allow it. */
   private apart(part: Graph): ReturnType<typeof apartEdges> {
     const bytes = 2 * part.to.length * EDGE_BYTES + 2 * part.nodes * NODE_BYTES;
     if (!this.takes(2 * part.to.length, bytes)) return undefined;
@@ -135,7 +138,10 @@ class VariantSearch {
     if (this.open('G2-item')) this.shortest('G2-item', part, members, { start: RW, rest: whole, pattern: 'paired' });
   }
 
-  /** Is there a level that this class would refute and that still stands? Without session and real time: always. */
+  /**
+   * True if this class would refute a level that is not refuted yet. Always true for the variant without session and
+   * real-time edges.
+   */
   private open(name: CycleClass): boolean {
     if (this.variant.suffix === '') return true;
     return forbiddenAt(`${name}${this.variant.suffix}`).some(
@@ -144,8 +150,9 @@ class VariantSearch {
   }
 
   /**
-   * @param orAny report what was found even if it proves to be of another class.
-   * @returns whether anything was.
+   * Reports the shortest cycle of a class, and returns whether one was found.
+   *
+   * @param orAny also report a cycle that turns out to be of another class.
    */
   private shortest(
     name: CycleClass,
@@ -157,7 +164,7 @@ class VariantSearch {
   ): boolean {
     let best: NamedCycle | undefined;
     let other: NamedCycle | undefined;
-    // A part of what is left, so that a hard search leaves something to those after it.
+    // Use only part of the remaining budget, so that one hard search does not starve the later ones.
     const share = this.allowance.part({ steps: Math.ceil(this.allowance.left / 4) });
     for (const cycle of shortestCycles(part, wanted, share, usable)) {
       const named = { name: nameOf(cycle), cycle };
@@ -179,8 +186,9 @@ class VariantSearch {
 }
 
 /**
- * The rw edges that lie on a closed walk without two adjacent rw edges: those inside a component of the graph whose nodes are
- * (node, was the last edge rw). Undefined when there is none.
+ * Returns a predicate for the rw edges that lie on a closed walk without two adjacent rw edges, or undefined if there
+ * are none. These are the edges inside a component of the product graph whose nodes are (node, whether the last edge
+ * was rw).
  */
 function apartEdges(part: Graph): ((from: number, to: number) => boolean) | undefined {
   const edges = new EdgeList();
@@ -203,9 +211,9 @@ function apartEdges(part: Graph): ((from: number, to: number) => boolean) | unde
 }
 
 /**
- * The class of a simple cycle, by its edges (Adya 1999; G-nonadjacent as in Elle).
+ * Classifies a simple cycle by its edges (Adya 1999; G-nonadjacent as in Elle).
  *
- * @param reasons kinds of edges from which those of the cycle follow.
+ * @param reasons the kinds of the edges from which the cycle's edges were derived.
  */
 export function nameOf({ kinds }: Pick<Cycle, 'kinds'>, reasons: readonly number[] = []): AnomalyName {
   const has = (kind: number): boolean => kinds.includes(kind) || reasons.includes(kind);

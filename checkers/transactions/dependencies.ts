@@ -1,22 +1,22 @@
 import type { EdgeList } from '../graph/edges.js';
 import type { Read } from './table.js';
 
-/** Whom a read is from: a transaction, or one of these. */
+/** Sentinel sources of a read: the initial value, or an unknown writer. */
 export const INITIAL = -1;
 export const NOBODY = -2;
 
-/** Who read from whom, and what is known for sure of the order of versions. */
+/** The reads-from relation, and the known part of the version order. */
 export interface ReadsFrom {
-  /** The transaction whose version this read returned: INITIAL before all writes, NOBODY where that is not known. */
+  /** Returns the transaction whose version the read returned, INITIAL for the initial value, or NOBODY if unknown. */
   readonly sourceOf: (read: Read) => number;
-  /** Adds the order of versions, where the history tells it. */
+  /** Adds the version order, as far as the history reveals it. */
   readonly addVersions: (edges: EdgeList) => void;
-  /** In words, how it is known that `from` comes before `to` by an edge of this kind at this key. */
+  /** Explains why `from` precedes `to`, for an edge of this kind on this key. */
   readonly explain: (from: number, to: number, kind: number, key: number) => string;
 }
 
-/** What the analysis of one kind of history gives to the search for cycles. */
+/** The result of analysing lists or registers, and the input of the cycle search. */
 export interface Dependencies extends ReadsFrom {
-  /** What was taken for granted, one sentence each. */
+  /** The assumptions made, one sentence each. */
   readonly assumptions: readonly string[];
 }

@@ -17,7 +17,10 @@ import { addProcessEdges, addRealTimeEdges } from './session-order.js';
 import { Table, type Read } from './table.js';
 import type { Transaction, TransactionKind } from './transaction.js';
 
-/** Two that mostly settle all others, as these follow from them; then the weakest first, as those above fall with them. */
+/**
+ * The order in which levels are checked. The strong levels come first because they usually hold and imply the others.
+ * The rest follow weakest first, because a violation also refutes the stronger levels.
+ */
 const MOST_TELLING_FIRST: ReadonlySet<IsolationLevel> = new Set([
   'strict-serializable',
   'strong-snapshot-isolation',
@@ -25,13 +28,16 @@ const MOST_TELLING_FIRST: ReadonlySet<IsolationLevel> = new Set([
   ...LEVELS,
 ]);
 
-/** Looks at transactions for anomalies by their names, and then for the order of commits that proves a level. */
+/**
+ * Analyses transactions in two phases: it looks for named anomalies, then searches for a commit order that proves each
+ * level.
+ */
 export class Examination {
   readonly table: Table;
   readonly findings: Findings;
   readonly verdicts: IsolationVerdicts;
   readonly dependencies: Dependencies;
-  /** Levels that no anomaly refutes, and the search for an order did. */
+  /** The levels that no anomaly refutes, but for which no commit order exists. */
   readonly withoutOrder: (readonly [IsolationLevel, Judged & { verdict: 'violation' }])[] = [];
   readonly accesses: Accesses;
   private readonly edges: EdgeList;
@@ -47,7 +53,7 @@ export class Examination {
     this.table = new Table(transactions);
     this.findings = new Findings(this.table);
     this.verdicts = new IsolationVerdicts(this.findings.refuted);
-    // What is read, is looked at: only what is built of it may find no room.
+    // The history is always read in full. Only the structures built from it are limited by the budget.
     allowance.spend(transactions.reduce((sum, { operations }) => sum + operations.length, 0));
     this.edges = new EdgeList(allowance.memory);
     this.dependencies =
@@ -60,14 +66,14 @@ export class Examination {
     const graph = this.edges.graph(transactions.length);
     const half = allowance.part({ steps: Math.ceil(allowance.left / 2) });
     const { ranOut } = findCycles(graph, this.findings.refuted, half, ({ name, cycle }) => this.addCycle(name, cycle));
-    // What ran out has used up its part: else there would be less left for the rest where the budget is larger.
+    // A phase that ran out is charged its whole share. Otherwise a larger budget could leave less for the later phases.
     if (ranOut === 'steps') half.spend(half.left);
     half.release();
     const { table, dependencies, accesses } = this;
     this.judge = this.isWhole ? new LevelJudge({ kind, table, dependencies, accesses, graph }) : undefined;
   }
 
-  /** Did all that is known find room? */
+  /** True if all edges fit in the memory budget. */
   get isWhole(): boolean {
     return !this.edges.truncated;
   }
@@ -79,8 +85,8 @@ export class Examination {
   private addCycle(name: Parameters<typeof forbiddenAt>[0], cycle: Cycle): void {
     const { table, findings } = this;
     const steps = stepsOf(table, this.dependencies.explain, cycle);
-    // A register does not show in which order it was written. And who got no answer may have been undone: then the reads that
-    // showed it were dirty (G1a).
+    // A register does not reveal its write order, and a transaction with an unknown outcome may have aborted. In both
+    // cases, the cycle could instead be explained by a dirty read (such as G1a), which read uncommitted allows.
     const mayBeDirty = this.kind === 'rw-register' || cycle.nodes.some((t) => table.fates[t] === 'seen');
     const forbidden = [...forbiddenAt(name)];
     if (missesItsPast(cycle)) forbidden.push('causal');
@@ -92,25 +98,26 @@ export class Examination {
     if (isLongFork(name, steps)) findings.add('long-fork', cycle.nodes, () => sentenceOf(steps), { cycle: steps });
   }
 
-  /** Where real time and sessions take part: is it always between two that used one key? */
+  /** True if every session or real-time edge of the cycle joins two transactions that access a common key. */
   private isTimeOfKeys({ nodes, kinds }: Cycle): boolean {
     const next = (i: number): number => nodes[(i + 1) % nodes.length] as number;
     const isTime = (i: number): boolean => ((kinds[i] as number) & (PROCESS | REALTIME)) !== 0;
     return nodes.every((t, i) => !isTime(i) || meetAtKey(this.accesses, t, next(i)));
   }
 
-  /** Judges the level, or all, as far as they do not follow from what is known. */
+  /** Checks the requested level, or all levels, skipping those whose verdict is already implied. */
   judgeLevels(asked: IsolationLevel | 'all'): void {
     const { allowance, verdicts } = this;
     for (const level of asked === 'all' ? MOST_TELLING_FIRST : [asked]) {
       if (!verdicts.isOpen(level)) continue;
-      // A part of what is left, so that a hard search leaves something to those after it.
+      // Use only part of the remaining budget, so that one hard search does not starve the later ones.
       const steps = asked === 'all' ? Math.ceil(allowance.left / 2) : allowance.left;
       const share = new Allowance({ steps, memoryBytes: allowance.memory.freeBytes }, this.shouldStop);
       const judged = this.judge?.judge(level, share) ?? { verdict: 'undecided', unjudged: 'memory' };
       verdicts.note(level, judged);
       if (judged.verdict === 'violation') this.withoutOrder.push([level, judged]);
-      // Neither more nor, where it ran out, less than its part: else there would be less for the next where the budget is larger.
+      // Charge at most the share, and exactly the share if it ran out. Otherwise a larger budget could leave less for
+      // the next level.
       const ranOut = judged.verdict === 'undecided' && judged.unjudged === 'steps';
       allowance.spend(ranOut ? steps : Math.min(steps, share.spent.steps));
       allowance.memory.take(share.spent.memoryBytes);
@@ -123,17 +130,26 @@ export class Examination {
   }
 }
 
-/** What falls in either case: read uncommitted allows dirty reads, every other level forbids them. */
+/**
+ * Returns the level that is refuted even if the anomaly is really a dirty read. Only read uncommitted allows dirty
+ * reads.
+ */
 function orDirtyRead(level: IsolationLevel): IsolationLevel {
   return level.replace('read-uncommitted', 'read-committed') as IsolationLevel;
 }
 
-/** Is what somebody missed among what it depends on, by reads and sessions? */
+/**
+ * True if a transaction missed a write in its causal past: the cycle has one rw edge, and otherwise only wr and session
+ * edges.
+ */
 function missesItsPast({ kinds }: Cycle): boolean {
   return kinds.filter((kind) => kind === RW).length === 1 && kinds.every((kind) => (kind & (RW | WR | PROCESS)) !== 0);
 }
 
-/** Did somebody find nothing where another of them was about to write? That is a predicate (is there such an item?) that changed. */
+/**
+ * True if a transaction read null for a key that the next one in the cycle wrote. This counts as a phantom, because the
+ * predicate "the item exists" changed.
+ */
 function missesWhatWasNotThere(table: Table, { nodes, kinds, keys }: Cycle): boolean {
   return nodes.some(
     (t, i) =>

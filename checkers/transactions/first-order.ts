@@ -6,10 +6,11 @@ const OPEN = 1;
 const PLACED = 2;
 
 /**
- * The points in an order that follows what is known, and is else that of time: a store that does what it promises mostly committed
- * when it answered. Depth first from the last one on, each before all that must follow it.
+ * Returns a topological order of the points that otherwise follows real time, since a correct store usually commits
+ * close to its response. It runs a depth-first search from the latest point backwards, placing each point before its
+ * successors.
  *
- * @returns undefined where what is known runs in a circle.
+ * @returns undefined if the known dependencies have a cycle.
  */
 export function firstOrder(known: KnownOrder, transactions: readonly Transaction[]): Int32Array | undefined {
   const { graph, mask, split } = known;
@@ -64,7 +65,10 @@ export function firstOrder(known: KnownOrder, transactions: readonly Transaction
 
 const NONE = -1;
 
-/** Snapshots when a transaction was called, commits when it returned; who never did, when it was called. */
+/**
+ * Sorts the points by time: a snapshot at its transaction's invocation, and a commit at its return (or at its
+ * invocation if it never returned).
+ */
 export function pointsByTime(transactions: readonly Transaction[], split: boolean): Int32Array {
   const events = transactions.reduce((last, t) => Math.max(last, t.call, t.return === Infinity ? 0 : t.return), 0) + 1;
   const pointAt = new Int32Array(2 * events).fill(NONE);

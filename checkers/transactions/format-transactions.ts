@@ -1,6 +1,7 @@
 import type { Spent } from '../budget.js';
+import { describeImplication } from '../lattice.js';
 import type { FormatOptions } from '../report/format-verdict.js';
-import { painter, type Painter } from '../report/paint.js';
+import { mark, painter, type Painter } from '../report/paint.js';
 import { endedAfter } from '../report/spent.js';
 import { shorten } from '../values.js';
 import type { Anomaly, CycleStep, ShownTransaction } from './anomaly.js';
@@ -20,31 +21,37 @@ const ARROWS: Readonly<Record<CycleStep['type'], string>> = {
   realtime: 'time',
 };
 
-/** The verdict on transactions as a person reads it, several lines without a line end at the last: the evidence first. */
+/**
+ * Formats a transaction result as multi-line text: the verdict, then each anomaly with its evidence. There is no
+ * trailing newline.
+ */
 export function formatTransactions(result: TransactionsResult, options: FormatOptions = {}): string {
   const paint = painter(options.colour === true);
   const columns = options.columnsMax ?? COLUMNS_MAX;
   const counted = paint.dim(`${result.transactions} transactions, ${result.kind}`);
   if (result.consistency === 'all') return lattice(result, paint, counted, columns).join('\n');
   const lines = [`${head(result, paint)}   ${counted}`, ...openLevels(result, paint)];
-  // What breaks the level asked for first; the rest in the order found.
+  // List the anomalies that violate the requested level first, and the rest in the order found.
   const rank = (anomaly: Anomaly): number => (breaks(anomaly, result.consistency) ? 0 : 1);
   const worst = [...result.anomalies].sort((a, b) => rank(a) - rank(b));
   for (const anomaly of worst) {
-    // A long fork is also listed as the cycle that it is.
+    // A long fork is already listed as a G-nonadjacent cycle.
     if (anomaly.name !== 'long-fork') lines.push(...described(anomaly, paint, columns));
   }
   for (const [name, count] of Object.entries(result.counts)) {
     const shown = result.anomalies.filter((anomaly) => anomaly.name === (name as AnomalyName)).length;
-    if (count > shown) lines.push(paint.dim(`  and ${count - shown} more of ${name}`));
+    if (count > shown)
+      lines.push(paint.dim(`  and ${count - shown} more ${name} ${count - shown === 1 ? 'anomaly' : 'anomalies'}`));
   }
   if (result.verdict === 'ok' && result.not.length === 0) return lines.join('\n');
-  lines.push(paint.dim(`  may still be: ${result.strongest.length === 0 ? 'nothing' : result.strongest.join(', ')}`));
-  if (result.not.length > 0) lines.push(paint.dim(`  cannot be: ${result.not.join(', ')}, nor what is stronger`));
+  lines.push(
+    paint.dim(`  strongest not ruled out: ${result.strongest.length === 0 ? 'none' : result.strongest.join(', ')}`),
+  );
+  if (result.not.length > 0) lines.push(paint.dim(`  ruled out: ${result.not.join(', ')} and all stronger levels`));
   return lines.join('\n');
 }
 
-/** The verdict of `weakIsolation` in the same way. */
+/** Formats a result of `weakIsolation` like `formatTransactions`. */
 export function formatWeakIsolation(result: WeakIsolationResult, options: FormatOptions = {}): string {
   const paint = painter(options.colour === true);
   const { verdict, consistency, exhausted = 'steps' } = result;
@@ -62,29 +69,29 @@ function head(result: TransactionsResult, paint: Painter): string {
   if (result.verdict === 'violation') return `${paint.bad('✗')} not ${level}`;
   if (result.verdict === 'undecided')
     return `${paint.unsure('?')} ${level} undecided: ${endedAfter(result.exhausted ?? 'steps', result)}`;
-  const found = result.anomalies.length === 0 ? '' : ', though there are anomalies that it allows';
+  const found = result.anomalies.length === 0 ? '' : ', with anomalies that this level allows';
   return `${paint.good('✓')} ${level}${found}`;
 }
 
-/** Where a budget ended: what is in the graph, and which levels were decided before. A set of transactions has no beginning that was fine. */
+/** Describes the progress made before the budget ran out: the size of the graph, and the levels that were decided. */
 function openLevels({ levels, graph }: TransactionsResult, paint: Painter): string[] {
   const open = levels
     .filter(({ unjudged }) => unjudged !== undefined && unjudged !== 'not asked for')
     .map(({ level }) => level);
   if (open.length === 0) return [];
   const held = levels.filter(({ verdict }) => verdict === 'ok').map(({ level }) => level);
-  const missing = graph.complete ? '' : '; others found no room';
+  const missing = graph.complete ? '' : '; more edges did not fit in the memory budget';
   return [
-    paint.dim(`  in the graph: ${graph.transactions} transactions and ${graph.edges} edges${missing}`),
-    paint.dim(`  open: ${open.length === levels.length ? 'every level' : open.join(', ')}`),
-    paint.dim(`  not refuted, and looked at to the end: ${held.length === 0 ? 'none' : held.join(', ')}`),
+    paint.dim(`  dependency graph: ${graph.transactions} transactions and ${graph.edges} edges${missing}`),
+    paint.dim(`  undecided: ${open.length === levels.length ? 'every level' : open.join(', ')}`),
+    paint.dim(`  proved to hold: ${held.length === 0 ? 'none' : held.join(', ')}`),
   ];
 }
 
-/** Every level with what holds and what breaks, the phenomena of SQL, and the smallest evidence for each break. */
+/** Formats a table of all levels, the SQL phenomena found, and the smallest evidence for each violated level. */
 function lattice(result: TransactionsResult, paint: Painter, counted: string, columns: number): string[] {
   const { strongest, verdict, levels, counts } = result;
-  const left = strongest.length === 0 ? 'nothing is left' : `may still be: ${strongest.join(', ')}`;
+  const left = strongest.length === 0 ? 'every level is violated' : `strongest not ruled out: ${strongest.join(', ')}`;
   const lines = [
     `${mark(verdict, paint)} ${left}   ${counted}`,
     ...levels.map((one) => row(one, result, paint, columns)),
@@ -99,10 +106,6 @@ function lattice(result: TransactionsResult, paint: Painter, counted: string, co
   return lines;
 }
 
-function mark(verdict: IsolationVerdict['verdict'], paint: Painter): string {
-  return verdict === 'ok' ? paint.good('✓') : verdict === 'violation' ? paint.bad('✗') : paint.unsure('?');
-}
-
 function row(
   { level, verdict, follows, evidence, unjudged }: IsolationVerdict,
   spent: Spent,
@@ -115,11 +118,11 @@ function row(
         ? unjudged
         : endedAfter(unjudged, spent)
       : follows !== undefined
-        ? `${verdict === 'ok' ? 'follows from' : 'falls with'} ${follows}`
+        ? describeImplication(verdict, follows)
         : evidence !== undefined
           ? titleOf(evidence)
           : isolationLevels[level];
-  // Prose is read from its beginning, and not, as a value is, from both ends.
+  // Truncate prose at the end, not in the middle as `shorten` does for values.
   const room = columns - NAME_WIDTH - 5;
   const shown = why.length <= room ? why : `${why.slice(0, room - 1).trimEnd()}…`;
   return `  ${mark(verdict, paint)} ${level.padEnd(NAME_WIDTH)} ${paint.dim(shown)}`;
@@ -130,7 +133,7 @@ function phenomenaSeen({ phenomena }: TransactionsResult, paint: Painter): strin
   const unseen = PHENOMENA.filter((one) => phenomena[one] === 0);
   const counted = seen.map((one) => `${describePhenomena([one])} ${phenomena[one]}`).join(', ');
   return [
-    `  phenomena of SQL: ${counted === '' ? 'none' : counted}${unseen.length === 0 ? '' : paint.dim(`; not seen: ${unseen.join(', ')}`)}`,
+    `  SQL phenomena: ${counted === '' ? 'none' : counted}${unseen.length === 0 ? '' : paint.dim(`; not seen: ${unseen.join(', ')}`)}`,
   ];
 }
 
@@ -164,10 +167,10 @@ function circle(
     line(byId.get(step.from) as ShownTransaction, columns),
     `      ↓ ${ARROWS[step.type].padEnd(7)} ${step.says}`,
   ]);
-  return [...lines, `    T${(cycle[0] as CycleStep).from} again: it would come before itself`];
+  return [...lines, `    back to T${(cycle[0] as CycleStep).from}, which would have to precede itself`];
 }
 
 function line({ name, node, process, text, outcome }: ShownTransaction, columns: number): string {
-  const answer = outcome === 'ok' ? '' : outcome === 'failed' ? '   (aborted)' : '   (never answered)';
+  const answer = outcome === 'ok' ? '' : outcome === 'failed' ? '   (aborted)' : '   (outcome unknown)';
   return `    ${shorten(`${name}  ${node ?? `p${process}`}  ${text}${answer}`, columns - 4)}`;
 }

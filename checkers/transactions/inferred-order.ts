@@ -21,7 +21,10 @@ import { addProcessEdges, addRealTimeEdges } from './session-order.js';
 import type { Table } from './table.js';
 import { VisibleWrites } from './visible-writes.js';
 
-/** The transactions in an order that explains every read; or a circle that shows that there is none; or what ran out before. */
+/**
+ * The result of the inference: an order of transactions that explains every read, a cycle that proves there is none, or
+ * the exhausted resource.
+ */
 export type Inferred =
   { readonly order: Int32Array } | { readonly circle: FoundCircle } | { readonly ranOut: Exhausted };
 
@@ -29,9 +32,10 @@ const SHORTEST_STEPS_MAX = 20_000_000;
 const KINDS = PROCESS | REALTIME | WR | WW | INFERRED;
 
 /**
- * Where the reads alone tell what a transaction must see, the order of commits follows from them: who must be seen and wrote the key
- * that was read came before the version that was. The level holds exactly if that is no circle (Biswas and Enea, *On the Complexity
- * of Checking Transactional Consistency*, OOPSLA 2019, arXiv 1908.04509). Of lists, it also is the order in which they grew.
+ * Decides the levels for which the reads alone determine what each transaction must see. If T reads key k from W, and T
+ * must also see another writer W′ of k, then W′ committed before W. The level holds if and only if these edges,
+ * together with the known ones, form no cycle (Biswas and Enea, *On the Complexity of Checking Transactional
+ * Consistency*, OOPSLA 2019, arXiv 1908.04509). For lists, the known edges include the order of the appends.
  */
 export function inferOrder(
   table: Table,
@@ -51,7 +55,7 @@ export function inferOrder(
   const given = edges.graph(n);
   allowance.spend(edges.size);
   reads.addVersions(edges);
-  // Where what is given is a circle by itself, nobody knows what must be seen.
+  // If the given edges already have a cycle, visibility is undefined and nothing can be inferred.
   const inferable = components(given, KINDS).length === 0;
   const infer = (before: number, after: number, key: number): void => edges.add(before, after, INFERRED, key);
   const untold = inferable ? visible.infer(sees, keeps === 'sessions', infer, allowance) : undefined;
@@ -81,7 +85,7 @@ function shortestCircle(graph: Graph, reasons: CommitReasons, allowance: Allowan
   const cycle: Cycle | undefined = [...shortestCycles(part, wanted, allowance.part({ steps: SHORTEST_STEPS_MAX }))].at(
     -1,
   );
-  // There is one: only that it was not met can keep it from being shown.
+  // A cycle exists, so the search can only have missed it by running out of steps.
   if (cycle === undefined) return { ranOut: 'steps' };
   return { circle: reasons.ofCircle({ ...cycle, nodes: cycle.nodes.map((node) => members[node] as number) }) };
 }

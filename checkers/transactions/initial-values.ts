@@ -4,10 +4,11 @@ import { sameValue } from '../values.js';
 import { textOf, transactionsOf, type MicroOperation, type Transaction, type TransactionKind } from './transaction.js';
 
 /**
- * The transactions of a history whose registers start with `initial`. The checkers represent the initial version of a register as null,
- * so a read of the initial value gets the `value` null, and keeps the value from the history as `recorded`.
+ * Parses the transactions of a history whose registers start with `initial`. The checkers represent the initial version
+ * of a register as null, so a read of the initial value gets the `value` null and keeps its original value in
+ * `recorded`.
  *
- * @throws HistoryError as `transactionsOf` does, and if a transaction writes the initial value.
+ * @throws HistoryError in the same cases as `transactionsOf`, and if a transaction writes the initial value.
  */
 export function transactionsFrom(
   history: History,
@@ -35,7 +36,7 @@ function writesInitial({ call, id }: Transaction, write: MicroOperation): Histor
       at: call,
       index: id,
       message: `${textOf(write)} writes the initial value`,
-      expected: 'a value that the register did not hold at first',
+      expected: 'a value other than the initial value',
       hint: 'A read must identify the write that it saw. The model transactional-register allows repeated values.',
     },
   ]);

@@ -4,44 +4,46 @@ import type { CommitOrder } from './commit-order.js';
 import type { Judged } from './judge-level.js';
 import { guaranteeOf, impliesLevel, LEVELS, type IsolationLevel } from './levels.js';
 
-/** One row of the lattice. */
+/** The verdict for one isolation level. */
 export interface IsolationVerdict {
   readonly level: IsolationLevel;
-  /** `ok`: there is an order of commits that proves it. */
+  /** `ok` means that a commit order proves the level. */
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  /** The level from which this follows: a weaker one that is broken, or a stronger one that holds. */
+  /** The level that implies this verdict: a weaker level that is violated, or a stronger level that holds. */
   readonly follows?: IsolationLevel;
-  /** The smallest that was found of what breaks it. */
+  /** The smallest anomaly found that violates the level. */
   readonly evidence?: Anomaly;
-  /** What proves it, its own or that of the level from which it follows. */
+  /** A commit order that proves the level. It may come from the level in `follows`. */
   readonly certificate?: CommitOrder;
-  /** Why it is open: what ran out, or that only another level was asked for. */
+  /**
+   * The reason the level is undecided: the exhausted resource, or `not asked for` if only another level was requested.
+   */
   readonly unjudged?: Exhausted | 'not asked for';
 }
 
-/** What became known of each level, and what follows from that for the others. */
+/** Records the verdict of each level and derives the verdicts that it implies. */
 export class IsolationVerdicts {
   private readonly judged = new Map<IsolationLevel, Judged>();
   private readonly serial = new Map<CommitOrder, CommitOrder>();
 
-  /** @param refuted levels that an anomaly refutes: it grows while more are found. */
+  /** @param refuted the levels refuted by anomalies. The caller adds to this set as it finds more. */
   constructor(private readonly refuted: ReadonlySet<IsolationLevel>) {}
 
   note(level: IsolationLevel, judged: Judged): void {
     this.judged.set(level, judged);
   }
 
-  /** Is neither this level settled nor one from which it follows? */
+  /** True if the level is neither decided nor implied by a decided level. */
   isOpen(level: IsolationLevel): boolean {
     return this.verdictOf(level, []).verdict === 'undecided';
   }
 
-  /** Is it broken, neither by a known anomaly nor with a weaker level? */
+  /** True if no known anomaly refutes the level or a weaker one. */
   isUnexplained(level: IsolationLevel): boolean {
     return !LEVELS.some((one) => impliesLevel(level, one) && this.refuted.has(one));
   }
 
-  /** All levels, strongest first: what breaks one breaks all above it, by the same and smallest evidence. */
+  /** Returns the verdicts of all levels, strongest first. A level inherits the violation of a weaker one. */
   rows(anomalies: readonly Anomaly[]): IsolationVerdict[] {
     return LEVELS.map((level) => this.verdictOf(level, anomalies)).reverse();
   }
@@ -71,7 +73,7 @@ export class IsolationVerdicts {
     return this.refuted.has(level) || this.judged.get(level)?.verdict === 'violation';
   }
 
-  /** Where one ran after the other, each took its snapshot when the one before it had committed. */
+  /** Adds snapshots to a serial order for a snapshot level: each transaction sees all its predecessors. */
   private fitted(certificate: CommitOrder, level: IsolationLevel): CommitOrder {
     if (certificate.snapshots !== undefined || guaranteeOf(level).sees !== 'snapshot') return certificate;
     let fitted = this.serial.get(certificate);

@@ -16,34 +16,37 @@ import type { TransactionKind } from './transaction.js';
 import { uncommittedOrder } from './uncommitted-order.js';
 import { addVersionTimes } from './version-time.js';
 
-/** A level holds by this order of commits; or it does not, as a circle or the search shows; or something ran out before. */
+/**
+ * The result for one level: a commit order that proves it, a refutation by a cycle or by the search, or the exhausted
+ * resource.
+ */
 export type Judged =
   | { readonly verdict: 'ok'; readonly certificate: CommitOrder }
   | { readonly verdict: 'violation'; readonly circle?: FoundCircle; readonly shownBy?: readonly number[] }
   | { readonly verdict: 'undecided'; readonly unjudged: Exhausted };
 
-/** What is known of a history once it was looked at for anomalies. */
+/** The results of the anomaly analysis. */
 export interface Looked {
   readonly kind: TransactionKind;
   readonly table: Table;
   readonly dependencies: Dependencies;
   readonly accesses: Accesses;
-  /** All that surely comes before what, with sessions and real time. */
+  /** All known dependencies, including session order and real time. */
   readonly graph: Graph;
 }
 
-/** About what a search builds for each transaction: its order of points, and what it read and wrote. */
+/** The approximate memory per transaction in a search, for the order of points and the reads and writes. */
 const TRANSACTION_BYTES = 160;
 
-/** Judges levels by looking for the order of commits that proves them. */
+/** Checks isolation levels by searching for a commit order that proves them. */
 export class LevelJudge {
-  /** Some levels have other names and promise the same. */
+  /** Caches results by guarantee, because some levels differ only in name. */
   private readonly known = new Map<string, Judged>();
   private timed: Graph | undefined;
 
   constructor(private readonly looked: Looked) {}
 
-  /** @param level one that the anomalies that were found do not refute. */
+  /** @param level a level that the anomalies found so far do not refute. */
   judge(level: IsolationLevel, allowance: Allowance): Judged {
     const { sees, keeps } = guaranteeOf(level);
     const promise = `${sees}, ${keeps}`;
@@ -77,10 +80,10 @@ export class LevelJudge {
     const known: KnownOrder = { graph, mask, split: sees === 'snapshot' };
     const missing = allowance.take(graph.to.length);
     if (missing !== undefined) return { verdict: 'undecided', unjudged: missing };
-    // A list tells all that a read missed: then every order that follows what is known explains the reads.
+    // A list reveals every append that a read missed, so any topological order of the dependencies explains the reads.
     const isKnown = kind === 'list-append' && sees === 'latest' && keeps !== 'real time of keys';
     const first = isKnown ? firstOrder(known, transactions) : this.likely(known, allowance);
-    // What is known is a circle, and the search for anomalies would have shown it, had it come to its end.
+    // The dependencies have a cycle, which the anomaly search would have reported had it not run out of steps.
     if (first === undefined) return { verdict: 'undecided', unjudged: 'steps' };
     const found: Searched = isKnown ? { order: first } : this.searchFrom(known, first, keeps, allowance);
     if ('ranOut' in found) return { verdict: 'undecided', unjudged: found.ranOut };
@@ -91,7 +94,9 @@ export class LevelJudge {
     };
   }
 
-  /** Most stores keep real time, also where they need not: so that is tried first. */
+  /**
+   * Guesses an initial order. Most stores respect real time even when they do not promise to, so that is tried first.
+   */
   private likely(known: KnownOrder, allowance: Allowance): Int32Array | undefined {
     const { table, accesses } = this.looked;
     const order = (mask: number, hints?: Graph): Int32Array | undefined =>

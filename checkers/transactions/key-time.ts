@@ -2,7 +2,10 @@ import type { Accesses } from './accesses.js';
 import { INITIAL } from './dependencies.js';
 import type { Table } from './table.js';
 
-/** The first of two transactions commits before the second, as one had returned before another was called, and both used a key. */
+/**
+ * A constraint that `from` commits before `to`. It holds because `returned` completed before `called` began and both
+ * accessed `key`.
+ */
 export interface KeyTime {
   readonly from: number;
   readonly to: number;
@@ -11,9 +14,7 @@ export interface KeyTime {
   readonly called: number;
 }
 
-/**
- * Do these use a key in ways that have an order there? Two that read the same version have none.
- */
+/** True if two transactions access a common key in a way that orders them. Two reads of the same version do not. */
 export function meetAtKey({ reads, written }: Accesses, a: number, b: number): boolean {
   const [readsOfA, readsOfB] = [reads[a] ?? [], reads[b] ?? []];
   const [writtenByA, writtenByB] = [written[a] ?? [], written[b] ?? []];
@@ -25,7 +26,7 @@ export function meetAtKey({ reads, written }: Accesses, a: number, b: number): b
   );
 }
 
-/** One transaction that uses a key: the versions that it found there, and left. */
+/** One transaction's use of a key: the version it found and the version it left. */
 interface Use {
   readonly t: number;
   readonly found: number;
@@ -33,9 +34,9 @@ interface Use {
 }
 
 /**
- * Where every key is linearizable on its own, a transaction finds no older version than those before it, in real time, left there.
- * This is so for all versions if it is for the latest that had been left when the transaction was called; and of writers that one
- * after the other left theirs, those that returned last are enough.
+ * Derives commit-order constraints for linearizable keys: a transaction cannot find an older version than one left by a
+ * transaction that completed before it began. Only the most recently completed predecessors need a constraint, because
+ * the rest follow by transitivity.
  */
 export function timeOfKeys(table: Table, accesses: Accesses): KeyTime[] {
   const uses: Use[][] = table.keys.map(() => []);
@@ -71,7 +72,8 @@ function pairsOf(table: Table, key: number, uses: readonly Use[]): KeyTime[] {
     before.set(use, latest);
     for (const one of latest) {
       const isSame = one.left === use.found;
-      // Who read what is written only now, or after whom there was still nothing, comes before itself.
+      // If the transaction found the initial value, or the predecessor read a version that this transaction only writes
+      // now, the constraint is a contradiction. Add an edge that closes a cycle.
       const isBack = use.found === INITIAL || (isSame && use.found === use.t);
       if (one.left === INITIAL || (isSame && !isBack)) continue;
       const [from, to] = isBack ? [one.t, use.t] : [one.left, use.found];

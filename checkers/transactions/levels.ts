@@ -1,6 +1,6 @@
 import { Lattice, UnknownLevel } from '../lattice.js';
 
-/** A shape that cannot happen at some level of isolation, by the name that Adya, Elle or the RAMP paper gave it. */
+/** A pattern that some isolation level forbids, named as in Adya's thesis, Elle or the RAMP paper. */
 export type AnomalyClass =
   | 'garbage-read'
   | 'duplicate-append'
@@ -17,39 +17,44 @@ export type AnomalyClass =
   | 'G1b'
   | CycleClass;
 
+/** The classes of dependency cycle, as defined by Adya and by Elle. */
 export type CycleClass = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
 
-/** A cycle that needs an edge of the session, or of real time, to close. */
+/**
+ * The name of an anomaly. The suffix `-process` or `-realtime` marks a cycle that needs a session or real-time edge.
+ */
 export type AnomalyName = AnomalyClass | `${CycleClass}-process` | `${CycleClass}-realtime`;
 
-/** Levels of isolation, weakest first, each with what it promises. */
+/** The isolation levels, weakest first, each with a description of its guarantee. */
 export const isolationLevels = Object.freeze({
-  'read-uncommitted': 'writes of two transactions are never interleaved in opposite orders (Adya PL-1)',
-  'read-committed': 'only what was committed, and of each transaction only its last version, is read (Adya PL-2)',
-  'monotonic-atomic-view': 'after one effect of a transaction was seen, none of its others is missed',
-  'read-atomic': 'effects of a transaction are seen all or not at all, and its own reads agree with each other',
-  'repeatable-read': 'no cycle of dependencies through items that were read (Adya PL-2.99)',
-  'parallel-snapshot-isolation': 'causal snapshots, no lost updates; snapshots may fork',
-  'snapshot-isolation': 'reads from one snapshot, of two concurrent writers of a key one is refused',
-  serializable: 'as if one transaction ran after the other (Adya PL-3)',
-  'serializable-with-linearizable-keys': 'serializable, and each key for itself is linearizable',
-  'strong-session-read-uncommitted': 'read uncommitted, in an order that keeps each session’s',
-  'strong-session-read-committed': 'read committed, in an order that keeps each session’s',
-  'strong-session-monotonic-atomic-view': 'monotonic atomic view, in an order that keeps each session’s',
-  'strong-session-read-atomic': 'read atomic, and a session misses nothing that it did before',
-  causal: 'nothing is missed that a transaction, or its session before, depends on; writes have one order',
-  'strong-session-repeatable-read': 'repeatable read, in an order that keeps each session’s',
-  'strong-session-snapshot-isolation': 'snapshot isolation, and a session never goes back behind what it did',
-  'strong-session-serializable': 'serializable, in an order that keeps each session’s',
-  'strong-read-uncommitted': 'read uncommitted, in an order that keeps real time',
-  'strong-read-committed': 'read committed, in an order that keeps real time',
-  'strong-repeatable-read': 'repeatable read, in an order that keeps real time',
-  'strong-snapshot-isolation': 'snapshot isolation, and a snapshot holds all that was committed before it',
-  'strict-serializable': 'serializable, in an order that keeps real time',
+  'read-uncommitted': 'two transactions never overwrite each other in opposite orders (Adya PL-1)',
+  'read-committed': 'reads see only the final versions of committed transactions (Adya PL-2)',
+  'monotonic-atomic-view': 'after seeing one write of a transaction, later reads see all its writes',
+  'read-atomic': "a transaction's writes are seen all or not at all, and reads are repeatable",
+  'repeatable-read': 'no dependency cycle through items that were read (Adya PL-2.99)',
+  'parallel-snapshot-isolation': 'causal snapshots and no lost updates; snapshots may fork',
+  'snapshot-isolation': 'reads come from one snapshot; concurrent writers of a key cannot both commit',
+  serializable: 'equivalent to running the transactions one at a time (Adya PL-3)',
+  'serializable-with-linearizable-keys': 'serializable, and each key on its own is linearizable',
+  'strong-session-read-uncommitted': 'read uncommitted, respecting session order',
+  'strong-session-read-committed': 'read committed, respecting session order',
+  'strong-session-monotonic-atomic-view': 'monotonic atomic view, respecting session order',
+  'strong-session-read-atomic': "read atomic, and a transaction sees its session's earlier writes",
+  causal: 'a transaction sees its whole causal past, and writes have one order',
+  'strong-session-repeatable-read': 'repeatable read, respecting session order',
+  'strong-session-snapshot-isolation': "snapshot isolation, and a snapshot includes its session's earlier commits",
+  'strong-session-serializable': 'serializable, respecting session order',
+  'strong-read-uncommitted': 'read uncommitted, respecting real-time order',
+  'strong-read-committed': 'read committed, respecting real-time order',
+  'strong-repeatable-read': 'repeatable read, respecting real-time order',
+  'strong-snapshot-isolation': 'snapshot isolation, and a snapshot includes every earlier commit',
+  'strict-serializable': 'serializable, respecting real-time order',
 });
 
+/** The name of an isolation level. */
 export type IsolationLevel = keyof typeof isolationLevels;
 
+/** The names of all isolation levels, weakest first. */
 export const LEVELS = Object.freeze(Object.keys(isolationLevels)) as readonly IsolationLevel[];
 
 export const isolationLattice = new Lattice<IsolationLevel>({
@@ -87,14 +92,22 @@ export const isolationLattice = new Lattice<IsolationLevel>({
 });
 
 /**
- * What a transaction must see of those that committed before it: then it reads no version that one of them overwrote. `anything`:
- * nothing, and it may read what was never committed. `committed`: nothing. `read before`: whom it had read from in earlier steps.
- * `read`: all whom it reads from. `causes`: these, its session, and all that they must see. `versions`: whom it reads from, who
- * wrote its keys before it, and all that they must see. `snapshot`: all that had committed at one moment, after which nobody else
- * wrote its keys. `latest`: everything.
+ * The earlier transactions that a transaction must see. It may not read a version that one of them overwrote.
+ *
+ * - `anything`: none, and it may read uncommitted writes.
+ * - `committed`: none, but it may only read committed writes.
+ * - `read before`: the transactions that its earlier steps read from.
+ * - `read`: all transactions that it reads from.
+ * - `causes`: those it reads from, its session's earlier transactions, and transitively everything they must see.
+ * - `versions`: those it reads from, earlier writers of the keys it writes, and transitively everything they must see.
+ * - `snapshot`: all that had committed at one point, after which no other transaction wrote the keys it writes.
+ * - `latest`: all of them.
  */
 export type Sees = 'anything' | 'committed' | 'read before' | 'read' | 'causes' | 'versions' | 'snapshot' | 'latest';
-/** What the order of commits keeps besides; `real time of keys`: only between transactions that use the same key. */
+/**
+ * The additional order that commits must respect. `real time of keys` applies only between transactions that access the
+ * same key.
+ */
 export type Keeps = 'nothing' | 'sessions' | 'real time' | 'real time of keys';
 
 export interface Guarantee {
@@ -102,13 +115,16 @@ export interface Guarantee {
   readonly keeps: Keeps;
 }
 
-/** What each level means: there is an order of commits in which every transaction sees what it must. */
+/**
+ * The definition of each level: there is a commit order that respects `Keeps`, and in which every transaction sees what
+ * `Sees` requires.
+ */
 const GUARANTEES: Readonly<Record<IsolationLevel, readonly [Sees, Keeps]>> = {
   'read-uncommitted': ['anything', 'nothing'],
   'read-committed': ['committed', 'nothing'],
   'monotonic-atomic-view': ['read before', 'nothing'],
   'read-atomic': ['read', 'nothing'],
-  // Of single items, without predicates, Adya's PL-2.99 is PL-3.
+  // Without predicate reads, Adya's PL-2.99 is equivalent to PL-3.
   'repeatable-read': ['latest', 'nothing'],
   'parallel-snapshot-isolation': ['versions', 'nothing'],
   'snapshot-isolation': ['snapshot', 'nothing'],
@@ -134,12 +150,12 @@ export function guaranteeOf(level: IsolationLevel): Guarantee {
   return { sees, keeps };
 }
 
-/** Does whatever holds at `stronger` hold at `weaker` too? A level implies itself. */
+/** Returns true if every history that satisfies `stronger` also satisfies `weaker`. A level implies itself. */
 export function impliesLevel(stronger: IsolationLevel, weaker: IsolationLevel): boolean {
   return isolationLattice.isImplied(weaker, stronger);
 }
 
-/** There is no level of isolation of this name. */
+/** Thrown when a name does not refer to an isolation level. */
 export class UnknownLevelError extends UnknownLevel {
   override readonly name = 'UnknownLevelError';
   readonly code = 'unknown-level';
@@ -149,13 +165,14 @@ export class UnknownLevelError extends UnknownLevel {
   }
 }
 
-/** The weakest levels at which the anomaly cannot happen. */
+/** The weakest levels that forbid each anomaly. */
 const FORBIDDEN_AT: Readonly<Record<AnomalyName, readonly IsolationLevel[]>> = {
-  // No level lets a store make up or multiply what was written.
+  // No level allows a store to invent or duplicate values.
   'garbage-read': ['read-uncommitted'],
   'duplicate-append': ['read-uncommitted'],
   G0: ['read-uncommitted'],
-  // Of two lists of which neither begins the other, one holds what was undone (Kingsbury and Alvaro, Elle, 2020).
+  // If neither of two lists is a prefix of the other, one of them contains an aborted write (Kingsbury and Alvaro,
+  // Elle, 2020).
   'incompatible-order': ['read-committed'],
   'cyclic-versions': ['read-committed'],
   'cyclic-commits': ['causal'],
@@ -185,29 +202,29 @@ const FORBIDDEN_AT: Readonly<Record<AnomalyName, readonly IsolationLevel[]>> = {
 
 export const ANOMALIES = Object.freeze(Object.keys(FORBIDDEN_AT)) as readonly AnomalyName[];
 
-/** The weakest levels at which an anomaly of this name cannot happen. */
+/** Returns the weakest levels that forbid an anomaly. */
 export function forbiddenAt(name: AnomalyName): readonly IsolationLevel[] {
   return FORBIDDEN_AT[name];
 }
 
-/** Where a history stands among the levels. */
+/** The position of a history in the lattice of isolation levels. */
 export interface Standing {
-  /** Of the levels that were not refuted, those that no other such level implies. */
+  /** The strongest levels that were not refuted. */
   readonly strongest: readonly IsolationLevel[];
-  /** Of the levels that were refuted, the weakest. */
+  /** The weakest levels that were refuted. */
   readonly not: readonly IsolationLevel[];
-  /** The levels that fall with these. */
+  /** The stronger levels that are refuted as a consequence. */
   readonly notAlso: readonly IsolationLevel[];
 }
 
-/** Does the level ask which transaction came first in time? */
+/** True if the level depends on the real-time order of transactions. */
 export function countsTime(level: IsolationLevel): boolean {
   return impliesLevel(level, 'strong-read-uncommitted') || level === 'serializable-with-linearizable-keys';
 }
 
 /**
- * @param broken levels that were refuted directly.
- * @param levels that are spoken of
+ * @param broken the levels that were refuted directly.
+ * @param levels the levels to include in the result.
  */
 export function standing(broken: Iterable<IsolationLevel>, levels: readonly IsolationLevel[] = LEVELS): Standing {
   const direct = [...new Set(broken)];
@@ -221,12 +238,13 @@ export function standing(broken: Iterable<IsolationLevel>, levels: readonly Isol
   };
 }
 
-/** Levels that a polynomial algorithm decides (Biswas and Enea, OOPSLA 2019, arXiv 1908.04509). */
+/** The levels that can be decided in polynomial time (Biswas and Enea, OOPSLA 2019, arXiv 1908.04509). */
 export type WeakLevel = 'read-committed' | 'read-atomic' | 'causal';
 
+/** A description of each `WeakLevel`. */
 export const weakLevels = Object.freeze({
-  'read-committed': 'after a transaction has read from another, it reads nothing that this one overwrote',
-  'read-atomic': 'a transaction misses nothing of what it read from, and of what its session did before',
-  causal:
-    'a transaction misses nothing that it depends on, and one order of all transactions explains who overwrote whom',
+  'read-committed': 'after reading from a transaction, a transaction reads nothing that the first one overwrote',
+  'read-atomic':
+    "a transaction sees all writes of the transactions it reads from and of its session's earlier transactions",
+  causal: 'a transaction sees its whole causal past, and one order of all transactions explains every overwrite',
 } as const satisfies Record<WeakLevel, string>);

@@ -7,35 +7,42 @@ import type { KnownOrder } from './moving-order.js';
 import type { Transaction } from './transaction.js';
 
 const NOBODY = -1;
-/** Of those that wait for a key, so many are looked at again when it changes. */
+/** The maximum number of waiters that are retried when a key changes. */
 const WOKEN_MAX = 32;
 
 /**
- * An order that follows what is known, and in which most reads fit: as if a store ran the transactions again, by time, and let a writer
- * wait until all had read what it overwrites and, where `split`, until nobody else writes the key that took its snapshot before.
- * Where all wait, the first one goes on: what does not fit then is left to the search.
+ * Builds an initial order that respects the known dependencies and satisfies most reads. It simulates a store that runs
+ * the transactions in time order. A writer waits until every reader of the version it overwrites has run. With `split`,
+ * it also waits while another writer of the key has an open snapshot. If all transactions are waiting, the earliest
+ * proceeds anyway, and the search repairs the result.
  */
 export class LikelyOrder {
-  /** Points by rank, which is their place in time, and back. */
+  /** The points in time order. `rank` is the inverse mapping. */
   private readonly byTime: Int32Array;
   private readonly rank: Int32Array;
-  /** How many points must still come before each. */
+  /** The number of predecessors of each point that are not placed yet. */
   private readonly waitsFor: Int32Array;
   private readonly isPlaced: Uint8Array;
   private readonly ready = new Heap();
   private readonly blocked = new Heap();
-  /** By key: who waits for it, whose version is there, how many are still to read that, and who holds it since its snapshot. */
+  /**
+   * For each key: the waiting points, the writer of the current version, the number of remaining reads of that version,
+   * and the writer with an open snapshot.
+   */
   private readonly waiting: (Heap | undefined)[];
   private readonly latest: Int32Array;
   private readonly unread: Int32Array;
   private readonly holder: Int32Array;
-  /** How often each version is read: those of a transaction stand from `versions[t]` on, as its keys do. */
+  /**
+   * The number of reads of each version. Transaction t's versions start at `versions[t]`, in the order of its written
+   * keys.
+   */
   private readonly readsOf: Int32Array;
   private readonly versions: Int32Array;
 
   constructor(
     private readonly known: KnownOrder,
-    /** What probably comes before what besides: commits before snapshots. */
+    /** Additional probable orderings, each from a commit to a snapshot. */
     private readonly hints: Graph | undefined,
     transactions: readonly Transaction[],
     private readonly accesses: Accesses,
@@ -65,7 +72,7 @@ export class LikelyOrder {
     }
   }
 
-  /** @returns undefined where what is known runs in a circle. */
+  /** Returns the order, or undefined if the dependencies have a cycle. */
   find(): Int32Array | undefined {
     const { byTime, isPlaced } = this;
     const order = new Int32Array(byTime.length);
@@ -113,7 +120,7 @@ export class LikelyOrder {
     for (let at = hints.start[node] as number; at < end; at++) visit((hints.to[at] as number) * (split ? 2 : 1));
   }
 
-  /** A key for which this must wait. */
+  /** Returns a key that this point must wait for, if any. */
   private blockedBy(point: number): number | undefined {
     const { split } = this.known;
     const t = split ? point >> 1 : point;
@@ -122,7 +129,7 @@ export class LikelyOrder {
     return written.find((key) => (this.unread[key] as number) > (split ? 0 : this.ownReads(t, key)));
   }
 
-  /** How many of the reads that are still to come are its own. */
+  /** Counts the transaction's own reads of the key's current version. */
   private ownReads(t: number, key: number): number {
     let count = 0;
     for (const read of this.accesses.reads[t] as (typeof this.accesses.reads)[number]) {
@@ -137,7 +144,7 @@ export class LikelyOrder {
     const written = this.accesses.written[t] as readonly number[];
     if (!split || (point & 1) === 0) {
       for (const { key, from } of this.accesses.reads[t] as (typeof this.accesses.reads)[number]) {
-        // One that read it may be the next that writes it.
+        // The last remaining reader may also be the next writer.
         if (from === this.latest[key] && --this.unread[key]! <= 1) this.wake(key);
       }
       if (split) for (const key of written) this.holder[key] = t;
@@ -160,7 +167,7 @@ export class LikelyOrder {
   }
 }
 
-/** Gives the smallest number first. */
+/** A binary min-heap of numbers. */
 class Heap {
   private readonly all: number[] = [];
 

@@ -5,9 +5,9 @@ import type { Link } from './order-proof.js';
 import type { Table } from './table.js';
 import { showRead, type MicroOperation, type Transaction } from './transaction.js';
 
-/** Says in words what a proof found in a part of a history, by what the whole transactions did. */
+/** Describes the links of a proof about a sub-history, using the values of the original transactions. */
 export class LinkWords {
-  /** @param kept which transactions of the whole the part has. */
+  /** @param kept the index in the whole history of each transaction in the part. */
   constructor(
     private readonly whole: Table,
     private readonly part: Table,
@@ -22,12 +22,12 @@ export class LinkWords {
     return { ...common, type, key: this.part.key(link.key).name };
   }
 
-  /** `T0 committed before T2`. */
+  /** Describes an assumption, such as `T0 committed before T2`. */
   assumed({ from, to }: Link): string {
     return `${this.nameOf(from)} committed before ${this.nameOf(to)}`;
   }
 
-  /** All that a circle names, with those that its reasons name. */
+  /** Returns all transactions in a cycle and in the reasons for its links. */
   involvedIn(links: readonly Link[]): number[] {
     const found = new Set<number>();
     const add = (link: Link): void => {
@@ -41,13 +41,13 @@ export class LinkWords {
   private says(link: Link): string {
     const { from, to, kind, why } = link;
     const [a, b] = [this.nameOf(from), this.nameOf(to)];
-    if (kind === PROCESS) return `process ${this.transaction(from).process} did ${a} before ${b}`;
-    if (kind === REALTIME) return `${a} had returned before ${b} was called`;
+    if (kind === PROCESS) return `process ${this.transaction(from).process} ran ${a} before ${b}`;
+    if (kind === REALTIME) return `${a} completed before ${b} began`;
     if (kind === WR) return `${this.read(to, link)} with ${a}’s ${this.wrote(from, link)}`;
     const reasons = why === 'assumed' ? [] : why.filter((one) => one.why !== 'assumed').map((one) => this.says(one));
     const because = reasons.length === 0 ? '' : `: ${reasons.join('; and ')}`;
     if (kind === RW) return `${this.read(from, link)} without ${b}’s ${this.wrote(to, link)}${because}`;
-    return `${a}’s ${this.wrote(from, link)} to ${this.keyOf(link)} came before ${b}’s ${this.wrote(to, link)}${because}`;
+    return `${a}’s ${this.wrote(from, link)} to ${this.keyOf(link)} preceded ${b}’s ${this.wrote(to, link)}${because}`;
   }
 
   private read(t: number, link: Link): string {

@@ -8,12 +8,12 @@ import type { Read, Table, Write } from './table.js';
 import { listOf, showRead } from './transaction.js';
 
 /**
- * Anomalies of lists that need no graph, and the edges between the transactions. The longest read of a key gives the order of
- * its versions, as every version tells all that came before it (Kingsbury and Alvaro, VLDB 2020, section 4).
+ * Finds the list anomalies that need no graph, and adds the dependency edges. Each version of a list contains all
+ * earlier ones, so the longest read of a key gives its version order (Kingsbury and Alvaro, VLDB 2020, section 4).
  */
 export function analyseLists(table: Table, edges: EdgeList, findings: Findings): Dependencies {
   const orders = table.keys.map((_, key) => new ListOrder(table, key));
-  // All that was seen must be known before the first edge: it tells which transactions of unknown outcome committed.
+  // Process all reads before adding edges, because they reveal which indeterminate transactions committed.
   for (const order of orders) order.observe(findings);
   for (const order of orders) {
     order.settle(findings);
@@ -57,7 +57,7 @@ function addEdges(table: Table, order: ListOrder, edges: EdgeList): void {
   }
 }
 
-/** Two that read the same version before they wrote: one of them overwrote the other without having seen it. */
+/** Finds two transactions that read the same version and then both appended, so that one did not see the other. */
 function findLostUpdates(table: Table, order: ListOrder, findings: Findings): void {
   const firsts = new Map<number, Read>();
   for (const read of table.key(order.key).reads) {
@@ -72,14 +72,17 @@ function findLostUpdates(table: Table, order: ListOrder, findings: Findings): vo
         'lost-update',
         [first.by, read.by],
         () =>
-          `${table.nameOf(first.by)} and ${table.nameOf(read.by)} both read ${showValue(name)} = ${showRead(read.value)} and then appended to it: neither saw the other`,
+          `${table.nameOf(first.by)} and ${table.nameOf(read.by)} both read ${showValue(name)} = ${showRead(read.value)} and then appended to it, so neither saw the other’s append`,
         { key: name },
       );
     }
   }
 }
 
-/** T read of another transaction what it wrote to one key, and missed what it wrote to a second one (Bailis et al., RAMP). */
+/**
+ * Finds a fractured read: transaction `t` saw another transaction's write to one key but missed its write to a second
+ * key (Bailis et al., RAMP).
+ */
 function findFractured(table: Table, orders: readonly ListOrder[], t: number, findings: Findings): void {
   const all = table.readsOf[t] as Read[];
   if (all.length < 2) return;
@@ -98,15 +101,18 @@ function findFractured(table: Table, orders: readonly ListOrder[], t: number, fi
         'fractured-read',
         [writer, t],
         () =>
-          `${table.nameOf(t)} read ${showValue(a)} = ${showRead(seen.value)} with what ${table.nameOf(writer)} appended, and ${showValue(b)} = ${showRead(missing.value)} without its append of ${showValue(missed.value)}`,
-        // Seen first and missed later is what monotonic atomic view forbids; the other way round it may happen there.
+          `${table.nameOf(t)} read ${showValue(a)} = ${showRead(seen.value)} with ${table.nameOf(writer)}’s append, but ${showValue(b)} = ${showRead(missing.value)} without its append of ${showValue(missed.value)}`,
+        // Monotonic atomic view forbids missing a write after seeing the transaction, but allows the opposite order.
         { key: b, refutes: later ? ['monotonic-atomic-view'] : ['read-atomic'] },
       );
     }
   }
 }
 
-/** What a transaction reads must agree with what it read and appended before, and hold nothing that it appends later. */
+/**
+ * Checks internal consistency: a read must agree with the transaction's earlier reads and appends, and must not contain
+ * its later appends.
+ */
 function findInternal(table: Table, t: number, findings: Findings): void {
   const known = new Map<number, { base: readonly Value[] | undefined; own: Value[]; wasThere: boolean }>();
   const writes = table.writesOf[t] as Write[];
@@ -128,7 +134,7 @@ function findInternal(table: Table, t: number, findings: Findings): void {
         'future-read',
         [t],
         () =>
-          `${table.nameOf(t)} read ${showValue(name)} = ${showRead(got)} with ${showValue(future.value)}, which it appends only later`,
+          `${table.nameOf(t)} read ${showValue(name)} = ${showRead(got)} before its own append of ${showValue(future.value)}`,
         { key: name },
       );
     }
@@ -137,7 +143,7 @@ function findInternal(table: Table, t: number, findings: Findings): void {
       const before = `${table.nameOf(t)} read ${showValue(name)} = ${showRead(got)}`;
       const wanted = state.base === undefined ? `a list that ends in ${showRead(expected)}` : showRead(expected);
       const unrepeated = state.own.length === 0;
-      findings.add('internal', [t], () => `${before}, where its own steps before leave only ${wanted}`, {
+      findings.add('internal', [t], () => `${before}, but its own earlier steps imply ${wanted}`, {
         key: name,
         ...(unrepeated && { phenomena: [state.wasThere ? 'P2' : 'P3'] }),
       });
@@ -146,7 +152,7 @@ function findInternal(table: Table, t: number, findings: Findings): void {
   }
 }
 
-/** Is what was read what was known before (nothing is, where there is no `base`), and then one's own? */
+/** True if `got` is `base` followed by the transaction's own appends. Without a `base`, any prefix is accepted. */
 function agrees(got: readonly Value[], base: readonly Value[] | undefined, own: readonly Value[]): boolean {
   const from = got.length - own.length;
   if (base === undefined ? from < 0 : from !== base.length) return false;
@@ -172,7 +178,7 @@ function explainEdge(table: Table, order: ListOrder, from: number, to: number, k
     if (pair === undefined) return `${a} appended to ${name} before ${b}`;
     const [first, second] = pair.map((write) => showValue(write.value)) as [string, string];
     return order.unseen.includes(pair[1])
-      ? `${b} appended ${second} to ${name} after ${a}’s ${first}: no read up to there holds it`
+      ? `${b} appended ${second} to ${name} after ${a}’s ${first}, since no read contains ${second}`
       : `${b} appended ${second} to ${name} right after ${a}’s ${first}`;
   }
   const reads = (table.readsOf[kind === WR ? to : from] as Read[]).filter((one) => one.key === order.key);

@@ -5,16 +5,22 @@ import { INITIAL, NOBODY } from './dependencies.js';
 import { atomOf, type Key, type Read, type Table, type Write } from './table.js';
 import { listOf, showRead } from './transaction.js';
 
-/** The versions of one list, as its longest read shows them, and what the other reads say about it. */
+/** The version order of one list, taken from its longest read and compared with the other reads. */
 export class ListOrder {
-  /** Elements in their order; undefined where nothing that took effect wrote it (or the same thing stood there before). */
+  /**
+   * The appends in list order. An entry is undefined if no effective transaction wrote the element, or if it is a
+   * duplicate.
+   */
   versions: readonly (Write | undefined)[] = [];
-  /** What took effect, yet no read shows it: it came after the longest read, in an order that nobody knows. */
+  /** Appends that took effect but that no read contains. They follow the longest read, in an unknown order. */
   unseen: readonly Write[] = [];
   private longest: Read | undefined;
   private readonly misfits = new Set<Read>();
   private readonly info: Key;
-  /** For a list of this length: a step of another transaction that is in it although a later one of the same is not. */
+  /**
+   * For each prefix length, an append in the prefix whose transaction has a later append outside it (an intermediate
+   * version).
+   */
   private partial: readonly (Write | undefined)[] = [];
   private looks = 0;
 
@@ -29,7 +35,7 @@ export class ListOrder {
     }
   }
 
-  /** Notes who was seen; finds what no order explains. */
+  /** Marks the observed appends, and reports reads that no order can explain. */
   observe(findings: Findings): void {
     if (this.longest === undefined) return;
     this.look(this.longest, findings);
@@ -43,7 +49,7 @@ export class ListOrder {
         'incompatible-order',
         [longest.by, read.by],
         () =>
-          `${this.table.nameOf(longest.by)} read ${this.name} = ${showRead(longest.value)} and ${this.table.nameOf(read.by)} read ${showRead(read.value)}: neither begins as the other does`,
+          `${this.table.nameOf(longest.by)} read ${this.name} = ${showRead(longest.value)} and ${this.table.nameOf(read.by)} read ${showRead(read.value)}, but neither is a prefix of the other`,
         { key: this.info.name },
       );
     }
@@ -55,14 +61,14 @@ export class ListOrder {
     for (const value of listOf(read.value)) {
       const write = this.info.writes.get(atomOf(value));
       if (write === undefined) {
-        findings.add('garbage-read', [read.by], () => `${reader()}, but nobody appended ${showValue(value)}`, {
+        findings.add('garbage-read', [read.by], () => `${reader()}, but ${showValue(value)} was never appended`, {
           key: this.info.name,
         });
       } else if (write.look === look) {
         findings.add(
           'duplicate-append',
           [write.by, read.by],
-          () => `${reader()}, but ${this.table.nameOf(write.by)} appended ${showValue(value)} once`,
+          () => `${reader()}, but ${this.table.nameOf(write.by)} appended ${showValue(value)} only once`,
           { key: this.info.name },
         );
       } else {
@@ -74,7 +80,7 @@ export class ListOrder {
     }
   }
 
-  /** What a transaction appended to a list stands there in the order in which it did. */
+  /** Checks that a transaction's appends appear in the list in program order. */
   private checkOwnOrder(write: Write, look: number, read: Read, findings: Findings): void {
     const { previous } = write;
     if (previous === undefined || previous.look === look) return;
@@ -83,12 +89,15 @@ export class ListOrder {
       'incompatible-order',
       [write.by, read.by],
       () =>
-        `${table.nameOf(read.by)} read ${name} = ${showRead(read.value)} with ${showValue(write.value)}, but not before it ${showValue(previous.value)}, which ${table.nameOf(write.by)} had appended first`,
+        `${table.nameOf(read.by)} read ${name} = ${showRead(read.value)}, in which ${showValue(write.value)} is not preceded by ${showValue(previous.value)}, although ${table.nameOf(write.by)} appended that first`,
       { key: this.info.name },
     );
   }
 
-  /** Fixes the order, now that it is known what took effect; finds reads of what was undone or not finished. */
+  /**
+   * Finalizes the version order once it is known which transactions took effect, and reports aborted and intermediate
+   * reads.
+   */
   settle(findings: Findings): void {
     const list = listOf(this.longest?.value ?? null);
     const all = list.map((value) => this.info.writes.get(atomOf(value)));
@@ -113,7 +122,7 @@ export class ListOrder {
           'dirty-update',
           [aborted.by, over.by],
           () =>
-            `${this.table.nameOf(over.by)} appended ${showValue(over.value)} to ${this.name} on top of ${showValue(aborted.value)}, which ${this.table.nameOf(aborted.by)} had appended and undone`,
+            `${this.table.nameOf(over.by)} appended ${showValue(over.value)} to ${this.name} on top of ${showValue(aborted.value)} from ${this.table.nameOf(aborted.by)}, which aborted`,
           { key: this.info.name },
         );
       }
@@ -151,17 +160,17 @@ export class ListOrder {
       'G1b',
       [write.by, read.by],
       () =>
-        `${this.table.nameOf(read.by)} read ${this.name} = ${showRead(list)} with ${this.table.nameOf(write.by)}’s append of ${showValue(write.value)}, but without what it appended after that`,
+        `${this.table.nameOf(read.by)} read ${this.name} = ${showRead(list)} with ${this.table.nameOf(write.by)}’s append of ${showValue(write.value)}, but without that transaction’s later appends`,
       { key: this.info.name },
     );
   }
 
-  /** Is the read part of the order of versions? */
+  /** True if the read is a prefix of the longest read. */
   fits(read: Read): boolean {
     return !this.misfits.has(read);
   }
 
-  /** Whose append is the last one in what was read; undefined for an empty list, or one that ends in the reader's own. */
+  /** Returns the last append in the read. Undefined if the list is empty or ends with the reader's own append. */
   writerRead(read: Read): Write | undefined {
     const list = listOf(read.value);
     if (this.misfits.has(read)) {
@@ -174,7 +183,7 @@ export class ListOrder {
     return last?.by === read.by ? undefined : last;
   }
 
-  /** Whose version this is, whatever the reader itself had added to it. */
+  /** Returns the writer of the version that was read, ignoring the reader's own appends. */
   sourceOf(read: Read): number {
     const list = listOf(read.value);
     if (list.length === 0) return INITIAL;
@@ -184,21 +193,24 @@ export class ListOrder {
     return at < 0 ? INITIAL : (this.versions[at]?.by ?? NOBODY);
   }
 
-  /** What came next after what was read: one append, or any of those that nobody saw. Empty when the reader's own did. */
+  /**
+   * Returns the append that follows the version read, or all unobserved appends if the read is the longest. Empty if
+   * the reader's own append follows.
+   */
   firstMissed(read: Read): readonly Write[] {
     if (this.misfits.has(read)) return [];
     const from = listOf(read.value).length;
     const partOf = this.writerRead(read)?.by;
     for (let at = from; at < this.versions.length; at++) {
       const next = this.versions[at];
-      // The rest of what it read of a transaction (G1b) is nothing that came later.
+      // Skip the remaining appends of a transaction that was read partially. That is G1b, not an anti-dependency.
       if (next === undefined || next.by === partOf) continue;
       return next.by === read.by ? [] : [next];
     }
     return this.unseen.filter((write) => write.by !== read.by && write.by !== partOf);
   }
 
-  /** What this transaction appended, if the read surely is of a version before it. */
+  /** Returns transaction `by`'s append to this key if the read definitely precedes it. */
   misses(read: Read, by: number): Write | undefined {
     if (this.misfits.has(read)) return undefined;
     const own = (this.table.writesOf[by] as Write[]).find((write) => write.key === this.key);
@@ -207,7 +219,7 @@ export class ListOrder {
     return own.place >= listOf(read.value).length ? own : undefined;
   }
 
-  /** Two appends of these transactions of which the second is the first that the order has after the other. */
+  /** Returns an append by `from` and the append by `to` that directly follows it, if there are any. */
   adjacent(from: number, to: number): [Write, Write] | undefined {
     let last: Write | undefined;
     for (const write of this.versions) {
@@ -232,7 +244,9 @@ function beginsAs(short: readonly Value[], long: readonly Value[]): boolean {
   return true;
 }
 
-/** For each length of a beginning of the list, a write in it that is followed, outside of it, by one of the same transaction. */
+/**
+ * For each prefix length of the list, finds an append in the prefix whose transaction has a later append outside it.
+ */
 function partialLengths(all: readonly (Write | undefined)[]): (Write | undefined)[] {
   const partial: (Write | undefined)[] = [];
   if (all.every((write) => write === undefined || write.final)) return partial;

@@ -13,13 +13,13 @@ import { aliasOf, isLongFork, sentenceOf } from './sentences.js';
 import { addProcessEdges, addRealTimeEdges } from './session-order.js';
 import { partOf, smallestPart } from './smallest-part.js';
 
-/** For one question about a part, and for all questions about one level. */
+/** Step limits for checking one sub-history, and for explaining one level. */
 const PART_STEPS_MAX = 200_000;
 const LEVEL_STEPS_MAX = 20_000_000;
-/** A proof in words is looked for up to so many transactions: nobody reads a longer one. */
+/** A written proof is only attempted for at most this many transactions, since a longer one would be unreadable. */
 const PROVEN_MAX = 24;
 
-/** Adds evidence for levels that no named anomaly refutes, and for which there is no order of commits all the same. */
+/** Adds evidence for the levels that have no commit order although no named anomaly refutes them. */
 export function explainMissingOrders(examination: Examination, options: RegisterOptions, allowance: Allowance): void {
   const { withoutOrder, findings } = examination;
   const weakest = new Set(isolationLattice.weakestOf(withoutOrder.map(([level]) => level)));
@@ -54,7 +54,8 @@ class MissingOrder {
     part.judgeLevels('all');
     const broken = LEVELS.filter((one) => part.verdicts.isBroken(one));
     const refutes = isolationLattice.weakestOf(broken.includes(level) ? broken : [level]);
-    // The weakest of them says most; that keys are linearizable is said by real time, where that counts anyway.
+    // Prove the weakest refuted level, which says the most. Avoid linearizable keys, whose constraints are a special
+    // case of real time.
     const implied = refutes.filter((one) => isolationLattice.isImplied(one, level));
     const easiest = implied.find((one) => guaranteeOf(one).keeps !== 'real time of keys') ?? level;
     const cases = kept.length > PROVEN_MAX ? undefined : this.prove(part, guaranteeOf(easiest));
@@ -67,7 +68,10 @@ class MissingOrder {
     return new Examination(partOf(transactions, kept, kind), kind, this.options, share);
   }
 
-  /** Some of the transactions that take part in the proof, or all of them where these alone say too little. */
+  /**
+   * Minimizes the transactions of the refutation, adding the writers they read from if necessary. If even those do not
+   * reproduce the violation, returns them all.
+   */
   private small(level: IsolationLevel, shownBy: readonly number[]): readonly number[] {
     const isBroken = (kept: readonly number[]): boolean => {
       if (this.allowance.out !== undefined) return false;
@@ -126,7 +130,7 @@ class MissingOrder {
     }));
     const says =
       shown?.map((one) => `if ${one.assumed}: ${sentenceOf(one.cycle)}`).join('. ') ??
-      `no order of these ${kept.length} transactions explains what they read`;
+      `no order of these ${kept.length} transactions explains their reads`;
     findings.add('cyclic-commits', kept, () => says, { refutes, ...(shown !== undefined && { cases: shown }) });
   }
 }
@@ -140,7 +144,7 @@ function timeAtKeys({ table, accesses }: Examination): Link[] {
   );
 }
 
-/** Kinds of all that these links follow from. */
+/** Returns the kinds of all links from which these links were derived. */
 function reasonsOf(links: readonly Link[]): number[] {
   return links.flatMap(({ why }) => (why === 'assumed' ? [] : [...why.map(({ kind }) => kind), ...reasonsOf(why)]));
 }

@@ -2,49 +2,50 @@ import type { Allowance } from '../budget.js';
 import { RW, type Graph } from '../graph/edges.js';
 
 /**
- * What must come before what, between points. A transaction is one point, or two where `split`: 2t is its snapshot and 2t + 1 its
- * commit. It commits after its snapshot; what depends on it has its snapshot after the commit; and who missed its write had the
- * snapshot before the commit.
+ * The known ordering constraints between points. A transaction is one point or, if `split`, two: 2t is its snapshot and
+ * 2t + 1 its commit. A transaction commits after its snapshot. A dependent transaction takes its snapshot after that
+ * commit, and a transaction that missed its write takes its snapshot before it.
  */
 export interface KnownOrder {
   readonly graph: Graph;
-  /** Edges of these kinds count. */
+  /** A mask of the edge kinds to use. */
   readonly mask: number;
   readonly split: boolean;
 }
 
-/** Of an edge that nothing can take back. */
+/** The reason of an edge that is never retracted. */
 export const CERTAIN = -1;
 
-/** What an order of all points takes for each of them: places, marks, and the way back. */
+/** Memory per point in a `MovingOrder`: its position, search mark and back pointers. */
 export const POINT_BYTES = 32;
 const ADDED_BYTES = 24;
-/** So many points are moved in a step. */
+/** The number of points whose move counts as one step. */
 const MOVED_A_STEP = 16;
 const NONE = -1;
 
-/** Edges that run in a circle. */
+/** A cycle of points. */
 export interface Circle {
   readonly points: readonly number[];
-  /** The reasons of those of its edges that were added. */
+  /** The reasons of the cycle's added edges. */
   readonly reasons: readonly number[];
 }
 
 /**
- * A total order of points that follows all edges, also while more are added: where one runs backwards, what can be reached from
- * its end moves behind its beginning (Marchetti-Spaccamela, Nanni and Rohnert, *Maintaining a topological order under edge
- * insertions*, 1996). Edges may be taken back at any time: the order still follows the others.
+ * Maintains a topological order of points while edges are added. If a new edge points backwards, everything reachable
+ * from its target moves after its source (Marchetti-Spaccamela, Nanni and Rohnert, *Maintaining a topological order
+ * under edge insertions*, 1996). Edges can be retracted at any time, because the order stays valid for the remaining
+ * ones.
  */
 export class MovingOrder {
-  /** Where each point stands. */
+  /** The position of each point. */
   readonly placeOf: Int32Array;
-  /** The first place that has another point than when this was last set. */
+  /** The first position that has changed since the caller last reset this field. */
   changedFrom = 0;
   private readonly from: number[] = [];
   private readonly to: number[] = [];
   private readonly reason: number[] = [];
   private readonly alive: boolean[] = [];
-  /** The added edges of a point: its last one, and for each edge the one before. */
+  /** The added edges as linked lists: `last` is each point's newest edge, and `before` is each edge's predecessor. */
   private readonly last: Int32Array;
   private readonly before: number[] = [];
   private readonly reachedFrom: Int32Array;
@@ -52,7 +53,7 @@ export class MovingOrder {
   private readonly round: Int32Array;
   private rounds = 0;
 
-  /** @param at the points in an order that follows what is known; it is kept up to date. */
+  /** @param at an order of the points that respects the known edges. It is updated in place. */
   constructor(
     private readonly known: KnownOrder,
     readonly at: Int32Array,
@@ -67,7 +68,7 @@ export class MovingOrder {
     this.round = new Int32Array(size);
   }
 
-  /** A new edge, which does not count before it is put in force. @returns its number. */
+  /** Creates an edge and returns its number. The edge is inactive until it is passed to `enforce`. */
   add(from: number, to: number, reason: number): number {
     this.allowance.memory.take(ADDED_BYTES);
     const edge = this.from.length;
@@ -80,7 +81,7 @@ export class MovingOrder {
     return edge;
   }
 
-  /** @returns the circle that the edge closes: then it is not in force. */
+  /** Activates an edge. If it would close a cycle, returns the cycle and leaves the edge inactive. */
   enforce(edge: number): Circle | undefined {
     const from = this.from[edge] as number;
     const to = this.to[edge] as number;
@@ -97,7 +98,7 @@ export class MovingOrder {
     this.alive[edge] = false;
   }
 
-  /** Marks what can be reached from `start` and stands at or before `end`, until `end` itself is met. */
+  /** Marks the points reachable from `start` that are not after `end`. Returns true as soon as `end` is reached. */
   private reaches(start: number, end: number): boolean {
     const limit = this.placeOf[end] as number;
     const { graph, mask, split } = this.known;
@@ -148,7 +149,7 @@ export class MovingOrder {
     return { points: points.reverse(), reasons: [...reasons] };
   }
 
-  /** What was marked between the two moves behind `point`, in its present order. */
+  /** Moves the marked points between `first` and `point` to just after `point`, keeping their relative order. */
   private moveBehind(point: number, first: number): void {
     const { at, placeOf } = this;
     const end = placeOf[point] as number;

@@ -6,17 +6,20 @@ import { INITIAL } from './dependencies.js';
 import type { Sees } from './levels.js';
 import type { Pair } from './replay.js';
 
-/** One transaction before another, and how this is known. */
+/** An ordering between two transactions, with its justification. */
 export interface Link {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
   readonly key: number;
-  /** What it follows from; none for what the history shows. `assumed` where it is one of two possibilities. */
+  /**
+   * The links from which this one follows. Empty if the history shows it directly, or `assumed` for one branch of a
+   * case split.
+   */
   readonly why: readonly Link[] | 'assumed';
 }
 
-/** One way in which writers may have followed each other, and the circle that refutes it. */
+/** One possible order of the writers, and the cycle that refutes it. */
 export interface Case {
   readonly assumed: readonly Link[];
   readonly circle: readonly Link[];
@@ -27,7 +30,7 @@ const DEPENDS = WW | WR | PROCESS | REALTIME;
 const ALL = DEPENDS | RW;
 const CASES_MAX = 8;
 
-/** The circles that a kind of sight forbids: those of dependencies, with one missed write, or with more. */
+/** The cycles that each visibility rule forbids, by their number of rw edges. */
 const FORBIDDEN: Readonly<Partial<Record<Sees, readonly Wanted[]>>> = {
   versions: [
     { start: DEPENDS, rest: DEPENDS, pattern: 'any' },
@@ -46,15 +49,16 @@ const FORBIDDEN: Readonly<Partial<Record<Sees, readonly Wanted[]>>> = {
 };
 
 /**
- * Proves of a few transactions that no order of commits explains them, as a person would: from what is known follow orders of writers
- * and missed writes, until these run in a circle. Where they do not, both orders of two writers are tried.
+ * Builds a readable proof that a few transactions have no commit order. It derives write orders and anti-dependencies
+ * from the known links until they form a cycle. If they do not, it splits into two cases, one for each order of two
+ * writers.
  */
 export class OrderProof {
   private readonly nodes: number;
-  /** Writers of each key. */
+  /** The writers of each key. */
   private readonly writers: readonly (readonly number[])[];
 
-  /** @param given session order and real time, and of lists the order in which they grew. */
+  /** @param given session order, real time and, for lists, the order of the appends. */
   constructor(
     private readonly accesses: Accesses,
     private readonly given: readonly Link[],
@@ -68,7 +72,10 @@ export class OrderProof {
     this.writers = writers;
   }
 
-  /** @returns as few cases as can be; undefined where that takes too many. */
+  /**
+   * Returns a proof with as few cases as possible, or undefined if it needs more than `CASES_MAX` or the budget runs
+   * out.
+   */
   cases(): readonly Case[] | undefined {
     const links = [...this.given];
     for (const [to, reads] of this.accesses.reads.entries()) {
@@ -87,7 +94,7 @@ export class OrderProof {
   private prove(known: readonly Link[], assumed: readonly Link[], most: number): readonly Case[] | undefined {
     const links = [...known];
     this.saturate(links, false);
-    // What depends on what is easier to see than what somebody must have seen.
+    // Try direct dependencies first, because they are easier to follow than arguments about visibility.
     const open = this.circle(links) === undefined ? this.saturate(links, true) : [];
     const circle = this.circle(links);
     if (circle !== undefined) return [{ assumed, circle }];
@@ -119,7 +126,7 @@ export class OrderProof {
     return this.prove(more, [...assumed, link], most);
   }
 
-  /** Adds all that follows from dependencies. @returns the pairs of writers whose order stays open. */
+  /** Adds all links that follow from the dependencies. Returns the pairs of writers whose order is still unknown. */
   private saturate(links: Link[], mustSee: boolean): (readonly [number, number, number])[] {
     for (;;) {
       const before = links.length;
@@ -142,7 +149,10 @@ export class OrderProof {
     }
   }
 
-  /** Is `from` before `to` as this depends on it, or as somebody who read what `to` wrote does? */
+  /**
+   * Returns a link from `from` to `to` if `to` depends on `from`, or (with `mustSee`) if a reader of `to`'s write
+   * depends on `from`.
+   */
   private ordered(
     ways: readonly Map<number, readonly Link[]>[],
     from: number,
@@ -169,7 +179,7 @@ export class OrderProof {
     for (const to of writers) if (to !== reader) links.push({ from: reader, to, kind: RW, key, why });
   }
 
-  /** The shortest ways through dependencies to all that come after. */
+  /** Returns the shortest dependency path to every transaction reachable from `from`. */
   private waysFrom(links: readonly Link[], from: number): Map<number, readonly Link[]> {
     const ways = new Map<number, readonly Link[]>([[from, []]]);
     for (const [node, way] of ways) {

@@ -1,6 +1,9 @@
 import type { AnomalyName } from './levels.js';
 
-/** What the SQL standard and the critique of it (Berenson et al., SIGMOD 1995) call what may go wrong. */
+/**
+ * The names of the phenomena in the SQL standard and in its critique by Berenson et al. (SIGMOD 1995), keyed by their
+ * codes.
+ */
 export const phenomena = Object.freeze({
   P0: 'dirty write',
   P1: 'dirty read',
@@ -11,8 +14,10 @@ export const phenomena = Object.freeze({
   A5B: 'write skew',
 } as const);
 
+/** The code of an SQL phenomenon, such as `P4` for a lost update. */
 export type Phenomenon = keyof typeof phenomena;
 
+/** The codes of all SQL phenomena. */
 export const PHENOMENA = Object.freeze(Object.keys(phenomena)) as readonly Phenomenon[];
 
 const OF: Readonly<Partial<Record<AnomalyName, Phenomenon>>> = {
@@ -27,13 +32,13 @@ const OF: Readonly<Partial<Record<AnomalyName, Phenomenon>>> = {
   'G2-item': 'A5B',
 };
 
-/** What an anomaly of this name is called in SQL, where it has a name there. */
+/** Returns the SQL phenomenon that corresponds to an anomaly, if there is one. */
 export function phenomenonOf(name: AnomalyName): readonly Phenomenon[] {
   const one = OF[name];
   return one === undefined ? [] : [one];
 }
 
-/** `write skew (A5B), phantom (P3)`. */
+/** Formats phenomena as `write skew (A5B), phantom (P3)`. */
 export function describePhenomena(seen: readonly Phenomenon[]): string {
   return seen.map((one) => `${phenomena[one]} (${one})`).join(', ');
 }

@@ -11,18 +11,20 @@ import { atomOf, type Read, type Table, type Write } from './table.js';
 const INITIAL = undefined;
 type Version = Write | typeof INITIAL;
 
-/** Says how it is known that one version comes before the other. */
+/** Explains why one version precedes another. */
 type Why = (from: Version, to: Write) => string;
 
-/** One version comes before another, how this is known, and which transactions show it beside those that wrote them. */
+/**
+ * A known ordering of two versions, its explanation, and the transactions other than their writers that demonstrate it.
+ */
 type Succession = readonly [from: Version, to: Write, why: Why, shownBy?: readonly number[]];
 
-/** A shortest circle of a part of the versions is looked for within so many steps; else it is one of the first. */
+/** The step limit for finding a shortest cycle of versions. If it is reached, the best cycle so far is used. */
 const CIRCLE_STEPS_MAX = 1_000_000;
 
 const ANCESTORS_MAX = 64;
 
-/** What is surely known of the order of each register's versions. */
+/** The known part of each register's version order. */
 export class RegisterVersions {
   private readonly orders: readonly (readonly Succession[])[];
   private readonly readers: readonly ReadonlyMap<Version, Read[]>[];
@@ -40,7 +42,7 @@ export class RegisterVersions {
     });
   }
 
-  /** The versions known to come right before each one. */
+  /** The known direct predecessors of each version. */
   private get before(): ReadonlyMap<Write, readonly Version[]> {
     if (this.olderThan !== undefined) return this.olderThan;
     const before = new Map<Write, Version[]>();
@@ -58,12 +60,12 @@ export class RegisterVersions {
     return this.orders[key] as readonly Succession[];
   }
 
-  /** Who read this version before writing the key itself. */
+  /** Returns the reads of this version by transactions that had not written the key yet. */
   readersOf(key: number, version: Version): readonly Read[] {
     return this.readers[key]?.get(version) ?? [];
   }
 
-  /** Is what was read known to be older than this write? Looks at a bounded number of versions: false may be "not known". */
+  /** True if the version read is known to be older than `write`. The search is bounded, so false may mean unknown. */
   isBefore(read: Read, write: Write): boolean {
     const wanted = this.versionRead(read);
     if (wanted === INITIAL) return read.value === null;
@@ -81,7 +83,7 @@ export class RegisterVersions {
     return read.value === null ? INITIAL : this.table.key(read.key).writes.get(atomOf(read.value));
   }
 
-  /** Reads of what was undone or made up tell nothing about the order. */
+  /** Reads of aborted or never-written values reveal nothing about the order. */
   private isKnown(read: Read): boolean {
     const version = this.versionRead(read);
     return version === INITIAL ? read.value === null : this.table.tookEffect(version.by) && version.by !== read.by;
@@ -100,7 +102,7 @@ export class RegisterVersions {
   }
 
   private followsRead(key: number): Succession[] {
-    const why: Why = (_, to) => `${this.table.nameOf(to.by)} read the one and wrote the other`;
+    const why: Why = (_, to) => `${this.table.nameOf(to.by)} read the older value and then wrote the newer one`;
     const found: Succession[] = [];
     for (const [from, reads] of this.readers[key] as Map<Version, Read[]>) {
       for (const { by } of reads) {
@@ -116,7 +118,10 @@ export class RegisterVersions {
     return undefined;
   }
 
-  /** What a transaction left, or saw last, is not newer than what one that was called after its return found. */
+  /**
+   * Orders versions by real time: the last version a transaction wrote or read is not newer than the first version seen
+   * by a transaction that began after it completed.
+   */
   private inRealTime(key: number): Succession[] {
     const { reads, writes } = this.table.key(key);
     const touched = new Set([...reads.map((read) => read.by), ...[...writes.values()].map((write) => write.by)]);
@@ -146,17 +151,17 @@ export class RegisterVersions {
     const right = this.edgeVersion(later, key, false);
     if (left === 'none' || right === 'none' || left === right) return [];
     const saw = (version: Version, t: number): string => {
-      if (version === INITIAL) return ', which found nothing';
+      if (version === INITIAL) return ', which read the initial value';
       return version.by === t ? '' : `, which read ${showValue(version.value)}`;
     };
     const [before, after] = [saw(left, earlier), saw(right, later)];
     const [a, b] = [this.table.nameOf(earlier), this.table.nameOf(later)];
-    const why: Why = () => `${a}${before}${before === '' ? '' : ','} had returned before ${b} was called${after}`;
-    // Back to the initial version: said of the first write as if it came before itself, which `complete` finds to be a cycle.
+    const why: Why = () => `${a}${before}${before === '' ? '' : ','} completed before the start of ${b}${after}`;
+    // A return to the initial version is encoded as a write that precedes itself, which `complete` reports as a cycle.
     return [[left, right === INITIAL ? (left as Write) : right, why, [earlier, later]]];
   }
 
-  /** The version that a transaction left or saw last, or the one that it found first. */
+  /** Returns the last version that a transaction wrote or read if `last` is true, and otherwise the first. */
   private edgeVersion(t: number, key: number, last: boolean): Version | 'none' {
     const written = this.lastWrite(t, key);
     if (last && written !== undefined) return written;
@@ -166,14 +171,15 @@ export class RegisterVersions {
     return written ?? 'none';
   }
 
-  /** Adds that the initial version comes first; leaves out what would make the order run in circles. */
+  /** Orders the initial version first. If the successions have a cycle, reports it and drops the ones responsible. */
   private complete(key: number, followed: Succession[], inTime: Succession[], findings: Findings): Succession[] {
     const { writes, name } = this.table.key(key);
     const versions = [...writes.values()].filter((write) => write.final && this.table.tookEffect(write.by));
     let found = inTime.length === 0 ? followed : [...followed, ...inTime];
     const circle = this.circle(followed) ?? (found === followed ? undefined : this.circle(found));
     if (circle !== undefined) {
-      // One that real time closes: the key is not linearizable, as these levels would have made it; weaker ones promise no such thing.
+      // A cycle that needs real time only shows that the key is not linearizable, which the weaker levels do not
+      // promise.
       const timed = circle.some((succession) => inTime.includes(succession));
       this.report(
         key,
@@ -189,7 +195,7 @@ export class RegisterVersions {
     for (const succession of found) later.add(succession[1]);
     const why: Why = () => {
       const [read] = this.readersOf(key, INITIAL);
-      return `${showValue(name)} is ${showValue(read === undefined ? null : this.table.recorded(read))} at first`;
+      return `${showValue(name)} is initially ${showValue(read === undefined ? null : this.table.recorded(read))}`;
     };
     const roots = versions.filter((write) => !later.has(write));
     return [...found, ...roots.map((root): Succession => [INITIAL, root, why])];
@@ -205,7 +211,7 @@ export class RegisterVersions {
     const { name } = table.key(key);
     const steps = circle.map(([from, to, why]): CycleStep => {
       const { by, value } = from as Write;
-      const order = `${showValue(name)} = ${showValue(value)} was before ${showValue(to.value)}`;
+      const order = `${showValue(name)} = ${showValue(value)} precedes ${showValue(to.value)}`;
       const says = from === to ? why(from, to) : `${order}: ${why(from, to)}`;
       return { from: table.transaction(by).id, to: table.transaction(to.by).id, type: 'ww', key: name, says };
     });
@@ -213,9 +219,9 @@ export class RegisterVersions {
     findings.add('cyclic-versions', involved, () => sentenceOf(steps), { key: name, refutes, cycle: steps });
   }
 
-  /** A short circle of versions that would each come before the next one. */
+  /** Finds a short cycle in the version order. */
   private circle(found: readonly Succession[]): Succession[] | undefined {
-    // Transactions are numbered in the order of their calls. Edges that all lead to higher numbers close no circle.
+    // Transactions are numbered in invocation order. If every edge leads to a higher number, there is no cycle.
     if (found.every(([from, to]) => from === INITIAL || from.by < to.by)) return undefined;
     const self = found.find(([from, to]) => from === to);
     if (self !== undefined) return [self];

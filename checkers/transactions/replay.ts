@@ -2,29 +2,32 @@ import type { Allowance } from '../budget.js';
 import type { Accesses } from './accesses.js';
 import { INITIAL } from './dependencies.js';
 
-/** Two writers of one key, the one that stands first in the order first. */
+/** Two writers of one key, in their current order. */
 export type Pair = readonly [early: number, late: number];
 
-/** What does not fit an order: one of these pairs must stand the other way round, or the reader before the last writer. */
+/**
+ * A conflict found during replay. To resolve it, one of `pairs` must be reversed, or the reader must move before
+ * `late`.
+ */
 export interface Dispute {
   readonly pairs: readonly Pair[];
-  /** Read what `late` had overwritten; undefined where a writer missed `late`. */
+  /** The transaction that read a version overwritten by `late`. Undefined if a writer missed `late` instead. */
   readonly reader?: number;
   readonly late: number;
   readonly shownBy: readonly number[];
 }
 
-/** Does again what transactions did, in an order that changes meanwhile: then it goes back to where that changed. */
+/** Replays transactions in an order that may change between calls, rewinding to the first changed position. */
 export abstract class Replay {
-  /** By key, whose version is there. */
+  /** The writer of each key's current version. */
   protected readonly latest: Int32Array;
   private place = 0;
-  /** The writes so far, to be taken back: the key, whose version was there, and where in the order. */
+  /** The undo log: each write's key, the previous writer, and the position in the order. */
   private readonly keys: number[] = [];
   private readonly overwritten: number[] = [];
   private readonly places: number[] = [];
 
-  /** @param order points, or transactions: see `KnownOrder`. */
+  /** @param order the points in their current order (see `KnownOrder`). */
   constructor(
     protected readonly accesses: Accesses,
     protected readonly order: Int32Array,
@@ -34,7 +37,7 @@ export abstract class Replay {
     this.latest = new Int32Array(keyCount).fill(INITIAL);
   }
 
-  /** Goes on from this place at the latest. @returns the first thing that does not fit. */
+  /** Resumes the replay at position `from` or earlier, and returns the first conflict. */
   next(from: number): Dispute | undefined {
     this.goBackTo(from);
     for (; this.place < this.order.length; this.place++) {
@@ -63,7 +66,7 @@ export abstract class Replay {
   }
 }
 
-/** Each transaction reads the latest version there is. */
+/** Replay for serializability: each transaction reads the latest version. */
 export class SerialReplay extends Replay {
   protected step(t: number): Dispute | undefined {
     const dispute = staleRead(this.accesses, this.latest, t);
@@ -72,9 +75,12 @@ export class SerialReplay extends Replay {
   }
 }
 
-/** Each reads the latest versions when it takes its snapshot, and until it commits nobody else may write what it writes. */
+/**
+ * Replay for snapshot isolation: a transaction reads the latest versions at its snapshot, and no other transaction may
+ * write its keys before it commits.
+ */
 export class SnapshotReplay extends Replay {
-  /** By transaction, the versions in its snapshot of what it writes. */
+  /** For each transaction, the versions in its snapshot of the keys it writes. */
   private readonly based = new Map<number, readonly number[]>();
 
   protected step(point: number): Dispute | undefined {
@@ -100,7 +106,7 @@ function staleRead({ reads }: Accesses, latest: Int32Array, reader: number): Dis
   return undefined;
 }
 
-/** One that must be seen at once: it wrote what was read, or (`overwritten`) the version before. */
+/** A direct dependency: the writer of a version that the transaction read or, if `overwritten`, replaced. */
 interface Cause {
   readonly of: number;
   readonly overwritten: boolean;
@@ -111,8 +117,8 @@ interface Step extends Cause {
 }
 
 /**
- * Each transaction sees those that wrote what it read, or the versions before its own, and all that these saw. It may miss others,
- * but no version that one of those wrote.
+ * Replay for parallel snapshot isolation. A transaction sees the writers of the versions it read or replaced, and
+ * transitively everything they saw. It may miss other transactions, but no write of those.
  */
 export class CausalReplay extends Replay {
   private readonly causes: (readonly Cause[])[] = [];
@@ -140,7 +146,9 @@ export class CausalReplay extends Replay {
     return undefined;
   }
 
-  /** The shortest way to the reader from one that overwrote the version after this place. */
+  /**
+   * Returns the shortest dependency path to the reader from a transaction that wrote the key after position `after`.
+   */
   private wayFromWriter(reader: number, key: number, after: number): Step[] | undefined {
     const by = new Map<number, Step>();
     const open = [reader];

@@ -7,22 +7,21 @@ import { RegisterVersions } from './register-versions.js';
 import { atomOf, type Read, type Table, type Write } from './table.js';
 
 export interface RegisterOptions {
-  /** Take every key for linearizable on its own: then real time orders its versions too. */
+  /** Assume that each key is linearizable, so that real time also orders its versions. */
   readonly linearizableKeys: boolean;
 }
 
 const ASSUMPTIONS: readonly string[] = [
-  'every key has its initial value at first (null unless given), and this version comes before all others',
-  'a transaction that read a key and then wrote it put its version after the one that it read',
+  'every key starts with its initial value (null by default), and that version precedes all others',
+  'if a transaction reads a key and then writes it, its version follows the one it read',
 ];
 
-const LINEARIZABLE_KEYS =
-  'every key on its own is linearizable: what returned before orders the versions of what was called after';
+const LINEARIZABLE_KEYS = 'every key is linearizable, so its versions are ordered by real time';
 
 /**
- * Anomalies of registers that need no graph, and the edges that follow from what is surely known of the order of versions.
- * A register does not tell what it overwrote, so that this order is partial and fewer anomalies are found than in lists
- * (Kingsbury and Alvaro, VLDB 2020, section 5).
+ * Finds the register anomalies that need no graph, and adds the edges implied by the known version order. A register
+ * does not reveal which value a write replaced, so this order is partial and fewer anomalies are detected than with
+ * lists (Kingsbury and Alvaro, VLDB 2020, section 5).
  */
 export function analyseRegisters(
   table: Table,
@@ -42,7 +41,7 @@ export function analyseRegisters(
   return {
     ...readsFrom(table),
     addVersions: (known) => {
-      // What a transaction read before it wrote needs no such edge: it depends on that.
+      // A read followed by a write needs no version edge, because the wr edge already covers it.
       if (!options.linearizableKeys) return;
       for (const key of table.keys.keys()) {
         for (const [from, to] of versions.successions(key)) if (from !== undefined) known.add(from.by, to.by, WW, key);
@@ -53,7 +52,7 @@ export function analyseRegisters(
   };
 }
 
-/** Who of those that never answered took effect, as something of them was read. */
+/** Marks indeterminate transactions as having taken effect if one of their writes was read. */
 function seeWriters(table: Table): void {
   for (const { reads, writes } of table.keys) {
     for (const read of reads) {
@@ -71,12 +70,12 @@ function readsFrom(table: Table): Omit<ReadsFrom, 'explain'> {
       const write = writeOf(table, read);
       return write !== undefined && write.by !== read.by && table.tookEffect(write.by) ? write.by : NOBODY;
     },
-    // A register does not tell what it overwrote.
+    // A register does not reveal which value a write replaced.
     addVersions: () => undefined,
   };
 }
 
-/** Is it what the transaction itself had written last? */
+/** True if the read returned the transaction's own latest write. */
 function isOwn(table: Table, read: Read): boolean {
   const own = (table.writesOf[read.by] as Write[]).findLast((w) => w.key === read.key && w.step < read.step);
   return own !== undefined && sameValue(own.value, read.value);
@@ -95,30 +94,30 @@ function findBadRead(table: Table, read: Read, findings: Findings): void {
   const key = table.key(read.key).name;
   const write = writeOf(table, read);
   if (write === undefined) {
-    findings.add('garbage-read', [read.by], () => `${says(table, read)}, which nobody wrote`, { key });
+    findings.add('garbage-read', [read.by], () => `${says(table, read)}, which was never written`, { key });
     return;
   }
   const writer = table.nameOf(write.by);
   const involved = [write.by, read.by];
   if (write.by === read.by) {
     if (write.step > read.step) {
-      findings.add('future-read', [read.by], () => `${says(table, read)}, which it writes only later`, { key });
+      findings.add('future-read', [read.by], () => `${says(table, read)} before writing that value itself`, { key });
     }
     return;
   }
   if (table.fates[write.by] === 'aborted') {
-    findings.add('G1a', involved, () => `${says(table, read)}, which ${writer} wrote and undid`, { key });
+    findings.add('G1a', involved, () => `${says(table, read)}, written by ${writer}, which aborted`, { key });
     const over = (table.writesOf[read.by] as Write[]).find((w) => w.key === read.key && w.final && w.step > read.step);
     if (over === undefined || !read.external) return;
     const value = showValue(over.value);
     findings.add(
       'dirty-update',
       involved,
-      () => `${says(table, read)}, which ${writer} wrote and undid, and wrote ${value} over it`,
+      () => `${says(table, read)} from the aborted ${writer}, and overwrote it with ${value}`,
       { key },
     );
   } else if (!write.final) {
-    findings.add('G1b', involved, () => `${says(table, read)}, which ${writer} itself overwrote before it ended`, {
+    findings.add('G1b', involved, () => `${says(table, read)}, an intermediate value that ${writer} itself overwrote`, {
       key,
     });
   }
@@ -151,7 +150,7 @@ function findLostUpdates(table: Table, reads: readonly Read[], findings: Finding
         'lost-update',
         [first.by, read.by],
         () =>
-          `${table.nameOf(first.by)} and ${says(table, read)} both, and then each wrote it: one of the two was overwritten unseen`,
+          `${table.nameOf(first.by)} and ${table.nameOf(read.by)} both read ${showValue(table.key(read.key).name)} = ${showValue(table.recorded(read))} and then wrote that key, so one of the updates was lost`,
         { key: table.key(read.key).name },
       );
     }
@@ -174,14 +173,17 @@ function findFractured(table: Table, versions: RegisterVersions, t: number, find
         'fractured-read',
         [writer, t],
         () =>
-          `${says(table, seen)} of ${table.nameOf(writer)}, and ${name} = ${showValue(table.recorded(missing))} from before its ${showValue(missed.value)}`,
+          `${says(table, seen)} from ${table.nameOf(writer)}, but ${name} = ${showValue(table.recorded(missing))}, which is older than that transaction’s write of ${showValue(missed.value)}`,
         { key: table.key(missing.key).name, refutes: later ? ['monotonic-atomic-view'] : ['read-atomic'] },
       );
     }
   }
 }
 
-/** After its first look at a key, a transaction reads what it read or wrote last. */
+/**
+ * Checks internal consistency: after its first access to a key, a transaction must read the value it last read or
+ * wrote.
+ */
 function findInternal(table: Table, t: number, findings: Findings): void {
   const known = new Map<number, { value: Value; recorded: Value; own: boolean }>();
   const steps = [...(table.writesOf[t] as Write[]), ...(table.readsOf[t] as Read[])].sort((a, b) => a.step - b.step);
@@ -192,7 +194,7 @@ function findInternal(table: Table, t: number, findings: Findings): void {
       findings.add(
         'internal',
         [t],
-        () => `${says(table, read)}, where its own steps before leave ${showValue(before.recorded)}`,
+        () => `${says(table, read)}, but its own earlier steps imply ${showValue(before.recorded)}`,
         { key: table.key(read.key).name, ...(!before.own && { phenomena: [before.recorded === null ? 'P3' : 'P2'] }) },
       );
     }
@@ -221,7 +223,7 @@ function explainEdge(
     if (read !== undefined)
       return `${a} read ${name} = ${showValue(table.recorded(read))} without ${b}’s write of ${value}: ${why(first, second)}`;
   }
-  return `${a} comes before ${b} at ${name}`;
+  return `${a} precedes ${b} on key ${name}`;
 }
 
 function explainRead(table: Table, from: number, to: number, key: number): string {

@@ -12,7 +12,7 @@ const TYPES = new Map<number, CycleStep['type']>([
   [REALTIME, 'realtime'],
 ]);
 
-/** The arrows of a cycle with a reason for each. Several in a row of the session, or of real time, are one. */
+/** Returns the edges of a cycle, each with its explanation. Consecutive session or real-time edges are merged. */
 export function stepsOf(table: Table, explain: ReadsFrom['explain'], cycle: Cycle): CycleStep[] {
   const { nodes, kinds, keys } = joined(cycle);
   return nodes.map((from, i) => {
@@ -26,16 +26,16 @@ export function stepsOf(table: Table, explain: ReadsFrom['explain'], cycle: Cycl
     };
     if (kind === PROCESS) {
       const { process } = table.transaction(from);
-      return { ...common, says: `process ${process} did ${table.nameOf(from)} before ${table.nameOf(to)}` };
+      return { ...common, says: `process ${process} ran ${table.nameOf(from)} before ${table.nameOf(to)}` };
     }
     if (kind === REALTIME) {
-      return { ...common, says: `${table.nameOf(from)} had returned before ${table.nameOf(to)} was called` };
+      return { ...common, says: `${table.nameOf(from)} completed before ${table.nameOf(to)} began` };
     }
     return { ...common, key: table.key(key).name, says: explain(from, to, kind, key) };
   });
 }
 
-/** Session and real time are transitive: two such edges in a row say no more than one. */
+/** Merges consecutive session edges and consecutive real-time edges, since both orders are transitive. */
 function joined({ nodes, kinds, keys }: Cycle): Cycle {
   const turn = kinds.findIndex((kind, i) => !continues(kinds[(i + kinds.length - 1) % kinds.length] as number, kind));
   const at = (i: number): number => (turn + i) % nodes.length;
@@ -53,13 +53,13 @@ function continues(before: number, kind: number): boolean {
   return before === kind && (kind === PROCESS || kind === REALTIME);
 }
 
-/** One sentence for the whole cycle, ending where it began. */
+/** Describes a whole cycle in one sentence. */
 export function sentenceOf(steps: readonly CycleStep[]): string {
   const first = steps[0] as CycleStep;
-  return `${steps.map((step) => step.says).join('; then ')}: so T${first.from} would come before itself`;
+  return `${steps.map((step) => step.says).join('; then ')}; so T${first.from} would have to precede itself`;
 }
 
-/** What textbooks call a cycle of this shape, where they have a name for it. */
+/** Returns the textbook name for a cycle of this shape, if there is one. */
 export function aliasOf(name: string, steps: readonly CycleStep[]): string | undefined {
   const types = steps.map((step) => step.type).join();
   if (name === 'G0') return 'dirty write';
@@ -71,7 +71,7 @@ export function aliasOf(name: string, steps: readonly CycleStep[]): string | und
   return undefined;
 }
 
-/** Two writers, two readers, and each reader saw one writer only: snapshots that forked. */
+/** True for a cycle of two writers and two readers in which each reader saw a different one of the writers. */
 export function isLongFork(name: string, steps: readonly CycleStep[]): boolean {
   const types = steps.map((step) => step.type).join();
   return name === 'G-nonadjacent' && (types === 'wr,rw,wr,rw' || types === 'rw,wr,rw,wr');

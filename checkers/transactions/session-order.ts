@@ -2,7 +2,11 @@ import type { ProcessId } from '../../engine/history.js';
 import { NO_KEY, PROCESS, REALTIME, type EdgeList } from '../graph/edges.js';
 import type { Table } from './table.js';
 
-/** What one process did comes in that order. @param counts of these; of all that took effect when left out. */
+/**
+ * Adds session-order edges between consecutive transactions of each process.
+ *
+ * @param counts selects the transactions to include. Defaults to those that took effect.
+ */
 export function addProcessEdges(
   table: Table,
   edges: EdgeList,
@@ -18,9 +22,8 @@ export function addProcessEdges(
 }
 
 /**
- * What returned before another was called comes before it. Edges that follow from others are left out: only the transactions
- * that returned before the call, and are not yet before another that also did, get one. So there are at most as many edges a
- * transaction as there are clients.
+ * Adds the transitive reduction of real-time order. A transaction gets an edge from each one that completed before it
+ * began, unless that edge is implied by others. This gives at most one incoming edge per client.
  */
 export function addRealTimeEdges(
   table: Table,
@@ -41,7 +44,7 @@ export function addRealTimeEdges(
       if (returned === NOBODY) continue;
       for (const earlier of predecessors[returned] ?? NOTHING) impliedBy[earlier] = returned;
       predecessors[returned] = undefined;
-      // A new list: the old one belongs to those that it was handed to.
+      // Create a new array, because `predecessors` still refers to the old one.
       frontier = frontier.filter((other) => impliedBy[other] !== returned);
       frontier.push(returned);
     }
@@ -53,7 +56,7 @@ export function addRealTimeEdges(
 const NOBODY = -1;
 const NOTHING: readonly number[] = [];
 
-/** For each place of the history, which of these transactions returned there. */
+/** Maps each history position to the transaction that returned there. */
 function placesOfReturns(table: Table, transactions: readonly number[]): Int32Array {
   let last = 0;
   for (const t of transactions) {

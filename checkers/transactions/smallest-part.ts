@@ -3,8 +3,9 @@ import { ValueMap } from '../value-map.js';
 import { listOf, type MicroOperation, type Transaction, type TransactionKind } from './transaction.js';
 
 /**
- * A history without some of its transactions. Where commits have an order, so do those of a part: so a part that has none refutes the
- * whole. Reads of a register whose writer is left out are left out, too; from lists its appends are.
+ * Returns the sub-history with only the kept transactions. Reads of a removed register write are dropped, and removed
+ * appends are deleted from list reads. Any commit order of the whole also fits the part, so a part without one refutes
+ * the whole.
  */
 export function partOf(all: readonly Transaction[], kept: readonly number[], kind: TransactionKind): Transaction[] {
   const part = kept.map((t) => all[t] as Transaction);
@@ -29,7 +30,7 @@ export function partOf(all: readonly Transaction[], kept: readonly number[], kin
   return part.map((transaction) => ({ ...transaction, operations: transaction.operations.flatMap(without) }));
 }
 
-/** Leaves out as many as can be, larger chunks first, while what is left stays broken. */
+/** Removes as many transactions as possible, in chunks of decreasing size, while the rest still violates the level. */
 export function smallestPart(
   start: readonly number[],
   isBroken: (kept: readonly number[]) => boolean,

@@ -5,40 +5,40 @@ import type { MicroOperation, Transaction } from './transaction.js';
 
 type Atom = string | number | bigint | boolean | null;
 
-/** What a Map finds equal exactly when the values are. */
+/** Returns a primitive Map key that is equal for exactly the equal values. */
 export function atomOf(value: Value): Atom {
   if (typeof value === 'object' && value !== null) return `\u0000${canonical(value)}`;
   if (typeof value === 'string' && value.startsWith('\u0000')) return `\u0000${canonical(value)}`;
   return value;
 }
 
-/** One write of one value: there is at most one for each value of a key. */
+/** One write. Each value of a key has at most one. */
 export interface Write {
-  /** Number of its transaction, in the order of the calls. */
+  /** The index of the writing transaction, in invocation order. */
   readonly by: number;
   readonly key: number;
   readonly value: Value;
-  /** Which step of its transaction. */
+  /** The index of this step within its transaction. */
   readonly step: number;
-  /** The write of the same transaction to this key before this one. */
+  /** The same transaction's previous write to this key. */
   readonly previous: Write | undefined;
-  /** No later step of the same transaction writes this key. */
+  /** True if no later step of the transaction writes this key. */
   final: boolean;
-  /** Of lists: some read shows it. */
+  /** For lists: true if some read contains the value. */
   seen: boolean;
-  /** Of lists: where it stands among the versions; -1 where it does not. */
+  /** For lists: the position in the version order, or -1 if it has none. */
   place: number;
-  /** Of lists: the last look at a read that came by it. */
+  /** For lists: the number of the last read scan that saw this value, used to detect duplicates. */
   look: number;
 }
 
-/** One read of a transaction that committed. */
+/** One read by a committed transaction. */
 export interface Read {
   readonly by: number;
   readonly key: number;
   readonly value: Value;
   readonly step: number;
-  /** The transaction had not written the key before. */
+  /** True if the transaction had not written the key before this read. */
   readonly external: boolean;
 }
 
@@ -48,22 +48,24 @@ export interface Key {
   readonly reads: Read[];
 }
 
-/** Failed; committed; of unknown outcome and never seen; of unknown outcome, but something of it was read. */
+/**
+ * The outcome of a transaction. An indeterminate one is `seen` if one of its writes was read, and `unseen` otherwise.
+ */
 export type Fate = 'aborted' | 'committed' | 'unseen' | 'seen';
 
-/** Who wrote and who read what, by key. */
+/** An index of all reads and writes, by key and by transaction. */
 export class Table {
   readonly keys: Key[] = [];
   readonly fates: Fate[];
-  /** The transactions that touch a key again after they wrote or read it. */
+  /** The transactions that access some key more than once. */
   readonly returning: number[] = [];
-  /** Writes and reads of each transaction, in its order. */
+  /** The writes and reads of each transaction, in program order. */
   readonly writesOf: Write[][] = [];
   readonly readsOf: Read[][] = [];
   private readonly keyIds = new Map<Atom, number>();
   private readonly problems: HistoryProblem[] = [];
 
-  /** @throws HistoryError when two transactions, neither of which failed, write the same value to the same key. */
+  /** @throws HistoryError if two transactions that did not fail write the same value to the same key. */
   constructor(readonly transactions: readonly Transaction[]) {
     this.fates = transactions.map(({ outcome }) =>
       outcome === 'ok' ? 'committed' : outcome === 'failed' ? 'aborted' : 'unseen',
@@ -73,7 +75,7 @@ export class Table {
   }
 
   private enter(transaction: Transaction, t: number): void {
-    // Most transactions only read or only write: they share one empty list.
+    // Most transactions only read or only write, so the unused list is a shared empty array.
     let writes: Write[] = NO_WRITES;
     let reads: Read[] = NO_READS;
     let returns = false;
@@ -106,16 +108,16 @@ export class Table {
     const { writes, name } = this.keys[write.key] as Key;
     const atom = atomOf(write.value);
     const first = writes.get(atom);
-    // What surely failed may be tried again with the same value.
+    // A failed write may be retried with the same value.
     if (first === undefined || (this.fates[first.by] === 'aborted' && first.by !== write.by)) writes.set(atom, write);
     else if (this.fates[write.by] !== 'aborted' || first.by === write.by) {
       this.problems.push({
         code: 'bad-input',
         at: transaction.call,
         index: transaction.id,
-        message: `writes ${showValue(write.value)} to ${showValue(name)}, as ${this.nameOf(first.by)} does`,
+        message: `writes ${showValue(write.value)} to ${showValue(name)}, but so does ${this.nameOf(first.by)}`,
         expected: 'a value that was not written to this key before',
-        hint: 'Who wrote what was read can only be told when every value is written once: count them up.',
+        hint: 'Each read must identify the write it saw, so use a unique value for every write, for example from a counter.',
       });
     }
   }
@@ -134,13 +136,13 @@ export class Table {
     return this.keys[id] as Key;
   }
 
-  /** Its effects are part of what the store holds. */
+  /** True if the transaction committed, or is indeterminate and was observed. */
   tookEffect(t: number): boolean {
     const fate = this.fates[t];
     return fate === 'committed' || fate === 'seen';
   }
 
-  /** Somebody read something of this transaction: if nobody knew, now it is known that it committed. */
+  /** Records that a write of this transaction was read. An indeterminate transaction is then treated as committed. */
   see(t: number): void {
     if (this.fates[t] === 'unseen') this.fates[t] = 'seen';
   }
@@ -149,7 +151,10 @@ export class Table {
     return this.transactions[t] as Transaction;
   }
 
-  /** The value of a step as the history has it, for messages. It differs from `value` for a read of an initial value. */
+  /**
+   * Returns a step's value as recorded in the history, for messages. It differs from `value` for a read of an initial
+   * value.
+   */
   recorded({ by, step }: Read | Write): Value {
     const { recorded, value } = this.transaction(by).operations[step] as MicroOperation;
     return recorded ?? value;
@@ -168,7 +173,7 @@ function lastOf(writes: readonly Write[], key: number): Write | undefined {
   return undefined;
 }
 
-/** Did an earlier step name the same key? */
+/** True if a step before `end` accesses the same key. */
 function touches(operations: readonly MicroOperation[], end: number, name: Value): boolean {
   const atom = atomOf(name);
   for (let i = 0; i < end; i++) if (atomOf((operations[i] as MicroOperation).key) === atom) return true;

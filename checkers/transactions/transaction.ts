@@ -3,12 +3,12 @@ import type { Micros } from '../../engine/time.js';
 import { pairingOf, type Operation } from '../history/operation.js';
 import { UNENDED, type EndVisitor } from '../history/pairing.js';
 import { HistoryError, type HistoryProblem } from '../history/well-formed.js';
-import { nearestName, sameValue, showValue } from '../values.js';
+import { isList, nearestName, sameValue, showValue } from '../values.js';
 
-/** `append` adds to a list, `w` writes a register, `r` reads either. */
+/** The kind of a micro-operation: `append` adds to a list, `w` writes a register, and `r` reads either. */
 export type MicroName = 'append' | 'w' | 'r';
 
-/** One step of a transaction. The value of a read is what came back, null where nothing is known. */
+/** One step of a transaction. For a read, `value` is the result, or null if it is unknown. */
 export interface MicroOperation {
   readonly f: MicroName;
   readonly key: Value;
@@ -17,22 +17,24 @@ export interface MicroOperation {
   readonly recorded?: Value;
 }
 
-/** What the keys of a history hold: lists that grow, or registers that are overwritten. */
+/** The data type of a history's keys: append-only lists or read/write registers. */
 export type TransactionKind = 'list-append' | 'rw-register';
 
-/** One transaction as its client saw it. */
+/** One transaction as its client observed it. */
 export interface Transaction {
-  /** The `index` of its invocation: it is called `T4` in words. */
+  /** The `index` of its invocation. Messages refer to transaction 4 as `T4`. */
   readonly id: number;
   readonly process: ProcessId;
   readonly node: string | undefined;
-  /** `failed`: surely aborted. `unknown`: committed or not, nobody said. */
+  /** `failed` means that it definitely aborted, and `unknown` that it may or may not have committed. */
   readonly outcome: Operation['outcome'];
-  /** Positions in the history; a return that never surely was is Infinity. */
+  /** The history position of the invocation. */
   readonly call: number;
+  /** The history position of the completion, or Infinity if the outcome is unknown. */
   readonly return: number;
   readonly invokedAt: Micros;
   readonly returnedAt: Micros | undefined;
+  /** The steps, in program order. */
   readonly operations: readonly MicroOperation[];
 }
 
@@ -45,13 +47,13 @@ const NAMES = new Map<unknown, MicroName>([
 ]);
 const SHAPE = 'a list of steps such as ["append", "x", 1], ["w", "x", 1] or ["r", "x", null]';
 const HINT =
-  'A transaction is one event with the value [["append","x",1],["r","x",null]]; its completion fills in the reads.';
+  'A transaction is one operation with a value such as [["append","x",1],["r","x",null]]. Its completion fills in the reads.';
 
 /**
- * The transactions of a history in the order of their calls. What a transaction did is read from its completion if it is
- * `ok`, else from its invocation.
+ * Parses the transactions of a history, in invocation order. The steps come from the completion if it is `ok`, and
+ * otherwise from the invocation.
  *
- * @throws HistoryError when the history is not well-formed, or an event is no transaction of this kind: each at its event.
+ * @throws HistoryError if the history is not well-formed or an event is not a transaction of this kind.
  */
 export function transactionsOf(
   history: History,
@@ -65,7 +67,7 @@ export function transactionsOf(
   return { kind: found, transactions };
 }
 
-/** Lists where something is appended or, in a history of reads only, where a list came back. */
+/** Infers the kind from the first write or, if there are only reads, from whether any of them returned a list. */
 function guessedKind(transactions: readonly Transaction[]): TransactionKind {
   let lists = false;
   for (const { operations } of transactions) {
@@ -79,8 +81,8 @@ function guessedKind(transactions: readonly Transaction[]): TransactionKind {
 }
 
 /**
- * Reads transactions while their events are walked over: in a long history of long lists each look at an event is a walk into
- * memory, and takes longer than what is done with it.
+ * Parses transactions while their events are being paired. In a long history, a second pass would spend more time on
+ * cache misses than on parsing.
  */
 class TransactionReader implements EndVisitor {
   private readonly problems: HistoryProblem[] = [];
@@ -92,7 +94,7 @@ class TransactionReader implements EndVisitor {
     this.transactions = new Array<Transaction>(history.length);
   }
 
-  /** @throws HistoryError */
+  /** @throws HistoryError if the history or a transaction is malformed. */
   read(): Transaction[] {
     const { size, calls, ends } = pairingOf(this.history, this);
     this.transactions.length = size;
@@ -131,7 +133,7 @@ class TransactionReader implements EndVisitor {
     return done ?? [];
   }
 
-  /** Of a transaction that did not answer, nobody knows what it read. */
+  /** Returns the invoked steps with null read results, for a transaction that did not complete with `ok`. */
   private asked(input: Value, call: number): readonly MicroOperation[] {
     const asked = this.steps(input, call);
     return asked?.map((step) => (step.f === 'r' ? { ...step, value: null } : step)) ?? [];
@@ -142,7 +144,7 @@ class TransactionReader implements EndVisitor {
     if (f === 'append' || (f === 'w' && value === null)) this.onlyOfRegisters = false;
   }
 
-  /** Is there nothing that a history of this kind cannot hold? */
+  /** True if every step seen so far is valid for this kind of history. */
   mayBe(kind: TransactionKind): boolean {
     return kind === 'list-append' ? this.onlyOfLists : this.onlyOfRegisters;
   }
@@ -153,14 +155,14 @@ class TransactionReader implements EndVisitor {
 
   private steps(value: Value, at: number): MicroOperation[] | undefined {
     if (!isList(value)) {
-      this.problem(at, `the value ${showValue(value)} is no transaction`, SHAPE);
+      this.problem(at, `the value ${showValue(value)} is not a transaction`, SHAPE);
       return undefined;
     }
     const steps: MicroOperation[] = [];
     for (const step of value) {
       const read = isList(step) && step.length >= 2 && step.length <= 3 ? stepOf(step) : undefined;
       if (read === undefined) {
-        this.problem(at, `${showValue(step)} is no step of a transaction`, SHAPE, hintFor(step));
+        this.problem(at, `${showValue(step)} is not a valid transaction step`, SHAPE, hintFor(step));
         return undefined;
       }
       steps.push(read);
@@ -168,10 +170,14 @@ class TransactionReader implements EndVisitor {
     return steps;
   }
 
-  /** A completion does what was asked, and differs in what was read only. */
+  /** Verifies that a completion has the same steps as its invocation, apart from the read results. */
   private compare(asked: readonly MicroOperation[], done: readonly MicroOperation[], at: number): void {
     if (asked.length !== done.length) {
-      this.problem(at, `${done.length} steps completed of ${asked.length} invoked`, 'the same steps in the same order');
+      this.problem(
+        at,
+        `the completion has ${done.length} steps, but the invocation has ${asked.length}`,
+        'the same steps in the same order',
+      );
       return;
     }
     for (const [i, want] of asked.entries()) {
@@ -179,7 +185,11 @@ class TransactionReader implements EndVisitor {
       const same =
         want.f === got.f && sameValue(want.key, got.key) && (want.f === 'r' || sameValue(want.value, got.value));
       if (same) continue;
-      this.problem(at, `step ${i + 1} completed is ${textOf(got)}, invoked was ${textOf(want)}`, 'the same step');
+      this.problem(
+        at,
+        `step ${i + 1} is ${textOf(got)} in the completion, but ${textOf(want)} in the invocation`,
+        'the same step',
+      );
       return;
     }
   }
@@ -188,17 +198,17 @@ class TransactionReader implements EndVisitor {
     const at = outcome === 'ok' ? end : call;
     for (const step of operations) {
       if (kind === 'list-append') {
-        if (step.f === 'w') this.problem(at, `${textOf(step)} in a history of lists`, 'append and r only');
+        if (step.f === 'w') this.problem(at, `${textOf(step)} in a list-append history`, 'only append and r');
         else if (step.f === 'r' && step.value !== null && !isList(step.value))
-          this.problem(at, `${textOf(step)} read no list`, 'a list of what was appended, or null');
+          this.problem(at, `${textOf(step)} did not return a list`, 'a list of appended values, or null');
       } else if (step.f === 'append') {
-        this.problem(at, `${textOf(step)} in a history of registers`, 'w and r only');
+        this.problem(at, `${textOf(step)} in a rw-register history`, 'only w and r');
       } else if (step.f === 'w' && step.value === null) {
         this.problem(
           at,
           `${textOf(step)} writes the initial value`,
-          'a value that is not null',
-          'Reads that found nothing are null.',
+          'a value other than null',
+          'Null is reserved for reads of a key that was never written.',
         );
       }
     }
@@ -210,11 +220,7 @@ class TransactionReader implements EndVisitor {
   }
 }
 
-function isList(value: Value): value is readonly Value[] {
-  return Array.isArray(value);
-}
-
-/** Are these the same steps at first sight? Then there is no need to read the invocation's. */
+/** A fast shallow comparison of the steps. If it succeeds, the invocation does not need to be parsed. */
 function plainlySame(asked: Value, done: Value): boolean {
   if (!isList(asked) || !isList(done) || asked.length !== done.length) return false;
   for (let i = 0; i < asked.length; i++) {
@@ -238,24 +244,24 @@ function stepOf(step: readonly Value[]): MicroOperation | undefined {
 function hintFor(step: Value): string {
   const name = isList(step) ? step[0] : undefined;
   const near = typeof name === 'string' ? nearestName(name, NAMES.keys() as Iterable<string>) : undefined;
-  return near === undefined || near === name ? HINT : `Is ${near} meant?`;
+  return near === undefined || near === name ? HINT : `Did you mean ${near}?`;
 }
 
-/** `append x 1`, `w x 1`, `r x = [1 2]`. */
+/** Formats a step as `append x 1`, `w x 1` or `r x = [1 2]`. */
 export function textOf({ f, key, value, recorded }: MicroOperation): string {
   return f === 'r'
     ? `r ${showValue(key)} = ${showRead(recorded ?? value)}`
     : `${f} ${showValue(key)} ${showValue(value)}`;
 }
 
-/** A read as a list: null is a list that nothing was appended to. */
+/** Returns a read result as a list, treating null as empty. */
 export function listOf(value: Value): readonly Value[] {
   return Array.isArray(value) ? (value as readonly Value[]) : [];
 }
 
 const ELEMENTS_SHOWN = 8;
 
-/** What a read gave: of a long list, its end. */
+/** Formats a read result, showing only the end of a long list. */
 export function showRead(value: Value): string {
   if (!isList(value)) return showValue(value);
   const shown = value.slice(-ELEMENTS_SHOWN).map(showValue);

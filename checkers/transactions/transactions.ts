@@ -19,75 +19,96 @@ import { transactionsFrom } from './initial-values.js';
 import type { Phenomenon } from './phenomena.js';
 import type { TransactionKind } from './transaction.js';
 
+/** The options of `transactions`. */
 export interface TransactionOptions {
-  /** What keys hold; `auto` looks for `append` and `w`. */
+  /** The data type of the keys. The default, `auto`, infers it from the `append` and `w` steps. */
   readonly kind?: TransactionKind | 'auto';
-  /** What the store promises: the verdict is about this level; `all`: about all of them. Strict serializable when left out. */
+  /** The isolation level to check, or `all`. Defaults to `strict-serializable`. */
   readonly consistency?: IsolationLevel | 'all';
-  /** For registers: what they hold before the first write, where that is not null; a function tells it for each key. */
+  /** For registers: the initial value, or a function that returns it for each key. Defaults to null. */
   readonly initial?: Value | ((key: Value) => Value) | undefined;
-  /** For registers: take every key for linearizable on its own, so that real time orders its versions too. */
+  /** For registers: assume that each key is linearizable, so that real time also orders its versions. */
   readonly linearizableKeys?: boolean;
-  /** False where the order of events tells what came first of each process only: then no level is judged that asks for more. */
+  /**
+   * Set to false if the event order is only meaningful within each process. Levels that depend on real time are then
+   * left out.
+   */
   readonly hasTimes?: boolean;
+  /** Limits for the whole check. Omitted limits come from `DEFAULT_BUDGET`. */
   readonly budget?: Partial<Budget>;
-  /** Asked every few thousand steps. */
+  /** Polled every few thousand steps. Return true to cancel the check. */
   readonly shouldStop?: () => boolean;
 }
 
-/** How much of the history was looked at: a budget may end before the graph has all its edges. */
+/** The size of the dependency graph, which may be incomplete if the budget ran out. */
 export interface GraphTaken {
   readonly transactions: number;
   readonly edges: number;
-  /** False where others found no room. */
+  /** False if some edges did not fit in the memory budget. */
   readonly complete: boolean;
 }
 
+/** The result of `transactions`. */
 export interface TransactionsResult extends Standing, Spent {
-  /** `undecided`: nothing refutes the level asked for, but a budget ended before everything was looked at. */
+  /** The verdict for the requested level. `undecided` means that the budget ran out before it was proved or refuted. */
   readonly verdict: 'ok' | 'violation' | 'undecided';
+  /** The level that was requested. */
   readonly consistency: IsolationLevel | 'all';
-  /** Every level, strongest first. */
+  /** The verdict of every level, strongest first. */
   readonly levels: readonly IsolationVerdict[];
   readonly kind: TransactionKind;
-  /** Transactions that counted: those that failed did nothing, those that nobody answered only if something of them was seen. */
+  /**
+   * The number of transactions that took effect: the committed ones, and the indeterminate ones whose writes were read.
+   */
   readonly transactions: number;
-  /** Everything that was found, also what the level asked for allows; of each name the first few. */
+  /**
+   * Examples of every anomaly found, including anomalies that the requested level allows. Only a few of each name are
+   * kept.
+   */
   readonly anomalies: readonly Anomaly[];
-  /** How often each was found. */
+  /** The number of occurrences of each anomaly. */
   readonly counts: Readonly<Partial<Record<AnomalyName, number>>>;
-  /** How often each phenomenon of SQL was found. */
+  /** The number of occurrences of each SQL phenomenon. */
   readonly phenomena: Readonly<Record<Phenomenon, number>>;
-  /** What was taken for granted. */
+  /** The assumptions made, one sentence each. */
   readonly assumptions: readonly string[];
-  /** Of dependencies, sessions and real time. */
+  /** The size of the graph of dependencies, session order and real time. */
   readonly graph: GraphTaken;
-  /** The order of commits that proves the level asked for. */
+  /** A commit order that proves the requested level. */
   readonly certificate?: CommitOrder;
+  /** The resource that ran out before a requested level was decided. */
   readonly exhausted?: Exhausted;
 }
 
-/** Is the level asked for refuted by this anomaly? */
+/** True if the anomaly refutes the requested level. */
 export function breaks({ refutes }: Pick<Anomaly, 'refutes'>, asked: IsolationLevel | 'all'): boolean {
   return refutes.some((weaker) => asked === 'all' || impliesLevel(asked, weaker));
 }
 
 /**
- * Which level of isolation do these transactions still allow? Anomalies are looked for first, as Elle does
- * (Kingsbury and Alvaro, VLDB 2020): some need no graph; the others are cycles of dependencies (Adya 1999). Then an
- * order of commits is looked for that explains every read. `ok` comes with this order as its `certificate`, and
- * `violation` with anomalies.
+ * Checks the isolation of a history of transactions. Like Elle (Kingsbury and Alvaro, VLDB 2020), it first looks for
+ * anomalies, most of which are dependency cycles (Adya 1999). It then searches for a commit order that explains every
+ * read. An `ok` result has that order as its `certificate`, and a `violation` lists the anomalies.
  *
- * Each event is one transaction whose value lists its steps: `['append', 'x', 1]`, `['w', 'x', 1]`,
- * `['r', 'x', null]`. Each value is written to a key once.
+ * Each operation is one transaction whose value lists its steps: `['append', 'x', 1]`, `['w', 'x', 1]` or `['r', 'x',
+ * null]`. Each value may be written to a key only once.
  *
- * @throws HistoryError when the history is not well-formed or holds something else.
- * @throws UnknownLevelError
+ * @throws HistoryError if the history is not well-formed or breaks these rules.
+ * @throws UnknownLevelError if `options.consistency` is not an isolation level.
  * @example
- * transactions(history).verdict;                                            // 'ok', 'violation' or 'undecided'
- * transactions(history, { consistency: 'snapshot-isolation' }).strongest;   // what may still hold
- * formatTransactions(transactions(history));                                // and why
- * transactions(history, { consistency: 'all' }).levels;                     // all levels, each with what breaks it
+ * ```ts
+ * import { readHistory, transactions } from 'splitbrain/checkers';
+ *
+ * // Write skew: each transaction misses the other's append.
+ * const { history } = readHistory(`
+ * {:type :invoke, :process 0, :f :txn, :value [[:r :x nil] [:append :y 1]]}
+ * {:type :invoke, :process 1, :f :txn, :value [[:r :y nil] [:append :x 2]]}
+ * {:type :ok, :process 0, :f :txn, :value [[:r :x nil] [:append :y 1]]}
+ * {:type :ok, :process 1, :f :txn, :value [[:r :y nil] [:append :x 2]]}
+ * `);
+ * transactions(history, { consistency: 'serializable' }).verdict; // => "violation"
+ * transactions(history, { consistency: 'snapshot-isolation' }).verdict; // => "ok"
+ * ```
  */
 export function transactions(history: History, options: TransactionOptions = {}): TransactionsResult {
   const consistency = options.consistency ?? 'strict-serializable';

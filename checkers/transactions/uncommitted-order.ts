@@ -11,13 +11,14 @@ import { addProcessEdges, addRealTimeEdges } from './session-order.js';
 import { atomOf, type Key, type Read, type Table, type Write } from './table.js';
 import { listOf, showRead, type TransactionKind } from './transaction.js';
 
-/** What transactions appended to a list, one whole transaction after the other; only the last one may be unfinished. */
+/** The appends in a list, grouped by transaction. Only the last transaction may be incomplete. */
 type Grown = readonly Write[];
 
 /**
- * Read uncommitted only promises that writes of two transactions are not interleaved, and that one order of all explains them
- * (Adya 1999, PL-1). A register does not show that order. A list does, without what was undone: transactions that were not answered
- * may have been, even if somebody read what they wrote.
+ * Checks read uncommitted, which only requires that the writes of different transactions do not interleave and follow
+ * one order (Adya 1999, PL-1). A register does not reveal its write order, so it always passes. A list does, once
+ * aborted appends are ignored. Indeterminate transactions are ignored too, because they may have aborted even if their
+ * writes were read.
  */
 export function uncommittedOrder(
   table: Table,
@@ -49,20 +50,23 @@ export function uncommittedOrder(
   return { circle: { transactions: nodes, says: sentenceOf(shown), cycle: shown } };
 }
 
-/** Adds in which order transactions appended to this list. @returns why there is none. */
+/**
+ * Adds edges for the order in which transactions appended to this list. Returns the contradiction if there is no such
+ * order.
+ */
 function addOrder(table: Table, id: number, key: Key, edges: EdgeList): FoundCircle | undefined {
   let longest: { read: Read; grown: Grown } | undefined;
   for (const read of key.reads) {
     const grown = committedIn(table, key, read);
     const odd = grown.find((write, i) => !follows(write, grown[i - 1]));
     if (odd !== undefined)
-      return faultOf(table, key, [read], `which holds only a part of what ${table.nameOf(odd.by)} appended`);
+      return faultOf(table, key, [read], `which contains only some of ${table.nameOf(odd.by)}’s appends`);
     const [short, long] =
       longest === undefined || grown.length > longest.grown.length
         ? [longest, { read, grown }]
         : [{ read, grown }, longest];
     if (short?.grown.some((write, i) => write !== long.grown[i]))
-      return faultOf(table, key, [long.read, short.read], 'of which neither begins as the other does');
+      return faultOf(table, key, [long.read, short.read], 'but neither is a prefix of the other');
     longest = long;
   }
   const grown = longest?.grown ?? [];
@@ -82,7 +86,10 @@ function committedIn(table: Table, key: Key, read: Read): Write[] {
   });
 }
 
-/** Does the next transaction begin only where the one before has ended? */
+/**
+ * True if `write` continues the previous append's transaction, or starts a new one after that transaction's last
+ * append.
+ */
 function follows(write: Write, before: Write | undefined): boolean {
   if (before === undefined) return write.previous === undefined;
   return write.previous === before || (write.previous === undefined && before.final);

@@ -1,11 +1,12 @@
 import { INFERRED, type EdgeList } from '../graph/edges.js';
+import { partitionPoint } from '../partition-point.js';
 import type { Accesses } from './accesses.js';
 import { INITIAL } from './dependencies.js';
 import type { Table } from './table.js';
 
 /**
- * In real time, who had written a key before somebody was called that read another version of it wrote before that version. Only
- * the last ones of those that returned by then get an edge: the others came before these.
+ * Adds hints from real time: if a write of a key completed before a reader of another version began, it precedes that
+ * version. Only the most recent such writes get an edge, because the earlier ones precede them.
  */
 export function addVersionTimes(table: Table, accesses: Accesses, edges: EdgeList): void {
   const writers: number[][] = table.keys.map(() => []);
@@ -27,7 +28,7 @@ export function addVersionTimes(table: Table, accesses: Accesses, edges: EdgeLis
   }
 }
 
-/** By writer and key: when the last one was called that read this version. */
+/** For each writer and key, the latest invocation of a transaction that read that version. */
 function latestCalls(table: Table, { reads }: Accesses): Map<number, Map<number, number>> {
   const latest = new Map<number, Map<number, number>>();
   for (const [t, of] of reads.entries()) {
@@ -36,20 +37,14 @@ function latestCalls(table: Table, { reads }: Accesses): Map<number, Map<number,
       if (from === INITIAL) continue;
       let byKey = latest.get(from);
       if (byKey === undefined) latest.set(from, (byKey = new Map()));
-      // In the order of their calls: the last one stays.
+      // Transactions are in invocation order, so the last assignment wins.
       byKey.set(key, call);
     }
   }
   return latest;
 }
 
-/** How many of these rising numbers are below the limit. */
+/** Counts the numbers in a sorted list that are below `limit`. */
 function placeOf(rising: readonly number[], limit: number): number {
-  let [low, high] = [0, rising.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((rising[middle] as number) < limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(rising, (one) => one < limit);
 }

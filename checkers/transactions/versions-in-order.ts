@@ -4,11 +4,14 @@ import { sameValue, showValue } from '../values.js';
 import type { Sees } from './levels.js';
 import { listOf, textOf, type Transaction, type TransactionKind } from './transaction.js';
 
-/** A transaction is known by its place in the order of commits; these stand for what was there at first, and for all that is not in it. */
+/**
+ * Transactions are identified by their position in the commit order. These sentinels stand for the initial state and
+ * for transactions not in the order.
+ */
 export const INITIAL = -1;
 const UNDONE = -2;
 
-/** Which step of which transaction wrote a value, and whether that was its last one to the key. */
+/** The transaction and step that wrote a value, and whether it was that transaction's last write to the key. */
 interface Write {
   readonly value: Value;
   readonly by: number;
@@ -16,29 +19,29 @@ interface Write {
   last: boolean;
 }
 
-/** What an order of commits makes of a key. */
+/** The versions of one key under a commit order. */
 export interface KeyInOrder {
   readonly byValue: ValueMap<Write>;
-  /** Of lists, the list in the end. */
+  /** All writes in order. For a list, this is its final contents. */
   readonly writes: Write[];
-  /** Places of the transactions that write it. */
+  /** The positions of the transactions that write the key. */
   readonly writers: number[];
 }
 
 export interface ReadInOrder {
   readonly key: KeyInOrder;
-  /** The place of the writer, or INITIAL. */
+  /** The position of the writer, or INITIAL. */
   readonly from: number;
-  /** Whose read of what, for a sentence. */
+  /** Describes the read, for messages. */
   readonly says: () => string;
 }
 
-/** The versions of all keys, which follow each other as their writers committed. */
+/** The versions of all keys, ordered by the commits of their writers. */
 export class VersionsInOrder {
   private readonly keys = new ValueMap<KeyInOrder>();
-  /** May a transaction read what was never committed? */
+  /** True if a transaction may read uncommitted writes. */
   private readonly dirty: boolean;
-  /** Must reads agree with what the transaction itself wrote before? */
+  /** True if reads must agree with the transaction's own earlier writes. */
   private readonly agrees: boolean;
 
   constructor(
@@ -50,7 +53,7 @@ export class VersionsInOrder {
     this.agrees = !this.dirty && sees !== 'committed' && sees !== 'read before';
   }
 
-  /** @returns what is wrong, if two transactions write the same: nobody could tell who was read. */
+  /** Indexes all writes. Returns an error message if a value is written twice, which would make reads ambiguous. */
   enter(undone: readonly Transaction[]): string | undefined {
     for (const { operations } of undone) {
       for (const [step, { f, key, value }] of operations.entries()) {
@@ -62,7 +65,8 @@ export class VersionsInOrder {
         if (operation.f === 'r') continue;
         const { value } = operation;
         const { writes, writers, byValue } = this.key(operation.key);
-        if ((byValue.get(value)?.by ?? UNDONE) !== UNDONE) return `T${id} did ${textOf(operation)}, as was done before`;
+        if ((byValue.get(value)?.by ?? UNDONE) !== UNDONE)
+          return `T${id} performed ${textOf(operation)}, but that value was already written`;
         const before = writes.at(-1);
         if (before?.by === by) before.last = false;
         else writers.push(by);
@@ -83,7 +87,10 @@ export class VersionsInOrder {
     return key;
   }
 
-  /** What the transaction at this place read of others, or what is wrong with that whatever it must see. */
+  /**
+   * Returns the reads from other transactions by the one at position `at`, or an error message if a read is invalid
+   * regardless of visibility.
+   */
   readsOf(at: number): readonly ReadInOrder[] | string {
     const { id, operations } = this.order[at] as Transaction;
     const reads: ReadInOrder[] = [];
@@ -96,11 +103,11 @@ export class VersionsInOrder {
         own.set(key, before);
         continue;
       }
-      const says = (): string => `T${id} did ${textOf(operation)}`;
+      const says = (): string => `T${id} performed ${textOf(operation)}`;
       const sourceOf = this.kind === 'rw-register' ? this.sourceOfValue : this.sourceOfList;
       const from = sourceOf.call(this, key, operation.value, at, step, before);
       if (typeof from === 'string') return `${says()}, ${from}`;
-      if (from > at) return `${says()} of ${this.nameOf(from)}, which committed only later`;
+      if (from > at) return `${says()}, written by ${this.nameOf(from)}, which committed later`;
       if (!this.dirty && from !== at) reads.push({ key, from, says });
     }
     return reads;
@@ -115,15 +122,18 @@ export class VersionsInOrder {
   ): number | string {
     if (own.length > 0 && sameValue(own.at(-1), value)) return at;
     const write = key.byValue.get(value);
-    if (write === undefined) return 'which nobody in the order wrote';
+    if (write === undefined) return 'which no transaction in the order wrote';
     if (this.dirty) return at;
-    if (write.by === UNDONE) return 'which was undone';
+    if (write.by === UNDONE) return 'which was written by an aborted transaction';
     if (own.length > 0 && this.agrees) return `after it had written ${showValue(own.at(-1))}`;
-    if (write.by === at) return write.step > step ? 'which it writes only later' : at;
+    if (write.by === at) return write.step > step ? 'before writing that value itself' : at;
     return write.last ? write.by : `which ${this.nameOf(write.by)} itself overwrote`;
   }
 
-  /** The list begins the one in the end, and ends where a transaction ended; the reader's own come after that. */
+  /**
+   * A list read must be a prefix of the final list that ends at a transaction boundary, optionally followed by the
+   * reader's own appends.
+   */
   private sourceOfList(
     key: KeyInOrder,
     value: Value,
@@ -133,20 +143,20 @@ export class VersionsInOrder {
   ): number | string {
     const { writes, byValue } = key;
     const undone = new ValueMap<true>();
-    // One that was undone and comes twice stays, and fits nowhere.
+    // An aborted append is ignored once. A second occurrence is kept and fails the comparison.
     const isShown = (one: Value): boolean => !this.dirty || byValue.get(one)?.by !== UNDONE || !undone.add(one, true);
     const list = listOf(value).filter(isShown);
     const odd = list.findIndex((one, i) => !sameValue(one, writes[i]?.value));
-    if (odd !== -1) return `but by this order ${showValue(list[odd])} does not stand there`;
+    if (odd !== -1) return `but this order does not put ${showValue(list[odd])} at that position`;
     if (this.dirty) return at;
     const { length } = list;
     let base = length;
     while (writes[base - 1]?.by === at) base--;
-    if (base < length && (writes[length - 1] as Write).step > step) return 'with what it appends only later';
+    if (base < length && (writes[length - 1] as Write).step > step) return 'which includes its own later append';
     if (this.agrees && length - base !== own.length) return `after it had appended ${showValue(own)}`;
     const last = writes[base - 1];
     if (last === undefined) return INITIAL;
-    return writes[base]?.by === last.by ? `without all that ${this.nameOf(last.by)} appended` : last.by;
+    return writes[base]?.by === last.by ? `which has only some of ${this.nameOf(last.by)}’s appends` : last.by;
   }
 
   nameOf(place: number): string {

@@ -6,22 +6,26 @@ import { INITIAL } from './dependencies.js';
 import type { Sees } from './levels.js';
 import type { Table } from './table.js';
 
-/** So many numbers of two clocks are compared in a step. */
+/** The number of vector clock entries whose comparison counts as one step. */
 const CLOCKS_A_STEP = 16;
 
-/** A read of the initial value of a key by somebody who must see a write of it. */
+/** A read of a key's initial value by a transaction that must see a write of that key. */
 export interface Missed {
   readonly reader: number;
   readonly key: number;
   readonly write: number;
 }
 
-/** `before` committed before `after`: both wrote the key, and `reader` read the latter's although it must see the former's. */
+/**
+ * Receives an inferred edge: `before` and `after` both wrote `key`, and `reader` read from `after` while having to see
+ * `before`.
+ */
 export type Infer = (before: number, after: number, key: number, reader: number) => void;
 
 /**
- * What transactions must see, and the order of commits that follows: where t3 reads x from t1, and must see t2, which writes x too,
- * t2 committed before t1 (Biswas and Enea, arXiv 1908.04509, Figure 2; inferred sparingly, as in AWDIT).
+ * Computes what each transaction must see, and the commit order that this implies. If t3 reads x from t1 and must see
+ * t2, which also writes x, then t2 committed before t1 (Biswas and Enea, arXiv 1908.04509, Figure 2). As in AWDIT, most
+ * transitively implied edges are skipped.
  */
 export class VisibleWrites {
   initialMissed: Missed | undefined;
@@ -61,10 +65,11 @@ export class VisibleWrites {
   }
 
   /**
-   * Tells all that follows where a transaction sees this much, in the same order each time.
+   * Reports the edges implied by a visibility rule, in a deterministic order. Session order and reads-from must be
+   * acyclic.
    *
-   * @param sessions does it also see what its session did?
-   * @returns what ran out before all was told. Session order and reads must have no circle.
+   * @param sessions whether a transaction must also see its session's earlier transactions.
+   * @returns the exhausted resource if the inference is incomplete.
    */
   infer(sees: Sees, sessions: boolean, infer: Infer, allowance: Allowance): Exhausted | undefined {
     if (sees === 'read before') return this.readBefore(infer, allowance);
@@ -72,14 +77,14 @@ export class VisibleWrites {
     return sees === 'causes' ? this.causal(infer, allowance) : undefined;
   }
 
-  /** t3 reads `key` from `from` and must see `seen`, which writes it. */
+  /** Handles t3 reading `key` from `from` while having to see `seen`, another writer of that key. */
   private must(t3: number, { key, from }: ReadFrom, seen: number, infer: Infer): void {
     if (seen === from || seen === t3) return;
     if (from !== INITIAL) infer(seen, from, key, t3);
     else this.initialMissed ??= { reader: t3, key, write: seen };
   }
 
-  /** From its first read of t2 on, t3 sees all of t2. */
+  /** After its first read from t2, t3 must see all of t2's writes. */
   private readBefore(infer: Infer, allowance: Allowance): Exhausted | undefined {
     for (const [t3, reads] of this.reads.entries()) {
       const missing = allowance.take(1 + reads.length);
@@ -95,7 +100,7 @@ export class VisibleWrites {
     return undefined;
   }
 
-  /** t3 sees all of each t2 that it read from. */
+  /** t3 must see all writes of every t2 that it reads from. */
   private read(infer: Infer, allowance: Allowance): Exhausted | undefined {
     for (const [t3, reads] of this.reads.entries()) {
       const sources = new Set(reads.map(({ from }) => from));
@@ -106,7 +111,10 @@ export class VisibleWrites {
     return undefined;
   }
 
-  /** t3 sees all that its session did: of each key the last write is enough, as the others came before that. */
+  /**
+   * t3 must see its session's earlier writes. Only the last write of each key needs an edge, since the others precede
+   * it.
+   */
   private done(infer: Infer, allowance: Allowance): Exhausted | undefined {
     for (const list of this.sessions) {
       const missing = allowance.take(list.length);
@@ -123,7 +131,7 @@ export class VisibleWrites {
     return undefined;
   }
 
-  /** The keys that t2 wrote and these reads read: walks over the shorter of the two. */
+  /** Applies `must` to each of `reads` whose key t2 wrote. */
   private overlap(t3: number, reads: readonly ReadFrom[], t2: number, infer: Infer): void {
     const keys = this.written[t2] as number[];
     if (keys.length <= 4) {
@@ -135,8 +143,8 @@ export class VisibleWrites {
   }
 
   /**
-   * t3 sees its causal past: of each session, up to some transaction; of a key, the last of these that wrote it, as the earlier
-   * ones come before that anyway.
+   * t3 must see its causal past, which is a prefix of each session. Only the last writer of a key in each prefix needs
+   * an edge, since the others precede it.
    */
   private causal(infer: Infer, allowance: Allowance): Exhausted | undefined {
     const k = this.sessions.length;
@@ -151,7 +159,7 @@ export class VisibleWrites {
 
   private causalPast(k: number, infer: Infer, allowance: Allowance): Exhausted | undefined {
     const n = this.table.transactions.length;
-    // So many transactions of each session are before t, itself included.
+    // Vector clocks: the number of transactions of each session that precede or equal t.
     const clock = new Int32Array(n * k);
     const writers = this.writersBySession();
     for (const t of this.causalOrder()) {
@@ -211,7 +219,7 @@ export class VisibleWrites {
     return low === 0 ? -1 : (list[low - 1] as number);
   }
 
-  /** Everything that took effect, after what it depends on. */
+  /** Yields the transactions that took effect, in a topological order of session order and reads-from. */
   private *causalOrder(): Generator<number, void> {
     const next = this.sessions.map(() => 0);
     const done = new Uint8Array(this.table.transactions.length);

@@ -5,7 +5,7 @@ import type { WeakLevel } from './levels.js';
 import { breaks, transactions } from './transactions.js';
 import type { TransactionKind } from './transaction.js';
 
-/** @deprecated See `TransactionsResult`. */
+/** @deprecated Use `TransactionsResult`. */
 export interface WeakIsolationResult extends Spent {
   readonly verdict: 'ok' | 'violation' | 'undecided';
   readonly consistency: WeakLevel;
@@ -15,11 +15,11 @@ export interface WeakIsolationResult extends Spent {
   readonly exhausted?: Exhausted;
 }
 
-/** @deprecated See `TransactionOptions`. */
+/** @deprecated Use `TransactionOptions`. */
 export interface WeakIsolationOptions {
   readonly kind?: TransactionKind | 'auto';
   readonly budget?: Partial<Budget>;
-  /** Asked every few thousand steps. */
+  /** Polled every few thousand steps. Return true to cancel the check. */
   readonly shouldStop?: () => boolean;
 }
 

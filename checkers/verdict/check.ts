@@ -3,7 +3,7 @@ import { consistency } from '../consistency/consistency.js';
 import type { ConsistencyOptions } from '../consistency/consistency-options.js';
 import { consistencyNamed } from '../consistency/levels.js';
 import { linearizable, type CheckOptions } from '../linearizability/linearizable.js';
-import { counts, type AnyModel } from '../models/model.js';
+import type { AnyModel } from '../models/model.js';
 import { transactions, type TransactionOptions } from '../transactions/transactions.js';
 import type { Workload, WorkloadOptions } from '../workloads/workload.js';
 import type { Judgement } from './judgement.js';
@@ -12,26 +12,22 @@ import { ofLinearizability } from './of-linearizability.js';
 import { ofTransactions } from './of-transactions.js';
 import { ofWorkload } from './of-workload.js';
 import { nothingCompared } from './undecided.js';
-import { whyOperationsVacuous, whyTransactionsVacuous, whyUnanswered } from './vacuity.js';
+import { whyOperationsVacuous, whyTransactionsVacuous } from './vacuity.js';
 
-/** How operations on objects are to be judged, besides the level. */
+/** The options for checking a history of operations, apart from the level. */
 export type OperationsOptions = Omit<ConsistencyOptions, 'levels'> & Pick<CheckOptions, 'everyKey'> & Strictness;
 
 interface Strictness {
-  /**
-   * A history without any answer is always `undecided`. With this option, as in `splitbrain check` and in scenarios, so is one whose answers test nothing:
-   * no read succeeded, no write took effect, or the level constrains none of its operations.
-   */
+  /** Ignored: a history whose results test nothing is always `undecided`. */
   readonly requireComparison?: boolean;
 }
 
 /**
- * Judges a history of operations on objects by a level of consistency, or by `all`.
+ * Checks a history of operations against one consistency level, or `all`. A history whose results test nothing is
+ * `undecided`: no read succeeded, no write took effect, or the level constrains none of its operations.
  *
- * @throws HistoryError, UnknownConsistencyError
- * @example
- * judgeOperations(history, kv, 'linearizable').verdict;      // 'ok', 'violation' or 'undecided'
- * judgeOperations(history, kv, 'all').text();                // and as a person reads it
+ * @throws HistoryError if the history is malformed or does not match the model.
+ * @throws UnknownConsistencyError if the level is unknown.
  */
 export function judgeOperations(
   history: History,
@@ -40,14 +36,13 @@ export function judgeOperations(
   options: OperationsOptions = {},
 ): Judgement {
   const judgement = judgeLevel(history, model, level, options);
-  return unlessVacuous(judgement, level, () =>
-    options.requireComparison === true
-      ? whyOperationsVacuous(history, model, level)
-      : whyUnanswered(history, (operation) => counts(model, operation)),
-  );
+  return unlessVacuous(judgement, level, () => whyOperationsVacuous(history, model, level));
 }
 
-/** A check that compared nothing is `undecided`. With `all`, some levels may be reported as holding although the verdict is not `ok`. */
+/**
+ * Turns a check that compared nothing into `undecided`. With `all`, this also applies to an undecided result, which may
+ * list levels that hold.
+ */
 function unlessVacuous(judgement: Judgement, level: string | undefined, why: () => string | null): Judgement {
   const claimsToHold = judgement.verdict === 'ok' || (judgement.verdict === 'undecided' && level === 'all');
   const reason = claimsToHold ? why() : null;
@@ -61,23 +56,20 @@ function judgeLevel(history: History, model: AnyModel, level: string, options: O
 }
 
 /**
- * Judges a history of transactions by a level of isolation, or by `all`.
+ * Checks a history of transactions against one isolation level, or `all`.
  *
- * @throws HistoryError, UnknownLevelError
+ * @throws HistoryError if the history is malformed.
+ * @throws UnknownLevelError if the level is unknown.
  */
 export function judgeTransactions(history: History, options: TransactionOptions & Strictness): Judgement {
   const judgement = ofTransactions(transactions(history, options));
-  return unlessVacuous(judgement, options.consistency, () =>
-    options.requireComparison === true
-      ? whyTransactionsVacuous(history, options)
-      : whyUnanswered(history, ({ outcome }) => outcome === 'ok'),
-  );
+  return unlessVacuous(judgement, options.consistency, () => whyTransactionsVacuous(history, options));
 }
 
 /**
- * Judges a history of a workload, such as `bank`.
+ * Checks the history of a workload, such as `bank`.
  *
- * @throws HistoryError
+ * @throws HistoryError if the history is malformed or belongs to another workload.
  */
 export function judgeWorkload(history: History, workload: Workload, options?: WorkloadOptions): Judgement {
   return ofWorkload(workload.judge(history, options));

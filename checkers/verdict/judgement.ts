@@ -6,57 +6,63 @@ import type { FormatOptions } from '../report/format-verdict.js';
 import type { TransactionsResult } from '../transactions/transactions.js';
 import type { WorkloadResult } from '../workloads/workload.js';
 
-/** The verdict of any checker on a history. `kind` names the checker, and with it the type of `result`. */
+/** The result of any checker, in a uniform shape. `kind` identifies the checker and the type of `result`. */
 export type Judgement =
   | Judged<'linearizability', LinearizabilityResult>
   | Judged<'levels', ConsistencyResult>
   | Judged<'transactions', TransactionsResult>
   | Judged<'workload', WorkloadResult>;
 
-/** One verdict, and every way to tell it: as text, as JSON, as a picture, and as findings of a run. */
+/** A check result, with methods that render it as text, as JSON and as a diagram. */
 export interface Judged<Kind extends string, Result> {
   readonly kind: Kind;
   readonly result: Result;
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  /** One text for each level that was judged: `linearizable (kv, 40 operations)`. */
+  /** A description of each level that was checked, such as `linearizable (kv, 40 operations)`. */
   readonly judged: readonly string[];
-  /** Each thing that is broken; empty unless the verdict is `violation`. */
+  /** The violations found. Empty unless the verdict is `violation`. */
   readonly breaches: readonly Breach[];
-  /** Why the verdict is `undecided`; null where it is not. */
+  /** The reason for an `undecided` verdict, or null. */
   readonly open: string | null;
-  /** The verdict is `undecided` because the check had no input or compared nothing; `open` has the reason. */
+  /** Set if the verdict is `undecided` because the check had no input or compared nothing. `open` gives the reason. */
   readonly isUnanswered?: true;
-  /** The proof of a verdict `ok`: an order of operations for each key, or one of commits. Empty if the checker found none. */
+  /**
+   * Returns the proof of an `ok` verdict: an order of operations per key, or a commit order. Empty if the checker
+   * produces none.
+   */
   readonly orders: () => readonly FoundOrder[];
+  /** Formats the result for a terminal. */
   readonly text: (options?: FormatOptions) => string;
+  /** Returns the result in the form that `splitbrain check --json` prints. */
   readonly report: () => JudgementReport;
+  /** Returns the title and findings for a timeline diagram. */
   readonly picture: () => Picture;
 }
 
-/** An order in which operations can have taken effect, one after the other. */
+/** A sequential order in which the operations could have taken effect. */
 export interface FoundOrder {
-  /** The key whose operations are ordered; empty for an order of all operations. */
+  /** The key whose operations are ordered, or an empty string for an order of all operations. */
   readonly of: string;
-  /** By the `index` of their invocations; twice where an operation spans two moments. */
+  /** The operations, by the `index` of their invocation. An interval-sequential operation appears twice. */
   readonly operations: readonly number[];
 }
 
-/** One broken promise, told in a sentence. */
+/** One violation, described in a sentence. */
 export interface Breach {
-  /** The level that does not hold. */
+  /** The violated level or the name of the anomaly. */
   readonly property: string;
   readonly message: string;
-  /** The `index` of the event at which it shows; undefined where no evidence was looked for. */
+  /** The `index` of the event at which the violation appears. Undefined if no evidence was requested. */
   readonly at: number | undefined;
   readonly evidence: {
     readonly key?: Value;
-    /** By the `index` of their invocations. */
+    /** The operations involved, by the `index` of their invocation. */
     readonly operations: readonly number[];
     readonly explanation?: string;
   };
 }
 
-/** A verdict as `splitbrain check --json` prints it. */
+/** A check result in the form that `splitbrain check --json` prints. */
 export interface JudgementReport {
   readonly verdict: 'ok' | 'violation' | 'undecided';
   readonly model: string;
@@ -67,11 +73,11 @@ export interface JudgementReport {
   readonly steps: number;
   readonly memoryBytes: number;
   readonly exhausted: string | null;
-  /** Each kind of verdict adds fields of its own. */
+  /** Each kind of check adds its own fields. */
   readonly [more: string]: unknown;
 }
 
-/** A key, a level or an anomaly with its own verdict. */
+/** The verdict for one key, level or anomaly. */
 export interface ReportedPart {
   readonly verdict: 'ok' | 'violation' | 'undecided';
   readonly operations: number;

@@ -1,10 +1,10 @@
 import type { ConsistencyResult, LevelVerdict } from '../consistency/consistency.js';
-import { formatConsistency } from '../report/format-consistency.js';
+import { formatConsistency, whyUndecided } from '../report/format-consistency.js';
 import { pictureOfLevels } from '../report/pictures.js';
 import type { Breach, Judged } from './judgement.js';
 import { ordersOfKeys } from './of-linearizability.js';
 
-/** Tells a verdict on levels of consistency: on one, or on all of them. */
+/** Wraps the result for one or all consistency levels as a `Judgement`. */
 export function ofLevels(result: ConsistencyResult, asked: string): Judged<'levels', ConsistencyResult> {
   const { verdict, model, operations, levels, strongest, staleness, convergence, steps, memoryBytes } = result;
   const { linearizability } = result;
@@ -19,7 +19,7 @@ export function ofLevels(result: ConsistencyResult, asked: string): Judged<'leve
     open:
       verdict !== 'undecided' || open === undefined
         ? null
-        : `${open.level} could not be judged: ${wordsFor(open.unjudged)}`,
+        : `${open.level} is undecided: ${whyUndecided(open.unjudged ?? 'steps')}`,
     orders: () => (linearizability?.verdict === 'ok' ? ordersOfKeys(linearizability.keys) : []),
     text: (options) => formatConsistency(result, options),
     report: () => ({
@@ -39,12 +39,6 @@ export function ofLevels(result: ConsistencyResult, asked: string): Judged<'leve
     }),
     picture: () => pictureOfLevels(result),
   };
-}
-
-function wordsFor(unjudged: LevelVerdict['unjudged']): string {
-  return unjudged === 'no-late-reads'
-    ? 'no client read anything late enough after the last write'
-    : (unjudged ?? 'the budget');
 }
 
 function breachOf({ level, evidence }: LevelVerdict): Breach {

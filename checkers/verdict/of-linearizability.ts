@@ -1,10 +1,11 @@
 import type { LinearizabilityResult } from '../linearizability/verdict.js';
 import { formatVerdict } from '../report/format-verdict.js';
 import { pictureOfKeys } from '../report/pictures.js';
+import { ranOut } from '../report/spent.js';
 import { showValue } from '../values.js';
 import type { Breach, FoundOrder, Judged } from './judgement.js';
 
-/** Tells a verdict on linearizability. */
+/** Wraps a linearizability result as a `Judgement`. */
 export function ofLinearizability(result: LinearizabilityResult): Judged<'linearizability', LinearizabilityResult> {
   const { verdict, model, consistency, operations, keys, steps, memoryBytes, exhausted } = result;
   const broken = keys.filter((key) => key.verdict === 'violation');
@@ -16,7 +17,7 @@ export function ofLinearizability(result: LinearizabilityResult): Judged<'linear
     breaches: broken.map(breachOf),
     open:
       verdict === 'undecided'
-        ? `the history could not be judged: ${exhausted ?? 'the budget'} ran out after ${steps} steps`
+        ? `linearizability is undecided: ${ranOut(exhausted ?? 'steps')} after ${steps} steps`
         : null,
     orders: () => (verdict === 'ok' ? ordersOfKeys(keys) : []),
     text: (options) => formatVerdict(result, options),
@@ -43,7 +44,7 @@ export function ordersOfKeys(keys: LinearizabilityResult['keys']): readonly Foun
 }
 
 function breachOf({ key, evidence }: LinearizabilityResult['keys'][number]): Breach {
-  const which = key === undefined ? '' : ` (key ${String(key)})`;
+  const which = key === undefined ? '' : ` (key ${showValue(key)})`;
   const shown = evidence?.part.find(({ id }) => id === evidence.fitsNowhere);
   return {
     property: 'linearizable',

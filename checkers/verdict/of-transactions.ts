@@ -1,9 +1,10 @@
 import { pictureOfTransactions } from '../report/pictures.js';
+import { ranOut } from '../report/spent.js';
 import { formatTransactions } from '../transactions/format-transactions.js';
 import { breaks, type TransactionsResult } from '../transactions/transactions.js';
 import type { Breach, Judged } from './judgement.js';
 
-/** Tells a verdict on the isolation of transactions. */
+/** Wraps a transaction result as a `Judgement`. */
 export function ofTransactions(result: TransactionsResult): Judged<'transactions', TransactionsResult> {
   const { verdict, consistency, kind, transactions, exhausted, certificate } = result;
   return {
@@ -12,7 +13,7 @@ export function ofTransactions(result: TransactionsResult): Judged<'transactions
     verdict,
     judged: [`${consistency} (${kind}, ${transactions} transactions)`],
     breaches: verdict === 'violation' ? [breachOf(result)] : [],
-    open: verdict === 'undecided' ? `${consistency} could not be judged: ${exhausted ?? 'the budget'} ran out` : null,
+    open: verdict === 'undecided' ? `${consistency} is undecided: ${ranOut(exhausted ?? 'steps')}` : null,
     orders: () => (certificate === undefined ? [] : [{ of: '', operations: certificate.order }]),
     text: (options) => formatTransactions(result, options),
     report: () => reportOf(result),
@@ -20,7 +21,7 @@ export function ofTransactions(result: TransactionsResult): Judged<'transactions
   };
 }
 
-/** Told by the first anomaly that the level forbids. */
+/** Describes the violation by the first anomaly that the level forbids. */
 function breachOf({ consistency, anomalies }: TransactionsResult): Breach {
   const found = anomalies.find((anomaly) => breaks(anomaly, consistency));
   if (found === undefined) {

@@ -4,7 +4,7 @@ import type { WorkloadResult } from '../workloads/workload.js';
 import type { FormatOptions } from '../report/format-verdict.js';
 import type { Judged } from './judgement.js';
 
-/** Tells what was found about a workload. */
+/** Wraps a workload result as a `Judgement`. */
 export function ofWorkload(result: WorkloadResult): Judged<'workload', WorkloadResult> {
   const { workload, verdict, operations, findings, counts, notes, steps, memoryBytes, exhausted } = result;
   return {
@@ -18,7 +18,7 @@ export function ofWorkload(result: WorkloadResult): Judged<'workload', WorkloadR
       at: shown.at(-1),
       evidence: { operations: shown, explanation: says },
     })),
-    open: verdict === 'undecided' ? `${workload} could not be judged: ${whyOpen(result)}` : null,
+    open: verdict === 'undecided' ? `${workload} is undecided: ${whyOpen(result)}` : null,
     ...(result.comparedNothing === true && { isUnanswered: true }),
     orders: () => [],
     text: (options) => textOf(result, options),
@@ -72,7 +72,12 @@ function textOf(result: WorkloadResult, { colour = false }: FormatOptions = {}):
   for (const [anomaly, count] of Object.entries(counts)) {
     const shown = findings.filter((one) => one.anomaly === anomaly);
     lines.push(...shown.map(({ says }) => `  ${anomaly}: ${says}`));
-    if (count > shown.length) lines.push(paint.dim(`  and ${count - shown.length} more of ${anomaly}`));
+    if (count > shown.length)
+      lines.push(
+        paint.dim(
+          `  and ${count - shown.length} more ${anomaly} ${count - shown.length === 1 ? 'anomaly' : 'anomalies'}`,
+        ),
+      );
   }
   return [...lines, ...notes.map((note) => paint.dim(`  ${note}`))].join('\n');
 }

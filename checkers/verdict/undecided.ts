@@ -7,7 +7,8 @@ export function nothingCompared<J extends Judgement>(judgement: J, reason: strin
 }
 
 /**
- * Withdraws a result that found no violation but proves nothing, together with its certificate and the levels that it lists as holding.
+ * Downgrades a result that found no violation but proves nothing to `undecided`, dropping its certificate and the
+ * levels it lists as holding.
  *
  * @param title precedes the reason in the first line of the text.
  * @param code identifies the kind of reason in the JSON report, as `exhausted`.

@@ -1,5 +1,5 @@
 import type { History, Value } from '../../engine/history.js';
-import { completed, invoked, operationsOf, type Operation } from '../history/operation.js';
+import { operationsOf, type Operation } from '../history/operation.js';
 import { counts, isBlind, isPure, type AnyModel } from '../models/model.js';
 import { after } from '../models/steps.js';
 import { transactionsOf, type Transaction } from '../transactions/transaction.js';
@@ -7,24 +7,16 @@ import type { TransactionOptions } from '../transactions/transactions.js';
 import { canonical, sameValue } from '../values.js';
 
 /*
- * A history can pass a check without having tested the store: a store that rejects every write, or answers no read, is linearizable.
- * These functions return the reason why a check compared nothing, or null if the check compared something.
+ * A history can pass a check without testing the store. For example, a store that rejects every write or answers no
+ * read is linearizable. These functions return the reason why a check compared nothing, or null if it compared
+ * something.
  */
 
 const NO_OPERATIONS = 'the history has no operations';
 const NO_ANSWERS = 'no operation is known to have taken effect';
 const NO_READS = 'no read succeeded, so no result was compared with the writes';
 
-/** The reason if no answer in the history is `informative`, or null. */
-export function whyUnanswered(history: History, informative: (operation: Operation) => boolean): string | null {
-  const isAnswered = history.some((event, at) => {
-    const isAnswer = event.process !== 'nemesis' && (event.type === 'ok' || event.type === 'fail');
-    return isAnswer && informative(completed(invoked(event, at), event, at));
-  });
-  return isAnswered ? null : NO_ANSWERS;
-}
-
-/** The reason why a check of `level` compares nothing in a history of operations on objects, or null. */
+/** Returns the reason why checking `level` compares nothing in a history of operations, or null. */
 export function whyOperationsVacuous(history: History, model: AnyModel, level: string): string | null {
   const { answersMin = 1 } = model;
   const isCompared = (one: Operation): boolean =>
@@ -49,7 +41,7 @@ export function whyOperationsVacuous(history: History, model: AnyModel, level: s
   return precondition.holds(accesses) ? null : precondition.otherwise;
 }
 
-/** The reason why a check of an isolation level compares nothing in a history of transactions, or null. */
+/** Returns the reason why an isolation check compares nothing in a history of transactions, or null. */
 export function whyTransactionsVacuous(history: History, { kind, initial }: TransactionOptions): string | null {
   const reads = ({ outcome, operations }: Transaction): boolean =>
     outcome === 'ok' && operations.some(({ f }) => f === 'r');
@@ -68,7 +60,7 @@ export function whyTransactionsVacuous(history: History, { kind, initial }: Tran
   return seesInitial ? noWriteApplied(writers) : null;
 }
 
-/** The reason for a history in which none of `writes` was acknowledged or observed. */
+/** Returns the reason for a history in which none of `writes` was acknowledged or observed. */
 export function noWriteApplied(writes: readonly Pick<Operation, 'outcome'>[]): string {
   const [all, failed] = [writes.length, writes.filter(({ outcome }) => outcome === 'failed').length];
   const fate = failed === all ? 'failed' : failed === 0 ? 'had no result' : 'failed or had no result';
@@ -115,7 +107,7 @@ function inSession(
   };
 }
 
-/** Tests whether some read overlaps no write of its key. The accesses are in the order of their calls. */
+/** Tests whether some read overlaps no write of its key. The accesses are in invocation order. */
 function hasQuietRead(accesses: readonly ClientAccess[]): boolean {
   const writesEnd = new Map<string, number>();
   // For each key, the earliest return of a read that began after all writes so far had ended.

@@ -4,31 +4,35 @@ import { isRecord, sameValue, showValue } from '../values.js';
 import { eachKey } from './each-key.js';
 import { badOperation, entriesOf, operationsNamed, WorkloadFindings } from './workload.js';
 
+/** The options of the `bank` workload. */
 export interface BankOptions {
-  /** What all accounts hold together. When left out: what most reads show. */
+  /** The sum of all balances. Defaults to the total that most reads show. */
   readonly total?: number | bigint;
-  /** When left out: those that transfers name, and those that most reads show. */
+  /** The valid accounts. Defaults to those named in transfers or shown by most reads. */
   readonly accounts?: readonly Value[];
-  /** May an account hold less than nothing? */
+  /** Whether balances may be negative. Defaults to false. */
   readonly mayOverdraw?: boolean;
 }
 
-/** A read, with the accounts by name. */
+/** A read, with its balances keyed by account name. */
 interface Statement {
   readonly read: Operation;
   readonly balances: ReadonlyMap<string, number | bigint | null>;
   readonly total: bigint;
 }
 
-/** Transfers `{from, to, amount}` between accounts, and reads of all of them: `{"0": 10, "1": 90}` (Jepsen's bank). */
+/**
+ * Jepsen's bank workload: `transfer` operations with `{from, to, amount}`, and reads of all balances such as `{"0": 10,
+ * "1": 90}`. Every read must add up to the same total.
+ */
 export const bank = eachKey<BankOptions>({
   name: 'bank',
-  summary: 'transfers between accounts and reads of all: money is neither made nor lost',
+  summary: 'transfers between accounts and reads of all balances; the total never changes',
   anomalies: {
-    'wrong-total': 'a read whose accounts do not add up: it saw a part of a transfer, or money was lost',
-    'negative-value': 'an account holds less than nothing',
-    'nil-balance': 'an account without a balance',
-    'unexpected-key': 'an account that is not one of the bank',
+    'wrong-total': 'the balances in a read do not add up: it saw part of a transfer, or money was lost',
+    'negative-value': 'an account has a negative balance',
+    'nil-balance': 'an account has no balance',
+    'unexpected-key': 'a read shows an unknown account',
   },
   knows: ({ f, value }) =>
     f === 'transfer' && isRecord(value) && value['from'] !== undefined && value['to'] !== undefined,
@@ -57,9 +61,8 @@ export const bank = eachKey<BankOptions>({
     );
     if (statements.length === 0) findings.comparedNothing('the accounts were never read');
     else if (statements.length === 1 && options.total === undefined)
-      findings.comparedNothing('the accounts were read once, and nothing says what they should hold');
-    else if (options.total === undefined)
-      findings.notes.push(`the accounts should hold ${total}: that is what most reads show`);
+      findings.comparedNothing('the accounts were read only once, and no expected total was given');
+    else if (options.total === undefined) findings.notes.push(`assuming a total of ${total}, which most reads show`);
     return findings.result('bank', operations.length);
   },
 });
@@ -71,14 +74,14 @@ function statementOf(read: Operation): Statement {
   for (const [account, balance] of entries ?? []) {
     const whole = typeof balance === 'bigint' || Number.isSafeInteger(balance);
     if (!whole && balance !== null)
-      throw badOperation(read, `account ${showValue(account)} holds ${showValue(balance)}`, 'a whole number');
+      throw badOperation(read, `account ${showValue(account)} has the balance ${showValue(balance)}`, 'an integer');
     balances.set(showValue(account), balance as number | bigint | null);
     total += BigInt((balance as number | bigint | null) ?? 0);
   }
   if (entries === undefined)
     throw badOperation(
       read,
-      `the read gave ${showValue(read.output)}`,
+      `the read returned ${showValue(read.output)}`,
       'a balance for each account, such as {"0": 10, "1": 90}',
     );
   return { read, balances, total };
@@ -100,7 +103,7 @@ function accountsOf(
   return known;
 }
 
-/** Of each read, the worst that is wrong with it. */
+/** Reports the most serious anomaly in one read. */
 function judgeStatement(
   { read, balances, total }: Statement,
   expected: bigint,
@@ -110,24 +113,23 @@ function judgeStatement(
 ): void {
   const names = [...balances.keys()];
   const found = (anomaly: string, says: () => string): void => {
-    findings.add(anomaly, [read.id], () => `the read ${read.id} of process ${read.process} ${says()}`);
+    findings.add(anomaly, [read.id], () => `read ${read.id} by process ${read.process} ${says()}`);
   };
   const unexpected = names.find((name) => !accounts.has(name));
   const empty = names.find((name) => balances.get(name) === null);
   const overdrawn = names.find((name) => (balances.get(name) ?? 0) < 0);
-  if (unexpected !== undefined)
-    found('unexpected-key', () => `shows an account ${unexpected}, which the bank does not have`);
+  if (unexpected !== undefined) found('unexpected-key', () => `shows the unknown account ${unexpected}`);
   else if (empty !== undefined) found('nil-balance', () => `shows no balance for account ${empty}`);
   else if (total !== expected) {
     const missing = [...accounts].filter((name) => !balances.has(name));
-    const without = missing.length === 0 ? '' : `, without account ${missing.join(', ')}`;
-    found('wrong-total', () => `shows ${total} in all${without}, and should show ${expected}`);
+    const without = missing.length === 0 ? '' : ` (without account ${missing.join(', ')})`;
+    found('wrong-total', () => `shows a total of ${total}${without}, expected ${expected}`);
   } else if (overdrawn !== undefined && !mayOverdraw) {
-    found('negative-value', () => `shows ${balances.get(overdrawn)} in account ${overdrawn}`);
+    found('negative-value', () => `shows a balance of ${balances.get(overdrawn)} in account ${overdrawn}`);
   }
 }
 
-/** The first of those that come up most often. */
+/** Returns the most frequent total, preferring the first in a tie. */
 function mostOften(totals: readonly bigint[]): bigint {
   const times = new Map<bigint, number>();
   for (const total of totals) times.set(total, (times.get(total) ?? 0) + 1);

@@ -4,13 +4,14 @@ import { eachKey } from './each-key.js';
 import { badOperation, operationsNamed, WorkloadFindings, type Workload } from './workload.js';
 
 /**
- * Adds and reads of one number, 0 at first (Jepsen's `counter`). A read shows no less than what surely was added when it was called,
- * and no more than what was tried until it returned. The model `counter` asks more: there, reads must agree with each other.
+ * Jepsen's `counter` workload: adds and reads of a number that starts at 0. A read must include every add acknowledged
+ * before it was invoked, and can only include adds invoked before it returned. The `counter` model is stricter, because
+ * it also requires reads to agree with each other.
  */
 export const counterBounds: Workload = eachKey({
   name: 'counter-bounds',
-  summary: 'adds to a number: each read lies between what surely was added and what may have been',
-  anomalies: { 'out-of-bounds': 'a read of less than was surely added, or of more than was tried' },
+  summary: 'adds to a counter; each read lies between the acknowledged and the attempted total',
+  anomalies: { 'out-of-bounds': 'a read is below the acknowledged total or above the attempted total' },
   judge(history, options = {}) {
     const operations = operationsNamed(operationsOf(history), ['add', 'read'], 'counter-bounds');
     const findings = new WorkloadFindings(options);
@@ -24,7 +25,7 @@ export const counterBounds: Workload = eachKey({
       if (f === 'add') {
         const amount = amountOf(operation);
         const sums = returns ? done : tried;
-        // Nothing comes of what failed.
+        // Failed adds have no effect.
         if (outcome !== 'failed') sums[amount < 0 ? 'less' : 'more'] += amount;
       } else if (!returns) doneAtCall.set(operation, { ...done });
       else if (outcome === 'ok') {
@@ -34,7 +35,7 @@ export const counterBounds: Workload = eachKey({
         const [least, most] = [before.more + tried.less, tried.more + before.less];
         if (shown >= least && shown <= most) continue;
         findings.add('out-of-bounds', [id], () => {
-          return `the read ${id} of process ${process} gave ${shown}, where only ${least} to ${most} was possible`;
+          return `read ${id} by process ${process} returned ${shown}, expected a value from ${least} to ${most}`;
         });
       }
     }
@@ -44,7 +45,7 @@ export const counterBounds: Workload = eachKey({
   },
 });
 
-/** A counter that stayed at 0 because no add succeeded was not tested. */
+/** Marks the check as vacuous if the counter stayed at 0 because no add succeeded. */
 export function requireAdd(operations: readonly Operation[], findings: WorkloadFindings): void {
   const isObserved = operations.some(({ f, outcome, output }) => f === 'read' && outcome === 'ok' && output !== 0);
   findings.requireWrite(
@@ -53,7 +54,7 @@ export function requireAdd(operations: readonly Operation[], findings: WorkloadF
   );
 }
 
-/** Calls and returns, as they followed each other. */
+/** Returns all invocations and returns in history order. */
 function inTime(operations: readonly Operation[]): { operation: Operation; at: number; returns: boolean }[] {
   const calls = operations.map((operation) => ({ operation, at: operation.call, returns: false }));
   const returns = operations.map((operation) => ({ operation, at: operation.return, returns: true }));
@@ -62,10 +63,10 @@ function inTime(operations: readonly Operation[]): { operation: Operation; at: n
 
 export function amountOf(add: Operation): number {
   if (Number.isSafeInteger(add.input)) return add.input as number;
-  throw badOperation(add, `${showValue(add.input)} is added`, 'a whole number');
+  throw badOperation(add, `the amount added is ${showValue(add.input)}`, 'an integer');
 }
 
 export function numberRead(read: Operation): number {
   if (typeof read.output === 'number') return read.output;
-  throw badOperation(read, `the read gave ${showValue(read.output)}`, 'a number');
+  throw badOperation(read, `the read returned ${showValue(read.output)}`, 'a number');
 }

@@ -8,14 +8,17 @@ import type { Workload, WorkloadResult } from './workload.js';
 
 const KEYS_SHOWN = 5;
 
-/** The events of one key, and where they stand in the whole history. */
+/** The events of one key, and their positions in the whole history. */
 interface Part {
   readonly key: Value;
   readonly events: HistoryEvent[];
   readonly places: number[];
 }
 
-/** The same workload for histories of many keys, such as Jepsen's independent tests write: each key is judged for itself. */
+/**
+ * Extends a workload to histories with several keys, such as those of Jepsen's independent tests. Each key is checked
+ * separately.
+ */
 export function eachKey<Options extends object>(workload: Workload<Options>): Workload<Options> {
   return {
     ...workload,
@@ -35,18 +38,21 @@ export function eachKey<Options extends object>(workload: Workload<Options>): Wo
   };
 }
 
-/** Undefined where there are no keys. Events without one are then of none, such as those that set a test up. */
+/**
+ * Splits a history by key, or returns undefined if it has no keys. Events without a key, such as setup operations, are
+ * dropped.
+ */
 function partsOf(history: History): Part[] | undefined {
   if (!history.some(({ key, type, process }) => key !== undefined && type === 'invoke' && process !== 'nemesis'))
     return undefined;
-  // What is wrong with the whole might not show in a part.
+  // Validate the whole history first, since a defect may not be visible within one key.
   pairingOf(history);
   const parts = new ValueMap<Part>();
   const open = new Map<HistoryEvent['process'], Part | undefined>();
   for (const [at, event] of history.entries()) {
     if (event.process === 'nemesis') continue;
     if (event.type === 'invoke') open.set(event.process, partOf(parts, event.key));
-    // A completion may leave the key out, as its invocation has it.
+    // A completion may omit the key, because the invocation already has it.
     const part = open.get(event.process);
     part?.events.push(event);
     part?.places.push(at);
@@ -61,7 +67,7 @@ function partOf(parts: ValueMap<Part>, key: Value | undefined): Part | undefined
   return part;
 }
 
-/** Problems tell places of the whole history. */
+/** Runs a check on one key, translating the positions in any `HistoryError` to the whole history. */
 function located<T>({ places }: Part, judge: () => T): T {
   try {
     return judge();

@@ -5,37 +5,40 @@ import { sameValue, showValue } from '../values.js';
 import { ValueMap } from '../value-map.js';
 import { badOperation, entriesOf, operationsNamed } from './workload.js';
 
-/** One message as an operation sent or polled it. */
+/** One message, as sent or polled by an operation. */
 export interface Message {
   readonly log: Log;
   readonly value: Value;
-  /** Undefined where it was not told. */
+  /** Undefined if the history does not record the offset. */
   readonly offset: number | undefined;
-  /** Which step of the operation. */
+  /** The index of the step within its operation. */
   readonly step: number;
 }
 
-/** What one operation did. */
+/** The messages that one operation sent and polled. */
 export interface Exchange {
   readonly operation: Operation;
   readonly sent: readonly Message[];
-  /** Also where the operation failed or was not answered, if it tells: a consumer is shown only what stays. */
+  /**
+   * Recorded results count even if the operation failed or is indeterminate, because consumers only see committed
+   * messages.
+   */
   readonly polled: readonly Message[];
-  /** The operation succeeded, but the history does not say what one of its polls returned. */
+  /** True if the operation succeeded but the history lacks the result of one of its polls. */
   readonly lacksResult: boolean;
 }
 
-/** All that is known of one key, which stands for a partition. */
+/** The observations about one key, which represents a partition. */
 export interface Log {
   readonly name: string;
   readonly senders: ValueMap<Exchange>;
-  /** Of each value, the first operation that was answered with it. */
+  /** For each value, the first successful operation that polled it. */
   readonly pollers: ValueMap<Exchange>;
-  /** What stands at each offset, by any send that surely took effect and any poll: more than one value where these disagree. */
+  /** The values seen at each offset by effective sends and by polls. There are several if these disagree. */
   readonly offsets: Map<number, Value[]>;
-  /** The same in order, without the gaps that markers of transactions leave. */
+  /** The contents of `offsets` in order, without the gaps left by transaction markers. */
   entries: readonly { readonly offset: number; readonly values: readonly Value[] }[];
-  /** The first and the last place of each value in `entries`. */
+  /** The first and last index of each value in `entries`. */
   readonly places: ValueMap<{ readonly first: number; last: number }>;
 }
 
@@ -43,13 +46,13 @@ const EXCHANGES: readonly string[] = ['send', 'poll', 'txn'];
 const SHAPE =
   '["send", key, message], ["send", key, [offset, message]], ["poll"] or ["poll", {key: [[offset, message], …]}]';
 
-/** The operations of a history and the logs that they show. */
+/** The operations of a Kafka history and the logs reconstructed from them. */
 export class KafkaHistory {
   readonly logs = new Map<string, Log>();
   readonly exchanges = new Map<Operation, Exchange>();
-  /** With `assign`, `subscribe` and others. */
+  /** All operations, including `assign` and `subscribe`. */
   readonly operations: readonly Operation[];
-  /** So many messages were sent and polled. */
+  /** The number of messages sent and polled, plus one per operation. */
   messages = 0;
 
   constructor(history: History) {
@@ -85,7 +88,7 @@ export class KafkaHistory {
       if (name !== f)
         throw badOperation(
           operation,
-          `step ${step + 1} completed is ${showValue(name)}`,
+          `step ${step + 1} of the completion is ${showValue(name)}`,
           `the ${String(f)} that was invoked`,
         );
       if (f === 'send')
@@ -103,11 +106,11 @@ export class KafkaHistory {
 
   private noteSender(log: Log, value: Value, exchange: Exchange): void {
     const before = log.senders.get(value);
-    // What surely failed may be sent again.
+    // A failed send may be retried with the same value.
     if (before !== undefined && before.operation.outcome !== 'failed' && exchange.operation.outcome !== 'failed') {
       throw badOperation(
         exchange.operation,
-        `sends ${showValue(value)} to ${log.name}, as ${before.operation.id} does`,
+        `sends ${showValue(value)} to ${log.name}, but so does operation ${before.operation.id}`,
         'a message that was not sent to this key before',
       );
     }
@@ -129,7 +132,7 @@ export class KafkaHistory {
   }
 
   private log(key: Value): Log {
-    // A key of a JSON object is a text, also where it was sent to as a number.
+    // JSON object keys are strings, so normalize a key that was sent as a number.
     const name = showValue(key);
     const known = this.logs.get(name);
     if (known !== undefined) return known;
@@ -146,7 +149,7 @@ export class KafkaHistory {
   }
 }
 
-/** It was acknowledged, or something that it sent was polled. */
+/** True if the operation was acknowledged, or one of its messages was polled. */
 export function tookEffect({ operation, sent }: Exchange): boolean {
   if (operation.outcome === 'failed') return false;
   return operation.outcome === 'ok' || sent.some(({ log, value }) => log.pollers.get(value) !== undefined);
@@ -157,11 +160,11 @@ function stepsOf(operation: Operation, value: Value): readonly (readonly Value[]
   return steps.map((step) => {
     const [f, key, message] = Array.isArray(step) ? (step as readonly Value[]) : [];
     if (f === 'poll' || (f === 'send' && key !== undefined && message !== undefined)) return step as readonly Value[];
-    throw badOperation(operation, `${showValue(step)} is no step`, SHAPE);
+    throw badOperation(operation, `${showValue(step)} is not a valid step`, SHAPE);
   });
 }
 
-/** A completed send has `[offset, message]` in place of the message. */
+/** Extracts the offset from a completed send, which has `[offset, message]` in place of the message. */
 function offsetOf(told: Value | undefined, message: Value | undefined): number | undefined {
   if (!Array.isArray(told) || told.length !== 2 || !sameValue(told[1], message)) return undefined;
   return typeof told[0] === 'number' ? told[0] : undefined;

@@ -6,26 +6,27 @@ import { eachKey } from './each-key.js';
 import { WorkloadFindings, type Workload } from './workload.js';
 
 /**
- * Clients send messages to logs and poll them from there (Jepsen's and Maelstrom's `kafka`): `send`, `poll` and `txn` of steps
- * `["send", key, message]` and `["poll"]`, answered by `["send", key, [offset, message]]` and `["poll", {key: [[offset, message]]}]`;
- * `assign` and `subscribe` choose what a consumer polls.
+ * The `kafka` workload of Jepsen and Maelstrom, in which clients send messages to logs and poll them. The operations
+ * `send`, `poll` and `txn` consist of steps `["send", key, message]` and `["poll"]`, which complete as `["send", key,
+ * [offset, message]]` and `["poll", {key: [[offset, message]]}]`. `assign` and `subscribe` select the logs that a
+ * consumer polls.
  */
 export const kafka: Workload = eachKey({
   name: 'kafka',
-  summary: 'messages are sent to logs and polled: in one order, each once, none lost',
+  summary: 'sends to logs and polls; messages keep one order and are neither lost nor duplicated',
   anomalies: {
-    'inconsistent-offsets': 'two messages at one offset',
-    duplicate: 'one message at two offsets',
-    'lost-write': 'a message that was acknowledged, and that no poll shows although later ones were polled',
-    G1a: 'a message of a transaction that failed was polled',
-    'garbage-read': 'a message was polled that nobody sent',
-    'precommitted-read': 'a transaction polled what it had sent itself',
-    'poll-skip': 'from one operation to the next, a consumer passed over a message',
-    'nonmonotonic-poll': 'from one operation to the next, a consumer went back, or stayed',
-    'nonmonotonic-send': 'a producer sent a message, and its next one got an earlier offset',
-    'int-poll-skip': 'the same as poll-skip, within one operation',
-    'int-nonmonotonic-poll': 'the same as nonmonotonic-poll, within one operation',
-    'int-nonmonotonic-send': 'the same as nonmonotonic-send, within one operation',
+    'inconsistent-offsets': 'two messages have the same offset',
+    duplicate: 'one message has two offsets',
+    'lost-write': 'an acknowledged message was never polled, although later ones were',
+    G1a: 'a message of a failed transaction was polled',
+    'garbage-read': 'a polled message was never sent',
+    'precommitted-read': 'a transaction polled its own message',
+    'poll-skip': 'a consumer skipped a message between two operations',
+    'nonmonotonic-poll': 'a consumer moved backwards or repeated a message between two operations',
+    'nonmonotonic-send': "a producer's message got a lower offset than its previous one",
+    'int-poll-skip': 'poll-skip within one operation',
+    'int-nonmonotonic-poll': 'nonmonotonic-poll within one operation',
+    'int-nonmonotonic-send': 'nonmonotonic-send within one operation',
   },
   knows: ({ f, value }) => (f === 'send' || f === 'poll') && Array.isArray(value) && isStep(value[0] as Value, f),
   judge(history, options = {}) {
@@ -39,8 +40,8 @@ export const kafka: Workload = eachKey({
       for (const log of logs.values()) unseen += judgeLog(log, withoutResult === 0, findings);
       for (const exchange of all) judgeExchange(exchange, findings);
       judgeClients(found, findings);
-      // They may come yet: the history ends too early to tell.
-      if (unseen > 0) findings.open = `${unseen} unseen: acknowledged, and polled by nobody until the end`;
+      // These messages might have been polled later, so the history ends too early for a verdict.
+      if (unseen > 0) findings.open = `${unseen} unseen: acknowledged but not polled by the end of the history`;
       else if (messages === exchanges.size) findings.comparedNothing('nothing was sent or polled');
       else if (all.every(({ polled }) => polled.length === 0)) findings.comparedNothing('no poll returned a message');
       if (withoutResult > 0)
@@ -57,8 +58,10 @@ function isStep(step: Value, f: string): boolean {
 }
 
 /**
- * @param hasAllPolls is false if the result of a successful poll is missing. That poll may have returned any message, so none is known to be lost.
- * @returns how many messages were acknowledged, and may only not have been polled yet.
+ * Checks one log, and returns the number of acknowledged messages that may simply not have been polled yet.
+ *
+ * @param hasAllPolls false if the result of a successful poll is missing. That poll may have returned any message, so
+ *   none is known to be lost.
  */
 function judgeLog(log: Log, hasAllPolls: boolean, findings: WorkloadFindings): number {
   const { name, entries, places, senders, pollers } = log;
@@ -71,7 +74,7 @@ function judgeLog(log: Log, hasAllPolls: boolean, findings: WorkloadFindings): n
     const [first, second] = values as [Value, Value?];
     if (second !== undefined) {
       findings.add('inconsistent-offsets', [...senderOf(first), ...senderOf(second)], () => {
-        return `offset ${offset} of ${name} holds ${showValue(first)}, and also ${showValue(second)}`;
+        return `offset ${offset} of log ${name} holds both ${showValue(first)} and ${showValue(second)}`;
       });
     }
     for (const value of values) {
@@ -79,7 +82,7 @@ function judgeLog(log: Log, hasAllPolls: boolean, findings: WorkloadFindings): n
       if (at.first === place && pollers.get(value) !== undefined) latest = place;
       if (at.first !== place || at.last === place) continue;
       findings.add('duplicate', senderOf(value), () => {
-        return `${showValue(value)} stands in ${name} at offset ${offset} and at ${entries[at.last]?.offset}`;
+        return `${showValue(value)} appears in log ${name} at offsets ${offset} and ${entries[at.last]?.offset}`;
       });
     }
   }
@@ -96,44 +99,47 @@ function judgeLog(log: Log, hasAllPolls: boolean, findings: WorkloadFindings): n
       const later = entries[latest]?.values.find((value) => pollers.get(value) !== undefined) as Value;
       const poller = (pollers.get(later) as Exchange).operation;
       findings.add('lost-write', [sender.operation.id, poller.id], () => {
-        return `${sender.operation.id} sent ${showValue(message.value)} to ${name}, which no poll shows, though ${poller.id} polled ${showValue(later)} from behind it`;
+        return `operation ${sender.operation.id} sent ${showValue(message.value)} to log ${name}, but it was never polled, although operation ${poller.id} polled the later message ${showValue(later)}`;
       });
     }
   }
   return unseen;
 }
 
-/** What is wrong with one operation whatever its client did before. */
+/** Finds the anomalies in one operation that do not depend on its client's earlier operations. */
 function judgeExchange({ operation, polled }: Exchange, findings: WorkloadFindings): void {
   const { id, outcome } = operation;
   for (const { log, value } of polled) {
     const sender = log.senders.get(value);
-    const says = `${id} polled ${showValue(value)} from ${log.name}`;
-    if (sender === undefined) findings.add('garbage-read', [id], () => `${says}, which nobody sent`);
+    const says = `operation ${id} polled ${showValue(value)} from log ${log.name}`;
+    if (sender === undefined) findings.add('garbage-read', [id], () => `${says}, but that message was never sent`);
     else if (sender.operation === operation)
-      findings.add('precommitted-read', [id], () => `${says}, which it had sent itself`);
+      findings.add('precommitted-read', [id], () => `${says}, which is its own message`);
     else if (sender.operation.outcome === 'failed' && outcome === 'ok') {
       findings.add(
         'G1a',
         [sender.operation.id, id],
-        () => `${says}, which ${sender.operation.id} had sent, and failed`,
+        () => `${says}, which was sent by the failed operation ${sender.operation.id}`,
       );
     }
   }
 }
 
-/** Where a client is in each log: its latest message, and the operation that had it. */
+/** A client's position in one log: its latest message and the operation that sent or polled it. */
 type Place = { readonly message: Message; readonly operation: Operation };
 type Position = Map<Log, Place>;
 
 interface Client {
   readonly polled: Position;
   readonly sent: Position;
-  /** Others may take its logs at any time, and give them back elsewhere. */
+  /** True after `subscribe`. A rebalance may then take the client's logs away and return them at another offset. */
   subscribed: boolean;
 }
 
-/** Each client polls on from where it was, until it is assigned anew, and what it sends stands behind what it had sent. */
+/**
+ * Checks that each client polls on from its previous position until it is reassigned, and that its sends get increasing
+ * offsets.
+ */
 function judgeClients({ operations, exchanges }: KafkaHistory, findings: WorkloadFindings): void {
   const clients = new Map<Operation['process'], Client>();
   for (const operation of operations) {
@@ -151,7 +157,7 @@ function judgeClients({ operations, exchanges }: KafkaHistory, findings: Workloa
       const sameStep = before.operation === operation && before.message.step === message.step;
       if (sameStep || !client.subscribed) judgePoll(before, { message, operation }, findings);
     });
-    // A consumer whose operation failed goes back to where it was.
+    // After a failed operation, the consumer returns to its previous position.
     if (outcome === 'ok') for (const [log, position] of polled) client.polled.set(log, position);
     if (outcome === 'failed') continue;
     const sent = moved(client.sent, operation, exchange.sent, (before, message) => {
@@ -161,7 +167,7 @@ function judgeClients({ operations, exchanges }: KafkaHistory, findings: Workloa
   }
 }
 
-/** Goes through the messages of one operation, each with the one before it in the same log. @returns where it ends. */
+/** Calls `each` for every message of an operation with its predecessor in the same log. Returns the new positions. */
 function moved(
   from: Position,
   operation: Operation,
@@ -177,7 +183,7 @@ function moved(
   return now;
 }
 
-/** How many places the second is behind the first; undefined where their offsets are not known. */
+/** Returns how many entries the second message is after the first, or undefined if an offset is unknown. */
 function distance({ message: { log, value } }: Place, next: Place): number | undefined {
   const [from, to] = [log.places.get(value)?.first, log.places.get(next.message.value)?.first];
   return from === undefined || to === undefined ? undefined : to - from;
@@ -187,12 +193,12 @@ function judgePoll(before: Place, next: Place, findings: WorkloadFindings): void
   const by = distance(before, next) ?? 1;
   if (by === 1) return;
   const inner = before.operation === next.operation ? 'int-' : '';
-  const says = (): string => `${next.operation.id} polled ${inTurn(before, next, 'from')}`;
+  const says = (): string => `operation ${next.operation.id} polled ${inTurn(before, next, 'from')}`;
   if (by < 1)
     findings.add(
       `${inner}nonmonotonic-poll`,
       idsOf(before, next),
-      () => `${says()}, which stands ${by === 0 ? 'at the same place' : 'before it'}`,
+      () => `${says()}, although it is at ${by === 0 ? 'the same' : 'an earlier'} offset`,
     );
   else {
     const { entries, places } = before.message.log;
@@ -200,7 +206,7 @@ function judgePoll(before: Place, next: Place, findings: WorkloadFindings): void
     findings.add(
       `${inner}poll-skip`,
       idsOf(before, next),
-      () => `${says()}, and passed over ${showValue(skipped)}${by > 2 ? ` and ${by - 2} more` : ''}`,
+      () => `${says()}, skipping ${showValue(skipped)}${by > 2 ? ` and ${by - 2} more` : ''}`,
     );
   }
 }
@@ -211,14 +217,14 @@ function judgeSend(before: Place, next: Place, findings: WorkloadFindings): void
   findings.add(
     `${inner}nonmonotonic-send`,
     idsOf(before, next),
-    () => `${next.operation.id} sent ${inTurn(before, next, 'to')}, which stands before it`,
+    () => `operation ${next.operation.id} sent ${inTurn(before, next, 'to')}, but it got an earlier offset`,
   );
 }
 
 function inTurn(before: Place, next: Place, where: 'from' | 'to'): string {
   const { log, value } = before.message;
-  const when = before.operation === next.operation ? '' : ` of ${before.operation.id}`;
-  return `${showValue(next.message.value)} ${where} ${log.name} after ${showValue(value)}${when}`;
+  const when = before.operation === next.operation ? '' : ` (operation ${before.operation.id})`;
+  return `${showValue(next.message.value)} ${where} log ${log.name} after ${showValue(value)}${when}`;
 }
 
 function idsOf(before: Place, next: Place): number[] {

@@ -5,22 +5,22 @@ import { canonical, sameValue, showValue } from '../values.js';
 import { eachKey } from './each-key.js';
 import { WorkloadFindings, type Workload } from './workload.js';
 
-/** Which keys of its group a read found written, and which not. */
+/** A read and the keys of its group that it found written. */
 interface View {
   readonly read: Transaction;
   readonly written: ReadonlySet<string>;
 }
 
 /**
- * Transactions `[["w", 3, 1]]`, one write to each key, and `[["r", 3, null], ["r", 4, null]]`, reads of a group of keys (Jepsen's
- * long fork). A store with one order of commits shows the keys of a group written one after the other: of two reads, one saw all
- * that the other saw. Parallel snapshot isolation allows forks, snapshot isolation does not.
+ * Jepsen's long fork workload. Each key is written once, as in `[["w", 3, 1]]`, and groups of keys are read together,
+ * as in `[["r", 3, null], ["r", 4, null]]`. If commits have a single order, then of any two reads of a group, one saw
+ * every write that the other saw. Parallel snapshot isolation allows forks, but snapshot isolation does not.
  */
 export const longFork: Workload = eachKey({
   name: 'long-fork',
-  summary: 'each key is written once, and groups are read: no two reads may see two writes in opposite orders',
+  summary: 'writes each key once and reads groups of keys; no two reads may see writes in opposite orders',
   anomalies: {
-    'long-fork': 'one read saw the first write without the second, another one the second without the first',
+    'long-fork': 'one read saw only the first of two writes, and another saw only the second',
   },
   judge(history, options = {}) {
     const { transactions } = transactionsOf(history, 'rw-register');
@@ -51,12 +51,16 @@ export const longFork: Workload = eachKey({
   },
 });
 
-/** A fork takes two reads of the same two keys. */
+/** A fork needs two reads of the same group of at least two keys. */
 function canFork([first, second]: readonly View[]): boolean {
   return second !== undefined && (first as View).read.operations.length > 1;
 }
 
-/** What was written to each key. @throws HistoryError where a key is written twice, or together with others. */
+/**
+ * Returns the value written to each key.
+ *
+ * @throws HistoryError if a key is written twice, or a write is combined with other steps.
+ */
 function valuesOf(transactions: readonly Transaction[]): ReadonlyMap<string, Value> {
   const values = new Map<string, Value>();
   for (const { call, id, operations } of transactions) {
@@ -70,13 +74,13 @@ function valuesOf(transactions: readonly Transaction[]): ReadonlyMap<string, Val
           index: id,
           message,
           expected,
-          hint: 'This is no history of long-fork: `transactions` judges any.',
+          hint: 'This is not a long-fork history. Check general transactions against an isolation level instead.',
         },
       ]);
     if (others.length > 0 || operations.length > 1)
-      throw bad('writes and does something else', 'transactions of one write, or of reads');
+      throw bad('combines a write with other steps', 'a single write, or only reads');
     const key = canonical(write.key);
-    if (values.has(key)) throw bad(`writes ${showValue(write.key)} once more`, 'one write for each key');
+    if (values.has(key)) throw bad(`writes ${showValue(write.key)} a second time`, 'one write for each key');
     values.set(key, write.value);
   }
   return values;
@@ -95,8 +99,8 @@ function writtenIn({ id, call, operations }: Transaction, values: ReadonlyMap<st
           at: call,
           index: id,
           message,
-          expected: 'null, or what was written to that key',
-          hint: 'Each key is written once, with a value that is not null.',
+          expected: 'null or the value written to that key',
+          hint: 'Each key must be written once, with a value other than null.',
         },
       ]);
     }
@@ -105,7 +109,10 @@ function writtenIn({ id, call, operations }: Transaction, values: ReadonlyMap<st
   return written;
 }
 
-/** Where one saw all that another one saw, they can be lined up by how much each saw; it is enough to look at neighbours. */
+/**
+ * Without forks, the reads form a chain under set inclusion, so it is enough to sort them by size and compare
+ * neighbours.
+ */
 function findForks(views: readonly View[], findings: WorkloadFindings): void {
   const rising = [...views].sort((a, b) => a.written.size - b.written.size);
   for (const [i, more] of rising.entries()) {
@@ -117,7 +124,8 @@ function findForks(views: readonly View[], findings: WorkloadFindings): void {
     findings.add(
       'long-fork',
       [less.read.id, more.read.id],
-      () => `T${less.read.id} saw the write of ${missed} and not that of ${seen}, T${more.read.id} the other way round`,
+      () =>
+        `T${less.read.id} saw the write of key ${missed} but not of key ${seen}, and T${more.read.id} saw the opposite`,
     );
   }
 }

@@ -3,19 +3,19 @@ import { amountOf, numberRead, requireAdd } from './counter-bounds.js';
 import { eachKey } from './each-key.js';
 import { endOf, operationsNamed, WorkloadFindings, type Workload } from './workload.js';
 
-/** Bytes of a sum in a set. */
+/** The estimated size in bytes of one sum in a set. */
 const SUM_BYTES = 40;
 
 /**
- * Adds and reads of one number that every node may learn of late (Maelstrom's `g-counter` and `pn-counter`). Only the last read of
- * each process counts, where it was called after all adds had ended: it shows the sum of those that were acknowledged, and of the
- * unanswered ones any.
+ * Maelstrom's `g-counter` and `pn-counter` workloads: an eventually consistent counter. Only the last read of each
+ * process counts, and only if it was invoked after all adds had ended. It must equal the sum of the acknowledged adds
+ * plus any subset of the indeterminate ones.
  */
 export const pnCounter: Workload = eachKey({
   name: 'pn-counter',
   also: ['g-counter'],
-  summary: 'adds to a number that may show late: in the end all read their sum',
-  anomalies: { 'wrong-sum': 'a read at the end that shows another sum' },
+  summary: 'adds to an eventually consistent counter; every final read returns the sum',
+  anomalies: { 'wrong-sum': 'a final read returned the wrong sum' },
   judge(history, options = {}) {
     const operations = operationsNamed(operationsOf(history), ['add', 'read'], 'pn-counter');
     const findings = new WorkloadFindings(options);
@@ -31,13 +31,13 @@ export const pnCounter: Workload = eachKey({
     for (const read of final) {
       const shown = numberRead(read);
       if (possible.has(shown)) continue;
-      const unanswered = possible.size === 1 ? '' : `, or that and some of what nobody answered`;
+      const unanswered = possible.size === 1 ? '' : ` plus any of the indeterminate adds`;
       findings.add('wrong-sum', [read.id], () => {
-        return `the last read of process ${read.process}, ${read.id}, gave ${shown}, and the sum is ${sum}${unanswered}`;
+        return `read ${read.id}, the last by process ${read.process}, returned ${shown}, expected ${sum}${unanswered}`;
       });
     }
     requireAdd(operations, findings);
-    if (final.length === 0) findings.comparedNothing('nothing was read after the last add had ended');
+    if (final.length === 0) findings.comparedNothing('there are no reads after the last add ended');
     return findings.result('pn-counter', operations.length);
   },
 });

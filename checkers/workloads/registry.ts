@@ -9,7 +9,7 @@ import { setFull } from './set-full.js';
 import { totalQueue } from './total-queue.js';
 import type { Workload } from './workload.js';
 
-/** The workloads that ship. */
+/** The built-in workloads. */
 export const workloads: readonly Workload[] = Object.freeze([
   bank,
   longFork,
@@ -20,11 +20,12 @@ export const workloads: readonly Workload[] = Object.freeze([
   kafka,
 ]);
 
-/** A workload has no such parameter. */
+/** Thrown when a workload is given a parameter that it does not support. */
 export class WorkloadParameterError extends CheckError {
   override readonly name = 'WorkloadParameterError';
   readonly code = 'unknown-parameter';
-  readonly hint = 'There are bank:100 (what all accounts hold), bank:overdraft and set-full:linearizable.';
+  readonly hint =
+    'The supported parameters are bank:100 (the total balance), bank:overdraft and set-full:linearizable.';
 
   constructor(workload: string, given: string) {
     super(`${workload} has no parameter ${JSON.stringify(given)}`);
@@ -32,9 +33,9 @@ export class WorkloadParameterError extends CheckError {
 }
 
 /**
- * The workload of this name, or undefined; `bank:100,overdraft` is one with parameters.
+ * Returns the workload with this name, or undefined. Parameters follow a colon, as in `bank:100,overdraft`.
  *
- * @throws WorkloadParameterError
+ * @throws WorkloadParameterError if a parameter is not supported.
  */
 export function workloadNamed(text: string): Workload | undefined {
   const [name = '', ...behind] = text.split(':');
@@ -54,7 +55,7 @@ export function workloadNamed(text: string): Workload | undefined {
   };
 }
 
-/** The workload of which a history surely is, by operations that no other has. */
+/** Detects a history's workload from operations that are unique to it. Returns undefined if there are none. */
 export function workloadOf(history: History): Workload | undefined {
   return workloads.find(({ knows }) => history.some((event) => event.type === 'invoke' && knows?.(event) === true));
 }

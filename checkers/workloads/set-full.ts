@@ -1,47 +1,51 @@
 import type { Value } from '../../engine/history.js';
 import type { Micros } from '../../engine/time.js';
+import { formatMillis } from '../format-time.js';
 import { operationsOf, type Operation } from '../history/operation.js';
 import { showValue } from '../values.js';
 import { ValueMap } from '../value-map.js';
 import { eachKey } from './each-key.js';
 import { badOperation, itemsOf, operationsNamed, WorkloadFindings } from './workload.js';
 
+/** The options of the `setFull` workload. */
 export interface SetFullOptions {
-  /** Must an element that was acknowledged be in every read that begins after that? Else it may come late. */
+  /**
+   * Whether an acknowledged element must appear in every read that begins afterwards. By default, it may appear late.
+   */
   readonly linearizable?: boolean;
 }
 
-/** When an element surely was there: its add had returned, or a read that shows it. */
+/** The point from which an element is known to exist: the return of its add, or of a read that contains it. */
 interface Known {
   readonly at: number;
   readonly time: Micros;
   readonly by: Operation;
 }
 
-/** What is known of one element. */
+/** The observations about one element. */
 interface Element {
   readonly add: Operation;
   known: Known | undefined;
-  /** The latest read to begin that shows it, and the latest one that does not. */
+  /** The last-invoked read that contains the element. `absent` is the last-invoked read that does not. */
   present: Operation | undefined;
   absent: Operation | undefined;
-  /** A read lists this broadcast message more than once. */
+  /** True if a read lists this broadcast message more than once. */
   isRepeated: boolean;
 }
 
 /**
- * Adds of elements, each once, and reads of all (Jepsen's `set-full`, and `set` with its one read at the end; Maelstrom's `g-set`
- * and `broadcast`). An element is *stable* from some time on where all later reads show it, and *lost* where none does.
+ * Jepsen's `set-full` and `set` workloads, and Maelstrom's `g-set` and `broadcast`. Clients add unique elements and
+ * read the whole set. An element is *stable* if all reads after some point contain it, and *lost* if none does.
  */
 export const setFull = eachKey<SetFullOptions>({
   name: 'set-full',
   also: ['g-set', 'broadcast'],
-  summary: 'elements are added (or broadcast) and all are read: what was acknowledged stays',
+  summary: 'adds (or broadcasts) elements and reads them all; acknowledged elements are never lost',
   anomalies: {
-    lost: 'an element that was there, and that the latest read does not show',
-    unexpected: 'an element that was never added',
-    duplicated: 'an element twice in one read of a set; a broadcast may be delivered more than once',
-    stale: 'an element that a read missed after its add had returned; only where the set must be linearizable',
+    lost: 'an element that existed is missing from the latest read',
+    unexpected: 'a read contains an element that was never added',
+    duplicated: 'a read of a set contains an element twice (broadcasts may be delivered repeatedly)',
+    stale: 'a read missed an acknowledged element (only if the set must be linearizable)',
   },
   knows: ({ f }) => f === 'broadcast',
   parameter: (text) => (text === 'linearizable' ? { linearizable: true } : undefined),
@@ -62,15 +66,15 @@ export const setFull = eachKey<SetFullOptions>({
     for (const element of all) judgeElement(element, options.linearizable === true, findings, tally);
     findings.notes.push(...notesOf(tally));
     if (tally.latencies.length === 0) {
-      findings.comparedNothing(reads.length === 0 ? 'the set was never read' : 'no element was seen to stay');
+      findings.comparedNothing(reads.length === 0 ? 'the set was never read' : 'no element became stable');
     }
     return findings.result('set-full', operations.length);
   },
 });
 
-/** What became of the elements that break nothing. */
+/** Statistics about the elements that were not lost. */
 interface Tally {
-  /** Of each stable element, how long after it surely was there a read still missed it. */
+  /** For each stable element, the time from when it was known to exist until the last read that missed it. */
   readonly latencies: Micros[];
   stale: number;
   neverRead: number;
@@ -86,34 +90,32 @@ function judgeElement(element: Element, linearizable: boolean, findings: Workloa
     if (missed === undefined) return;
     tally.stale++;
     if (!linearizable) return;
-    findings.add('stale', [add.id, missed.id], () => `${named(add)} was there, and the read ${missed.id} missed it`);
+    findings.add('stale', [add.id, missed.id], () => `${named(add)} already existed, but read ${missed.id} missed it`);
   } else if (missed !== undefined) {
     findings.add('lost', [add.id, missed.id], () => {
       const { by } = known as Known;
-      const surely = by === add ? 'was acknowledged' : `was shown by the read ${by.id}`;
-      const last = present === undefined ? 'and no later read shows it' : `and last shown by the read ${present.id}`;
-      return `${named(add)} ${surely}, ${last}: the read ${missed.id} does not`;
+      const surely = by === add ? 'was acknowledged' : `was seen by read ${by.id}`;
+      const last = present === undefined ? 'and never seen afterwards' : `and last seen by read ${present.id}`;
+      return `${named(add)} ${surely} ${last}; it is missing from read ${missed.id}`;
     });
   } else if (known !== undefined) tally.neverRead++;
 }
 
 function notesOf({ latencies, stale, neverRead, recovered }: Tally): string[] {
   const rising = latencies.sort((a, b) => a - b);
-  const after = (place: number): string => `${(rising[Math.floor(place)] as Micros) / 1_000} ms`;
+  const after = (place: number): string => formatMillis(rising[Math.floor(place)] as Micros);
   const last = rising.length - 1;
   return [
     ...(stale === 0
       ? []
-      : [
-          `${stale} stale: reads still missed them; half of all stayed after ${after(last / 2)}, the last after ${after(last)}`,
-        ]),
-    ...(neverRead === 0 ? [] : [`${neverRead} never read: nothing was read after they surely were there`]),
-    ...(recovered === 0 ? [] : [`${recovered} recovered: never acknowledged, and yet there`]),
+      : [`${stale} stale: missed by some reads; time until stable: median ${after(last / 2)}, maximum ${after(last)}`]),
+    ...(neverRead === 0 ? [] : [`${neverRead} never read: no read began after they were known to exist`]),
+    ...(recovered === 0 ? [] : [`${recovered} recovered: never acknowledged, but read`]),
   ];
 }
 
 function named({ id, input }: Operation): string {
-  return `${showValue(input)}, added by ${id},`;
+  return `element ${showValue(input)}, added by operation ${id},`;
 }
 
 function elementsOf(operations: readonly Operation[]): ValueMap<Element> {
@@ -122,29 +124,30 @@ function elementsOf(operations: readonly Operation[]): ValueMap<Element> {
     if (add.f === 'read') continue;
     const earlier = elements.get(add.input);
     if (earlier !== undefined && add.f !== 'broadcast')
-      throw badOperation(add, `${showValue(add.input)} is added once more`, 'a new element in each add');
+      throw badOperation(add, `${showValue(add.input)} is added a second time`, 'a new element in each add');
     const known = add.outcome === 'ok' ? { at: add.return, time: add.returnedAt as Micros, by: add } : undefined;
-    // A message that is broadcast again must stay from its first acknowledgement on.
+    // A message that is broadcast again must be present from its first acknowledgement.
     if (earlier !== undefined && (earlier.known?.at ?? Infinity) <= (known?.at ?? Infinity)) continue;
     elements.set(add.input, { add, known, present: undefined, absent: undefined, isRepeated: false });
   }
   return elements;
 }
 
-/** What one read shows. @returns false where the budget ended. */
+/** Records the elements of one read. Returns false if the budget ran out. */
 function noteRead(read: Operation, elements: ValueMap<Element>, findings: WorkloadFindings): boolean {
   const items = itemsOf(read.output);
-  if (items === undefined) throw badOperation(read, `the read gave ${showValue(read.output)}`, 'a list of elements');
+  if (items === undefined)
+    throw badOperation(read, `the read returned ${showValue(read.output)}`, 'a list of elements');
   if (!findings.take(1 + items.length)) return false;
   const seen = new ValueMap<true>();
   for (const item of items) {
     const element = elements.get(item);
     if (!seen.add(item, true)) {
       if (element?.add.f === 'broadcast') element.isRepeated = true;
-      else findings.add('duplicated', [read.id], () => `the read ${read.id} shows ${showValue(item)} twice`);
+      else findings.add('duplicated', [read.id], () => `read ${read.id} contains ${showValue(item)} twice`);
     }
     if (element === undefined) {
-      findings.add('unexpected', [read.id], () => `the read ${read.id} shows ${showValue(item)}, which nobody added`);
+      findings.add('unexpected', [read.id], () => `read ${read.id} contains ${showValue(item)}, which was never added`);
       continue;
     }
     if (element.present === undefined || element.present.call < read.call) element.present = read;
@@ -155,7 +158,10 @@ function noteRead(read: Operation, elements: ValueMap<Element>, findings: Worklo
   return true;
 }
 
-/** Goes back from the latest read: each element is looked for until one read misses it, which is no more than all reads hold. */
+/**
+ * Finds the latest read that misses each element, scanning backwards. An element is dropped at its first miss, so the
+ * cost is bounded by the total size of the reads.
+ */
 function noteAbsence(elements: readonly Element[], reads: readonly Operation[], findings: WorkloadFindings): void {
   let left = [...elements];
   for (const read of [...reads].sort((a, b) => b.call - a.call)) {

@@ -5,7 +5,7 @@ import { showValue } from '../values.js';
 import { eachKey } from './each-key.js';
 import { badOperation, endOf, itemsOf, operationsNamed, WorkloadFindings, type Workload } from './workload.js';
 
-/** One element: how often it was put in, surely or perhaps, and how often it came out. */
+/** One element, with its enqueues (acknowledged or not) and its dequeues. */
 interface Element {
   readonly value: Value;
   readonly enqueues: Operation[];
@@ -13,15 +13,16 @@ interface Element {
 }
 
 /**
- * `enqueue`, `dequeue`, and `drain` of all that is left (Jepsen's `total-queue`): what goes in comes out, in any order. An element may
- * come twice, as queues that deliver at least once allow. A dequeue that nobody answered may have taken an element with it.
+ * Jepsen's `total-queue` workload, with `enqueue`, `dequeue` and `drain`. Every enqueued element must be dequeued, in
+ * any order. Duplicates are allowed, as in queues with at-least-once delivery. An indeterminate dequeue may have
+ * removed an element.
  */
 export const totalQueue: Workload = eachKey({
   name: 'total-queue',
-  summary: 'elements are enqueued and, to the last, dequeued or drained: what goes in comes out',
+  summary: 'enqueues elements, then dequeues or drains them all; none may be lost',
   anomalies: {
-    lost: 'an element that was acknowledged, and was not in the queue when it was found empty',
-    unexpected: 'an element that came out and was never put in',
+    lost: 'an acknowledged element was never dequeued, although the queue was found empty',
+    unexpected: 'a dequeued element was never enqueued',
   },
   judge(history, options = {}) {
     const operations = operationsNamed(operationsOf(history), ['enqueue', 'dequeue', 'drain'], 'total-queue');
@@ -45,14 +46,18 @@ export const totalQueue: Workload = eachKey({
   },
 });
 
-/** @returns what was acknowledged and did not come out. */
+/** Reports unexpected elements, and returns the acknowledged enqueues whose element was not dequeued. */
 function judgeElements(elements: readonly Element[], findings: WorkloadFindings): Operation[] {
   const lost: Operation[] = [];
   let [duplicated, recovered] = [0, 0];
   for (const { value, enqueues, dequeues } of elements) {
     const [first] = dequeues;
     if (first !== undefined && enqueues.length === 0) {
-      findings.add('unexpected', [first.id], () => `${first.id} took out ${showValue(value)}, which nobody had put in`);
+      findings.add(
+        'unexpected',
+        [first.id],
+        () => `operation ${first.id} dequeued ${showValue(value)}, which was never enqueued`,
+      );
       continue;
     }
     const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
@@ -60,30 +65,33 @@ function judgeElements(elements: readonly Element[], findings: WorkloadFindings)
     duplicated += Math.max(0, dequeues.length - enqueues.length);
     recovered += Math.max(0, Math.min(dequeues.length, enqueues.length) - acknowledged.length);
   }
-  if (duplicated > 0) findings.notes.push(`${duplicated} duplicated: came out once more`);
-  if (recovered > 0) findings.notes.push(`${recovered} recovered: never acknowledged, and yet came out`);
+  if (duplicated > 0) findings.notes.push(`${duplicated} duplicated: dequeued more often than enqueued`);
+  if (recovered > 0) findings.notes.push(`${recovered} recovered: never acknowledged, but dequeued`);
   return lost;
 }
 
-/** What did not come out is lost once the queue was empty, but for as much as unanswered operations may have taken. */
+/**
+ * Reports missing elements as lost if the queue was found empty, unless indeterminate operations may have removed them
+ * all.
+ */
 function judgeLost(lost: readonly Operation[], operations: readonly Operation[], findings: WorkloadFindings): void {
   if (lost.length === 0) return;
   const open = operations.filter(({ f, outcome }) => f !== 'enqueue' && outcome === 'unknown');
   const empty = foundEmpty(operations);
   if (empty === undefined) {
-    findings.open = `${lost.length} did not come out, and nobody found the queue empty after the last was put in`;
+    findings.open = `${lost.length} not dequeued, and the queue was never found empty after the last enqueue`;
   } else if (open.some(({ f }) => f === 'drain') || open.length >= lost.length) {
-    findings.open = `${lost.length} did not come out, and operations that nobody answered may have taken them`;
+    findings.open = `${lost.length} not dequeued, but operations with an unknown outcome may have removed them`;
   } else {
     for (const { id, input } of lost) {
       findings.add('lost', [id, empty.id], () => {
-        return `${showValue(input)}, put in by ${id}, never came out, and ${empty.id} found the queue empty`;
+        return `element ${showValue(input)}, enqueued by operation ${id}, was never dequeued, and operation ${empty.id} found the queue empty`;
       });
     }
   }
 }
 
-/** A drain, or a dequeue that found nothing, after all that was put in. */
+/** Finds a drain or an empty dequeue after the last enqueue. */
 function foundEmpty(operations: readonly Operation[]): Operation | undefined {
   const end = endOf(operations.filter(({ f }) => f === 'enqueue'));
   return operations.find(({ f, call, outcome, output, error }) => {
@@ -98,6 +106,7 @@ function takenBy(operation: Operation): readonly Value[] {
   if (f === 'enqueue' || outcome !== 'ok' || output === undefined || output === null) return [];
   if (f === 'dequeue') return [output];
   const items = itemsOf(output);
-  if (items === undefined) throw badOperation(operation, `the drain gave ${showValue(output)}`, 'a list of elements');
+  if (items === undefined)
+    throw badOperation(operation, `the drain returned ${showValue(output)}`, 'a list of elements');
   return items;
 }

@@ -5,62 +5,74 @@ import { HistoryError } from '../history/well-formed.js';
 import { noWriteApplied } from '../verdict/vacuity.js';
 import { isRecord } from '../values.js';
 
-/** A test as Jepsen and Maelstrom run it: clients do certain operations, and certain things must never be seen. */
+/** A test in the style of Jepsen and Maelstrom: a set of client operations and the anomalies that must not occur. */
 export interface Workload<Options extends object = object> {
   readonly name: string;
-  /** Other names of the same. */
+  /** Alternative names for the workload. */
   readonly also?: readonly string[];
-  /** One sentence for lists. */
+  /** A one-line description for listings. */
   readonly summary: string;
-  /** What is looked for, by its published name, each with what it means. */
+  /** The anomalies that the workload detects, keyed by their published names, each with a description. */
   readonly anomalies: Readonly<Record<string, string>>;
-  /** @throws HistoryError when the history is not well-formed, or its operations are others. */
+  /**
+   * Checks a history.
+   *
+   * @throws HistoryError if the history is not well-formed or has none of this workload's operations.
+   */
   readonly judge: (history: History, options?: Options & WorkloadOptions) => WorkloadResult;
-  /** Is this invocation one that only this workload has? Then the history need not be called by its name. */
+  /** Returns true for an invocation that only this workload has, so that the workload can be detected automatically. */
   readonly knows?: (event: HistoryEvent) => boolean;
-  /** What each text behind the name sets, in `bank:100,overdraft`; undefined for others. */
+  /**
+   * Parses one parameter, such as `100` or `overdraft` in `bank:100,overdraft`. Returns undefined if it is not
+   * supported.
+   */
   readonly parameter?: (text: string) => Options | undefined;
 }
 
+/** The options that every workload accepts. */
 export interface WorkloadOptions {
+  /** Limits for the whole check. Omitted limits come from `DEFAULT_BUDGET`. */
   readonly budget?: Partial<Budget>;
-  /** Asked every few thousand steps. */
+  /** Polled every few thousand steps. Return true to cancel the check. */
   readonly shouldStop?: () => boolean;
 }
 
-/** One thing that was found. */
+/** One anomaly found in a workload. */
 export interface WorkloadFinding {
+  /** The name of the anomaly, a key of `Workload.anomalies`. */
   readonly anomaly: string;
-  /** In a sentence, with values. */
+  /** A one-sentence description with the values involved. */
   readonly says: string;
-  /** By the `index` of their invocations. */
+  /** The operations involved, by the `index` of their invocation. */
   readonly operations: readonly number[];
 }
 
+/** The result of checking a workload. */
 export interface WorkloadResult extends Spent {
   readonly workload: string;
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  /** Operations of the workload; others are passed over. */
+  /** The number of operations that belong to the workload. Other operations are ignored. */
   readonly operations: number;
-  /** What breaks the workload's promise; of each anomaly the first few. */
+  /** The violations found, limited to the first few of each anomaly. */
   readonly findings: readonly WorkloadFinding[];
-  /** How often each anomaly was found. */
+  /** The number of occurrences of each anomaly. */
   readonly counts: Readonly<Record<string, number>>;
-  /** What else there is to know, and breaks nothing: `3 recovered: never acknowledged, but read`. */
+  /** Observations that are not violations, such as `3 recovered: never acknowledged, but read`. */
   readonly notes: readonly string[];
-  /** Why the verdict is undecided. */
+  /** The reason for an `undecided` verdict. */
   readonly open?: string;
-  /** The verdict is undecided because the history has nothing that the workload could compare. */
+  /** Set if the verdict is `undecided` because the history has nothing that the workload could compare. */
   readonly comparedNothing?: true;
+  /** The resource that ran out, if that is why the verdict is `undecided`. */
   readonly exhausted?: Exhausted;
 }
 
 const SHOWN_OF_EACH = 4;
 
-/** Gathers what one workload finds, within its budget. */
+/** Collects the anomalies of one workload check and tracks its budget. */
 export class WorkloadFindings {
   readonly notes: string[] = [];
-  /** Why nothing can be said, unless something is broken. */
+  /** The reason for an undecided verdict. It is ignored if there is a violation. */
   open: string | undefined;
   private readonly findings: WorkloadFinding[] = [];
   private readonly counts = new Map<string, number>();
@@ -72,26 +84,28 @@ export class WorkloadFindings {
     this.allowance = new Allowance({ ...DEFAULT_BUDGET, ...budget }, shouldStop);
   }
 
-  /** @param says is only asked for what is shown. */
+  /** @param says is only called if the finding is kept. */
   add(anomaly: string, operations: readonly number[], says: () => string): void {
     const count = (this.counts.get(anomaly) ?? 0) + 1;
     this.counts.set(anomaly, count);
     if (count <= SHOWN_OF_EACH) this.findings.push({ anomaly, says: says(), operations });
   }
 
-  /** Records that the history has nothing to compare, which makes the verdict undecided unless something is broken. */
+  /** Records that the history has nothing to compare, which makes the verdict undecided unless there is a violation. */
   comparedNothing(reason: string): void {
     this.open = reason;
     this.isVacuous = this.exhausted === undefined;
   }
 
-  /** Records that nothing was compared if there are writes, none of them was acknowledged, and no read has observed one. */
+  /**
+   * Records that nothing was compared if there are writes, none of them was acknowledged, and no read has observed one.
+   */
   requireWrite(writes: readonly Pick<Operation, 'outcome'>[], isObserved: boolean): void {
     if (writes.length === 0 || isObserved || writes.some(({ outcome }) => outcome === 'ok')) return;
     this.comparedNothing(noWriteApplied(writes));
   }
 
-  /** Counts what is about to be looked at and kept. @returns false where there is no room for it: then no more is looked at. */
+  /** Charges the budget for upcoming work. Returns false from the point at which the budget runs out. */
   take(steps: number, bytes = 0): boolean {
     this.exhausted ??= this.allowance.take(steps, bytes);
     return this.exhausted === undefined;
@@ -117,18 +131,21 @@ export class WorkloadFindings {
 }
 
 /**
- * The operations of these names; others, such as those that set a test up, are passed over.
+ * Returns the operations with the given names, ignoring others such as setup operations.
  *
- * @throws HistoryError where there are only others.
+ * @throws HistoryError if the history has operations but none with these names.
  */
 export function operationsNamed(all: readonly Operation[], names: readonly string[], workload: string): Operation[] {
   const found = all.filter(({ f }) => names.includes(f));
   const first = all[0];
   if (found.length > 0 || first === undefined) return found;
-  throw badOperation(first, `${first.f} is no operation of ${workload}`, names.join(', '));
+  throw badOperation(first, `${first.f} is not an operation of the ${workload} workload`, names.join(', '));
 }
 
-/** Where the last of these ended for its client. One without an answer was given up some time after its call, which is what is known. */
+/**
+ * Returns the position at which the last of these operations ended. For an indeterminate operation, only its invocation
+ * is known, so that is used.
+ */
 export function endOf(operations: readonly Operation[]): number {
   return operations.reduce((last, { call, return: at }) => Math.max(last, at === Infinity ? call : at), -1);
 }
@@ -141,23 +158,23 @@ export function badOperation({ call, id }: Operation, message: string, expected:
       index: id,
       message,
       expected,
-      hint: 'docs/reference/checkers-workloads.md shows each workload.',
+      hint: 'docs/reference/checkers-workloads.md describes each workload.',
     },
   ]);
 }
 
-/** The entries of a map, of JSON or EDN; the places and items of a list; undefined for anything else. */
+/** Returns the entries of a JSON or EDN map, or the indices and items of a list. Returns undefined for other values. */
 export function entriesOf(value: Value | undefined): readonly (readonly [Value, Value])[] | undefined {
   if (Array.isArray(value)) return (value as readonly Value[]).map((item, i) => [i, item]);
   if (!isRecord(value) || value['#set'] !== undefined) return undefined;
-  // An EDN map with keys that are no texts (`readJepsen`).
+  // An EDN map with non-string keys, as encoded by `readJepsen`.
   const pairs = value['#map'];
   if (pairs === undefined) return Object.entries(value);
   const sound = Array.isArray(pairs) && pairs.every((pair) => Array.isArray(pair) && pair.length === 2);
   return sound ? (pairs as unknown as readonly (readonly [Value, Value])[]) : undefined;
 }
 
-/** The items of a list or of a set; undefined for anything else. */
+/** Returns the items of a list or a set (none for null), or undefined for other values. */
 export function itemsOf(value: Value | undefined): readonly Value[] | undefined {
   if (value === null) return [];
   if (Array.isArray(value)) return value as readonly Value[];

@@ -1,4 +1,5 @@
 import { invariant, type Invariant } from '../../engine/index.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import type { KeyValueDatum } from '../parts/key-value.js';
 import { sameValue, showValue } from '../parts/values.js';
 import type { Abd } from './shape.js';
@@ -32,7 +33,7 @@ export const oneValuePerTag: Invariant<Abd> = invariant({
     const known = tags.get(tag);
     if (known === undefined) {
       tags.set(tag, { value: register.value, at: id });
-      if (tags.size > REMEMBERED_TAGS_MAX) tags.delete(tags.keys().next().value!);
+      forgetOldest(tags, REMEMBERED_TAGS_MAX);
     } else if (!sameValue(known.value, register.value)) {
       return `tag ${tag} has two values: ${showValue(known.value)} at ${known.at} and ${showValue(register.value)} at ${id}`;
     }

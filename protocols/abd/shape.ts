@@ -31,6 +31,7 @@ export interface Operation {
   sentAt: Micros;
 }
 
+/** The options of ABD. */
 export interface AbdOptions {
   /**
    * The only node allowed to write, which can then skip the query phase (the 1995 algorithm). If null, any node may
@@ -65,6 +66,7 @@ export interface AbdVolatile {
   completed: number;
 }
 
+/** The names of the planted bugs in ABD. */
 export type AbdBug =
   | 'reads-without-write-back'
   | 'writes-without-query'
@@ -74,6 +76,7 @@ export type AbdBug =
   | 'forgets-registers'
   | 'reuses-tags';
 
+/** The shape of ABD: its options, state, messages, timers and requests. */
 export interface Abd {
   options: AbdOptions;
   durable: AbdDurable;

@@ -1,4 +1,4 @@
-# Surviving mutants that break no promise, and why (docs/reference/command.md, Untested code).
+# Surviving mutants that break no guarantee, with the reason for each (docs/reference/command.md, Untested code).
 
 - file: protocol.ts
   code: node.members[2]
@@ -8,7 +8,7 @@
   why: Only the planted bug deletes-before-writing reaches this line.
 - file: store.ts
   code: node.volatile.served += 1
-  why: A counter for the experiments.
+  why: Only the experiments read this counter.
 - file: store.ts
   code: number > (flushed?.get(key) ?? 0)
   becomes: number >= (flushed?.get(key) ?? 0)
@@ -31,10 +31,10 @@
   why: The flush of a clean entry does nothing.
 - file: cache.ts
   code: cache.hits += 1
-  why: A counter for the figure and the experiments.
+  why: Only the figure and the experiments read this counter.
 - file: cache.ts
   code: cache.misses += 1
-  why: A counter for the figure and the experiments.
+  why: Only the figure and the experiments read this counter.
 - file: cache.ts
   code: expiresAt - now < options.refreshAhead * ms(options.ttlMs)
   becomes: expiresAt - now <= options.refreshAhead * ms(options.ttlMs)

@@ -19,6 +19,9 @@ import { fenceFlushes, onCall, onServed } from './store.js';
 
 export type { Caching } from './shape.js';
 
+/**
+ * A cache in front of a store, with cache-aside, read-through, write-through, write-back and write-around strategies.
+ */
 export const caching = defineProtocol<Caching>({
   name: 'caching',
   source: 'Nishtala et al., Scaling Memcache at Facebook, NSDI 2013; Vattani, Chierichetti and Lowenstein 2015',

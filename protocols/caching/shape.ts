@@ -146,6 +146,7 @@ export interface Caching {
     /** The number of calls that the store runs concurrently. `storeMs` is the mean service time per call. */
     threads: number;
     storeMs: number;
+    /** The distribution of the store's service times. */
     storeTimes: 'constant' | 'exponential';
     /** The maximum length of the store's queue. Further calls are refused. */
     waitingMax: number;

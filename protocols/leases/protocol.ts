@@ -22,6 +22,7 @@ import { onRead, onWrite, openStorage } from './storage.js';
 
 export type { Lease, Leases, Section, Token } from './shape.js';
 
+/** A lock service that grants leases, and a storage node that checks fencing tokens. */
 export const leases = defineProtocol<Leases>({
   name: 'leases',
   source: 'Gray and Cheriton 1989; Burrows 2006; Kleppmann 2016',

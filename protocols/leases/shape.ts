@@ -7,6 +7,7 @@ export interface Token {
   readonly number: number;
 }
 
+/** A holder's view of its lease. */
 export interface Lease {
   readonly token: Token;
   /** The expiry time on the holder's clock. */

@@ -7,6 +7,7 @@ import type { MessageQueue } from './shape.js';
 
 export type { MessageQueue } from './shape.js';
 
+/** A single-node message queue with visibility timeouts, redelivery and idempotent consumers. */
 export const messageQueue = defineProtocol<MessageQueue>({
   name: 'message-queue',
   source: 'Gray and Reuter 1993; Helland 2012; Saltzer, Reed and Clark 1984',

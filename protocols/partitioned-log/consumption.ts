@@ -1,4 +1,5 @@
 import type { DeepReadonly, Micros, NodeView, World } from '../../engine/index.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { CommittedRecords, type CommittedRecord } from './committed-records.js';
 import { consumersOf, controllerOf } from './layout.js';
 import { hasRead } from './read-epochs.js';
@@ -63,7 +64,7 @@ export class PartitionConsumption {
     const times = (this.effects.get(key)?.times ?? 0) + by;
     if (times > 0) this.effects.set(key, { ...record, times });
     else this.effects.delete(key);
-    if (this.effects.size > REMEMBERED_MAX) this.effects.delete(this.effects.keys().next().value!);
+    forgetOldest(this.effects, REMEMBERED_MAX);
     return times;
   }
 

@@ -7,6 +7,7 @@ import {
   type NodeView,
   type World,
 } from '../../engine/index.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { showValue } from '../parts/values.js';
 import { groupInvariants } from './group-invariants.js';
 import { brokersOf, controllerOf, copiesMin } from './layout.js';
@@ -20,7 +21,7 @@ const REMEMBERED_MAX = 2_000;
 
 function remember<K, V>(memory: Map<K, V>, key: K, value: V): void {
   memory.set(key, value);
-  if (memory.size > REMEMBERED_MAX) memory.delete(memory.keys().next().value!);
+  forgetOldest(memory, REMEMBERED_MAX);
 }
 
 function get<K, V>(memory: Map<K, V>, key: K, make: () => V): V {

@@ -1,4 +1,4 @@
-# Mutants that no scenario kills, and why that is right (docs/reference/command.md, Untested code).
+# Surviving mutants that break no guarantee, with the reason for each (docs/reference/command.md, Untested code).
 
 - file: broker.ts
   code: "partition < options.partitions"
@@ -7,10 +7,10 @@
 - file: broker.ts
   code: "version <= volatile.known"
   becomes: "version < volatile.known"
-  why: The version of each partition filters the repeated state.
+  why: The per-partition version check discards the duplicate metadata.
 - file: broker.ts
   code: "volatile.known = version"
-  why: The controller repeats its state, and the version of each partition filters it.
+  why: The controller resends its metadata, and the per-partition version check discards it.
 - file: broker.ts
   code: "replica.progress = new Map()"
   why: Only a leader reads the map, and `lead` overwrites every entry.
@@ -27,7 +27,7 @@
 - file: controller.ts
   code: "now !== before"
   becomes: "now === before"
-  why: Every other heartbeat then informs all brokers.
+  why: Any heartbeat that changes nothing then sends the metadata to all brokers.
 - file: controller.ts
   code: "heardAt < since"
   becomes: "heardAt <= since"
@@ -35,11 +35,11 @@
 - file: controller.ts
   code: "partitions[partition]"
   becomes: "partitions[partition + 1]"
-  why: The version of the cluster also rises when no partition has changed.
+  why: The cluster version also increases when no partition has changed, which is harmless.
 - file: controller.ts
   code: "state.leader === null"
   becomes: "false"
-  why: A partition without a leader gets further epochs without a leader.
+  why: A leaderless partition gets extra leaderless epochs, which is harmless.
 - file: controller.ts
   code: "state.leader === from && state.leaderEpoch === leaderEpoch"
   becomes: "state.leader === from || state.leaderEpoch === leaderEpoch"
@@ -72,7 +72,7 @@
   why: Only an invariant reads this field.
 - file: leader.ts
   code: "node.redirect(ref, replica.leader)"
-  why: The client asks another node after its time-out.
+  why: The client times out and tries another node.
 - file: leader.ts
   code: "replica.inSync.length < node.options.minInSync"
   becomes: "false"
@@ -114,11 +114,11 @@
 - file: polling.ts
   code: "first === offset && last <= first"
   becomes: "false"
-  why: The leader also sends empty answers, which change nothing.
+  why: The leader also sends empty responses, which change nothing.
 - file: polling.ts
   code: "last <= first"
   becomes: "last < first"
-  why: The leader also sends empty answers, which change nothing.
+  why: The leader also sends empty responses, which change nothing.
 - file: protocol.ts
   code: "node.redirect(request.ref, null)"
-  why: The client asks another node after its time-out.
+  why: The client times out and tries another node.

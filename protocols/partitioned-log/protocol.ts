@@ -26,6 +26,7 @@ const NO_EFFECTS = { count: 0, partition: 0, offset: 0, value: 0 };
 const COUNT = { min: 1, integer: true };
 const DELIVERIES = ['at-most-once', 'at-least-once', 'effectively-once'] as const;
 
+/** A Kafka-style replicated log with a controller, partition leaders, in-sync replicas and a consumer group. */
 export const partitionedLog = defineProtocol<PartitionedLog>({
   name: 'partitioned-log',
   source: 'Kafka’s documentation; KIP-98, KIP-101, KIP-279, KIP-497; Gustafson’s TLA+ specification',

@@ -18,6 +18,7 @@ export type Delivery = 'at-most-once' | 'at-least-once' | 'effectively-once';
 export interface PartitionedLogOptions {
   /** The number of brokers. Each broker has a replica of every partition. */
   brokers: number;
+  /** The number of partitions in the topic. */
   partitions: number;
   acks: Acks;
   /** The number of in-sync replicas required to commit a record and, with `acks: all`, to accept it. */
@@ -32,6 +33,7 @@ export interface PartitionedLogOptions {
   lagMs: number;
   /** The interval at which a follower resends its fetch request, in milliseconds. */
   fetchMs: number;
+  /** The maximum number of records in one response to a follower. */
   recordsPerFetchMax: number;
   /** The retention limit. A partition with more records than this deletes its oldest committed records. */
   retainedMax: number;
@@ -232,6 +234,7 @@ export interface Task {
   isDone: boolean;
 }
 
+/** The names of the planted bugs in the partitioned log. */
 export type PartitionedLogBug =
   | 'truncates-to-high-watermark'
   | 'trusts-first-epoch-end'
@@ -241,6 +244,7 @@ export type PartitionedLogBug =
   | 'ignores-generations'
   | 'commits-polled-records';
 
+/** The shape of the partitioned log: its options, state, messages, timers and requests. */
 export interface PartitionedLog {
   options: PartitionedLogOptions;
   durable: {

@@ -1,16 +1,11 @@
 import { invariant, type Invariant } from '../../engine/index.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { differingKey, type KeyValueDatum } from '../parts/key-value.js';
 import { keepsAcknowledgedWrites } from './promises.js';
 import type { Position, PrimaryBackup, PrimaryBackupOptions } from './shape.js';
 
 /** The number of recent epochs that an invariant remembers. */
 export const REMEMBERED_EPOCHS_MAX = 1_000;
-
-function forgetOldest<K, V>(memory: Map<K, V>, sizeMax: number): void {
-  if (memory.size <= sizeMax) return;
-  const oldest = memory.keys().next().value;
-  if (oldest !== undefined) memory.delete(oldest);
-}
 
 /** Without fencing, two primaries may use the same epoch. */
 function withoutFencing({ fencing }: Pick<PrimaryBackupOptions, 'fencing'>): string | null {

@@ -14,6 +14,7 @@ import type { PrimaryBackup } from './shape.js';
 export { promisesLinearizability } from './promises.js';
 export type { Fencing, Mode, PrimaryBackup, PrimaryBackupBug, PrimaryBackupOptions } from './shape.js';
 
+/** A primary-backup key-value store with configurable replication, failover and fencing. */
 export const primaryBackup = defineProtocol<PrimaryBackup>({
   name: 'primary-backup',
   source: 'Alsberg and Day 1976; Budhiraja, Marzullo, Schneider, Toueg 1993; Lin et al., PacificA, 2008',

@@ -16,6 +16,7 @@ export type Mode = 'synchronous' | 'semi-synchronous' | 'asynchronous';
  */
 export type Fencing = 'none' | 'epochs' | 'witnesses';
 
+/** The options of primary-backup. */
 export interface PrimaryBackupOptions {
   mode: Mode;
   /** In semi-synchronous mode, the number of backups that must acknowledge a write. */
@@ -160,6 +161,7 @@ export interface PrimaryBackupVolatile extends ElectionTimerState {
   acknowledged: Position | null;
 }
 
+/** The names of the planted bugs in primary-backup. */
 export type PrimaryBackupBug =
   | 'acknowledges-before-copies'
   | 'applies-out-of-order'
@@ -171,6 +173,7 @@ export type PrimaryBackupBug =
   | 'reads-local'
   | 'counts-rounds-of-earlier-lives';
 
+/** The shape of primary-backup: its options, state, messages, timers and requests. */
 export interface PrimaryBackup {
   options: PrimaryBackupOptions;
   durable: PrimaryBackupDurable;

@@ -1,5 +1,6 @@
 import { formatDuration, invariant, ms, type Invariant, type Micros, type World } from '../../engine/index.js';
 import { includes, sameDot, showDot, type CausalContext } from '../parts/causal-context.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { hashRing, nodesFrom, positionOf } from '../parts/hash-ring.js';
 import { ringName } from './membership.js';
 import { newest, replicaInvariants, showVersion, Touched, type View } from './replica-invariants.js';
@@ -107,7 +108,7 @@ function noteBegun({ reads, writes, acknowledged }: FreshMemory, { options }: Vi
   const known = acknowledged.get(begun.key) ?? [];
   const must = known.filter(({ needed }) => needed + begun.needed > options.n).map(({ version }) => version);
   reads.set(begun.ref, must);
-  if (reads.size > IN_PROGRESS_MAX) reads.delete(reads.keys().next().value!);
+  forgetOldest(reads, IN_PROGRESS_MAX);
 }
 
 function noteAcknowledged({ acknowledged }: FreshMemory, { options }: View, answered: Answered): void {
@@ -176,8 +177,8 @@ export const noLostWrite: Invariant<Quorum> = invariant({
         acknowledgedAt: Infinity,
       });
       memory.byRef.set(begun.ref, name);
-      if (memory.writes.size > REMEMBERED_WRITES_MAX) memory.writes.delete(memory.writes.keys().next().value!);
-      if (memory.byRef.size > IN_PROGRESS_MAX) memory.byRef.delete(memory.byRef.keys().next().value!);
+      forgetOldest(memory.writes, REMEMBERED_WRITES_MAX);
+      forgetOldest(memory.byRef, IN_PROGRESS_MAX);
     }
     const answered = memory.requests.hasAnswered(node);
     const written = answered === null ? undefined : memory.writes.get(memory.byRef.get(answered.ref) ?? '');

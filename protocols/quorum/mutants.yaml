@@ -1,4 +1,4 @@
-# Mutants that no scenario kills, and why that is right (docs/reference/command.md, Untested code).
+# Surviving mutants that break no guarantee, with the reason for each (docs/reference/command.md, Untested code).
 
 - file: anti-entropy.ts
   code: reply && message.ring === ringName(node)
@@ -35,7 +35,7 @@
   why: The timer fires and finds no operation.
 - file: coordinator.ts
   code: operation.answered = true
-  why: The client ignores a second answer.
+  why: The client ignores a second reply.
 - file: handoff.ts
   code: node.volatile.touched = []
   why: Only invariants read this field.
@@ -50,11 +50,11 @@
 - file: protocol.ts
   code: suspects.size > 0
   becomes: suspects.size >= 0
-  why: Only saves the look-up.
+  why: The condition only avoids a lookup.
 - file: replica.ts
   code: merged === held
   becomes: "false"
-  why: Stores the versions that are already there.
+  why: The mutant stores the same versions again.
 - file: replica.ts
   code: node.volatile.touched = []
   why: Only invariants read this field.
@@ -67,7 +67,7 @@
 - file: replica.ts
   code: copied.length === 0
   becomes: "false"
-  why: Sends an empty Copied message.
+  why: The mutant sends an empty Copied message.
 - file: replica.ts
   code: now - timestamp > options.graceMs * 1_000
   becomes: now - timestamp >= options.graceMs * 1_000
@@ -79,24 +79,24 @@
 - file: versions.ts
   code: a.actor < b.actor
   becomes: a.actor <= b.actor
-  why: The actors differ here.
+  why: The actors are never equal at this point.
 - file: versions.ts
   code: others.length === 0
   becomes: "false"
-  why: "A fast path: the general case gives the same versions."
+  why: This is a fast path, and the general case gives the same versions.
 - file: versions.ts
   code: others.length === 1 && held.length <= 1
   becomes: "false"
-  why: "A fast path: the general case gives the same versions."
+  why: This is a fast path, and the general case gives the same versions.
 - file: versions.ts
   code: held.length <= 1
   becomes: held.length < 1
-  why: "A fast path: the general case gives the same versions."
+  why: This is a fast path, and the general case gives the same versions.
 - file: versions.ts
   code: missing.length === 0
   becomes: "false"
-  why: Returns a copy of the same versions.
+  why: The mutant returns a copy of the same versions.
 - file: versions.ts
   code: compareDots(one, other) < 0
   becomes: compareDots(one, other) <= 0
-  why: The dots differ here.
+  why: The dots are never equal at this point.

@@ -1,5 +1,6 @@
 import { invariant, type Invariant, type Micros, type NodeId, type NodeView } from '../../engine/index.js';
 import { includes, sameDot, showDot, type CausalContext, type Dot } from '../parts/causal-context.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { nodesFrom, positionOf } from '../parts/hash-ring.js';
 import type { Quorum, Version, Versions } from './shape.js';
 import { isTombstone, replaces } from './versions.js';
@@ -166,7 +167,7 @@ function noteOrigin(origins: Origins, node: View, touched: readonly string[]): O
   origins.latest.set(node.id, ref);
   if (known?.ref === ref) return null;
   origins.dots.set(name, { ref, coordinator: node.id, timestamp: version.timestamp, context, told: false });
-  if (origins.dots.size > REMEMBERED_DOTS_MAX) origins.dots.delete(origins.dots.keys().next().value!);
+  forgetOldest(origins.dots, REMEMBERED_DOTS_MAX);
   return null;
 }
 

@@ -21,6 +21,7 @@ export type Versions = readonly Version[];
 
 export type Level = 'ONE' | 'QUORUM' | 'ALL';
 
+/** The options of the quorum store. */
 export interface QuorumOptions {
   /**
    * The number of replicas per key. `r` and `w` are the read and write quorums for requests without a consistency
@@ -38,7 +39,9 @@ export interface QuorumOptions {
   versions: 'timestamps' | 'vectors' | 'dotted';
   /** Whether to use a sloppy quorum, in which replies from fallback nodes count towards R and W. */
   sloppy: boolean;
+  /** Whether writes for an unreachable replica are stored as hints and delivered later. */
   hintedHandoff: boolean;
+  /** Whether a read updates the replicas that returned stale versions. */
   readRepair: boolean;
   /** The interval between a node's anti-entropy rounds in milliseconds, or 0 to disable them. */
   antiEntropyMs: number;
@@ -162,6 +165,7 @@ export interface Copied {
   readonly dots: readonly Dot[];
 }
 
+/** The names of the planted bugs in the quorum store. */
 export type QuorumBug =
   | 'repairs-blindly'
   | 'drops-siblings'
@@ -197,6 +201,7 @@ export interface QuorumRequests extends Omit<KeyValueRequests, 'read' | 'write'>
   leave: { args: { node: string }; result: null };
 }
 
+/** The shape of the quorum store: its options, state, messages, timers and requests. */
 export interface Quorum {
   options: QuorumOptions;
   durable: QuorumDurable;

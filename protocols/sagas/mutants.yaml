@@ -1,4 +1,4 @@
-# Surviving mutants that break no promise, and why (docs/reference/command.md, Untested code).
+# Surviving mutants that break no guarantee, with the reason for each (docs/reference/command.md, Untested code).
 
 - file: event-log.ts
   code: log.events.length <= node.options.logLength
@@ -19,22 +19,22 @@
 - file: outbox.ts
   code: receiver !== undefined && to !== receiver
   becomes: "false"
-  why: Letters to other services are sent again too, and each is still taken once.
+  why: Messages to other services are resent too, and each is still processed once.
 - file: outbox.ts
   code: receiver !== undefined
   becomes: receiver === undefined
-  why: Nothing is sent at the start, and all letters are sent whenever a connection opens.
+  why: Nothing is sent at the start, and all messages are sent whenever a connection opens.
 - file: outbox.ts
   code: left.length < outbox.length
   becomes: left.length <= outbox.length
   why: The outbox is replaced by an equal one.
 - file: orders.ts
   code: node.volatile.waiting.set(usedAt, ref)
-  why: The customer gets the answer to its first attempt, or the stored outcome at its next one.
+  why: The customer gets the reply to its first attempt, or the stored outcome on its next retry.
 - file: orders.ts
   code: order === undefined
   becomes: "false"
-  why: An order is closed only after all of its answers and compensations have arrived, unless a bug is planted or a disk loses data.
+  why: An order is closed only after all of its replies and compensations have arrived, unless a bug is planted or a disk loses data.
 - file: orders.ts
   code: order.payment.answer === 'refused'
   becomes: order.payment.answer !== 'refused'

@@ -11,6 +11,7 @@ export type { Sagas } from './shape.js';
 
 const ROLES = ['orders', 'payment', 'stock', 'view'] as const;
 
+/** Orchestrated or choreographed sagas with compensations, a transactional outbox and an event-sourced view. */
 export const sagas = defineProtocol<Sagas>({
   name: 'sagas',
   source: 'Garcia-Molina and Salem, Sagas, SIGMOD 1987; Helland 2012',

@@ -105,6 +105,7 @@ export interface Sagas {
      * - `dual-write`: the change is stored first, and the message is then sent from memory.
      */
     publishing: 'outbox' | 'dual-write';
+    /** The price of one unit of any item, as a non-negative integer. */
     price: number;
     /** Probability that a payment is refused. */
     refusedPayments: number;

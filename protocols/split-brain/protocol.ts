@@ -23,6 +23,7 @@ import { onMount, onWrite } from './storage.js';
 
 export type { SplitBrain } from './shape.js';
 
+/** A minimal single-leader cluster with shared storage, which demonstrates split brain, quorums and fencing. */
 export const splitBrain = defineProtocol<SplitBrain>({
   name: 'split-brain',
   source: 'shared-disk clusters; Kleppmann 2016',

@@ -10,6 +10,7 @@ export interface SplitBrain {
     quorum: boolean;
     /** Whether the storage rejects requests from epochs lower than the highest it has seen. */
     fencing: boolean;
+    /** The leader's heartbeat interval, in milliseconds. */
     heartbeatMs: number;
     /** The minimum election timeout in milliseconds. Each timeout is drawn between this value and twice this value. */
     electionMs: number;

@@ -8,6 +8,7 @@ import { logLate, recover } from './versions.js';
 
 export type { Asked, Step, Transactions } from './shape.js';
 
+/** A single-node transactional store with two-phase locking, snapshot isolation or optimistic concurrency control. */
 export const transactions = defineProtocol<Transactions>({
   name: 'transactions',
   source: 'Berenson et al. 1995; Gray et al. 1976; Kung and Robinson 1981',

@@ -33,7 +33,7 @@ function held(c: Cluster, id: string): unknown {
   return c.node(id).durable.registers.get('x');
 }
 
-/** Lets a node exchange whatever is on its way with itself and these, and loses what goes to the others. */
+/** Delivers all pending messages among these nodes, and drops messages to other nodes. */
 function among(c: Cluster, ids: readonly string[]): void {
   for (let at = c.pending[0]; at !== undefined; at = c.pending[0]) {
     const fits = { from: at.from, to: at.to, type: at.message.type };
@@ -42,15 +42,15 @@ function among(c: Cluster, ids: readonly string[]): void {
   }
 }
 
-describe('a write with several writers', () => {
-  it('asks all replicas for the highest tag, and does not answer yet', () => {
+describe('a multi-writer write', () => {
+  it('queries all replicas for the highest tag before replying', () => {
     const c = cluster();
     const ref = write(c, 7);
     expect(flowing(c, 'Query')).toEqual(['n1>n1', 'n1>n2', 'n1>n3']);
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
   });
 
-  it('takes a higher tag than any that a majority knows, with its own name', () => {
+  it('uses a tag higher than any in the majority, with its own name', () => {
     const c = cluster();
     write(c, 1, 'n2');
     c.deliverAll();
@@ -59,7 +59,7 @@ describe('a write with several writers', () => {
     expect(held(c, 'n3')).toEqual({ tag: tag(2, 'n1'), value: 2 });
   });
 
-  it('is complete once a majority has acknowledged it, and not before', () => {
+  it('completes when a majority has acknowledged it, and not before', () => {
     const c = cluster();
     const ref = write(c, 7);
     c.deliver({ to: 'n1', type: 'Query' }).deliver({ to: 'n2', type: 'Query' });
@@ -72,8 +72,8 @@ describe('a write with several writers', () => {
   });
 });
 
-describe('a write with one writer', () => {
-  it('needs no query: the writer’s own tag is the highest', () => {
+describe('a single-writer write', () => {
+  it('skips the query, because the writer has the highest tag', () => {
     const c = cluster({ writer: 'n1' });
     write(c, 7);
     expect(flowing(c, 'Query')).toEqual([]);
@@ -84,11 +84,11 @@ describe('a write with one writer', () => {
     expect(held(c, 'n2')).toEqual({ tag: tag(2), value: 8 });
   });
 
-  it('is held by the writer before anybody else: it knows its highest tag after a crash, too', () => {
+  it('is stored by the writer first, so that its highest tag survives a crash', () => {
     const c = cluster({ writer: 'n1' });
     write(c, 7);
     write(c, 8);
-    // Both reach n2 and n3, and the writer crashes before it hears itself.
+    // Both updates reach n2 and n3, and the writer crashes before receiving its own messages.
     c.drop({ type: 'Update', to: 'n1' }).drop({ type: 'Update', to: 'n1' }).deliverAll();
     c.crash('n1').do('n1', (node) => node.restart());
     write(c, 9);
@@ -96,7 +96,7 @@ describe('a write with one writer', () => {
     expect(held(c, 'n2')).toEqual({ tag: tag(3, 'n1', 2), value: 9 });
   });
 
-  it('others send their clients to the writer', () => {
+  it('is redirected to the writer by other nodes', () => {
     const c = cluster({ writer: 'n1' });
     const ref = write(c, 7, 'n2');
     expect(c.node('n2').answerTo(ref)).toEqual({ ref, kind: 'redirect', value: 'n1' });
@@ -104,7 +104,7 @@ describe('a write with one writer', () => {
 });
 
 describe('a read', () => {
-  it('returns the value with the highest tag of a majority', () => {
+  it('returns the value with the highest tag in a majority', () => {
     const c = cluster();
     write(c, 1);
     c.deliverAll();
@@ -115,7 +115,7 @@ describe('a read', () => {
     expect(c.node('n3').answerTo(ref)).toMatchObject({ kind: 'reply', value: 2 });
   });
 
-  it('makes a majority hold what it returns, before it returns', () => {
+  it('writes its value back to a majority before returning', () => {
     const c = cluster();
     write(c, 1);
     among(c, ['n1', 'n2']);
@@ -129,7 +129,7 @@ describe('a read', () => {
     expect(c.node('n3').answerTo(ref)).toMatchObject({ kind: 'reply', value: 1 });
   });
 
-  it('has nothing to tell where a majority knows of no write', () => {
+  it('skips the write-back if no replica in the majority has a value', () => {
     const c = cluster();
     const ref = read(c);
     c.deliverAll();
@@ -161,13 +161,13 @@ describe('a replica', () => {
     ]);
   });
 
-  it('outlives a crash', () => {
+  it('keeps its registers across a crash', () => {
     const node = new ScriptedNode(abd).start().deliver('n2', update(3, 30)).crash().restart();
     expect(node.durable.registers.get('x')).toEqual({ tag: tag(3, 'n2'), value: 30 });
     expect(node.durable.life).toBe(2);
   });
 
-  it('halts where its disk is damaged', () => {
+  it('halts if its disk is damaged', () => {
     const node = new ScriptedNode(abd)
       .start()
       .crash()
@@ -177,7 +177,7 @@ describe('a replica', () => {
 });
 
 describe('tags', () => {
-  it('go by number, then by writer, then by its life', () => {
+  it('are ordered by sequence number, then writer, then incarnation', () => {
     const rising = [null, tag(1, 'n2'), tag(2, 'n1', 1), tag(2, 'n1', 2), tag(2, 'n3', 1)];
     rising.forEach((a, i) => {
       rising.forEach((b, j) => {
@@ -186,7 +186,7 @@ describe('tags', () => {
     });
   });
 
-  it('of two writes differ, also where one node has both under way', () => {
+  it('differ between two concurrent writes on the same node', () => {
     const c = cluster();
     write(c, 1);
     write(c, 2);
@@ -195,10 +195,10 @@ describe('tags', () => {
     expect(c.violations).toEqual([]);
   });
 
-  it('of two lives differ, though the number may be the same', () => {
+  it('differ between incarnations, even with the same sequence number', () => {
     const c = cluster();
     write(c, 1);
-    // The update reaches n2 alone, and n1's own disk has lost it.
+    // The update reaches only n2, and n1 loses it from its own disk.
     c.deliver({ to: 'n1' }).deliver({ to: 'n3' }).deliver({ type: 'QueryReply' }).deliver({ type: 'QueryReply' });
     c.deliver({ type: 'Update', to: 'n2' });
     c.pending = [];
@@ -211,7 +211,7 @@ describe('tags', () => {
 });
 
 describe('replies', () => {
-  it('of one replica count once', () => {
+  it('from the same replica count once', () => {
     const c = cluster({}, ['n1', 'n2', 'n3', 'n4', 'n5']);
     write(c, 7);
     c.deliver({ to: 'n2', type: 'Query' });
@@ -221,7 +221,7 @@ describe('replies', () => {
     expect(flowing(c, 'Update')).toEqual([]);
   });
 
-  it('to what was asked before a restart count for nothing', () => {
+  it('to requests from before a restart are ignored', () => {
     const c = cluster();
     read(c);
     c.deliver({ to: 'n2', type: 'Query' }).deliver({ to: 'n3', type: 'Query' });
@@ -232,7 +232,7 @@ describe('replies', () => {
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
   });
 
-  it('of the first phase do not count in the second', () => {
+  it('from the first phase do not count in the second', () => {
     const c = cluster();
     const ref = write(c, 7);
     for (let i = 0; i < 3; i++) c.deliver({ type: 'Query' });
@@ -242,8 +242,8 @@ describe('replies', () => {
   });
 });
 
-describe('what the papers leave to links and processes', () => {
-  it('whoever has not answered is asked again', () => {
+describe('behaviour that the papers do not cover', () => {
+  it('retransmits to replicas that have not replied', () => {
     const c = cluster();
     write(c, 7);
     c.deliver({ to: 'n1', type: 'Query' }).deliver({ type: 'QueryReply', from: 'n1' });
@@ -253,7 +253,7 @@ describe('what the papers leave to links and processes', () => {
     expect(flowing(c, 'Query')).toEqual(['n1>n2', 'n1>n3']);
   });
 
-  it('without a majority a read fails, and so does a write that nobody was told of', () => {
+  it('fails a read without a majority, and a write that is still in its query phase', () => {
     const c = cluster();
     const refs = [read(c), write(c, 7)];
     c.now = 3_000_000;
@@ -262,7 +262,7 @@ describe('what the papers leave to links and processes', () => {
     expect(c.node('n1').volatile.operations.size).toBe(0);
   });
 
-  it('a write that has begun to spread is never said to have failed', () => {
+  it('never reports a write as failed once its update phase has begun', () => {
     const c = cluster();
     const ref = write(c, 7);
     for (let i = 0; i < 3; i++) c.deliver({ type: 'Query' });
@@ -273,14 +273,14 @@ describe('what the papers leave to links and processes', () => {
     expect(c.node('n1').volatile.operations.size).toBe(0);
   });
 
-  it('more than so many operations at once are refused', () => {
+  it('rejects more than pendingMax concurrent operations', () => {
     const c = cluster({ pendingMax: 1 });
     read(c);
     const ref = read(c);
     expect(c.node('n1').answerTo(ref)).toMatchObject({ kind: 'fail', value: 'overloaded' });
   });
 
-  it('a register has no compare-and-set, and no append', () => {
+  it('rejects compare-and-set and append', () => {
     const node = new ScriptedNode(abd).start();
     const refs = [node.request('cas', { key: 'x', from: null, to: 1 }), node.request('append', { key: 'x', value: 1 })];
     for (const ref of refs) expect(node.answerTo(ref)).toMatchObject({ kind: 'fail' });

@@ -14,12 +14,12 @@ import { simulationConfig } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 
-describe('whatever goes wrong', () => {
+describe('under faults', () => {
   it.each([
     ['abd/stormy', 60],
     ['abd/unsynced-disk', 15],
     ['abd/single-writer', 15],
-  ])('%s: swarms of faults find nothing', (name, seeds) => {
+  ])('%s: swarms find no violation', (name, seeds) => {
     const scenario = { ...named(name), until: seconds(2) };
     for (let seed = 1; seed <= seeds; seed++) {
       const outcome = fuzzSeed(scenario, `${seed}`, { settings: {}, both: seed % 20 === 0 });
@@ -27,7 +27,7 @@ describe('whatever goes wrong', () => {
     }
   });
 
-  it('a slow writer that crashes before it hears itself does not fall behind its own tags', () => {
+  it('a slow writer that crashes before receiving its own update keeps its highest tag', () => {
     const outcome = fuzzSeed(named('abd/single-writer'), '1792', { settings: {} });
     expect(outcome.verdict, `${outcome.property} ${outcome.message}`).toBe('ok');
   });
@@ -44,22 +44,22 @@ describe('whatever goes wrong', () => {
   });
 });
 
-it('costs what the papers say', () => {
+it('message counts match the papers', () => {
   const report = roundTrips.run({ seed: '1', settings: { operations: 6 }, progress: () => undefined });
   expect(report.comparisons).toHaveLength(4 * 4 * 2);
   expect(report.comparisons.filter(({ holds }) => !holds)).toEqual([]);
 });
 
-describe('laws', () => {
+describe('determinism', () => {
   const config = simulationConfig(named('abd/stormy'), { seed: '1', trace: 'events' });
   const short = { ...config, until: ms(1500) };
 
-  it('one digest at both speeds', () => assertSameAtBothSpeeds(short, ['1', '2']));
-  it('the choices are the run', () => assertReplaysIdentically(short));
-  it('nothing of the machine is needed', () => assertRunsPoisoned(short));
+  it('gives the same digest in both execution modes', () => assertSameAtBothSpeeds(short, ['1', '2']));
+  it('replays identically from its choices', () => assertReplaysIdentically(short));
+  it('uses no real clock or ambient randomness', () => assertRunsPoisoned(short));
 });
 
-/** Three bare replicas: a test changes them as a (wrong) protocol would. */
+/** Three replica states that a test modifies directly to simulate a faulty protocol. */
 class States {
   private readonly views = new Map<string, NodeView<Abd>>();
   private readonly memory: unknown;
@@ -103,22 +103,24 @@ describe('each invariant can fail', () => {
     const states = new States(oneValuePerTag);
     expect(states.step('n1', register(1, 5), stored(1))).toBeNull();
     expect(states.step('n2', register(1, 5), stored(1))).toBeNull();
-    expect(states.step('n3', register(1, 6), stored(1))).toBe('for tag x 1.n1/1 n1 holds 5 and n3 6');
+    expect(states.step('n3', register(1, 6), stored(1))).toBe('tag x 1.n1/1 has two values: 5 at n1 and 6 at n3');
   });
 
-  it('One Value Per Tag remembers so much and no more', () => {
+  it('One Value Per Tag remembers a bounded number of tags', () => {
     const states = new States(oneValuePerTag);
     const { tags } = (states as unknown as { memory: { tags: ReadonlyMap<string, unknown> } }).memory;
     for (let seq = 1; seq <= REMEMBERED_TAGS_MAX + 5; seq++) states.step('n1', register(seq, seq), stored(seq));
     expect(tags.size).toBe(REMEMBERED_TAGS_MAX);
   });
 
-  it('Tags Rise: within a life', () => {
+  it('Tags Rise, within one incarnation', () => {
     const states = new States(tagsRise);
     expect(states.step('n1', register(4, 1), stored(1))).toBeNull();
     expect(states.step('n1', register(2, 1), stored(1), 2)).toBeNull();
     expect(states.step('n1', register(3, 1), stored(2), 2)).toBeNull();
-    expect(states.step('n1', register(2, 1), stored(3), 2)).toBe('n1 goes back from 3.n1/1 to 2.n1/1 for key x');
+    expect(states.step('n1', register(2, 1), stored(3), 2)).toBe(
+      'the tag of key x at n1 decreased from 3.n1/1 to 2.n1/1',
+    );
   });
 
   it('Completed Writes At A Majority', () => {
@@ -128,6 +130,8 @@ describe('each invariant can fail', () => {
     expect(states.step('n1', register(3, 2), completed)).toBeNull();
     expect(states.step('n3', register(1, 1), completed)).toBeNull();
     const alone = { lastCompleted: { key: 'x', tag: register(3, 1).tag }, completed: 2 };
-    expect(states.step('n1', null, alone)).toBe('n1 has completed a write of x with tag 3.n1/1, which 1 of 3 hold');
+    expect(states.step('n1', null, alone)).toBe(
+      'n1 completed a write of x with tag 3.n1/1, but it is stored on only 1 of 3 replicas',
+    );
   });
 });

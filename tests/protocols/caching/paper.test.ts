@@ -3,7 +3,7 @@ import { ms, nodeId } from '../../../engine/index.js';
 import { caching, type Caching } from '../../../protocols/caching/protocol.js';
 import { ScriptedCluster, type Script } from '../scripted-cluster.js';
 
-// How a cache is kept from answering with a value that has been replaced (Nishtala et al., Scaling Memcache at Facebook, NSDI 2013).
+// The rules that keep a cache from serving stale values (Nishtala et al., Scaling Memcache at Facebook, NSDI 2013).
 
 class Cluster extends ScriptedCluster<Caching> {
   constructor(options: Partial<Caching['options']> = {}, bugs: Script<Caching>['bugs'] = []) {
@@ -18,21 +18,21 @@ class Cluster extends ScriptedCluster<Caching> {
     return this.do(at, (node) => node.request('write', { key, value }));
   }
 
-  /** The store finishes the call that it has worked on for longest. */
+  /** Completes the store's oldest running call. */
   serve(): this {
     const [, timer] = [...this.node('store').timers][0]!;
     this.do('store', (node) => node.fire('served', timer.key));
     return this;
   }
 
-  /** Everything goes on until nothing is on its way and the store has nothing to do. */
+  /** Runs until no messages are in flight and the store is idle. */
   settle(): this {
     this.deliverAll();
     while (this.node('store').timers.size > 0) this.serve().deliverAll();
     return this;
   }
 
-  /** A node learns that its connection to a peer is new. */
+  /** Notifies a node that it has reconnected to a peer. */
   reconnect(at: string, peer: string): this {
     this.do(at, (node) => node.step((handled) => caching.onConnection!.open!(handled, nodeId(peer))));
     return this;
@@ -48,8 +48,8 @@ class Cluster extends ScriptedCluster<Caching> {
   }
 }
 
-describe('aside of the store', () => {
-  it('a write reaches the store before the cache hears of it, and its client is answered last', () => {
+describe('cache-aside', () => {
+  it('a write updates the store, then invalidates the cache, then replies', () => {
     const c = new Cluster();
     c.write('a', 1);
     c.settle();
@@ -67,7 +67,7 @@ describe('aside of the store', () => {
   it.each([
     [[], {}, 1],
     [['fills-without-lease' as const], { x: null }, 0],
-  ])('what was read before a change is refused (bugs: %s)', (bugs, cached, refused) => {
+  ])('rejects a value that was read before a write (bugs: %s)', (bugs, cached, refused) => {
     const c = new Cluster({}, bugs);
     const read = c.read('a');
     c.deliver({ type: 'Get' }).deliver({ type: 'Miss' }).deliver({ type: 'Call' }).serve().deliver({ type: 'Answer' });
@@ -76,11 +76,11 @@ describe('aside of the store', () => {
     c.deliver({ type: 'Call' }).serve().deliver({ type: 'Answer' }).deliver({ type: 'Delete' }).deliverAll();
     expect(c.cached).toEqual(cached);
     expect(c.node('cache').marked('refused-fill')).toBe(refused);
-    // A reader that was refused has asked anew.
+    // The rejected reader has started a new fetch.
     expect(c.settle().answer(read)).toBe(refused === 0 ? null : 2);
   });
 
-  it('one reader at a time fetches a key, and the others are answered with what it has found', () => {
+  it('only one reader fetches a key, and the others get its result', () => {
     const c = new Cluster();
     const reads = [c.read('a'), c.read('b'), c.read('b')];
     c.deliverAll();
@@ -90,7 +90,7 @@ describe('aside of the store', () => {
     expect(c.node('store').volatile.served).toBe(1);
   });
 
-  it('a lease that is over goes to the next reader', () => {
+  it('a lease that times out passes to the next reader', () => {
     const c = new Cluster();
     c.read('a');
     const second = c.read('b');
@@ -102,7 +102,7 @@ describe('aside of the store', () => {
   });
 });
 
-it('a reader that is refused five times is answered without filling the cache', () => {
+it('a reader that is rejected five times gets a value without filling the cache', () => {
   const c = new Cluster();
   const ref = c.read('a');
   c.deliverAll();
@@ -114,8 +114,8 @@ it('a reader that is refused five times is answered without filling the cache', 
   expect([c.answer(ref), c.cached, c.violations]).toEqual([4, {}, []]);
 });
 
-describe('by way of the cache', () => {
-  it('write-through answers when the store has it, write-back before', () => {
+describe('writes and reads through the cache', () => {
+  it('write-through replies after updating the store, and write-back replies before', () => {
     for (const [writes, before] of [
       ['through', undefined],
       ['back', null],
@@ -130,7 +130,7 @@ describe('by way of the cache', () => {
     }
   });
 
-  it('a change that came while an earlier one was saved is saved as well', () => {
+  it('a write that arrives during a flush is flushed as well', () => {
     const c = new Cluster({ reads: 'through', writes: 'back' });
     c.write('a', 1);
     c.deliverAll();
@@ -144,7 +144,7 @@ describe('by way of the cache', () => {
     expect(c.node('cache').volatile.cache.byKey.get('x')!.unsaved).toBe(0);
   });
 
-  it('an entry near its end is fetched anew, and readers do not wait for it', () => {
+  it('an entry close to expiry is refreshed without blocking readers', () => {
     const c = new Cluster({ reads: 'through', writes: 'through', ttlMs: 1_000, refreshAhead: 0.2 });
     c.read('a');
     c.settle();
@@ -163,7 +163,7 @@ describe('by way of the cache', () => {
 it.each([
   ['lru', ['x', 'z']],
   ['lfu', ['x', 'z']],
-] as const)('%s makes room for a new key', (eviction, left) => {
+] as const)('%s evicts an entry to admit a new key', (eviction, left) => {
   const c = new Cluster({ capacity: 2, eviction });
   for (const key of ['x', 'y', 'x', 'z']) {
     c.read('a', key);
@@ -173,7 +173,7 @@ it.each([
   expect(c.violations).toEqual([]);
 });
 
-it('invariants notice a thread that idles, and a cache that is too full', () => {
+it('the invariants detect an idle thread and a cache over capacity', () => {
   const c = new Cluster({ capacity: 1 });
   const call = { number: 1, key: 'x', session: null };
   c.node('store').volatile.store.waiting.push({ from: nodeId('a'), call });
@@ -182,12 +182,12 @@ it('invariants notice a thread that idles, and a cache that is too full', () => 
     c.node('cache').volatile.cache.byKey.set(key, { value: 1, expiresAt: 0, uses: 0, unsaved: 0 });
   c.do('cache', (node) => node.step(() => undefined));
   expect(c.violations).toEqual([
-    'No Idle Thread: 1 calls wait in store, and 4 of its threads are free',
-    'The Cache Fits: cache holds 2 entries, and has room for 1',
+    'No Idle Thread: 1 calls are queued at store while 4 of its threads are idle',
+    'The Cache Fits: cache holds 2 entries, but its capacity is 1',
   ]);
 });
 
-it('an entry keeps its number of uses when it is written', () => {
+it('an entry keeps its use count when it is overwritten', () => {
   const c = new Cluster({ reads: 'through', writes: 'through', capacity: 2, eviction: 'lfu' });
   for (const key of ['x', 'x', 'x', 'y', 'y']) {
     c.read('a', key);
@@ -198,7 +198,7 @@ it('an entry keeps its number of uses when it is written', () => {
   expect(c.settle().cached).toEqual({ x: 1, z: null });
 });
 
-it('least often used goes first, though it was used last', () => {
+it('lfu evicts the least frequently used entry, even if it was used last', () => {
   const keep = (eviction: 'lru' | 'lfu'): string[] => {
     const c = new Cluster({ capacity: 2, eviction });
     for (const key of ['x', 'x', 'x', 'y', 'z']) {
@@ -254,7 +254,7 @@ describe('after a reconnect', () => {
     expect([c.node('cache').volatile.connections.busy, c.node('cache').volatile.cache.savings.size]).toEqual([0, 0]);
   });
 
-  it('an application server ignores late replies to the requests that it has given up', () => {
+  it('an application server ignores late replies to abandoned requests', () => {
     const c = new Cluster();
     c.read('a');
     c.reconnect('a', 'cache').pending = [];

@@ -107,7 +107,7 @@ const acknowledgesDeleteOnly = replacesHandlers({
       node.send(from, { type: 'Done', number }),
   },
 } as never);
-/** The cache keeps the value that it has, although the store has confirmed a write-through. */
+/** The cache keeps its old value after the store has confirmed a write-through. */
 const keepsOldEntry: Sabotage = (protocol) =>
   replacesHandlers({
     onMessage: {
@@ -192,6 +192,6 @@ it.each([
   ['writes', 'write-back', 'aside, through, back, around'],
   ['eviction', 'fifo', 'lru or lfu'],
   ['connections', '0', 'a whole number from 1'],
-])('%s: %s is refused', (option, value, valid) => {
+])('%s: %s is rejected', (option, value, valid) => {
   expect(() => withSettings(named('caching/happy-path'), { [`options.${option}`]: value })).toThrow(valid);
 });

@@ -10,7 +10,7 @@ import { named } from '../../scenarios/catalogue-runs.js';
 
 const STORMY = ['caching/stormy', 'caching/stormy-through'];
 
-describe('swarms find nothing', () => {
+describe('swarms find no violation', () => {
   it.each(STORMY)('%s', (name) => {
     for (let seed = 1; seed <= 10; seed++) {
       const { added } = drawSwarm(named(name), `${seed}`);
@@ -20,7 +20,7 @@ describe('swarms find nothing', () => {
   });
 });
 
-describe('laws', () => {
+describe('determinism', () => {
   it.each(STORMY)('%s', (name) => {
     const config = { ...simulationConfig(named(name), { seed: '3' }), until: ms(3000) };
     assertReplaysIdentically(config);

@@ -3,8 +3,8 @@ import { ms } from '../../../engine/index.js';
 import { leases, type Leases } from '../../../protocols/leases/protocol.js';
 import { ScriptedCluster, type Script } from '../scripted-cluster.js';
 
-// Gray and Cheriton 1989 (leases), Kleppmann 2016 (fencing tokens), Burrows 2006 (Chubby), rule by rule. Clocks stand still
-// unless a test moves `now`; the allowance for drift is a thousandth of the term of one second.
+// Tests for each rule of Gray and Cheriton 1989 (leases), Kleppmann 2016 (fencing tokens) and Burrows 2006 (Chubby).
+// Clocks do not advance unless a test changes `now`. The term is one second, and the drift bound is 0.1%.
 
 type Cluster = ScriptedCluster<Leases>;
 
@@ -24,7 +24,7 @@ function add(c: Cluster, id: string): string {
 const holder = (c: Cluster, id: string) => c.node(id).volatile.holder;
 const flowing = (c: Cluster): string[] => c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`);
 
-/** `id` has got its lease, has read, and has looked at its lease for the last time before it writes. */
+/** Runs until `id` has acquired the lease, read the counter, and done its last lease check before writing. */
 function checked(c: Cluster, id: string): string {
   const ref = add(c, id);
   for (const type of ['Acquire', 'Granted', 'Read', 'ReadOk'] as const) c.deliver({ type });
@@ -32,7 +32,7 @@ function checked(c: Cluster, id: string): string {
 }
 
 describe('a lease', () => {
-  it('is granted for a term, and nobody else is granted another before that is over', () => {
+  it('is granted for a term, during which no other node gets it', () => {
     const c = cluster();
     checked(c, 'a');
     add(c, 'b');
@@ -45,7 +45,7 @@ describe('a lease', () => {
     expect(flowing(c)).toEqual(['lock>b Held']);
   });
 
-  it('ends by itself: when the term is over, with the allowance for clocks, the next one is granted', () => {
+  it('expires after the term plus the drift allowance, and can then be granted again', () => {
     const c = cluster();
     checked(c, 'a');
     c.now += TERM + DRIFT;
@@ -54,17 +54,17 @@ describe('a lease', () => {
     expect(flowing(c)).toEqual(['lock>b Granted']);
   });
 
-  it('is counted by the holder from when it asked, less the allowance for clocks', () => {
+  it('is measured by the holder from its request, minus the drift allowance', () => {
     const c = cluster();
     add(c, 'a');
     const askedAt = c.now;
     c.deliver({ type: 'Acquire' });
-    c.now += ms(300); // The answer takes its time.
+    c.now += ms(300); // The reply is delayed.
     c.deliver({ type: 'Granted' });
     expect(holder(c, 'a').lease).toMatchObject({ token: { epoch: 1, number: 1 }, until: askedAt + TERM - DRIFT });
   });
 
-  it('that was over before it came is not taken', () => {
+  it('is ignored if it expired before the grant arrived', () => {
     const c = cluster();
     add(c, 'a');
     c.deliver({ type: 'Acquire' });
@@ -74,7 +74,7 @@ describe('a lease', () => {
     expect(flowing(c)).toEqual([]);
   });
 
-  it('is extended under the same token, while there is work', () => {
+  it('is extended with the same token while there is work', () => {
     const c = cluster();
     checked(c, 'a');
     add(c, 'a');
@@ -84,7 +84,7 @@ describe('a lease', () => {
     expect(holder(c, 'a').lease).toMatchObject({ token: { epoch: 1, number: 1 }, until: c.now + TERM - DRIFT });
   });
 
-  it('is given back when there is no work left, and is free at once', () => {
+  it('is released when there is no work left, and is available immediately', () => {
     const c = cluster();
     const ref = checked(c, 'a');
     c.do('a', (node) => node.fire('work'));
@@ -96,7 +96,7 @@ describe('a lease', () => {
     expect(flowing(c)).toEqual(['lock>b Granted']);
   });
 
-  it('that was given back is not taken up again when an extension arrives late', () => {
+  it('is not revived by a late extension after it was released', () => {
     const c = cluster();
     checked(c, 'a');
     c.do('a', (node) => node.fire('work'));
@@ -107,7 +107,7 @@ describe('a lease', () => {
     expect(holder(c, 'a').lease).toBeNull();
   });
 
-  it('is not given back when the fate of a write is unknown: it is left to run out', () => {
+  it('is left to expire if the outcome of a write is unknown', () => {
     const c = cluster();
     const ref = checked(c, 'a');
     c.do('a', (node) => node.fire('work'));
@@ -120,7 +120,7 @@ describe('a lease', () => {
     expect(holder(c, 'a').lease).toBeNull();
   });
 
-  it('that does not last for the work and the way of the write is not used', () => {
+  it('is not used if too little time is left for the work and the write', () => {
     const c = cluster();
     add(c, 'a');
     for (const type of ['Acquire', 'Granted', 'Read'] as const) c.deliver({ type });
@@ -131,8 +131,8 @@ describe('a lease', () => {
   });
 });
 
-describe('the lock service restarts', () => {
-  it('with nothing on disk but its epoch and the longest term, and waits until all leases of its last life are over', () => {
+describe('after a restart, the lock service', () => {
+  it('has only its epoch and the longest term, and waits for all earlier leases to expire', () => {
     const c = cluster();
     checked(c, 'a');
     c.now += ms(100);
@@ -148,7 +148,7 @@ describe('the lock service restarts', () => {
     expect(holder(c, 'b').lease).toMatchObject({ token: { epoch: 2, number: 1 } });
   });
 
-  it('and waits for the longest term that it ever granted, not for the one that it grants now', () => {
+  it('waits for the longest term that it ever granted, not the current term', () => {
     const c = new ScriptedCluster(leases, ['lock', 'storage', 'a', 'b'], {
       options: { termMs: 100 },
       durable: { epoch: 7, longestTermMs: 1000 },
@@ -159,7 +159,7 @@ describe('the lock service restarts', () => {
 });
 
 describe('fencing tokens', () => {
-  it('rise with every holder, and with every life of the service', () => {
+  it('increase with every holder and every restart of the service', () => {
     const c = cluster();
     checked(c, 'a');
     c.now += TERM + DRIFT;
@@ -169,7 +169,7 @@ describe('fencing tokens', () => {
     expect(holder(c, 'b').lease?.token).toEqual({ epoch: 1, number: 2 });
   });
 
-  it('a holder that has crashed gets a new one at once: its old lease is as good as given back', () => {
+  it('a holder that has crashed gets a new token immediately', () => {
     const c = cluster();
     checked(c, 'a');
     c.crash('a').do('a', (node) => node.restart());
@@ -179,12 +179,12 @@ describe('fencing tokens', () => {
     expect(holder(c, 'a').lease?.token).toEqual({ epoch: 1, number: 2 });
   });
 
-  it('the storage refuses a write with a lower token than it has seen, and takes others', () => {
+  it('the storage rejects a write with a stale token and accepts others', () => {
     const c = cluster();
     checked(c, 'a');
     c.now += TERM + DRIFT;
     checked(c, 'b');
-    c.do('a', (node) => node.fire('work')); // It was frozen, and does not know what time it is.
+    c.do('a', (node) => node.fire('work')); // The node was paused and does not know that its lease has expired.
     c.deliver({ type: 'Write', from: 'a' });
     expect(flowing(c)).toEqual(['storage>a Refused']);
     c.do('b', (node) => node.fire('work'));
@@ -193,7 +193,7 @@ describe('fencing tokens', () => {
     expect(c.violations).toEqual([]);
   });
 
-  it('the same token may be used again and again', () => {
+  it('the same token can be used repeatedly', () => {
     const c = cluster();
     checked(c, 'a');
     const second = add(c, 'a');
@@ -211,7 +211,7 @@ describe('fencing tokens', () => {
     expect(c.node('storage').durable.storage.highest).toEqual({ epoch: 1, number: 1 });
   });
 
-  it('whoever is refused tries again under a new lease', () => {
+  it('a rejected holder retries with a new lease', () => {
     const c = cluster();
     const ref = checked(c, 'a');
     c.now += TERM + DRIFT;
@@ -223,13 +223,13 @@ describe('fencing tokens', () => {
   });
 });
 
-it('nobody may ask the service or the storage to add', () => {
+it('the service and the storage do not accept add requests', () => {
   const c = cluster();
   expect(c.node('lock').answerTo(add(c, 'lock'))?.kind).toBe('redirect');
   expect(c.node('storage').answerTo(add(c, 'storage'))?.kind).toBe('redirect');
 });
 
-it('who comes when ten are waiting is sent away', () => {
+it('a request is rejected when ten are already waiting', () => {
   const c = cluster();
   const refs = Array.from({ length: 11 }, () => add(c, 'a'));
   expect(refs.map((ref) => c.node('a').answerTo(ref)?.kind)).toEqual([...Array<undefined>(10), 'fail']);

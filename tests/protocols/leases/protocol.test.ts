@@ -16,7 +16,7 @@ function swarm(name: string, seed: string): ScenarioRun {
 
 const first = ({ violations }: ScenarioRun): string | undefined => violations[0]?.property;
 
-describe('a lock without fencing tokens: two holders write', () => {
+describe('without fencing tokens, two holders write', () => {
   it.each(['leases/paused-holder', 'leases/delayed-write', 'leases/clock-jump'])('%s', (name) => {
     for (const seed of SEEDS) {
       const scenario = named(name);
@@ -31,7 +31,7 @@ describe('a lock without fencing tokens: two holders write', () => {
   });
 });
 
-describe('swarms find nothing', () => {
+describe('swarms find no violation', () => {
   it.each([
     ['leases/stormy', 30],
     ['leases/without-fencing', 40],
@@ -42,8 +42,9 @@ describe('swarms find nothing', () => {
     }
   });
 
-  // A node that woke from a pause sent a client away before it had looked at its clock (seed 955 of an earlier plan).
-  it('nor when a client is sent away by a node that was frozen past its lease', () => {
+  // Regression: a node resumed from a pause and rejected a client before checking its clock (seed 955 of an earlier
+  // plan).
+  it('a node that was paused past its lease can reject a client safely', () => {
     const add = (atMs: number, client: number, target: string) => ({
       at: ms(atMs),
       client: `c${client}`,
@@ -59,7 +60,7 @@ describe('swarms find nothing', () => {
       until: ms(9000),
       options: { workMs: 400 },
       network: { latency: { constant: ms(5) } },
-      // It has begun with the first, and has ten waiting, when it is frozen.
+      // The node is paused while it works on the first request, with ten more waiting.
       script: [...full, add(22, 11, 'a'), add(100, 12, 'a'), add(2000, 13, 'b')],
       faults: [{ do: 'pause', whom: 'a', when: { mark: 'checked-lease' }, for: ms(6000) }],
     }).run();
@@ -67,7 +68,7 @@ describe('swarms find nothing', () => {
   });
 });
 
-describe('each invariant is seen to break, by a mistake made for it alone', () => {
+describe('each invariant detects a targeted fault', () => {
   type Handlers = typeof leases.onMessage;
   function run(mutation: Partial<Handlers>): RunResult {
     const protocol = { ...leases, onMessage: { ...leases.onMessage, ...mutation } };
@@ -77,13 +78,15 @@ describe('each invariant is seen to break, by a mistake made for it alone', () =
   const said = (result: RunResult): string[] =>
     result.violations.map(({ property, message }) => `${property}: ${message}`);
 
-  it('no write is lost: a write counts for nothing', () => {
+  it('no write is lost: a write does not increment the counter', () => {
     const { Write } = leases.onMessage;
     const mutation: Partial<Handlers> = {
       Write: (node, message, from) => Write(node, { ...message, value: message.value - 1 }, from),
     };
     expect(said(run(mutation))).toEqual([
-      expect.stringMatching(/^no write is lost: storage has accepted 1 writes, and counts 0 after that of [abc]$/),
+      expect.stringMatching(
+        /^no write is lost: lost update: storage accepted 1 increments, but the counter is 0 after the write from [abc]$/,
+      ),
     ]);
   });
 
@@ -95,10 +98,12 @@ describe('each invariant is seen to break, by a mistake made for it alone', () =
         Acquire(node, message, from);
       },
     };
-    expect(said(run(mutation))[0]).toMatch(/^tokens rise: [abc] is granted 1\.-\d+, after 1\.-\d+ for [abc]$/);
+    expect(said(run(mutation))[0]).toMatch(
+      /^tokens rise: tokens did not increase: [abc] was granted 1\.-\d+ after [abc] was granted 1\.-\d+$/,
+    );
   });
 
-  it('one valid lease: everybody is granted one', () => {
+  it('one valid lease: every request is granted', () => {
     const { Acquire } = leases.onMessage;
     const mutation: Partial<Handlers> = {
       Acquire(node, message, from) {
@@ -108,11 +113,11 @@ describe('each invariant is seen to break, by a mistake made for it alone', () =
       },
     };
     expect(said(run(mutation))[0]).toMatch(
-      /^one valid lease: [abc] still has the lease 1\.\d+, and [abc] has got 1\.\d+$/,
+      /^one valid lease: [abc] still considers lease 1\.\d+ valid, but [abc] has received lease 1\.\d+$/,
     );
   });
 
-  it('only old tokens are refused: the storage has seen a token that nobody was granted', () => {
+  it('only old tokens are refused: the storage has seen a token that was never granted', () => {
     const { Read } = leases.onMessage;
     const mutation: Partial<Handlers> = {
       Read(node, message, from) {
@@ -121,19 +126,19 @@ describe('each invariant is seen to break, by a mistake made for it alone', () =
       },
     };
     expect(said(run(mutation))).toEqual([
-      'only old tokens are refused: storage refuses 1.1, and nobody has a higher token',
+      'only old tokens are refused: storage rejected token 1.1, but no higher token has been granted',
     ]);
   });
 });
 
-describe('laws', () => {
+describe('determinism and bounds', () => {
   const config = { ...simulationConfig(named('leases/stormy'), { seed: '3' }), until: ms(6000) };
-  it('the choices are the run', () => assertReplaysIdentically(config));
-  it('one digest at both speeds', () => assertSameAtBothSpeeds(config, ['1', '2']));
-  it('nothing of the machine is needed', () => assertRunsPoisoned(config));
+  it('replays identically from its choices', () => assertReplaysIdentically(config));
+  it('gives the same digest in both execution modes', () => assertSameAtBothSpeeds(config, ['1', '2']));
+  it('uses no real clock or ambient randomness', () => assertRunsPoisoned(config));
 });
 
-it('an hour leaves no more behind than a minute', () => {
+it('state stays bounded over an hour', () => {
   const clients = { count: 3, operations: [{ request: 'add', args: {} }], target: { nodes: ['a', 'b'] }, rate: 1 };
   const simulation = new Simulation({
     protocol: leases,

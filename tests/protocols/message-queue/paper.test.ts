@@ -3,8 +3,8 @@ import { ms } from '../../../engine/index.js';
 import { messageQueue, type MessageQueue } from '../../../protocols/message-queue/protocol.js';
 import { ScriptedCluster, type Script } from '../scripted-cluster.js';
 
-// What a queue owes, rule by rule: acknowledgement, invisibility, redelivery (as Amazon SQS and AMQP have them), and what a receiver
-// owes (Helland 2012: idempotence is a matter of remembering; Saltzer, Reed and Clark 1984: only the ends know).
+// Tests for the queue's rules (acknowledgement, visibility and redelivery, as in Amazon SQS and AMQP) and the
+// consumer's rules (idempotence from Helland 2012, and the end-to-end argument from Saltzer, Reed and Clark 1984).
 
 type Cluster = ScriptedCluster<MessageQueue>;
 
@@ -21,18 +21,18 @@ function send(c: Cluster, value: number, sequence: number | null = null): string
   return c.do('queue', (node) => node.request('send', { value }, session));
 }
 
-/** Delivers what is on its way of this type, if anything. */
+/** Delivers a pending message of this type, if there is one. */
 function arrive(c: Cluster, type: 'Poll' | 'Deliver' | 'Ack'): Cluster {
   return c.pending.some(({ message }) => message.type === type) ? c.deliver({ type }) : c;
 }
 
-/** The consumer asks, and gets what the queue hands out, if anything. */
+/** Makes the consumer poll, and delivers the queue's response, if there is one. */
 function poll(c: Cluster): Cluster {
   c.do('a', (node) => node.fire('poll'));
   return arrive(arrive(c, 'Poll'), 'Deliver');
 }
 
-/** The consumer has done its work, and asks for more; that question gets lost here. */
+/** Completes the consumer's work, and drops the poll that follows it. */
 function work(c: Cluster): Cluster {
   c.do('a', (node) => node.fire('work'));
   c.pending = c.pending.filter(({ message }) => message.type !== 'Poll');
@@ -43,7 +43,7 @@ const left = (c: Cluster): unknown[] => c.node('queue').durable.queue.messages.m
 const effects = (c: Cluster): number => c.node('a').durable.database.effects;
 
 describe('a message', () => {
-  it('is in the queue before its producer hears so, and is handed out oldest first', () => {
+  it('is stored before it is acknowledged, and is delivered oldest first', () => {
     const c = cluster();
     const ref = send(c, 7);
     send(c, 8);
@@ -52,7 +52,7 @@ describe('a message', () => {
     expect(poll(c).node('a').volatile.consumer.backlog).toMatchObject([{ id: 1, body: 7 }]);
   });
 
-  it('is invisible while a consumer works on it, and leaves the queue when it is acknowledged', () => {
+  it('is invisible while it is being processed, and is deleted when acknowledged', () => {
     const c = cluster();
     send(c, 7);
     poll(c);
@@ -65,7 +65,7 @@ describe('a message', () => {
     expect(left(c)).toEqual([]);
   });
 
-  it('that is not acknowledged in time is visible again', () => {
+  it('becomes visible again if it is not acknowledged in time', () => {
     const c = cluster();
     send(c, 7);
     poll(c);
@@ -76,7 +76,7 @@ describe('a message', () => {
     expect([left(c), effects(c)]).toEqual([[], 1]);
   });
 
-  it('is deleted by its latest receipt alone, also when its time is up and nobody else has got it', () => {
+  it('is deleted only by its latest receipt, even after the timeout if it was not redelivered', () => {
     for (const again of [false, true]) {
       const c = cluster({ sticky: false }, [], ['queue', 'a', 'b']);
       send(c, 7);
@@ -91,7 +91,7 @@ describe('a message', () => {
     }
   });
 
-  it('gets no receipt twice, as they are counted on the disk', () => {
+  it('never reuses a receipt, because the delivery count is durable', () => {
     const c = cluster();
     send(c, 7);
     poll(c);
@@ -100,7 +100,7 @@ describe('a message', () => {
     expect(c.pending.at(-1)?.message).toMatchObject({ type: 'Deliver', delivery: { receipt: 2 } });
   });
 
-  it('is visible again when the queue has restarted', () => {
+  it('becomes visible again when the queue restarts', () => {
     const c = cluster();
     send(c, 7);
     poll(c);
@@ -108,7 +108,7 @@ describe('a message', () => {
     expect(c.node('queue').volatile.queue.invisible.size).toBe(0);
   });
 
-  it('that its producer repeats is taken once', () => {
+  it('is stored once if its producer retries', () => {
     const c = cluster();
     send(c, 7, 1);
     const again = send(c, 7, 1);
@@ -117,7 +117,7 @@ describe('a message', () => {
     expect(left(c)).toEqual([7, 8]);
   });
 
-  it('for which there is no room is refused', () => {
+  it('is rejected if the queue is full', () => {
     const c = cluster({ lengthMax: 1 });
     send(c, 7);
     expect(c.node('queue').answerTo(send(c, 8))?.kind).toBe('fail');
@@ -125,7 +125,7 @@ describe('a message', () => {
 });
 
 describe('a consumer', () => {
-  it('that remembers does not do it again, and acknowledges it again', () => {
+  it('skips and re-acknowledges a duplicate if it is idempotent', () => {
     const c = cluster();
     send(c, 7);
     work(poll(c));
@@ -136,7 +136,7 @@ describe('a consumer', () => {
     expect([left(c), effects(c)]).toEqual([[], 1]);
   });
 
-  it('that does not remember does it twice', () => {
+  it('processes a duplicate again if it is careless', () => {
     const c = cluster({ consumer: 'careless' });
     send(c, 7);
     work(poll(c));
@@ -144,10 +144,10 @@ describe('a consumer', () => {
     c.do('queue', (node) => node.fire('visible', '1'));
     work(poll(c));
     expect(effects(c)).toBe(2);
-    expect(c.violations).toEqual([expect.stringMatching(/message 7 has taken effect again, at a$/)]);
+    expect(c.violations).toEqual([expect.stringMatching(/message 7 took effect again at a$/)]);
   });
 
-  it('forgets what cannot come again', () => {
+  it('forgets IDs that cannot be redelivered', () => {
     const c = cluster();
     for (const value of [1, 2, 3, 4]) {
       send(c, value);
@@ -159,7 +159,7 @@ describe('a consumer', () => {
 });
 
 describe('at most once', () => {
-  it('the queue forgets a message before it sends it out', () => {
+  it('the queue deletes a message before delivering it', () => {
     const c = cluster({ delivery: 'at-most-once', consumer: 'careless', promise: 'at-most-once' });
     send(c, 7);
     c.do('a', (node) => node.fire('poll'));

@@ -18,7 +18,7 @@ import { notCheckedIn, refusalOf } from '../checks-of-scenario.js';
 
 const STORMY = ['message-queue/stormy', 'message-queue/stormy-at-most-once'];
 
-describe('swarms find nothing', () => {
+describe('swarms find no violation', () => {
   it.each(STORMY)('%s', (name) => {
     for (let seed = 1; seed <= 10; seed++) {
       const { added } = drawSwarm(named(name), `${seed}`);
@@ -42,7 +42,7 @@ describe.each(STORMY)('%s fails if', (name) => {
   });
 });
 
-it('message-queue/stormy fails if no message is acknowledged, or none is delivered again', () => {
+it('message-queue/stormy fails if no message is acknowledged, or none is redelivered', () => {
   expect(assertFailsWithoutGuarantee('message-queue/stormy', dropsMessages('Ack'))).toBe('delivered in the end');
   const { violations } = runScenario(named('message-queue/stormy'), { seed: '1', bug: 'redelivers-to-nobody' });
   expect(violations[0]?.property).toBe('delivered in the end');
@@ -59,7 +59,7 @@ describe.each([
     return runScenario(withSettings(named(`message-queue/${name}`), settings), { seed: '1' }).violations[0]?.property;
   }
 
-  it('a correct queue passes, and repeated and lost effects are found', () => {
+  it('a correct queue passes, and duplicated and lost effects are detected', () => {
     const found = ['lost-acknowledgement', 'careless-consumer', 'at-most-once-loses'].map(violated);
     expect(found).toEqual([undefined, 'at most once', 'no message is lost']);
   });
@@ -74,11 +74,11 @@ it('invariants that are disabled or compared nothing are reported as not checked
   ]);
 });
 
-it('an unknown option value is refused', () => {
+it('an unknown option value is rejected', () => {
   expect(refusalOf('message-queue/happy-path', 'delivery', 'exactly-once')).toContain('at-least-once or at-most-once');
 });
 
-/** What was sent and what took effect, from the marks of a run on disks that lose nothing, judged by the checker for deliveries. */
+/** Runs the delivery checker on the `sent` and `effect` marks of a run whose disks lose no writes. */
 function judged(name: string): Record<string, string> {
   const { result } = runScenario(named(name), { seed: '1', trace: 'events' });
   const trace: DeliveryEvent[] = [];
@@ -93,7 +93,7 @@ function judged(name: string): Record<string, string> {
   );
 }
 
-describe('the checker of deliveries says the same as the invariants', () => {
+describe('the delivery checker agrees with the invariants', () => {
   it.each([
     ['message-queue/happy-path', 'ok', 'ok', 'ok'],
     ['message-queue/consumer-crash', 'ok', 'ok', 'ok'],
@@ -107,7 +107,7 @@ describe('the checker of deliveries says the same as the invariants', () => {
   });
 });
 
-describe('laws', () => {
+describe('determinism and bounds', () => {
   it.each(STORMY)('%s', (name) => {
     const config = { ...simulationConfig(named(name), { seed: '3' }), until: ms(5000) };
     assertReplaysIdentically(config);
@@ -116,7 +116,7 @@ describe('laws', () => {
   });
 });
 
-it('an hour leaves no more behind than a minute', () => {
+it('state stays bounded over an hour', () => {
   const simulation = new Simulation({
     protocol: messageQueue,
     nodes: ['queue', 'a', 'b'],

@@ -24,7 +24,7 @@ function rewrites(change: (message: Message<PartitionedLog>) => Message<Partitio
   return overridesNode<PartitionedLog>((node) => ({ send: (to, message) => node.send(to, change(message)) }));
 }
 
-/** Handlers see these options, and invariants those of the scenario. */
+/** Makes the handlers use these options, while the invariants still use the scenario's options. */
 function believes(options: Partial<PartitionedLog['options']>): Sabotage {
   return overridesNode<PartitionedLog>((node) => ({ options: { ...node.options, ...options } }));
 }
@@ -65,13 +65,13 @@ describe('a correct run passes, and the invariant finds', () => {
     ['a commit with one copy', 'one-copy', believes({ minInSync: 1 }), 'Committed Records Are Replicated'],
     ['a consumer that misses a truncation', 'consumer-after-truncation', withoutEpochs, 'No Record Skipped'],
     ['a consumer that gets an uncommitted record', 'one-copy', servesUncommitted, 'Consumers Read Committed'],
-    ['a record that is set aside too early', 'poison', believes({ triesMax: 2 }), 'Dead Letters Were Tried'],
+    ['a record that is dead-lettered too early', 'poison', believes({ triesMax: 2 }), 'Dead Letters Were Tried'],
   ])('%s', (_, name, sabotage, property) => {
     expect(run(name).verdict).toBe('ok');
     expect(run(name, {}, sabotage).violations[0]?.property).toBe(property);
   });
 
-  it('a leader that does not wait for a replica in sync', () => {
+  it('a leader that does not wait for an in-sync replica', () => {
     const config = simulationConfig(named('partitioned-log/happy-path'), { seed: '1' });
     const protocol = forgetsLastReplica(config.protocol);
     const { violations } = new Simulation({ ...config, protocol, until: ms(300), continueAfterViolation: true }).run();
@@ -112,12 +112,12 @@ describe('a storm fails if', () => {
   });
 });
 
-it('consumers that are down for good are not in violation of progress', () => {
+it('consumers that are permanently down do not violate progress', () => {
   const { verdict } = run('consumer-crash', { faults: JSON.stringify([{ do: 'crash', whom: ['a', 'b'], at: '1s' }]) });
   expect(verdict).toBe('ok');
 });
 
-it('lists and maps are values like any other', () => {
+it('lists and maps can be record values', () => {
   const operations = [{ request: 'send', args: { key: '$key', value: { items: ['$unique', [1]], same: null } } }];
   const scenario = withSettings(named('partitioned-log/consumer-restart'), {
     'clients.operations': JSON.stringify(operations),
@@ -131,7 +131,7 @@ it.each([
   ['acks', 'ALL', 'one of none, leader, all'],
   ['delivery', 'exactly-once', 'one of at-most-once, at-least-once, effectively-once'],
   ['partitions', '0', 'a whole number from 1'],
-])('options.%s = %s is refused', (option, value, expected) => {
+])('options.%s = %s is rejected', (option, value, expected) => {
   expect(refusalOf('partitioned-log/happy-path', option, value)).toContain(expected);
 });
 

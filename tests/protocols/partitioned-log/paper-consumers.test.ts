@@ -4,11 +4,12 @@ import { partitionedLog, type PartitionedLog } from '../../../protocols/partitio
 import { resumeOffset } from '../../../protocols/partitioned-log/read-epochs.js';
 import { ScriptedCluster, type Script } from '../scripted-cluster.js';
 
-// What Kafka's documentation says of consumers: groups, committed offsets, delivery; KIP-345 on members that restart.
+// Tests for the consumer rules in Kafka's documentation (groups, committed offsets, delivery semantics) and KIP-345
+// (static membership).
 
 type Cluster = ScriptedCluster<PartitionedLog>;
 
-/** One broker, and these consumers, which have their partitions. */
+/** Returns a cluster with one broker and these consumers, after partitions have been assigned. */
 function cluster(
   options: Partial<PartitionedLog['options']> = {},
   consumers = ['a'],
@@ -28,7 +29,7 @@ function send(c: Cluster, ...values: (number | string)[]): Cluster {
   return c;
 }
 
-/** Fires a timer, and lets everything arrive that follows. */
+/** Fires a timer and delivers all resulting messages. */
 function fire(c: Cluster, id: string, timer: 'poll' | 'work' | 'stillHere' | 'sessions' | 'rebalance'): Cluster {
   c.do(id, (node) => node.fire(timer));
   return c.deliverAll();
@@ -39,7 +40,7 @@ const offset = (c: Cluster): unknown => c.node('controller').durable.group.offse
 const effects = (c: Cluster, id: string): unknown[] =>
   c.node(id).marks.flatMap(({ name, detail }) => (name === 'effect' ? [(detail as { offset: number }).offset] : []));
 
-/** A whole session passes, in which only this consumer is heard. */
+/** Advances time by one session, during which only this consumer sends heartbeats. */
 function outlives(c: Cluster, id: string): Cluster {
   c.now += ms(partitionedLog.options.sessionMs + 1);
   fire(c, id, 'stillHere');
@@ -49,14 +50,14 @@ function outlives(c: Cluster, id: string): Cluster {
 }
 
 describe('a group', () => {
-  it('divides the partitions; what is more than one consumer for each stands by', () => {
+  it('assigns each partition to one consumer and leaves extra consumers idle', () => {
     expect(owners(cluster({ partitions: 3 }, ['a', 'b']))).toEqual(['a', 'b', 'a']);
     const c = cluster({ partitions: 2 }, ['a', 'b', 'c']);
     expect(owners(c)).toEqual(['a', 'b']);
     expect(c.node('c').volatile.consumer).toMatchObject({ generation: 1, assigned: new Map() });
   });
 
-  it('goes on at the committed offset when a consumer is dead', () => {
+  it('resumes at the committed offset when a consumer dies', () => {
     const c = fire(send(cluster({}, ['a', 'b']), 1, 2, 3, 4, 5, 6), 'a', 'poll');
     for (let i = 0; i < 4; i++) fire(c, 'a', 'work');
     expect([effects(c, 'controller'), offset(c)]).toEqual([[0, 1, 2, 3], 4]);
@@ -66,14 +67,14 @@ describe('a group', () => {
     expect(effects(c, 'controller')).toEqual([0, 1, 2, 3, 4]);
   });
 
-  it('gives a member that restarts within its session its partitions again (KIP-345)', () => {
+  it('lets a member that restarts within its session keep its partitions (KIP-345)', () => {
     const c = cluster({}, ['a', 'b']);
     c.crash('a').do('a', (node) => node.restart());
     c.deliverAll();
     expect([owners(c), c.node('a').volatile.consumer.generation]).toEqual([['a'], 1]);
   });
 
-  it('waits in a rebalance until all members have joined, and no longer', () => {
+  it('ends a rebalance as soon as all members have joined', () => {
     const c = cluster({}, ['a', 'b']);
     outlives(c, 'a');
     fire(fire(c, 'b', 'stillHere'), 'b', 'stillHere');
@@ -111,9 +112,9 @@ describe('a group', () => {
   it.each([
     [[], [0], 1],
     [['ignores-generations'], [0, 0], 0],
-  ] as const)('refuses offsets from an earlier generation: with %j', (bugs, had, violations) => {
+  ] as const)('rejects commits from an earlier generation, with bugs %j', (bugs, had, violations) => {
     const c = fire(send(cluster({}, ['a', 'b'], bugs), 1), 'a', 'poll');
-    // a is frozen at work, and b does it.
+    // Consumer a is paused while processing, and b processes the record instead.
     outlives(c, 'b');
     fire(fire(c, 'b', 'poll'), 'b', 'work');
     send(c, 2);
@@ -128,13 +129,13 @@ describe('a group', () => {
 });
 
 describe('delivery', () => {
-  it('at most once: the offset comes before the work', () => {
+  it('at most once: the offset is committed before processing', () => {
     const c = fire(send(cluster({ delivery: 'at-most-once' }), 1), 'a', 'poll');
     expect([offset(c), effects(c, 'a')]).toEqual([1, []]);
     expect(effects(fire(c, 'a', 'work'), 'a')).toEqual([0]);
   });
 
-  it('at least once: the offset comes after the work, and a crash between them repeats it', () => {
+  it('at least once: the offset is committed after processing, and a crash in between repeats it', () => {
     const c = fire(send(cluster({ delivery: 'at-least-once' }), 1), 'a', 'poll');
     c.do('a', (node) => node.fire('work'));
     c.drop({ type: 'Commit' });
@@ -144,7 +145,7 @@ describe('delivery', () => {
     expect([offset(c), effects(c, 'a')]).toEqual([1, [0, 0]]);
   });
 
-  it('effectively once: a commit that comes again has no second effect', () => {
+  it('effectively once: a retried commit has no second effect', () => {
     const c = fire(send(cluster(), 1), 'a', 'poll');
     c.do('a', (node) => node.fire('work'));
     c.deliver({ type: 'Commit' }).drop({ type: 'Committed' });
@@ -155,7 +156,7 @@ describe('delivery', () => {
   it.each([
     { partition: 0, offset: 2 },
     { partition: 1, offset: 1 },
-  ])('a commit is repeated if only %j is confirmed', (other) => {
+  ])('a commit is retried if only %j is confirmed', (other) => {
     const c = fire(send(cluster(), 1), 'a', 'poll');
     c.do('a', (node) => node.fire('work'));
     c.drop({ type: 'Commit' });
@@ -163,7 +164,7 @@ describe('delivery', () => {
     expect(effects(fire(c, 'a', 'poll'), 'controller')).toEqual([0]);
   });
 
-  it('sets a record aside that fails three times, and goes on', () => {
+  it('dead-letters a record that fails three times, and continues', () => {
     const c = fire(send(cluster(), 'poison', 2), 'a', 'poll');
     for (let i = 0; i < 3; i++) fire(c, 'a', 'work');
     expect(c.node('controller').durable.group.deadLetters).toEqual([{ partition: 0, offset: 0, tries: 3 }]);
@@ -173,7 +174,7 @@ describe('delivery', () => {
 });
 
 describe('a consumer', () => {
-  it('works in the order of offsets: another order is noticed', () => {
+  it('processes records in offset order, and the invariant detects any other order', () => {
     const c = cluster({ delivery: 'at-least-once' });
     for (const [count, offset] of [
       [1, 5],
@@ -182,17 +183,17 @@ describe('a consumer', () => {
       c.node('a').volatile.consumer.effects = { count, partition: 0, offset, value: 0 };
       fire(c, 'a', 'poll');
     }
-    expect(c.violations).toEqual(['Effects In Order: record 3 of partition 0 has its effect at a, after a later one']);
+    expect(c.violations).toEqual(['Effects In Order: record 3 of partition 0 took effect at a after a later record']);
   });
 
-  it('holds few records: the others wait in the log', () => {
+  it('buffers only a few records and leaves the rest in the log', () => {
     const c = send(cluster({ recordsPerPollMax: 2 }), 1, 2, 3, 4, 5, 6, 7, 8);
     for (let i = 0; i < 5; i++) fire(c, 'a', 'poll');
     const { position, records } = c.node('a').volatile.consumer.assigned.get(0)!;
     expect([position, records.length]).toEqual([4, 3]);
   });
 
-  it('gets committed records only, and passes over those that are deleted', () => {
+  it('receives only committed records, and skips deleted ones', () => {
     const c = send(cluster({ retainedMax: 2 }), 1, 2, 3, 4, 5);
     fire(c, 'a', 'poll');
     expect(c.node('a').marked('skipped')).toBe(1);
@@ -256,7 +257,7 @@ describe('after an unclean election (KIP-320)', () => {
     expect(fire(c.deliverAll(), 'a', 'poll').node('a').marked('detected-truncation')).toBe(1);
   });
 
-  it('a late answer for the same offset of the old log is ignored', () => {
+  it('a late response for the same offset of the old log is ignored', () => {
     const c = replaced();
     for (let i = 0; i < 2; i++) c.do('a', (node) => node.fire('poll'));
     const { consumer } = c.deliverAll().node('a').volatile;

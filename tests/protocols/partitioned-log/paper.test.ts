@@ -5,7 +5,7 @@ import { partitionedLog, type PartitionedLog } from '../../../protocols/partitio
 import type { LogRecord, PartitionLog } from '../../../protocols/partitioned-log/shape.js';
 import { ScriptedCluster, type Script } from '../scripted-cluster.js';
 
-// What Kafka's documentation, its improvement proposals and Gustafson's specification in TLA+ say of replication, rule by rule.
+// Tests for each replication rule in Kafka's documentation, the KIPs and Gustafson's TLA+ specification.
 
 type Cluster = ScriptedCluster<PartitionedLog>;
 
@@ -21,7 +21,7 @@ function log(epochs: readonly number[], highWatermark = 0): PartitionLog {
   return { start: 0, records, deleted: { epoch: -1, producers: new Map() }, highWatermark };
 }
 
-/** n1 leads the only partition, and all know it. */
+/** Returns a cluster in which all nodes know that n1 leads the only partition. */
 function cluster(
   options: Partial<PartitionedLog['options']> = {},
   bugs: Script<PartitionedLog>['bugs'] = [],
@@ -32,7 +32,7 @@ function cluster(
   );
 }
 
-/** Delivers all but questions that have nothing new to tell: followers ask for ever. */
+/** Delivers all messages except redundant fetches, which followers would send forever. */
 function settle(c: Cluster): Cluster {
   for (let steps = 0; c.pending.length > 0 && steps < 500; steps++) c.deliver();
   expect(c.pending).toEqual([]);
@@ -50,7 +50,7 @@ const replica = (c: Cluster, id: string): PartitionedLog['volatile']['replicas']
   c.node(id).volatile.replicas[0]!;
 const cluster0 = (c: Cluster) => c.node('controller').durable.cluster!.partitions[0]!;
 
-/** The controller hears nothing of this broker for a whole session, and all others of each other. */
+/** Advances time by one session, during which every broker except this one sends heartbeats. */
 function silence(c: Cluster, id: string): Cluster {
   c.crash(id);
   c.now += partitionedLog.options.sessionMs * 1_000 + ms(1);
@@ -63,7 +63,7 @@ function silence(c: Cluster, id: string): Cluster {
 }
 
 describe('a record', () => {
-  it('is committed, and its producer answered, when all replicas in sync have it', () => {
+  it('is committed and acknowledged when all in-sync replicas have it', () => {
     const c = cluster();
     const ref = send(c, 'n1', 7);
     c.deliver({ type: 'Written' }).deliver({ type: 'Records', to: 'n2' }).deliver({ type: 'Fetch', from: 'n2' });
@@ -79,7 +79,7 @@ describe('a record', () => {
     expect(replica(c, 'n1').highWatermark).toBe(0);
   });
 
-  it('is refused while too few replicas are in sync', () => {
+  it('is rejected while too few replicas are in sync', () => {
     const c = silence(silence(cluster(), 'n3'), 'n2');
     expect(cluster0(c).inSync).toEqual(['n1']);
     expect(c.node('n1').answerTo(send(c, 'n1', 7))).toMatchObject({ kind: 'fail' });
@@ -107,7 +107,7 @@ describe('a record', () => {
     expect(c.node('n2').answerTo(send(c, 'n2', 7))).toMatchObject({ kind: 'redirect', value: 'n1' });
   });
 
-  it('that its producer sends again is appended once, by the next leader too (KIP-98)', () => {
+  it('is appended once when retried, even across a leader change (KIP-98)', () => {
     const c = cluster();
     send(c, 'n1', 7, 1);
     silence(settle(c), 'n1');
@@ -116,7 +116,7 @@ describe('a record', () => {
     expect(values(c, 'n2')).toEqual([7]);
   });
 
-  it('that is deleted is recognized for the producersMax most recent producers', () => {
+  it('is deduplicated after deletion, for the producersMax most recent producers', () => {
     const kept = log([]);
     const records = ['a', 'b', 'a', 'c'].map((producer, sequence) => ({ ...record(1, 0), producer, sequence }));
     append(kept, records, 4, { retainedMax: 0, producersMax: 2 });
@@ -125,7 +125,7 @@ describe('a record', () => {
 });
 
 describe('a leader', () => {
-  it('does not count what a follower says of another epoch', () => {
+  it('ignores a fetch from another epoch', () => {
     const c = cluster();
     send(c, 'n1', 7);
     c.deliver({ type: 'Written' });
@@ -145,7 +145,7 @@ describe('a leader', () => {
     expect([replica(c, 'n1').progress.get(nodeId('n1'))!.end, c.pending]).toEqual([0, []]);
   });
 
-  it('tells an idle follower the high watermark when it repeats its request', () => {
+  it('sends the high watermark to an idle follower that repeats its fetch', () => {
     const c = cluster();
     send(c, 'n1', 7);
     expect(replica(settle(c), 'n2').highWatermark).toBe(0);
@@ -153,7 +153,7 @@ describe('a leader', () => {
     expect(replica(settle(c), 'n2').highWatermark).toBe(1);
   });
 
-  it('listens to no decision that was meant for an earlier life of it', () => {
+  it('ignores metadata addressed to an earlier incarnation', () => {
     const c = cluster();
     const { version, partitions } = c.node('controller').durable.cluster!;
     c.crash('n1').do('n1', (node) => node.restart());
@@ -166,7 +166,7 @@ describe('a leader', () => {
     expect(c.violations).toEqual(['One Leader Per Epoch: n1 leads partition 0 in epoch 1 again after a restart']);
   });
 
-  it('is alone in its epoch: two are noticed', () => {
+  it('is unique in its epoch, and the invariant detects a second one', () => {
     const c = cluster();
     replica(c, 'n2').role = 'leader';
     c.do('n2', (node) => node.fire('heartbeat'));
@@ -174,8 +174,8 @@ describe('a leader', () => {
   });
 });
 
-describe('the replicas in sync', () => {
-  it('lose one that lags, after the controller has recorded that (KIP-497)', () => {
+describe('the in-sync replica set', () => {
+  it('loses a lagging follower only after the controller has recorded the change (KIP-497)', () => {
     const c = cluster();
     const ref = send(c, 'n1', 7);
     c.drop({ type: 'Records', to: 'n3' });
@@ -190,7 +190,7 @@ describe('the replicas in sync', () => {
     expect(c.node('n1').answerTo(ref)).toMatchObject({ kind: 'reply' });
   });
 
-  it('get it back when it has caught up', () => {
+  it('regains a follower that has caught up', () => {
     const c = silence(cluster(), 'n3');
     send(c, 'n1', 7);
     settle(c);
@@ -203,9 +203,9 @@ describe('the replicas in sync', () => {
 
   it.each([
     ['is at the end of the log', [1], true],
-    ['has all that there was at its previous request', [0, 1], true],
+    ['has reached the log end as of its previous fetch', [0, 1], true],
     ['makes no progress', [0, 0], false],
-  ])('keep a follower only if it catches up: one that %s', (_, offsets, stays) => {
+  ])('keeps a follower only if it catches up: a follower that %s', (_, offsets, stays) => {
     const c = cluster();
     for (const [i, offset] of offsets.entries()) {
       send(c, 'n1', i);
@@ -218,7 +218,7 @@ describe('the replicas in sync', () => {
     expect(replica(c, 'n1').proposed).toEqual(stays ? ['n1', 'n2'] : ['n1']);
   });
 
-  it('lose a dead broker in a new version, and do not get it back by a request', () => {
+  it('loses a dead broker in a new version, and a request cannot add it back', () => {
     const c = silence(cluster(), 'n3');
     expect(replica(c, 'n1')).toMatchObject({ inSync: ['n1', 'n2'], version: 2 });
     const inSync = ['n1', 'n2', 'n3'].map(nodeId);
@@ -228,7 +228,7 @@ describe('the replicas in sync', () => {
     expect(cluster0(c)).toMatchObject({ inSync: ['n1', 'n2'], version: 3 });
   });
 
-  it('change once for each version: a request that comes late or again changes nothing', () => {
+  it('changes once per version, so a late or duplicated request has no effect', () => {
     const c = cluster();
     const ask = { type: 'AlterInSync', partition: 0, leaderEpoch: 1, version: 1, inSync: ['n1'] } as never;
     c.do('controller', (node) => node.deliver('n1', ask));
@@ -243,7 +243,7 @@ describe('the replicas in sync', () => {
 });
 
 describe('when a leader fails', () => {
-  it('another replica in sync leads a new epoch, and nobody else may', () => {
+  it('only an in-sync replica can lead the new epoch', () => {
     const c = silence(cluster({ minInSync: 1 }), 'n1');
     expect(cluster0(c)).toMatchObject({ leader: 'n2', leaderEpoch: 2, inSync: ['n2', 'n3'] });
     silence(silence(c, 'n3'), 'n2');
@@ -254,7 +254,7 @@ describe('when a leader fails', () => {
     expect(cluster0(settle(c)).leader).toBe('n2');
   });
 
-  it('the last replica in sync leads again when its heartbeats return', () => {
+  it('the last in-sync replica leads again when its heartbeats resume', () => {
     const c = silence(silence(cluster({ minInSync: 1 }), 'n3'), 'n2');
     c.now += ms(partitionedLog.options.sessionMs + 1);
     c.do('controller', (node) => node.fire('sessions'));
@@ -271,13 +271,13 @@ describe('when a leader fails', () => {
     expect([...c.node('controller').volatile.sessions.keys()]).toEqual(['n2', 'n3']);
   });
 
-  it('an unclean election takes any replica', () => {
+  it('an unclean election can pick any replica', () => {
     const c = silence(silence(silence(cluster({ uncleanElection: true }), 'n1'), 'n3'), 'n2');
     c.do('n3', (node) => node.restart());
     expect(cluster0(settle(c))).toMatchObject({ leader: 'n3', inSync: ['n3'] });
   });
 
-  it('one that restarts quickly gets a new epoch: what it knew of its followers is gone', () => {
+  it('a leader that restarts quickly gets a new epoch, because it has lost its followers’ progress', () => {
     const c = cluster();
     c.crash('n1').do('n1', (node) => node.restart());
     expect(cluster0(settle(c))).toMatchObject({ leader: 'n2', leaderEpoch: 2, inSync: ['n1', 'n2', 'n3'] });
@@ -285,7 +285,7 @@ describe('when a leader fails', () => {
 });
 
 describe('a follower', () => {
-  it('cuts its log where the last common epoch ends, and not at its high watermark (KIP-101)', () => {
+  it('truncates to the end of the last common epoch, not to its high watermark (KIP-101)', () => {
     expect(endOfEpoch(log([1, 1, 4]), 1)).toEqual({ epoch: 1, end: 2 });
     const c = cluster({}, [], { logs: { 0: log([1, 1], 1) } });
     expect([epochs(c, 'n2'), c.node('n2').marked('truncated')]).toEqual([[1, 1], 0]);
@@ -293,7 +293,7 @@ describe('a follower', () => {
     expect(wrong.node('n2').marked('truncated')).toBe(1);
   });
 
-  it('asks again where the leader does not know its epoch (KIP-279)', () => {
+  it('asks again if the leader does not have its epoch (KIP-279)', () => {
     expect(endOfEpoch(log([1, 1, 3]), 2)).toEqual({ epoch: 1, end: 2 });
     for (const [bugs, kept] of [
       [[], [1, 1, 3]],
@@ -321,7 +321,7 @@ describe('a follower', () => {
     expect([c.node('n2').durable.logs[0], replica(c, 'n2').highWatermark]).toEqual([log([]), 0]);
   });
 
-  it('keeps its log when a late answer tells it to begin anew', () => {
+  it('keeps its log when a BeginAt response arrives late', () => {
     const c = cluster({ retainedMax: 1 });
     for (const value of [1, 2, 3]) {
       send(c, 'n1', value);
@@ -335,7 +335,7 @@ describe('a follower', () => {
     expect(values(c, 'n2')).toContain(3);
   });
 
-  it('begins anew where its leader has deleted what it lacks', () => {
+  it('restarts its log if the leader has deleted the records that it needs', () => {
     const c = silence(cluster({ retainedMax: 2 }), 'n3');
     for (let value = 1; value <= 5; value++) {
       send(c, 'n1', value);

@@ -6,11 +6,11 @@ import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 
-// Every planted bug in its scenario, with and without: tests/scenarios/catalogue-bugs.test.ts.
+// tests/scenarios/catalogue-bugs.test.ts runs each planted bug's scenario with and without the bug.
 
 const STORMY = ['partitioned-log/stormy', 'partitioned-log/stormy-small', 'partitioned-log/stormy-consumers'];
 
-describe('swarms find nothing', () => {
+describe('swarms find no violation', () => {
   it.each(STORMY)('%s', (name) => {
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= 5; seed++) {
@@ -25,14 +25,14 @@ describe('swarms find nothing', () => {
   });
 });
 
-it('a swarm in which a late answer made a follower give up its log', () => {
+it('regression: a swarm in which a late response made a follower discard its log', () => {
   const small = named('partitioned-log/stormy-small');
   const { verdict, violations } = runScenario(small, { seed: '1043', ...drawSwarm(small, '1043').added });
   expect(verdict, JSON.stringify(violations)).toBe('ok');
 });
 
-describe('laws', () => {
-  it('hold in a storm', () => {
+describe('determinism', () => {
+  it('holds in a storm', () => {
     const config = { ...simulationConfig(named('partitioned-log/stormy-consumers'), { seed: '3' }), until: ms(2500) };
     assertReplaysIdentically(config);
     assertSameAtBothSpeeds(config, ['1', '2']);
@@ -40,7 +40,7 @@ describe('laws', () => {
   });
 });
 
-it('the experiment finds what each configuration promises', () => {
+it('the experiment confirms the guarantees of each configuration', () => {
   const { comparisons, runs } = acknowledgements.run({ seed: '2', settings: { runs: 1 }, progress: () => undefined });
   expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
   expect(runs).toBe(12);

@@ -8,8 +8,8 @@ import {
 } from '../../../protocols/primary-backup/protocol.js';
 import { ScriptedCluster, ScriptedNode } from '../scripted-cluster.js';
 
-// Who may take over. Budhiraja, Marzullo, Schneider, Toueg, The Primary-Backup Approach, 1993: the failure detector; Lin, Yang,
-// Zhang, Zhou, PacificA, 2008: configurations that are agreed upon, and who is in them.
+// Failover tests. The failure detector follows Budhiraja, Marzullo, Schneider, Toueg, The Primary-Backup Approach,
+// 1993. Configuration changes follow Lin, Yang, Zhang, Zhou, PacificA, 2008.
 
 type Cluster = ScriptedCluster<PrimaryBackup>;
 
@@ -25,7 +25,7 @@ function write(c: Cluster, value: number, at = 'n1'): string {
   return c.do(at, (node) => node.request('write', { key: 'x', value }));
 }
 
-/** So much later the node's failure detector fires; whatever it says is still on its way. */
+/** Fires a node's election timer after `afterMs`, and leaves the resulting messages pending. */
 function suspect(c: Cluster, id: string, afterMs = 400): void {
   c.now += afterMs * 1_000;
   c.do(id, (node) => node.fire('election'));
@@ -35,7 +35,7 @@ function flowing(c: Cluster, type: string): string[] {
   return c.pending.filter(({ message }) => message.type === type).map(({ from, to }) => `${from}>${to}`);
 }
 
-/** Delivers among these, and loses what goes to or comes from others. */
+/** Delivers messages among these nodes, and drops messages to or from other nodes. */
 function among(c: Cluster, ids: readonly string[]): void {
   for (let at = c.pending[0]; at !== undefined; at = c.pending[0]) {
     const fits = { from: at.from, to: at.to, type: at.message.type };
@@ -50,7 +50,7 @@ const epochs = (c: Cluster): number[] => WITNESSED.map((id) => c.node(id).durabl
 describe('the failure detector', () => {
   const pair: Partial<PrimaryBackupOptions> = { fencing: 'none', electionTimeoutMsMin: 80, electionTimeoutMsMax: 80 };
 
-  it('takes silence for a crash: the backup is primary, and answers by itself', () => {
+  it('treats silence as a crash, so the backup becomes primary and serves clients alone', () => {
     const c = cluster(pair, ['n1', 'n2']).crash('n1');
     suspect(c, 'n2', 80);
     expect(role(c, 'n2')).toBe('primary');
@@ -59,7 +59,7 @@ describe('the failure detector', () => {
     expect(c.node('n2').answerTo(ref)?.kind).toBe('reply');
   });
 
-  it('whatever the primary says puts it off', () => {
+  it('is reset by any message from the primary', () => {
     const c = cluster(pair, ['n1', 'n2']);
     c.now = 50_000;
     write(c, 7);
@@ -70,7 +70,7 @@ describe('the failure detector', () => {
     expect(c.node('n2').timers.get('election')?.after).toBe(50_000);
   });
 
-  it('the primary does without a backup that it does not hear', () => {
+  it('makes the primary drop a silent backup', () => {
     const c = cluster(pair, ['n1', 'n2']).crash('n2');
     const ref = write(c, 7);
     c.deliverAll();
@@ -81,7 +81,7 @@ describe('the failure detector', () => {
     expect(c.node('n1').volatile.recorded).toEqual(['n1']);
   });
 
-  it('is wrong where the primary was only slow: both are primary, and neither listens to the other', () => {
+  it('is wrong about a slow primary, which leaves two primaries that ignore each other', () => {
     const c = cluster(pair, ['n1', 'n2']);
     suspect(c, 'n2', 80);
     c.deliverAll();
@@ -94,14 +94,14 @@ describe('the failure detector', () => {
 describe('fencing', () => {
   const heartbeat = (epoch: number) => ({ type: 'Heartbeat', epoch, seq: 0, round: 0 }) as const;
 
-  it('who has heard of a higher epoch refuses lower ones, and says so', () => {
+  it('a node that has seen a higher epoch rejects lower ones and notifies the sender', () => {
     const node = new ScriptedNode(primaryBackup, { id: 'n3' }).start().deliver('n2', heartbeat(4));
     node.takeSent();
     node.deliver('n1', heartbeat(3));
     expect(node.takeSent()).toEqual([{ to: 'n1', message: { type: 'Refuse', epoch: 4 } }]);
   });
 
-  it('a primary that hears of one gives way: reads ask elsewhere, writes stay without an answer', () => {
+  it('a primary steps down for a higher epoch, redirecting reads and leaving writes unanswered', () => {
     const node = new ScriptedNode(primaryBackup, { id: 'n1' }).start();
     const written = node.request('write', { key: 'x', value: 7 });
     const asked = node.request('read', { key: 'x' });
@@ -112,7 +112,7 @@ describe('fencing', () => {
     expect(node.hasTimer('heartbeat')).toBe(false);
   });
 
-  it('with epochs alone the next primary gives itself one', () => {
+  it('without witnesses, a new primary picks its own epoch', () => {
     const c = cluster({ fencing: 'epochs' }, ['n1', 'n2']);
     suspect(c, 'n2');
     expect(c.node('n2').durable.vote).toEqual({ epoch: 2, votedFor: 'n2' });
@@ -128,13 +128,13 @@ describe('votes', () => {
   const granted = (node: ScriptedNode<PrimaryBackup>): string[] =>
     node.sentOfType('Grant').map(({ to, message }) => `${message.epoch} to ${to}`);
 
-  it('an epoch is granted once, also after a restart, and again to the same node', () => {
+  it('an epoch is granted to only one node, even across a restart', () => {
     const node = witness().deliver('n2', claim(2)).deliver('n3', claim(2)).crash().restart();
     node.deliver('n3', claim(2)).deliver('n2', claim(2)).deliver('n3', claim(3));
     expect(granted(node)).toEqual(['2 to n2', '2 to n2', '3 to n3']);
   });
 
-  it('tell what was recorded last', () => {
+  it('include the last recorded configuration', () => {
     const configuration = { epoch: 1, version: 3, inSync: ['n1', 'n3'].map(nodeId) };
     const node = witness().deliver('n1', { type: 'Record', configuration });
     node.deliver('n1', { type: 'Record', configuration: { epoch: 1, version: 2, inSync: [nodeId('n1')] } });
@@ -142,7 +142,7 @@ describe('votes', () => {
     expect(node.sentOfType('Grant')[0]?.message.configuration).toEqual(configuration);
   });
 
-  it('who hears a primary votes for nobody', () => {
+  it('a node that still hears from a primary does not vote', () => {
     const node = witness().deliver('n1', { type: 'Heartbeat', epoch: 1, seq: 0, round: 0 });
     node.now = 100_000;
     expect(granted(node.deliver('n2', claim(2)))).toEqual([]);
@@ -150,7 +150,7 @@ describe('votes', () => {
     expect(granted(node.deliver('n2', claim(2)))).toEqual(['2 to n2']);
   });
 
-  it('where not all must have all, nobody votes for who has less than itself', () => {
+  it('outside synchronous mode, a node does not vote for a less up-to-date candidate', () => {
     const node = new ScriptedNode(primaryBackup, { id: 'n3', options: { mode: 'semi-synchronous' } }).start();
     node.durable.replica.seq = 4;
     node.deliver('n2', { type: 'Claim', epoch: 2, position: { epoch: 1, seq: 3 } });
@@ -161,7 +161,7 @@ describe('votes', () => {
 });
 
 describe('taking over with witnesses', () => {
-  it('takes votes of a majority and a record at a majority: two round trips', () => {
+  it('needs two round trips: a majority of votes, then a configuration recorded by a majority', () => {
     const c = cluster().crash('n1');
     suspect(c, 'n2');
     expect(flowing(c, 'Claim')).toEqual(['n2>n1', 'n2>n3', 'n2>w1', 'n2>w2']);
@@ -177,7 +177,7 @@ describe('taking over with witnesses', () => {
     expect(c.node('n2').volatile.recorded).toEqual(['n2']);
   });
 
-  it('the others copy the state, and count as in sync when they have it', () => {
+  it('the other nodes copy the state and are then in sync', () => {
     const c = cluster();
     write(c, 7);
     c.deliverAll().crash('n1');
@@ -189,7 +189,7 @@ describe('taking over with witnesses', () => {
     expect(c.violations).toEqual([]);
   });
 
-  it('who is not in sync does not take over, and lets time-outs pass before it stands again', () => {
+  it('an out-of-sync node does not take over, and skips timeouts before running again', () => {
     const c = cluster();
     c.now = 400_000;
     c.do('n1', (node) => node.fire('heartbeat'));
@@ -206,7 +206,7 @@ describe('taking over with witnesses', () => {
     expect(flowing(c, 'Claim')).toEqual([]);
   });
 
-  it('an old primary can neither drop the new one, nor acknowledge, nor read without it', () => {
+  it('an old primary cannot drop the new one, acknowledge writes or serve reads', () => {
     const c = cluster();
     suspect(c, 'n2');
     among(c, ['n2', 'n3', 'w1', 'w2']);
@@ -224,8 +224,8 @@ describe('taking over with witnesses', () => {
   });
 });
 
-describe('the set in sync', () => {
-  it('writes wait for a silent backup until a majority has recorded that they need not', () => {
+describe('the in-sync set', () => {
+  it('writes wait for a silent backup until a majority has recorded its removal', () => {
     const c = cluster().crash('n3');
     const ref = write(c, 7);
     c.deliverAll();
@@ -241,7 +241,7 @@ describe('the set in sync', () => {
     expect(c.node('n1').volatile.recorded).toEqual(['n1', 'n2']);
   });
 
-  it('writes wait for a backup that comes back before it is recorded', () => {
+  it('writes wait for a rejoining backup even before it is recorded', () => {
     const c = cluster();
     c.now = 400_000;
     for (let i = 0; i < 2; i++) {
@@ -263,18 +263,18 @@ describe('manual failover', () => {
   const options: Partial<PrimaryBackupOptions> = { failover: 'manual', fencing: 'epochs' };
   const members = ['n1', 'n2'];
 
-  it('nobody takes over by himself', () => {
+  it('no node takes over automatically', () => {
     expect(new ScriptedNode(primaryBackup, { id: 'n2', members, options }).start().timers.size).toBe(0);
   });
 
-  it('the operator makes a node primary', () => {
+  it('the operator can promote a node', () => {
     const node = new ScriptedNode(primaryBackup, { id: 'n2', members, options: { ...options, primary: 'n2' } });
     node.start('upgrade');
     expect(node.volatile.role).toBe('primary');
     expect(node.durable.vote.epoch).toBe(2);
   });
 
-  it('a node that was told to stand does not take over by itself from the primary that it has found', () => {
+  it('a promoted node that has found a primary does not replace it automatically', () => {
     const node = new ScriptedNode(primaryBackup, { id: 'n2', options: { failover: 'manual', primary: 'n2' } });
     node.start('upgrade').deliver('n1', { type: 'Heartbeat', epoch: 3, seq: 0, round: 0 });
     node.now = ms(10_000);
@@ -283,7 +283,7 @@ describe('manual failover', () => {
     expect([node.sent, node.timers.size]).toEqual([[], 0]);
   });
 
-  it('a primary that comes back asks with higher numbers than before', () => {
+  it('a restarted primary uses higher round numbers than before', () => {
     const node = new ScriptedNode(primaryBackup, { id: 'n1', members, options }).start();
     const asked = (): number => {
       node.request('read', { key: 'x' });
@@ -297,7 +297,7 @@ describe('manual failover', () => {
     expect(asked()).toBeGreaterThan(before);
   });
 
-  it('a primary that comes back is primary, unless it has heard of another one', () => {
+  it('a restarted primary resumes unless it knows of another primary', () => {
     const node = new ScriptedNode(primaryBackup, { id: 'n1', members, options }).start().crash().restart();
     expect(node.volatile.role).toBe('primary');
     node.deliver('n2', { type: 'Heartbeat', epoch: 2, seq: 0, round: 0 }).crash().restart();
@@ -305,7 +305,7 @@ describe('manual failover', () => {
   });
 });
 
-it('what each configuration promises', () => {
+it('each configuration has the documented guarantees', () => {
   const { options } = primaryBackup;
   const promised = (changes: Partial<PrimaryBackupOptions>, nodes = 3): boolean =>
     promisesLinearizability({ ...options, ...changes }, nodes);

@@ -8,8 +8,9 @@ import {
 import type { Update } from '../../../protocols/primary-backup/shape.js';
 import { ScriptedCluster, ScriptedNode } from '../scripted-cluster.js';
 
-// Alsberg and Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976; Budhiraja, Marzullo, Schneider, Toueg,
-// The Primary-Backup Approach, 1993. Who may take over: tests/protocols/primary-backup/paper-failover.test.ts.
+// Replication tests for Alsberg and Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976, and
+// Budhiraja, Marzullo, Schneider, Toueg, The Primary-Backup Approach, 1993. Failover is tested in
+// paper-failover.test.ts.
 
 type Cluster = ScriptedCluster<PrimaryBackup>;
 
@@ -39,7 +40,7 @@ const update = (seq: number, value: number): Update => ({
 });
 
 describe('the primary', () => {
-  it('does what it is asked, copies it to all backups, and answers when all of them have it', () => {
+  it('executes a request, replicates it, and replies when all backups have it', () => {
     const c = cluster();
     const ref = write(c, 7);
     expect(flowing(c, 'Copy')).toEqual(['n1>n2', 'n1>n3']);
@@ -51,7 +52,7 @@ describe('the primary', () => {
     expect(seqs(c)).toEqual([1, 1, 1]);
   });
 
-  it('counts its own copy when that is on its disk, as a message leaves only then', () => {
+  it('counts its own copy only once it is on disk', () => {
     const c = cluster();
     const ref = write(c, 7);
     c.deliver({ type: 'Copy', to: 'n2' }).deliver({ type: 'Acknowledge', from: 'n2' });
@@ -61,7 +62,7 @@ describe('the primary', () => {
     expect(c.node('n1').answerTo(ref)?.kind).toBe('reply');
   });
 
-  it('tells what came of it: compare-and-set, and a repeated command', () => {
+  it('returns the result of a compare-and-set and of a retried command', () => {
     const c = cluster();
     const session = { client: 'c1', sequence: 1 };
     const twice = [1, 2].map(() => c.do('n1', (node) => node.request('cas', { key: 'x', from: null, to: 5 }, session)));
@@ -70,7 +71,7 @@ describe('the primary', () => {
     expect([...twice, other].map((ref) => c.node('n1').answerTo(ref)?.value)).toEqual([true, true, false]);
   });
 
-  it('copies again what is not acknowledged for a whole interval', () => {
+  it('retransmits updates that are unacknowledged for a whole interval', () => {
     const c = cluster();
     write(c, 7);
     c.drop({ type: 'Copy', to: 'n2' }).deliverAll();
@@ -83,7 +84,7 @@ describe('the primary', () => {
     expect(seqs(c)).toEqual([1, 1, 1]);
   });
 
-  it('sends the whole state to who lags behind further than updates are kept', () => {
+  it('sends its whole state to a backup that lags beyond the retained updates', () => {
     const c = cluster({ windowMax: 2, mode: 'asynchronous' });
     for (const value of [1, 2, 3, 4]) write(c, value);
     while (flowing(c, 'Copy').includes('n1>n2')) c.drop({ type: 'Copy', to: 'n2' });
@@ -95,7 +96,7 @@ describe('the primary', () => {
     expect(c.node('n1').volatile.updates.size).toBe(2);
   });
 
-  it('lets no more requests wait than it is told to', () => {
+  it('limits the number of waiting requests to windowMax', () => {
     const c = cluster({ windowMax: 1 });
     write(c, 1);
     const ref = write(c, 2);
@@ -103,15 +104,15 @@ describe('the primary', () => {
   });
 });
 
-describe('Pb2 and Pb3: requests go to the primary, and who is not does nothing with them', () => {
-  it.each(['n2', 'n3'])('%s sends clients to the primary', (id) => {
+describe('Pb2 and Pb3: only the primary processes requests', () => {
+  it.each(['n2', 'n3'])('%s redirects clients to the primary', (id) => {
     const c = cluster();
     const ref = write(c, 7, id);
     expect(c.node(id).answerTo(ref)).toEqual({ ref, kind: 'redirect', value: 'n1' });
     expect(seqs(c)).toEqual([0, 0, 0]);
   });
 
-  it('a witness too', () => {
+  it('a witness redirects them too', () => {
     const c = cluster({ witnesses: ['w1'] }, ['n1', 'n2', 'w1']);
     const ref = write(c, 7, 'w1');
     expect(c.node('w1').answerTo(ref)).toMatchObject({ kind: 'redirect', value: 'n1' });
@@ -124,7 +125,7 @@ describe('a backup', () => {
   const acknowledged = (node: ScriptedNode<PrimaryBackup>): (number | null)[] =>
     node.sentOfType('Acknowledge').map(({ message }) => message.seq);
 
-  it('applies updates in their order, whatever the order in which they come', () => {
+  it('applies updates in sequence order, regardless of arrival order', () => {
     const node = backup();
     for (const seq of [1, 3, 4, 2]) node.deliver('n1', copy(seq));
     expect(acknowledged(node)).toEqual([1, 1, 1, 4]);
@@ -132,14 +133,14 @@ describe('a backup', () => {
     expect(node.volatile.early.size).toBe(0);
   });
 
-  it('applies each once', () => {
+  it('applies each update once', () => {
     const node = backup();
     for (const seq of [1, 2, 1, 2]) node.deliver('n1', copy(seq));
     expect(acknowledged(node)).toEqual([1, 2, 2, 2]);
     expect(node.durable.replica.machine.data.get('x')).toBe(20);
   });
 
-  it('has nothing of a new epoch until it has the state from which that began', () => {
+  it('applies no update from a new epoch before installing that epoch’s state', () => {
     const node = backup().deliver('n1', copy(1)).deliver('n3', copy(5, 2));
     expect(acknowledged(node)).toEqual([1, null]);
     const machine = { data: new Map([['x', 99]]), sessions: new Map() };
@@ -148,14 +149,14 @@ describe('a backup', () => {
     expect(node.durable.replica).toMatchObject({ epoch: 2, seq: 5 });
   });
 
-  it('does not go back to a state that it is beyond', () => {
+  it('ignores a state transfer that is older than its own state', () => {
     const node = backup();
     for (const seq of [1, 2]) node.deliver('n1', copy(seq));
     node.deliver('n1', { type: 'State', epoch: 1, seq: 1, machine: { data: new Map(), sessions: new Map() } });
     expect(node.durable.replica.seq).toBe(2);
   });
 
-  it('outlives a crash, and halts on a damaged disk', () => {
+  it('keeps its state across a crash, and halts on a damaged disk', () => {
     const node = backup().deliver('n1', copy(1)).crash().restart();
     expect(node.durable.replica.seq).toBe(1);
     node.crash().restart([{ field: 'replica', kind: 'corrupt' }]);
@@ -163,8 +164,8 @@ describe('a backup', () => {
   });
 });
 
-describe('how many copies a write waits for', () => {
-  it('semi-synchronous: so many, whichever they are', () => {
+describe('the number of copies that a write waits for', () => {
+  it('semi-synchronous: any `acknowledgements` backups', () => {
     const c = cluster({ mode: 'semi-synchronous', acknowledgements: 1 });
     const ref = write(c, 7);
     c.deliver({ type: 'Acknowledge', from: 'n1' });
@@ -180,7 +181,7 @@ describe('how many copies a write waits for', () => {
     expect(flowing(c, 'Copy')).toEqual(['n1>n2', 'n1>n3']);
   });
 
-  it('asynchronous with a delay: copies leave later, each as late', () => {
+  it('asynchronous with a delay: every update is delayed equally', () => {
     const c = cluster({ mode: 'asynchronous', copyDelayMs: 30 });
     write(c, 7);
     write(c, 8);
@@ -194,7 +195,7 @@ describe('how many copies a write waits for', () => {
 });
 
 describe('reads', () => {
-  it('are confirmed by those that must hold writes, after the question', () => {
+  it('are confirmed, after they arrive, by the nodes that a write would need', () => {
     const c = cluster();
     write(c, 7);
     c.deliverAll();
@@ -214,7 +215,7 @@ describe('reads', () => {
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
   });
 
-  it('are answered at once by the primary, or by any replica, where that was asked for', () => {
+  it('are answered immediately by the primary or any replica, depending on readMode', () => {
     const answers = (['local', 'replica'] as const).map((readMode) => {
       const c = cluster({ readMode });
       write(c, 7);
@@ -229,7 +230,7 @@ describe('reads', () => {
   });
 });
 
-describe('what a write costs without failures', () => {
+describe('the cost of a write without faults', () => {
   it.each([2, 3, 5])('%d nodes: one copy and one acknowledgement for each backup, one round trip', (nodes) => {
     const latency = 7;
     const result = new Simulation({
@@ -249,7 +250,7 @@ describe('what a write costs without failures', () => {
       if (kind !== 'send' || node === peer) continue;
       if (name === 'Copy') counts.Copy++;
       if (name !== 'Acknowledge') continue;
-      // Heartbeats are acknowledged too: with the number of what was acknowledged before.
+      // Heartbeats are acknowledged too, with the previously acknowledged sequence number.
       const what = `${node} ${(body as { seq: number }).seq}`;
       if (!what.endsWith(' 0') && !acknowledged.has(what)) counts.Acknowledge++;
       acknowledged.add(what);

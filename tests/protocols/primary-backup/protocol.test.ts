@@ -20,13 +20,13 @@ import { runScenario, simulationConfig } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 
-describe('whatever goes wrong, where linearizability is promised', () => {
+describe('configurations that guarantee linearizability', () => {
   it.each([
     ['primary-backup/stormy', 40],
     ['primary-backup/semi-synchronous', 40],
     ['primary-backup/unsynced-disk', 10],
     ['primary-backup/split-brain-witness', 20],
-  ])('%s: swarms of faults find nothing', (name, seeds) => {
+  ])('%s: swarms find no violation', (name, seeds) => {
     const scenario = { ...named(name), until: seconds(2) };
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= seeds; seed++) {
@@ -53,7 +53,7 @@ describe('whatever goes wrong, where linearizability is promised', () => {
   });
 });
 
-describe('what scenarios are there to show', () => {
+describe('scenarios demonstrate their point', () => {
   it.each([
     ['primary-backup/happy-path', 'took-over', 0, 0],
     ['primary-backup/primary-crash', 'took-over', 2, 3],
@@ -70,7 +70,7 @@ describe('what scenarios are there to show', () => {
     }
   });
 
-  it('with the same cut, the witness makes the difference', () => {
+  it('a witness changes the outcome of the same partition', () => {
     const answersOfN1 = (name: string): number => {
       const { history } = runScenario(named(name), { seed: '1' }).result;
       return history.filter(
@@ -88,7 +88,7 @@ describe('experiments', () => {
     [switchOverGap, { runs: 12 }, 8 * 2],
     [lostWrites, { runs: 4 }, 5 * 2 + 3 + 2 * 2],
     [stalenessOfReplicas, { reads: 60 }, 3 * 4 * 3],
-  ] as const)('$name measures what is predicted', (experiment, settings, comparisons) => {
+  ] as const)('$name matches its predictions', (experiment, settings, comparisons) => {
     const report = experiment.run({ seed: '1', settings, progress: () => undefined });
     expect(report.comparisons).toHaveLength(comparisons);
     expect(report.comparisons.filter(({ holds }) => !holds)).toEqual([]);
@@ -96,16 +96,16 @@ describe('experiments', () => {
   });
 });
 
-describe('laws', () => {
+describe('determinism', () => {
   const config = simulationConfig(named('primary-backup/stormy'), { seed: '1', trace: 'events' });
   const short = { ...config, until: ms(1500) };
 
-  it('one digest at both speeds', () => assertSameAtBothSpeeds(short, ['1', '2']));
-  it('the choices are the run', () => assertReplaysIdentically(short));
-  it('nothing of the machine is needed', () => assertRunsPoisoned(short));
+  it('gives the same digest in both execution modes', () => assertSameAtBothSpeeds(short, ['1', '2']));
+  it('replays identically from its choices', () => assertReplaysIdentically(short));
+  it('uses no real clock or ambient randomness', () => assertRunsPoisoned(short));
 });
 
-/** A cluster of bare states: a test changes them as a (wrong) protocol would. */
+/** Node states that a test modifies directly to simulate a faulty protocol. */
 class States {
   private readonly views = new Map<string, NodeView<PrimaryBackup>>();
   private readonly memory: unknown;
@@ -166,28 +166,28 @@ describe('each invariant can fail', () => {
     expect(states.step('n2', 1, {}, at(COMPARED_EVERY, [1, 2]))).toBeNull();
     expect(states.step('n3', 1, {}, at(COMPARED_EVERY - 1, 5))).toBeNull();
     expect(states.step('n3', 1, {}, at(COMPARED_EVERY, [1]))).toBe(
-      `after update 1/${COMPARED_EVERY} n1 and n3 hold different values of x`,
+      `replicas diverged: n1 and n3 hold different values for x after update 1/${COMPARED_EVERY}`,
     );
   });
 
-  it('Acknowledged Writes Survive: who takes over has what was acknowledged before', () => {
+  it('Acknowledged Writes Survive: a new primary must have all acknowledged writes', () => {
     const states = new States(acknowledgedWritesSurvive);
     expect(states.step('n1', 1, { role: 'primary', acknowledged: { epoch: 1, seq: 5 } })).toBeNull();
     expect(states.step('n2', 2, primary(1, 5))).toBeNull();
     expect(states.step('n3', 3, primary(1, 4))).toBe(
-      'n1 has acknowledged update 5 of epoch 1, and n3 became primary of epoch 3 with what there was up to update 4 of epoch 1',
+      'lost write: n1 acknowledged update 5 of epoch 1, but n3 became primary in epoch 3 with only the updates up to 4 of epoch 1',
     );
   });
 
-  it('Acknowledged Writes Survive: nothing is acknowledged that a later primary has not', () => {
+  it('Acknowledged Writes Survive: an old primary must not acknowledge a write that a later primary lacks', () => {
     const states = new States(acknowledgedWritesSurvive);
     expect(states.step('n2', 2, primary(1, 5))).toBeNull();
     const old = (seq: number) => states.step('n1', 1, { role: 'primary', acknowledged: { epoch: 1, seq } });
     expect(old(5)).toBeNull();
-    expect(old(6)).toContain('n1 has acknowledged update 6 of epoch 1, and n2 became primary of epoch 2');
+    expect(old(6)).toContain('n1 acknowledged update 6 of epoch 1, but n2 became primary in epoch 2');
   });
 
-  it('Acknowledged Writes Survive is not asked where it is not promised', () => {
+  it('Acknowledged Writes Survive is not checked for configurations that do not guarantee it', () => {
     const states = new States(acknowledgedWritesSurvive, { mode: 'asynchronous' });
     expect(states.step('n1', 1, { role: 'primary', acknowledged: { epoch: 1, seq: 5 } })).toBeNull();
     expect(states.step('n2', 2, primary(1, 0))).toBeNull();

@@ -59,8 +59,8 @@ describe('invariants without input', () => {
 it.each([
   ['versions', 'dots', 'versions'],
   ['w', '0', 'options.w'],
-  ['r', '4', 'must not be above n (3)'],
+  ['r', '4', 'must not exceed n (3)'],
   ['ring', '[n1, n1]', 'ring'],
-])('options.%s=%s is refused', (option, value, message) => {
+])('options.%s=%s is rejected', (option, value, message) => {
   expect(refusalOf('quorum/happy-path', option, value)).toContain(message);
 });

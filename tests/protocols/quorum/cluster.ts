@@ -7,7 +7,7 @@ export type Cluster = ScriptedCluster<Quorum>;
 export type Context = Readonly<Record<string, readonly number[]>>;
 
 export const THREE = ['n1', 'n2', 'n3'];
-/** The owners of x among n1 to n5 are n5, n3 and n2; n4 and n1 stand in, in this order. */
+/** Among n1 to n5, the replicas of x are n5, n3 and n2. The fallback nodes are n4 and then n1. */
 export const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 export function cluster(options: Partial<QuorumOptions> = {}, members = THREE): Cluster {
@@ -33,7 +33,7 @@ export function answer(c: Cluster, id: string, ref: string): Got {
   return c.node(id).answerTo(ref)?.value as unknown as Got;
 }
 
-/** Puts, or gets, with everything delivered. */
+/** Runs a put and delivers all resulting messages. `get1` does the same for a get. */
 export function put1(c: Cluster, id: string, value: string | null, context: Context | null = null): Context {
   const ref = put(c, id, value, context);
   c.deliverAll();

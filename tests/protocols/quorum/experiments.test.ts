@@ -12,7 +12,7 @@ const failing = ({ comparisons }: ExperimentReport): string[] =>
   comparisons.filter(({ holds }) => !holds).map(({ name, measured }) => `${name}: ${measured}`);
 
 describe('quorum/ring', () => {
-  it('measures what the formulas say, with fewer rings and wider intervals', () => {
+  it('matches the formulas, using fewer rings and wider intervals', () => {
     const report = ring.run(context({ rings: 8 }));
     expect(failing(report)).toEqual([]);
     expect(report.comparisons).toHaveLength(5 * 3 + 6 + 6 * 3);
@@ -20,19 +20,19 @@ describe('quorum/ring', () => {
 });
 
 describe('quorum/pbs', () => {
-  it('measures what was published, with fewer writes and wider intervals', () => {
+  it('matches the published results, using fewer writes and wider intervals', () => {
     const report = pbs.run(context({ writes: 500 }));
     expect(failing(report)).toEqual([]);
     expect(report.comparisons).toHaveLength(3 + 4 * 3 + 6 + 3 + 7 + 7);
   });
 
-  it('is the same for the same seed, and another for another', () => {
+  it('gives the same result for the same seed, and a different one for another seed', () => {
     const digest = (seed: string): string => pbsReport(PBS_SETTINGS.slice(1, 2), context({ writes: 500 }, seed)).digest;
     expect(digest('1')).toBe(digest('1'));
     expect(digest('2')).not.toBe(digest('1'));
   });
 
-  it('notices when something else is measured: one more acknowledgement, other disks', () => {
+  it('detects a mismatch from an extra acknowledgement or different disks', () => {
     const [ssd, , disk] = PBS_SETTINGS as readonly [PbsSetting, PbsSetting, PbsSetting, PbsSetting];
     const others: readonly PbsSetting[] = [
       { ...ssd, w: 2 },
@@ -43,12 +43,12 @@ describe('quorum/pbs', () => {
     expect(wrong.some((name) => name.startsWith('LNKD-DISK R=1 W=1: reads at once'))).toBe(true);
   });
 
-  it('the model itself: constant legs find everything, and quorums that meet do', () => {
+  it('the model predicts fresh reads for constant latencies and for intersecting quorums', () => {
     const constant = { constant: 1_000 };
     const legs = { w: constant, a: constant, r: constant, s: constant };
     expect(modelVisibility(legs, { n: 3, r: 1, w: 1 }, [0], 100, '1')).toEqual([1]);
     expect(modelVisibility(LNKD_SSD, { n: 3, r: 2, w: 2 }, [0], 2_000, '1')).toEqual([1]);
-    // One replica of three has it at once, if the others take for ever.
+    // If the other replicas are infinitely slow, one of three has the write immediately.
     const slow = {
       w: {
         mixture: [
@@ -61,7 +61,7 @@ describe('quorum/pbs', () => {
       s: constant,
     };
     const [found] = modelVisibility(slow, { n: 3, r: 1, w: 1 }, [0], 20_000, '1');
-    // k of three are quick with binomial chance; whoever is asked first (a tie: the first) is one of them with k/3.
+    // The number k of fast replicas is binomial. The first replica to reply is one of them with probability k/3.
     const p = 1 / 3;
     const expected = p + (1 - p) * (1 - p) * (1 - p);
     expect(Math.abs(found! - expected)).toBeLessThan(0.02);

@@ -5,7 +5,7 @@ import type { Quorum } from '../../../protocols/quorum/shape.js';
 import { runScenario, scenarioNamed, type Scenario } from '../../../scenarios/index.js';
 import { NodeStates } from '../../../report/model/node-states.js';
 
-/** The system when a scenario has run until this time. */
+/** Returns the system state after running a scenario until this time. */
 function systemOf(name: string, until?: number): PicturedSystem<Quorum> {
   const scenario = scenarioNamed(name) as Scenario;
   const options = { seed: '1', trace: 'states', speed: 'recorded' } as const;
@@ -21,7 +21,7 @@ function systemOf(name: string, until?: number): PicturedSystem<Quorum> {
   return { nodes, sent } as unknown as PicturedSystem<Quorum>;
 }
 
-it('two carts that come from one are siblings, until a third comes from both (Dynamo, Figure 3)', () => {
+it('two carts with the same parent are siblings until a third merges them (Dynamo, Figure 3)', () => {
   const shape = (until?: number): unknown => {
     const [graph] = (quorumOverviews['versions']!(systemOf('quorum/siblings', until)) as GraphsOverview).graphs;
     return graph!.items.map(({ from, isLatest }) => [from, isLatest]);
@@ -35,7 +35,7 @@ it('two carts that come from one are siblings, until a third comes from both (Dy
   expect(shape()).toEqual([...fork(false), [[1, 2], true]]);
 });
 
-it('each key is kept by the first three nodes clockwise from it (Dynamo, Figure 2)', () => {
+it('each key is stored on the first three nodes clockwise from it (Dynamo, Figure 2)', () => {
   const { places, keys } = quorumOverviews['ring']!(systemOf('quorum/join-and-leave')) as RingOverview;
   expect(keys.length).toBeGreaterThan(5);
   for (const { at, keptBy } of keys) {

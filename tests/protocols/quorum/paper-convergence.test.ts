@@ -9,7 +9,7 @@ describe('4.6, hinted handoff', () => {
     c.pending = c.pending.filter(({ from, to }) => !ids.includes(from) && !ids.includes(to));
   };
 
-  it('the next healthy nodes stand in, with a hint for whom', () => {
+  it('the next healthy nodes act as fallbacks and store hints', () => {
     const c = cluster({ sloppy: true }, FIVE);
     const ref = put(c, 'n1', 'a');
     unreachable(c, ['n2', 'n3']);
@@ -19,13 +19,13 @@ describe('4.6, hinted handoff', () => {
     expect(sent(c, 'Replicate')).toEqual(['n1>n4', 'n1>n1']);
     c.deliverAll();
     expect(c.node('n1').answerTo(ref)?.kind).toBe('reply');
-    // n4 keeps it for n3, the first owner that was silent, and n1 for n2; neither as a replica of its own.
+    // n4 stores a hint for n3, the first silent replica, and n1 stores one for n2. Neither stores the key as its own.
     expect([...c.node('n4').durable.hints.keys()]).toEqual(['n3']);
     expect([...c.node('n1').durable.hints.keys()]).toEqual(['n2']);
     expect([held(c, 'n1'), held(c, 'n4')]).toEqual([[], []]);
   });
 
-  it('a duplicated acknowledgement does not hide a silent owner', () => {
+  it('a duplicated acknowledgement does not hide a silent replica', () => {
     const c = cluster();
     const ref = put(c, 'n1', 'a');
     c.drop({ to: 'n3' }).deliverAll();
@@ -35,8 +35,8 @@ describe('4.6, hinted handoff', () => {
 
   it.each<[string, (c: Cluster) => void]>([
     ['after suspectMs', (c) => void (c.now += ms(500))],
-    ['once it is heard', (c) => void c.node('n1').deliver('n3', { type: 'Replicated', ref: 'earlier' })],
-  ])('a silent owner is asked again %s', (_, clearSuspicion) => {
+    ['once it sends a message', (c) => void c.node('n1').deliver('n3', { type: 'Replicated', ref: 'earlier' })],
+  ])('a silent replica is contacted again %s', (_, clearSuspicion) => {
     const c = cluster({ sloppy: true }, FIVE);
     const ref = put(c, 'n1', 'a');
     c.drop({ to: 'n3' }).deliverAll();
@@ -48,14 +48,14 @@ describe('4.6, hinted handoff', () => {
     expect(sent(c, 'Fetch')).toEqual(['n1>n5', 'n1>n3', 'n1>n2']);
   });
 
-  it('a handover carries at most batchMax keys', () => {
+  it('a handoff carries at most batchMax keys', () => {
     const n1 = cluster({ batchMax: 2 }).node('n1');
     for (const key of ['x', 'y', 'z']) n1.fire('replicas', n1.request('put', { key, value: 'a' }));
     const handoffs = n1.fire('handoff').sentOfType('Handoff');
     expect(handoffs.map(({ message }) => message.entries.length)).toEqual([2, 2, 2]);
   });
 
-  it('a hint is delivered, acknowledged and only then forgotten', () => {
+  it('a hint is deleted only after it is delivered and acknowledged', () => {
     const c = cluster({ sloppy: true }, FIVE);
     const ref = put(c, 'n1', 'a');
     unreachable(c, ['n2', 'n3']);
@@ -71,7 +71,7 @@ describe('4.6, hinted handoff', () => {
     expect(c.node('n4').durable.hints.size).toBe(0);
   });
 
-  it('what came to a hint while it was delivered stays', () => {
+  it('versions added to a hint during its delivery are kept', () => {
     const c = cluster({ sloppy: true }, FIVE);
     const hint = (counter: number) =>
       c.do('n4', (node) =>
@@ -96,7 +96,7 @@ describe('4.6, hinted handoff', () => {
     ).toEqual([2]);
   });
 
-  it('a strict quorum has no stand-ins: the coordinator keeps the hint, and it does not count', () => {
+  it('in a strict quorum the coordinator keeps the hint, which does not count towards W', () => {
     const c = cluster({}, FIVE);
     const ref = put(c, 'n1', 'a');
     unreachable(c, ['n2', 'n3']);
@@ -122,7 +122,7 @@ describe('4.7, replica synchronisation', () => {
     expect(compared(c)).toBe(1);
   });
 
-  it('those that differ go down the tree, and exchange the leaf, both ways', () => {
+  it('differing replicas descend the tree and exchange the leaf in both directions', () => {
     const c = cluster();
     put(c, 'n3', 'a');
     c.deliver({ to: 'n3', type: 'Replicate' });
@@ -130,14 +130,14 @@ describe('4.7, replica synchronisation', () => {
     put(c, 'n1', 'b');
     c.deliver({ to: 'n1', type: 'Replicate' });
     c.pending = [];
-    // A scripted draw of 0.5 picks n3. Four levels, and the leaf there and back.
+    // A scripted draw of 0.5 picks n3. The exchange covers four levels, then the leaf in each direction.
     expect(compared(c)).toBe(6);
     for (const id of ['n1', 'n3']) expect(values(c, id)).toEqual(['b', 'a']);
   });
 });
 
 describe('4.8 and 4.9, membership', () => {
-  it('nodes tell each other who is in the ring, and give away what no longer belongs to them', () => {
+  it('nodes exchange the membership and transfer keys that they no longer replicate', () => {
     const c = cluster({ ring: ['n1', 'n2', 'n3'] }, FIVE);
     put1(c, 'n1', 'a');
     expect(FIVE.filter((id) => held(c, id).length > 0)).toEqual(['n1', 'n2', 'n3']);
@@ -145,7 +145,7 @@ describe('4.8 and 4.9, membership', () => {
     c.deliverAll();
     for (const id of FIVE)
       expect(c.node(id).durable.membership).toMatchObject({ number: 2, members: ['n1', 'n2', 'n3', 'n5'] });
-    // n1 is no owner any longer: it keeps the version for the three that are, until they have it.
+    // n1 is no longer a replica. It keeps the version as hints until the three replicas have it.
     expect(held(c, 'n1')).toEqual([]);
     expect([...c.node('n1').durable.hints.keys()]).toEqual(['n5', 'n3', 'n2']);
     c.do('n1', (node) => node.fire('handoff'));
@@ -160,7 +160,7 @@ describe('4.8 and 4.9, membership', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('changes that were asked of two nodes at the same time are both in force', () => {
+  it('concurrent changes at two nodes both take effect', () => {
     const c = cluster({ n: 2, ring: ['n1', 'n2', 'n3'] }, FIVE);
     c.do('n1', (node) => node.request('join', { node: 'n4' }));
     c.do('n2', (node) => node.request('leave', { node: 'n3' }));
@@ -172,7 +172,7 @@ describe('4.8 and 4.9, membership', () => {
     for (const id of FIVE) expect(c.node(id).durable.membership?.members).toEqual(['n1', 'n2']);
   });
 
-  it('of two that leave at once one stays until another one joins, where its place is needed', () => {
+  it('if two concurrent leaves would make the ring too small, one node stays until another joins', () => {
     const c = cluster({ ring: ['n1', 'n2', 'n3', 'n4'] }, FIVE);
     c.do('n1', (node) => node.request('leave', { node: 'n3' }));
     c.do('n2', (node) => node.request('leave', { node: 'n4' }));
@@ -183,7 +183,7 @@ describe('4.8 and 4.9, membership', () => {
     for (const id of FIVE) expect(c.node(id).durable.membership?.members).toEqual(['n1', 'n2', 'n5']);
   });
 
-  it('a node that does not exist cannot join, and nobody can leave whose place is needed', () => {
+  it('an unknown node cannot join, and a node cannot leave if too few would remain', () => {
     const c = cluster({ ring: ['n1'] });
     const asked = [
       c.do('n2', (node) => node.request('join', { node: 'n9' })),
@@ -193,7 +193,7 @@ describe('4.8 and 4.9, membership', () => {
     expect(asked.map((ref) => c.node('n2').answerTo(ref)?.kind)).toEqual(['fail', 'fail', 'reply']);
   });
 
-  it('what is given away is deleted in a later step than it is copied', () => {
+  it('a transferred key is copied in one step and deleted in a later step', () => {
     const c = cluster({ ring: ['n1', 'n2', 'n3'] }, FIVE);
     put1(c, 'n1', 'a');
     c.do('n1', (node) => node.request('join', { node: 'n5' }));
@@ -202,9 +202,9 @@ describe('4.8 and 4.9, membership', () => {
     expect([held(c, 'n1').length, c.node('n1').durable.hints.size]).toEqual([0, 3]);
   });
 
-  it('a hint for a node that no longer owns the key goes to the new owners', () => {
+  it('a hint for a node that no longer replicates the key goes to the new replicas', () => {
     const c = cluster({ ring: ['n1', 'n2', 'n3'] }, FIVE);
-    // n4 coordinates a write that reaches no owner, so its hints are the only copies.
+    // n4 coordinates a write that reaches no replica, so its hints are the only copies.
     const ref = put(c, 'n4', 'a');
     c.pending = [];
     c.do('n4', (node) => node.fire('replicas', ref).request('join', { node: 'n5' }));
@@ -214,7 +214,7 @@ describe('4.8 and 4.9, membership', () => {
     expect(values(c.deliverAll(), 'n5')).toEqual(['a']);
   });
 
-  it('a handover of another ring is not taken, and its answer deletes no hint', () => {
+  it('a handoff from another ring is rejected, and an acknowledgement from another ring deletes no hint', () => {
     const c = cluster({ ring: ['n1', 'n2', 'n3'] }, FIVE);
     put1(c, 'n1', 'a');
     c.do('n1', (node) => node.request('join', { node: 'n5' }));
@@ -227,7 +227,7 @@ describe('4.8 and 4.9, membership', () => {
     expect(c.node('n1').durable.hints.has(nodeId('n5'))).toBe(true);
   });
 
-  it('who has missed the change hears of it when replicas are compared', () => {
+  it('a node that missed a change learns of it during anti-entropy', () => {
     const c = cluster({ ring: ['n1', 'n2', 'n3'] }, FIVE);
     c.do('n1', (node) => node.request('join', { node: 'n4' }));
     c.pending = [];
@@ -240,7 +240,7 @@ describe('4.8 and 4.9, membership', () => {
 });
 
 describe('5, read repair', () => {
-  it('brings those up to date that answered with old versions, when all have answered', () => {
+  it('updates the replicas that returned stale versions, once all have replied', () => {
     const c = cluster();
     put(c, 'n1', 'a');
     c.drop({ to: 'n3', type: 'Replicate' }).deliverAll();
@@ -263,7 +263,7 @@ describe('tombstones', () => {
     return c;
   };
 
-  it('a delete is a version like others, and a get does not show it', () => {
+  it('a delete is stored as a version that a get does not return', () => {
     const c = deletedAt(1_000);
     expect(values(c, 'n3')).toEqual([null]);
     expect(get1(c, 'n2').values).toEqual([]);
@@ -279,7 +279,7 @@ describe('tombstones', () => {
     expect(values(c, 'n2')).toEqual(['d']);
   });
 
-  it('is forgotten after its grace, and not before', () => {
+  it('is collected after its grace period, and not before', () => {
     const c = deletedAt(1_000);
     c.now += ms(998);
     c.do('n3', (node) => node.fire('handoff'));

@@ -8,7 +8,7 @@ import { THREE, FIVE, cluster, put, get, answer, put1, get1, held, values, sent 
 // DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007.
 
 describe('4.1, system interface', () => {
-  it('get returns all conflicting versions and a context, put takes it', () => {
+  it('get returns all conflicting versions and a context, which put accepts', () => {
     const c = cluster();
     put1(c, 'n1', 'a');
     put1(c, 'n2', 'b');
@@ -25,7 +25,7 @@ describe('4.1, system interface', () => {
 });
 
 describe('4.2 and 4.3, partitioning and replication', () => {
-  it('the N distinct nodes clockwise from the key keep it, whoever coordinates', () => {
+  it('a key is stored on the N distinct nodes clockwise from it, regardless of the coordinator', () => {
     const c = cluster({}, FIVE);
     put1(c, 'n1', 'a');
     expect(FIVE.filter((id) => held(c, id).length > 0)).toEqual(['n2', 'n3', 'n5']);
@@ -54,7 +54,7 @@ describe('4.4, data versioning', () => {
     for (const id of THREE) expect(clocks(id)).toEqual([{ n1: [1, 3], n2: [1, 1], n3: [1, 1] }]);
   });
 
-  it('an older version that comes late changes nothing', () => {
+  it('an older version that arrives late changes nothing', () => {
     const c = cluster();
     const first = put(c, 'n1', 'old');
     c.deliver({ to: 'n1', type: 'Replicate' }).deliver({ to: 'n2', type: 'Replicate' });
@@ -67,7 +67,7 @@ describe('4.4, data versioning', () => {
     for (const id of THREE) expect(values(c, id)).toEqual(['new']);
   });
 
-  it('version vectors: what one node coordinates twice looks ordered, though neither writer saw the other', () => {
+  it('with version vectors, concurrent writes through one coordinator appear ordered', () => {
     for (const [versions, kept] of [
       ['vectors', ['b']],
       ['dotted', ['a', 'b']],
@@ -81,7 +81,7 @@ describe('4.4, data versioning', () => {
     }
   });
 
-  it('a context covers what was seen, and not what lies before it', () => {
+  it('a context covers only the dots that were seen, not all earlier ones', () => {
     const c = cluster({ n: 1, r: 1, w: 1 }, ['n1', 'n2']);
     const second: Version = { value: 'b', dot: { actor: 'n9', counter: 2 }, context: {}, timestamp: 2 };
     const first: Version = { ...second, value: 'a', dot: { actor: 'n9', counter: 1 }, timestamp: 1 };
@@ -96,7 +96,7 @@ describe('4.4, data versioning', () => {
     expect(values(c, keeper)).toEqual(['c', 'a']);
   });
 
-  it('with timestamps, the last writer wins, and of one microsecond everywhere the same', () => {
+  it('with timestamps the last writer wins, and all replicas break ties the same way', () => {
     const c = cluster({ versions: 'timestamps' });
     c.do('n2', (node) => node.request('write', { key: 'x', value: 'later' }));
     c.do('n1', (node) => node.request('write', { key: 'x', value: 'same time' }));
@@ -106,7 +106,7 @@ describe('4.4, data versioning', () => {
 });
 
 describe('4.5, execution of get and put', () => {
-  it('a write is answered with the W-th acknowledgement, and a read with the R-th reply', () => {
+  it('a write completes on the W-th acknowledgement, and a read on the R-th reply', () => {
     const c = cluster();
     const ref = put(c, 'n1', 'a');
     expect(sent(c, 'Replicate').sort()).toEqual(['n1>n1', 'n1>n2', 'n1>n3']);
@@ -147,7 +147,7 @@ describe('4.5, execution of get and put', () => {
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
   });
 
-  it('who reads too few replies is told so; who writes to too few is told nothing', () => {
+  it('a read without a quorum fails, and a write without a quorum gets no reply', () => {
     const c = cluster();
     const refs = [put(c, 'n1', 'a'), get(c, 'n1')];
     for (const ref of refs) c.do('n1', (node) => node.fire('request', ref));
@@ -155,7 +155,7 @@ describe('4.5, execution of get and put', () => {
     expect(c.node('n1').volatile.operations.size).toBe(0);
   });
 
-  it('messages and delays of an operation without faults: N requests, N answers, one round', () => {
+  it('an operation without faults takes N requests, N replies and one round trip', () => {
     const run = (request: string, args: object) => {
       const simulation = new Simulation({
         protocol: quorum,
@@ -171,14 +171,14 @@ describe('4.5, execution of get and put', () => {
       const messages = [...trace!.events()].filter(({ kind, node }) => kind === 'send' && node?.startsWith('n'));
       return { messages: messages.length, latencyMs: history[1]!.time / 1_000 };
     };
-    // Three requests, three answers, and the reply to the client; four hops.
+    // Three requests, three replies and the response to the client, in four hops.
     expect(run('write', { value: 1 })).toEqual({ messages: 7, latencyMs: 40 });
     expect(run('read', {})).toEqual({ messages: 7, latencyMs: 40 });
   });
 });
 
-describe('what is refused', () => {
-  it('compare-and-set and append, as they need one order of updates', () => {
+describe('rejected requests', () => {
+  it('compare-and-set and append, which need a total order of updates', () => {
     const c = cluster({ versions: 'timestamps' });
     const refs = c.do('n1', (node) => [
       node.request('cas', { key: 'x', from: null, to: 1 }),
@@ -187,7 +187,7 @@ describe('what is refused', () => {
     expect(refs.map((ref) => c.node('n1').answerTo(ref)?.kind)).toEqual(['fail', 'fail']);
   });
 
-  it('reads and writes without contexts, where versions are not timestamps', () => {
+  it('reads and writes without contexts, unless versions are timestamps', () => {
     const c = cluster();
     const refs = c.do('n1', (node) => [
       node.request('read', { key: 'x' }),
@@ -198,7 +198,7 @@ describe('what is refused', () => {
 });
 
 describe('restarts', () => {
-  it('outlive what was acknowledged, hints and counters', () => {
+  it('do not lose acknowledged writes, hints or counters', () => {
     const c = cluster();
     put1(c, 'n1', 'a');
     c.crash('n1').do('n1', (node) => node.restart());
@@ -209,7 +209,7 @@ describe('restarts', () => {
     ]);
   });
 
-  it('a crash may have kept a version and not its number: it is counted again', () => {
+  it('a counter is restored if a crash persisted only its version', () => {
     const c = cluster();
     put1(c, 'n1', 'a');
     const node = c.crash('n1').node('n1');
@@ -219,16 +219,19 @@ describe('restarts', () => {
     expect(held(c, 'n2').map(({ dot }) => dot.counter)).toEqual([1, 2]);
   });
 
-  it('a dot is free again when only its coordinator had the version, and lost it; when another node had it, it is not', () => {
+  it('a dot can be reused only if its version was lost before reaching another node', () => {
     for (const [receivers, said] of [
       [['n1'], []],
-      [['n1', 'n2'], ['One Version Per Dot: n1 gives n1:1 of x to n1/request-2, as it has been given to n1/request-1']],
+      [
+        ['n1', 'n2'],
+        ['One Version Per Dot: n1 assigned dot n1:1 of x to n1/request-2, but it was already assigned to n1/request-1'],
+      ],
     ] as const) {
       const c = cluster({ w: 3 });
       put(c, 'n1', 'a');
       for (const to of receivers) c.deliver({ to, type: 'Replicate' });
       const node = c.crash('n1').node('n1');
-      // The power failed before the disk had any of it.
+      // The power failed before any of the write was synced.
       node.durable = { ...quorum.durable(), actor: 'n1' };
       c.pending = [];
       c.do('n1', () => node.restart());
@@ -237,7 +240,7 @@ describe('restarts', () => {
     }
   });
 
-  it('who has lost its disk takes another name', () => {
+  it('a node that has lost its disk takes a new actor name', () => {
     const c = cluster();
     put1(c, 'n1', 'a');
     const node = c.crash('n1').node('n1');
@@ -246,7 +249,7 @@ describe('restarts', () => {
     expect(node.durable.actor).toMatch(/^n1~\d+$/);
   });
 
-  it('a damaged disk halts', () => {
+  it('a node with a damaged disk halts', () => {
     const c = cluster();
     c.crash('n1').do('n1', (node) => node.restart([{ field: 'store', kind: 'corrupt' }]));
     expect(c.node('n1').haltedBecause).toBe('the disk is damaged: store');

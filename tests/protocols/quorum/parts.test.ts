@@ -29,7 +29,7 @@ function hasDot(all: readonly Dot[], actor: string, counter: number): boolean {
 }
 
 describe('causal contexts', () => {
-  it('are sets of dots, whatever the order', () => {
+  it('are sets of dots, regardless of insertion order', () => {
     fc.assert(
       fc.property(dots, dots, (a, b) => {
         const joined = union(contextOf(a), contextOf(b));
@@ -38,7 +38,7 @@ describe('causal contexts', () => {
             expect(includes(joined, { actor, counter })).toBe(hasDot([...a, ...b], actor, counter));
           }
         }
-        // Intervals rise, with a gap between any two of them.
+        // Intervals are ascending, with a gap between any two.
         for (const intervals of Object.values(joined)) {
           for (let i = 0; i < intervals.length; i++) {
             const least = i === 0 ? 1 : intervals[i - 1]! + (i % 2 === 0 ? 2 : 0);
@@ -50,12 +50,12 @@ describe('causal contexts', () => {
     );
   });
 
-  it('are as small as a version vector while nothing is missing', () => {
+  it('are as small as a version vector when there are no gaps', () => {
     expect(contextOf([1, 2, 3].map((counter) => ({ actor: 'n1', counter })))).toEqual({ n1: [1, 3] });
     expect(contextOf([4, 1, 2].map((counter) => ({ actor: 'n1', counter })))).toEqual({ n1: [1, 2, 4, 4] });
   });
 
-  it('do not claim what a version vector would', () => {
+  it('represent gaps, unlike a version vector', () => {
     const gap = contextOf([{ actor: 'n1', counter: 2 }]);
     expect(includes(gap, { actor: 'n1', counter: 1 })).toBe(false);
     expect(latest(gap, 'n1')).toBe(2);
@@ -67,21 +67,21 @@ describe('causal contexts', () => {
 const members = (n: number) => Array.from({ length: n }, (_, i) => nodeId(`n${i + 1}`));
 
 describe('the hash', () => {
-  it('is spread evenly: 16 buckets, chi-squared', () => {
+  it('is uniform over 16 buckets by a chi-squared test', () => {
     const counts = new Array<number>(16).fill(0);
     for (let i = 0; i < 16_000; i++) counts[Math.floor((hash32(`key ${i}`) / RING_SIZE) * 16)]!++;
     const chiSquared = counts.reduce((sum, count) => sum + ((count - 1_000) * (count - 1_000)) / 1_000, 0);
-    // 15 degrees of freedom: 37.7 is exceeded once in a thousand.
+    // With 15 degrees of freedom, the statistic exceeds 37.7 with probability 0.001.
     expect(chiSquared).toBeLessThan(37.7);
   });
 
-  it('is one to one on what is mixed', () => {
+  it('has an injective mixing step', () => {
     expect(new Set(Array.from({ length: 10_000 }, (_, i) => mix32(i))).size).toBe(10_000);
   });
 });
 
 describe('the ring', () => {
-  it('gives a key to the first place at or after it, and then to others clockwise', () => {
+  it('assigns a key to the first token at or after it, and then continues clockwise', () => {
     const ring = { tokens: [10, 20, 30, 40], owners: ['n1', 'n2', 'n1', 'n3'].map(nodeId) };
     expect(nodesFrom(ring, 10, 1)).toEqual(['n1']);
     expect(nodesFrom(ring, 11, 3)).toEqual(['n2', 'n1', 'n3']);
@@ -90,13 +90,13 @@ describe('the ring', () => {
     expect(nodesFrom({ tokens: [], owners: [] }, 5, 2)).toEqual([]);
   });
 
-  it('whose shares add up to one', () => {
+  it('has shares that add up to one', () => {
     const shares = sharesOf(hashRing(members(7), 32));
     expect([...shares.values()].reduce((sum, share) => sum + share, 0)).toBeCloseTo(1, 12);
     expect(shares.size).toBe(7);
   });
 
-  it('moves keys to who joins, and no others', () => {
+  it('moves keys only to a joining node', () => {
     const before = hashRing(members(6), 16);
     const after = hashRing(members(7), 16);
     for (let i = 0; i < 2_000; i++) {
@@ -111,7 +111,7 @@ describe('the ring', () => {
   });
 });
 
-describe('hash trees', () => {
+describe('Merkle trees', () => {
   const DEPTH = 3;
   const item = (key: string, version = 1): [number, number] => [positionOf(key), hash32(`${key} ${version}`)];
   const keys = Array.from({ length: 200 }, (_, i) => `key ${i}`);
@@ -128,7 +128,7 @@ describe('hash trees', () => {
     expect(hashOf(one, 0, 0)).toBe(hashOf(other, 0, 0));
   });
 
-  it('lead to the leaves that differ, and to no others', () => {
+  it('identify exactly the leaves that differ', () => {
     fc.assert(
       fc.property(fc.subarray(keys, { maxLength: 5 }), (changed) => {
         const mine = merkleTree(
@@ -150,7 +150,7 @@ describe('hash trees', () => {
     );
   });
 
-  it('have so many leaves, from the first to the last position', () => {
+  it('map the first and last positions to the first and last leaves', () => {
     expect(leafAt(0, DEPTH)).toBe(0);
     expect(leafAt(RING_SIZE - 1, DEPTH)).toBe(FAN_OUT * FAN_OUT * FAN_OUT - 1);
   });

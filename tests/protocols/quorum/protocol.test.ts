@@ -8,7 +8,7 @@ import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } 
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);
-  if (found.kind !== 'scenario') throw new Error(`${name} is no scenario`);
+  if (found.kind !== 'scenario') throw new Error(`${name} is not a scenario`);
   return found;
 }
 
@@ -26,8 +26,8 @@ function shown(value: unknown): string {
   return JSON.stringify(got !== null && typeof got === 'object' ? got.values : value);
 }
 
-describe('what clients see', () => {
-  it('levels: without one of three replicas ONE and QUORUM are served, ALL is not', () => {
+describe('client histories', () => {
+  it('levels: with one of three replicas down, ONE and QUORUM succeed and ALL does not', () => {
     for (const seed of SEEDS) {
       expect(answers('quorum/levels', seed)).toEqual([
         ...['write ok', 'write ok', 'read ok 2', 'write ok'],
@@ -37,45 +37,47 @@ describe('what clients see', () => {
     }
   });
 
-  it('siblings: both carts, and after the merge one', () => {
+  it('siblings: a get returns both carts, and one after the merge', () => {
     for (const seed of SEEDS) {
       const seen = answers('quorum/siblings', seed).filter((line) => line.startsWith('get'));
       expect(seen.slice(2)).toEqual(['get ok ["milk, bread","milk, eggs"]', 'get ok ["milk, bread, eggs"]']);
     }
   });
 
-  it('shopping cart: each side sees its own, later both are there', () => {
+  it('shopping cart: each side sees its own cart, and later both', () => {
     for (const seed of SEEDS) {
       const seen = answers('quorum/shopping-cart', seed).filter((line) => line.startsWith('get'));
       expect(seen.slice(2)).toEqual(['get ok ["milk, bread"]', 'get ok ["milk, bread","milk, eggs"]']);
     }
   });
 
-  it('one node, two writers: both are kept only where dots are told from contexts', () => {
+  it('two writers through one node: both writes are kept only with dotted version vectors', () => {
     expect(answers('quorum/same-coordinator').at(-1)).toBe('get ok ["milk, eggs"]');
     expect(answers('quorum/same-coordinator-dotted').at(-1)).toBe('get ok ["milk, bread","milk, eggs"]');
   });
 
-  it('skewed clocks: the later write is acknowledged, and not there', () => {
+  it('skewed clocks: the later write is acknowledged but lost', () => {
     expect(answers('quorum/skewed-clocks')).toEqual(['write ok', 'write ok', 'read ok 1']);
     expect(answers('quorum/skewed-clocks-dotted').at(-1)).toBe('get ok [2]');
   });
 
-  it('a sloppy quorum takes the write that a strict one does not, and the reader misses it', () => {
+  it('a sloppy quorum accepts a write that a strict quorum does not, and a reader misses it', () => {
     expect(answers('quorum/sloppy-quorum')).toEqual(['write ok', 'write ok']);
     const stale = runScenario(named('quorum/sloppy-quorum'), { seed: '1' }).violations[0];
-    expect(stale?.message).toBe('c2#1.1 at n2 finds 1 (n1:1) of x, and not 2 (n1:2), which was acknowledged before');
+    expect(stale?.message).toBe(
+      'stale read: c2#1.1 at n2 returned 1 (n1:1) for x and missed 2 (n1:2), which had already been acknowledged',
+    );
     expect(answers('quorum/strict-quorum').toSorted()).toEqual(['read ok 1', 'write info', 'write ok']);
   });
 
-  it('the new value first, and then the old', () => {
+  it('a read of the new value can be followed by a read of the old value', () => {
     for (const seed of SEEDS) {
       const reads = answers('quorum/not-linearizable', seed).filter((line) => line.startsWith('read'));
       expect(reads).toEqual(['read ok 2', 'read ok 1']);
     }
   });
 
-  it('that is regular, and a sloppy quorum is not even that', () => {
+  it('that history is regular, but a sloppy quorum’s is not', () => {
     const judged = (name: string): string | undefined => {
       const scenario: Scenario = {
         ...named(name),
@@ -89,15 +91,17 @@ describe('what clients see', () => {
     expect(judged('quorum/sloppy-quorum')).toBe('regular');
   });
 
-  it('deleted: gone for good, or back, by the grace', () => {
+  it('a deleted value reappears only if the grace period is too short', () => {
     expect(answers('quorum/deleted').at(-1)).toBe('read ok null');
     expect(answers('quorum/long-grace').at(-1)).toBe('read ok null');
     const back = runScenario(named('quorum/short-grace'), { seed: '1' }).violations[0];
-    expect(back?.message).toMatch(/^"secret" \(n1:1\) of x is back at n[12], which has seen it deleted/);
+    expect(back?.message).toMatch(
+      /^deleted value "secret" \(n1:1\) for x reappeared at n[12], which had already seen the delete/,
+    );
   });
 });
 
-describe('what scenarios are there to show', () => {
+describe('scenarios demonstrate their point', () => {
   it.each([
     ['quorum/happy-path', 'repaired', 1],
     ['quorum/hinted-handoff', 'handed-off', 1],
@@ -112,7 +116,7 @@ describe('what scenarios are there to show', () => {
     }
   });
 
-  it('without hints, repair and anti-entropy replicas stay different', () => {
+  it('replicas do not converge without hints, read repair and anti-entropy', () => {
     for (const [name, setting] of [
       ['quorum/hinted-handoff', { 'options.hintedHandoff': 'false' }],
       ['quorum/anti-entropy', { 'options.antiEntropyMs': '0' }],
@@ -123,7 +127,7 @@ describe('what scenarios are there to show', () => {
     }
   });
 
-  it('the workload of other stores runs here too: reads and writes are served, compare-and-set is refused', () => {
+  it('the shared key-value workload runs: reads and writes succeed, and compare-and-set is rejected', () => {
     const { swarm: _, ...data } = named('multi-paxos/leader-crash');
     const scenario: Scenario = { ...data, protocol: quorum, clients: { ...mixedWorkload, retry: true } };
     const { history } = runScenario(scenario, { seed: '1' }).result;
@@ -133,12 +137,12 @@ describe('what scenarios are there to show', () => {
   });
 });
 
-describe('whatever goes wrong', () => {
+describe('under faults', () => {
   it.each([
     ['quorum/stormy', 6],
     ['quorum/always-writeable', 6],
     ['quorum/last-writer-wins', 6],
-  ])('%s: swarms of faults find nothing', (name, seeds) => {
+  ])('%s: swarms find no violation', (name, seeds) => {
     const marks = new Map<string, number>();
     for (let seed = 101; seed <= 100 + seeds; seed++) {
       const outcome = fuzzSeed(named(name), `${seed}`, { settings: {}, both: seed === 101 });
@@ -159,15 +163,15 @@ describe('whatever goes wrong', () => {
     },
   );
 
-  it('timestamps lose writes as soon as clocks are wrong', () => {
+  it('timestamps lose writes when clocks are wrong', () => {
     const scenario = withSettings(named('quorum/last-writer-wins'), { clocks: '{}', 'clocks.offsetMax': '2s' });
     const broken = ['1', '2', '3'].map((seed) => runScenario(scenario, { seed }).violations[0]?.property);
     expect(broken).toContain('No Lost Write');
   });
 });
 
-describe('disks that lose what was not synced', () => {
-  it('do not matter to quorums that meet either', () => {
+describe('disks that lose unsynced writes', () => {
+  it('do not affect intersecting quorums', () => {
     const scenario = withSettings(named('quorum/unsynced-disk'), { 'options.r': '2', 'options.w': '2' });
     for (const seed of ['1', '2', '3']) {
       const outcome = fuzzSeed(scenario, seed, { settings: {}, both: false });
@@ -177,7 +181,7 @@ describe('disks that lose what was not synced', () => {
 });
 
 describe('bounds', () => {
-  it('an hour of writes and deletes leaves a few keys and nothing else', () => {
+  it('state stays bounded over an hour of writes and deletes', () => {
     const { clients } = named('quorum/stormy');
     const simulation = new Simulation({
       ...simulationConfig(named('quorum/stormy'), { seed: '1' }),
@@ -221,20 +225,21 @@ describe('membership', () => {
     return { moved: durable.store.size, result };
   }
 
-  it('who joins gets its share of the keys, and all of them are still there', () => {
+  it('a joining node gets its share of the keys, and no key is lost', () => {
     const { moved, result } = join(4, 400);
     expect(result.violations).toEqual([]);
     expect(Math.abs(moved / 400 - 1 / 5)).toBeLessThan(0.08);
   });
 });
 
-describe('laws', () => {
+describe('determinism', () => {
   const config = simulationConfig(named('quorum/stormy'), { seed: '1', trace: 'events' });
   const short = { ...config, until: ms(1500) };
   const disk = { syncLatency: { uniform: [ms(1), ms(30)] }, torn: 0.5 } as const;
 
-  it('one digest at both speeds', () => assertSameAtBothSpeeds(short, ['1', '2']));
-  it('one digest at both speeds, on disks that lose', () => assertSameAtBothSpeeds({ ...short, disk }, ['1']));
-  it('the choices are the run', () => assertReplaysIdentically(short));
-  it('nothing of the machine is needed', () => assertRunsPoisoned(short));
+  it('gives the same digest in both execution modes', () => assertSameAtBothSpeeds(short, ['1', '2']));
+  it('gives the same digest in both execution modes with lossy disks', () =>
+    assertSameAtBothSpeeds({ ...short, disk }, ['1']));
+  it('replays identically from its choices', () => assertReplaysIdentically(short));
+  it('uses no real clock or ambient randomness', () => assertRunsPoisoned(short));
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { sagas, type Sagas } from '../../../protocols/sagas/protocol.js';
 import { ScriptedCluster, type Script } from '../scripted-cluster.js';
 
-// Orders that take money and goods in two services (Garcia-Molina and Salem, Sagas, SIGMOD 1987).
+// Tests for orders that span a payment and a stock service (Garcia-Molina and Salem, Sagas, SIGMOD 1987).
 
 class Cluster extends ScriptedCluster<Sagas> {
   constructor(options: Partial<Sagas['options']> = {}, script: Pick<Script<Sagas>, 'bugs' | 'draws'> = {}) {
@@ -18,7 +18,7 @@ class Cluster extends ScriptedCluster<Sagas> {
     return this.node('orders').answerTo(ref)?.value;
   }
 
-  /** The connections of a node are made again. */
+  /** Re-establishes a node's connections. */
   connect(id: string): this {
     for (const other of this.nodes.keys()) {
       if (other === id) continue;
@@ -31,14 +31,14 @@ class Cluster extends ScriptedCluster<Sagas> {
     return this;
   }
 
-  /** The view gets the time to catch up. */
+  /** Lets the view catch up. */
   override end(): readonly string[] {
     this.do('view', (node) => node.fire('poll'));
     this.deliverAll();
     return super.end();
   }
 
-  /** What was taken and what is settled. */
+  /** Returns the amounts taken and settled. */
   get books(): unknown[] {
     return ['payment', 'stock'].map((id) =>
       [...this.node(id).durable.database.accounts.values()].map(({ taken, settled }) => [taken, settled]),
@@ -48,8 +48,8 @@ class Cluster extends ScriptedCluster<Sagas> {
 
 const UNPAID = { draws: { 'payment-refused': [0.99] } };
 
-describe('a saga with a leader', () => {
-  it('takes the money, then the goods, and is confirmed when it has both', () => {
+describe('an orchestrated saga', () => {
+  it('charges the customer, then reserves the stock, and is confirmed when both succeed', () => {
     const c = new Cluster();
     const ref = c.order(2);
     expect(c.pending.map(({ to }) => to)).toEqual(['payment']);
@@ -60,7 +60,7 @@ describe('a saga with a leader', () => {
     expect(c.deliverAll().books).toEqual([[[10, 10]], [[2, 2]]]);
   });
 
-  it('gives the money back when there are no goods', () => {
+  it('refunds the customer if there is no stock', () => {
     const c = new Cluster({ stock: 1 });
     const ref = c.order(2);
     c.deliver({ type: 'Do' }).deliver({ type: 'Done' }).deliver({ type: 'Do' }).deliver({ type: 'Refused' });
@@ -69,7 +69,7 @@ describe('a saga with a leader', () => {
     expect([c.node('orders').durable.database.orders.size, c.end()]).toEqual([0, []]);
   });
 
-  it('ends at once when nothing is paid', () => {
+  it('ends immediately if the payment is refused', () => {
     const c = new Cluster({}, UNPAID);
     const ref = c.order();
     c.deliverAll();
@@ -77,8 +77,8 @@ describe('a saga with a leader', () => {
   });
 });
 
-describe('a saga without a leader', () => {
-  it('asks both at once, and each undoes its part when it hears that the other one refused', () => {
+describe('a choreographed saga', () => {
+  it('runs both steps concurrently, and each service compensates if the other refuses', () => {
     const c = new Cluster({ style: 'choreographed' }, UNPAID);
     const ref = c.order();
     c.deliver({ to: 'stock' }).deliver({ to: 'payment' });
@@ -92,7 +92,7 @@ describe('a saga without a leader', () => {
   it.each([
     [[], 0, []],
     [['forgets-early-undo' as const], 10, [expect.stringContaining('Nothing Is Made Or Lost')]],
-  ])('does not do what is undone before it has come (bugs: %s)', (bugs, paid, said) => {
+  ])('skips a step whose compensation arrived first (bugs: %s)', (bugs, paid, said) => {
     const c = new Cluster({ style: 'choreographed', stock: 1 }, { bugs });
     c.order(2);
     c.deliver({ to: 'stock' }).deliver({ type: 'Refused', to: 'payment' });
@@ -104,8 +104,8 @@ describe('a saga without a leader', () => {
   });
 });
 
-describe('letters', () => {
-  it('what was lost with a connection comes again, in order, and is taken once', () => {
+describe('the outbox', () => {
+  it('messages lost with a connection are resent in order and processed once', () => {
     const c = new Cluster();
     c.order();
     c.order();
@@ -117,7 +117,7 @@ describe('letters', () => {
     expect([c.books, c.end()]).toEqual([[[[10, 10]], [[2, 2]]], []]);
   });
 
-  it('a letter that is sent again is not taken before an earlier one', () => {
+  it('a resent message is not processed before an earlier one', () => {
     const c = new Cluster();
     c.order();
     c.order();
@@ -139,7 +139,7 @@ describe('letters', () => {
     expect([c.outcome(ref), c.end().length]).toEqual([outcome, outcome === undefined ? 1 : 0]);
   });
 
-  it('a compensation that comes again takes effect once', () => {
+  it('a retried compensation takes effect once', () => {
     for (const bugs of [[], ['compensates-again' as const]]) {
       const c = new Cluster({ stock: 1 }, { bugs });
       c.order(2);
@@ -152,7 +152,7 @@ describe('letters', () => {
   });
 });
 
-it('an order that its customer repeats is the same order', () => {
+it('a retried order is deduplicated', () => {
   const c = new Cluster();
   const session = { client: 'c1', sequence: 1 };
   const refs = [c.order(1, session), c.order(1, session)];
@@ -161,7 +161,7 @@ it('an order that its customer repeats is the same order', () => {
   expect([refs.map((ref) => c.outcome(ref)), c.books[1]]).toEqual([[undefined, 'confirmed', 'confirmed'], [[1, 1]]]);
 });
 
-it('a late repeat of an order does not get the outcome of the next order', () => {
+it('a late retry of an order does not get the outcome of the next order', () => {
   const c = new Cluster({ stock: 1 });
   const outcomes = [1, 2, 1].map((sequence) => {
     const ref = c.order(1, { client: 'c1', sequence });
@@ -176,7 +176,7 @@ it.each([0, -1, 1.5])('an order for %d is refused', (amount) => {
   expect(c.node('orders').answerTo(ref)).toMatchObject({ kind: 'fail', value: expect.stringContaining(`${amount}`) });
 });
 
-it('an order for goods that are reserved is refused, or waits until they are sold or given back', () => {
+it('an order for reserved stock is refused, or waits until it is sold or released', () => {
   for (const [reserved, state] of [
     ['refuse', 'refused'],
     ['wait', 'waits'],
@@ -190,7 +190,7 @@ it('an order for goods that are reserved is refused, or waits until they are sol
   }
 });
 
-it('the view is what comes of the events, also where a snapshot has taken the place of the first ones', () => {
+it('the view equals a replay of the events, even after a snapshot', () => {
   const c = new Cluster({ logLength: 4, stock: 5 });
   const look = (): unknown => {
     c.do('view', (node) => node.fire('poll'));
@@ -208,7 +208,7 @@ it('the view is what comes of the events, also where a snapshot has taken the pl
   expect([look(), c.end()]).toEqual([before, []]);
 });
 
-it('the view takes no answer to a question that it asked in an earlier life', () => {
+it('the view ignores a response to a poll from an earlier incarnation', () => {
   const c = new Cluster();
   c.order();
   c.deliverAll();

@@ -17,7 +17,9 @@ function withOptions(name: string, options: Partial<Sagas['options']>): Scenario
   return { ...scenario, options: { ...scenario.options, ...options } };
 }
 
-/** Payment acknowledges each request for a refund and does nothing: its `Undone` handler only takes the letter. */
+/**
+ * Payment acknowledges each refund request but does nothing, because its `Undone` handler only consumes the message.
+ */
 const neverRefunds = replacesHandlers({
   onMessage: {
     Undo: sagas.onMessage.Undone,
@@ -26,7 +28,9 @@ const neverRefunds = replacesHandlers({
   },
 } as never);
 
-/** The orders service acknowledges each `Done` and does nothing: its `Close` handler only takes the letter. */
+/**
+ * The orders service acknowledges each `Done` but does nothing, because its `Close` handler only consumes the message.
+ */
 const neverConfirms = replacesHandlers({
   onMessage: {
     Done: (node: Node<Sagas>, letter: object, from: NodeId) =>
@@ -52,7 +56,7 @@ describe.each(['sagas/stormy', 'sagas/stormy-choreographed'])('%s', (storm) => {
     expect(assertFailsWithoutGuarantee(dualWrite, (protocol) => protocol)).toBe('No Saga Is Stuck');
   });
 
-  it('exercises every invariant that its options leave on', () => {
+  it('exercises every invariant that its options enable', () => {
     expect(runScenario(named(storm), { seed: '1' }).result.invariantsNotChecked).toEqual([
       { check: 'No Saga Is Half Done', reason: 'options.settles is false' },
       { check: 'No Dirty Read', reason: 'options.isolated is false' },
@@ -80,7 +84,7 @@ describe('All Or Nothing', () => {
     expect(assertFailsWithoutGuarantee('sagas/sold-out', takesRefusalForDone)).toBe('All Or Nothing');
   });
 
-  it('finds a confirmed order that is given back instead of settled, while other sagas are open', () => {
+  it('finds a confirmed order that is compensated instead of settled, while other sagas are open', () => {
     const Close = (node: Node<Sagas>, letter: { saga: number }, from: NodeId): void => {
       const { parts, accounts } = node.durable.database;
       const part = parts.get(letter.saga);
@@ -100,7 +104,7 @@ describe('All Or Nothing', () => {
 });
 
 it.each([
-  [{ do: 'partition', shape: { isolate: 'view' }, at: 0 }, /^view is at event 0 of \d+$/],
+  [{ do: 'partition', shape: { isolate: 'view' }, at: 0 }, /^view has applied only 0 of \d+ events$/],
   [{ do: 'crash', whom: 'view', at: seconds(1) }, /^view is down/],
 ] as const)('a view that does not catch up is a violation: %o', (fault, message) => {
   const { violations } = runScenario({ ...named('sagas/sold-out'), faults: [fault] }, { seed: '1' });
@@ -115,6 +119,6 @@ it('a refused payment for a free item does not wait for goods', () => {
 it.each([
   ['style', 'choreography', 'orchestrated or choreographed'],
   ['price', '9.99', 'a whole number from 0'],
-])('%s: %s is refused', (option, value, valid) => {
+])('%s: %s is rejected', (option, value, valid) => {
   expect(() => withSettings(named('sagas/happy-path'), { [`options.${option}`]: value })).toThrow(valid);
 });

@@ -6,11 +6,11 @@ import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 
-/** `SOAK=100` runs so many times as many. */
+/** `SOAK=100` runs 100 times as many seeds. */
 const SEEDS = 3 * Number(process.env['SOAK'] ?? 1);
 const STORMY = ['sagas/stormy', 'sagas/stormy-choreographed'];
 
-describe('swarms find nothing', () => {
+describe('swarms find no violation', () => {
   it.each(STORMY)('%s', (name) => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const { added } = drawSwarm(named(name), `${seed}`);
@@ -36,7 +36,7 @@ describe('every saga ends when the storm is over', () => {
   });
 });
 
-describe('laws', () => {
+describe('determinism', () => {
   it.each(STORMY)('%s', (name) => {
     const config = { ...simulationConfig(named(name), { seed: '3' }), until: ms(1500) };
     assertReplaysIdentically(config);
@@ -45,7 +45,7 @@ describe('laws', () => {
   });
 });
 
-it('sagas beside two-phase commit', () => {
+it('the experiment compares sagas with two-phase commit', () => {
   const { comparisons } = sideBySide.run({ seed: '2', settings: { seconds: 4 }, progress: () => undefined });
   expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { ms } from '../../../engine/index.js';
 import { splitBrain, type SplitBrain } from '../../../protocols/split-brain/protocol.js';
 import { ScriptedCluster, type Script } from '../scripted-cluster.js';
 
-// A cluster of three and a storage, message by message.
+// Message-by-message tests of a three-node cluster with shared storage.
 
 type Cluster = ScriptedCluster<SplitBrain>;
 
@@ -16,7 +16,7 @@ const role = (c: Cluster, id: string): string => c.node(id).volatile.role;
 const storage = (c: Cluster) => c.node('storage').durable.storage;
 const add = (c: Cluster, id: string): string => c.do(id, (node) => node.request('add', {}));
 
-/** `id` leads, has read, and everything else that was on its way is lost. */
+/** Makes `id` the leader, lets it read the storage, and drops all other pending messages. */
 function leading(c: Cluster, id: string): void {
   c.do(id, (node) => node.fire('election'));
   const voter = id === 'n2' ? 'n3' : 'n2';
@@ -28,14 +28,14 @@ function leading(c: Cluster, id: string): void {
 }
 
 describe('without a quorum', () => {
-  it('a node that hears no leader leads, in the next epoch', () => {
+  it('a node that times out becomes leader of the next epoch', () => {
     const c = cluster({ quorum: false });
     c.do('n2', (node) => node.fire('election'));
     expect(role(c, 'n2')).toBe('leader');
     expect(flowing(c)).toEqual(['n2>storage Mount', 'n2>n1 Heartbeat', 'n2>n3 Heartbeat']);
   });
 
-  it('two leaders of one epoch, when they hear each other: the one with the lower name stays', () => {
+  it('when two leaders of one epoch meet, the one with the lower name wins', () => {
     const c = cluster({ quorum: false });
     leading(c, 'n1');
     leading(c, 'n2');
@@ -46,7 +46,7 @@ describe('without a quorum', () => {
 });
 
 describe('with a quorum', () => {
-  it('a node that hears no leader asks for votes, and leads with those of more than half', () => {
+  it('a node that times out requests votes, and becomes leader with a majority', () => {
     const c = cluster();
     c.do('n1', (node) => node.fire('election'));
     expect(role(c, 'n1')).toBe('candidate');
@@ -54,7 +54,7 @@ describe('with a quorum', () => {
     expect(role(c, 'n1')).toBe('leader');
   });
 
-  it('a node votes once an epoch, and remembers it across a restart', () => {
+  it('a node votes once per epoch, even across a restart', () => {
     const c = cluster();
     c.do('n1', (node) => node.fire('election'));
     c.do('n3', (node) => node.fire('election'));
@@ -68,7 +68,7 @@ describe('with a quorum', () => {
     ]);
   });
 
-  it('does not vote again in an epoch to which a torn write has taken it back', () => {
+  it('a node does not vote again after a torn write rolls back its epoch', () => {
     const c = cluster();
     c.do('n2', (node) => node.deliver('n1', { type: 'RequestVote', epoch: 5 }));
     c.do('n2', (node) => node.deliver('n1', { type: 'RequestVote', epoch: 6 }));
@@ -79,7 +79,7 @@ describe('with a quorum', () => {
     expect(c.pending.map(({ message }) => message)).toEqual([{ type: 'Vote', epoch: 5, granted: false }]);
   });
 
-  it('an answer that was long on its way counts from when it was asked for', () => {
+  it('a delayed heartbeat reply counts from when the heartbeat was sent', () => {
     const c = cluster({ stepDownMs: 200 });
     leading(c, 'n1');
     c.now = ms(50);
@@ -90,7 +90,7 @@ describe('with a quorum', () => {
     expect(role(c, 'n1')).toBe('follower');
   });
 
-  it('a leader that less than a majority has answered for a while leads no longer', () => {
+  it('a leader steps down if it does not hear from a majority', () => {
     const c = cluster({ stepDownMs: 200 });
     leading(c, 'n1');
     c.now = ms(200);
@@ -103,7 +103,7 @@ describe('with a quorum', () => {
     expect(c.node('n1').marked('lost-quorum')).toBe(1);
   });
 
-  it('and with the answer of one of two others goes on', () => {
+  it('a leader continues if one of two peers replies', () => {
     const c = cluster({ stepDownMs: 200 });
     leading(c, 'n1');
     c.now = ms(150);
@@ -116,7 +116,7 @@ describe('with a quorum', () => {
 });
 
 describe('the storage', () => {
-  it('without fencing takes what comes, and the second leader overwrites the first', () => {
+  it('accepts every write without fencing, so the second leader overwrites the first', () => {
     const c = cluster({ fencing: false });
     leading(c, 'n1');
     leading(c, 'n2');
@@ -124,10 +124,12 @@ describe('the storage', () => {
     add(c, 'n2');
     c.deliver({ type: 'Write' }).deliver({ type: 'Write' });
     expect(storage(c)).toMatchObject({ value: 1, writes: 2 });
-    expect(c.violations).toEqual(['no write is lost: storage has accepted 2 writes, and counts 1 after that of n2']);
+    expect(c.violations).toEqual([
+      'no write is lost: lost update: storage accepted 2 increments, but the counter is 1 after the write from n2',
+    ]);
   });
 
-  it('with fencing refuses a leader from the moment on that its successor has read', () => {
+  it('rejects a leader once its successor has read, with fencing', () => {
     const c = cluster();
     leading(c, 'n1');
     leading(c, 'n2');
@@ -138,7 +140,7 @@ describe('the storage', () => {
     expect(role(c, 'n1')).toBe('follower');
   });
 
-  it('refuses to let an old leader read, too', () => {
+  it('rejects reads from an old leader too', () => {
     const c = cluster();
     leading(c, 'n2');
     leading(c, 'n3');
@@ -148,7 +150,7 @@ describe('the storage', () => {
 });
 
 describe('a leader', () => {
-  it('writes from memory what it has read once, without waiting for the last write', () => {
+  it('reads once and then pipelines writes from memory', () => {
     const c = cluster();
     leading(c, 'n1');
     const refs = [add(c, 'n1'), add(c, 'n1')];
@@ -156,7 +158,7 @@ describe('a leader', () => {
     expect(refs.map((ref) => c.node('n1').answerTo(ref)?.value)).toEqual([1, 2]);
   });
 
-  it('reads again when its connection to the storage was lost, as writes may be gone with it', () => {
+  it('reads again after its connection to the storage breaks, because writes may be lost', () => {
     const c = cluster();
     leading(c, 'n1');
     const { reset, open } = splitBrain.onConnection!;

@@ -18,25 +18,25 @@ function lostIn(
     .length;
 }
 
-describe('one and the same partition', () => {
-  it('the experiment: what each defence is worth', () => {
+describe('the same partition under each defence', () => {
+  it('the experiment measures the effect of each defence', () => {
     const experiment = scenarioNamed('split-brain/side-by-side');
-    if (experiment.kind !== 'experiment') throw new Error('it should be an experiment');
+    if (experiment.kind !== 'experiment') throw new Error('expected an experiment');
     const { comparisons, tables } = experiment.run({ seed: '1', settings: { runs: 5 }, progress: () => undefined });
     expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
     const [neither, quorum, fencing, both] = tables[0]!.rows.map((row) => row.slice(1).map(Number));
     const [SMALLER, LARGER, LOST, REFUSED, LEADERS] = [0, 1, 2, 3, 4];
-    // Nearly half of what was acknowledged is gone, and nearly nothing was refused.
+    // Nearly half of the acknowledged writes are lost, and almost none are rejected.
     expect(neither![LOST]! / (neither![SMALLER]! + neither![LARGER]!)).toBeGreaterThan(0.35);
     expect(neither![REFUSED]!).toBeLessThan(10);
-    // The old leader goes on until it notices; fencing stops it when the new one has read.
+    // The old leader keeps writing until it notices. Fencing stops it as soon as the new leader has read.
     expect(both![SMALLER]!).toBeLessThan(quorum![SMALLER]! / 2);
     expect(both![LOST]).toBe(0);
     expect(fencing![LOST]!).toBeGreaterThan(0);
     expect(fencing![LEADERS]!).toBeGreaterThan(2);
   });
 
-  it('a leader that gives up before another can be elected loses nothing, as long as nobody is frozen', () => {
+  it('a leader that steps down before another can be elected loses nothing, unless a node pauses', () => {
     const early = { 'options.stepDownMs': '100' };
     expect(lostIn('split-brain/quorum', early)).toBe(0);
     const frozen = [{ do: 'pause', whom: 'n1', at: seconds(1), for: ms(800) }] as const;
@@ -45,7 +45,7 @@ describe('one and the same partition', () => {
   });
 });
 
-it('swarms find nothing in split-brain/stormy', () => {
+it('swarms find no violation in split-brain/stormy', () => {
   const scenario = named('split-brain/stormy');
   for (let seed = 1; seed <= 15; seed++) {
     const { added } = drawSwarm(scenario, `${seed}`);
@@ -54,7 +54,7 @@ it('swarms find nothing in split-brain/stormy', () => {
   }
 });
 
-describe('each invariant is seen to break, by a mistake made for it alone', () => {
+describe('each invariant detects a targeted fault', () => {
   type Handlers = typeof splitBrain.onMessage;
   function run(mutation: Partial<Handlers>): RunResult {
     const protocol = { ...splitBrain, onMessage: { ...splitBrain.onMessage, ...mutation } };
@@ -64,17 +64,17 @@ describe('each invariant is seen to break, by a mistake made for it alone', () =
   const said = (result: RunResult): string[] =>
     result.violations.map(({ property, message }) => `${property}: ${message}`);
 
-  it('no write is lost: the storage reads wrongly', () => {
+  it('no write is lost: the storage returns a wrong value', () => {
     const { Mounted } = splitBrain.onMessage;
     const mutation: Partial<Handlers> = {
       Mounted: (node, message, from) => Mounted(node, { ...message, value: message.value + 1 }, from),
     };
     expect(said(run(mutation))).toEqual([
-      'no write is lost: storage has accepted 1 writes, and counts 2 after that of n1',
+      'no write is lost: lost update: storage accepted 1 increments, but the counter is 2 after the write from n1',
     ]);
   });
 
-  it('one leader an epoch, and a majority elects: votes are granted by the candidate itself', () => {
+  it('a majority elects: the candidate grants itself the votes', () => {
     const { Vote } = splitBrain.onMessage;
     const mutation: Partial<Handlers> = {
       Vote: (node, message, from) => Vote(node, { ...message, granted: true }, from),
@@ -83,10 +83,12 @@ describe('each invariant is seen to break, by a mistake made for it alone', () =
         node.send(from, { type: 'Vote', epoch, granted: false });
       },
     };
-    expect(said(run(mutation))[0]).toMatch(/^a majority elects: n1 leads in epoch 1 by the votes of n1, of 5 nodes$/);
+    expect(said(run(mutation))[0]).toMatch(
+      /^a majority elects: n1 became leader in epoch 1 with votes from only n1, which is not a majority of 5 nodes$/,
+    );
   });
 
-  it('one leader an epoch: everybody leads who is asked for a vote', () => {
+  it('one leader an epoch: every node that is asked for a vote becomes leader', () => {
     const mutation: Partial<Handlers> = {
       RequestVote(node, { epoch }, from) {
         node.durable.epoch = epoch;
@@ -104,19 +106,19 @@ describe('each invariant is seen to break, by a mistake made for it alone', () =
       continueAfterViolation: true,
     }).run();
     expect(said(all)).toContainEqual(
-      expect.stringMatching(/^one leader an epoch: n\d leads in epoch 1, and n1 has led in it$/),
+      expect.stringMatching(/^one leader an epoch: n1 and n\d both became leader in epoch 1$/),
     );
   });
 });
 
-describe('laws', () => {
+describe('determinism and bounds', () => {
   const config = { ...simulationConfig(named('split-brain/stormy'), { seed: '3' }), until: ms(5000) };
-  it('the choices are the run', () => assertReplaysIdentically(config));
-  it('one digest at both speeds', () => assertSameAtBothSpeeds(config, ['1', '2']));
-  it('nothing of the machine is needed', () => assertRunsPoisoned(config));
+  it('replays identically from its choices', () => assertReplaysIdentically(config));
+  it('gives the same digest in both execution modes', () => assertSameAtBothSpeeds(config, ['1', '2']));
+  it('uses no real clock or ambient randomness', () => assertRunsPoisoned(config));
 });
 
-it('an hour leaves no more behind than a minute', () => {
+it('state stays bounded over an hour', () => {
   const simulation = new Simulation({
     protocol: splitBrain,
     nodes: ['n1', 'n2', 'n3', 'storage'],

@@ -9,8 +9,9 @@ import type { HistoryEvent, Value } from '../../../engine/index.js';
 import { transactions, type Asked, type Step, type Transactions } from '../../../protocols/transactions/protocol.js';
 import { ScriptedNode, type Script } from '../scripted-cluster.js';
 
-// Berenson, Bernstein, Gray, Melton, O'Neil and O'Neil 1995 (levels and phenomena), Gray et al. 1976 (locks), Kung and Robinson 1981
-// (validation). A test plays the steps of transactions in the order that it wants; whoever has to wait has lost its turn.
+// Tests for Berenson, Bernstein, Gray, Melton, O'Neil and O'Neil 1995 (isolation levels and phenomena), Gray et al.
+// 1976 (locks) and Kung and Robinson 1981 (validation). Each test schedules the steps explicitly; a blocked transaction
+// skips its turn.
 
 type Options = Partial<Transactions['options']>;
 
@@ -26,19 +27,19 @@ class Store {
     this.node = new ScriptedNode(transactions, { ...script, options: { filled: ['x', 'y'], ...options } }).start();
   }
 
-  /** @returns the number of the transaction, from 1. */
+  /** Starts a transaction and returns its number, counting from 1. */
   begin(...steps: Asked[]): number {
     this.begun.push({ ref: this.node.request('txn', steps), steps, at: this.turns++ });
     return this.begun.length;
   }
 
-  /** One step of each of these, in this order. Those that wait, or have ended, do nothing. */
+  /** Runs one step of each listed transaction, in order. Blocked and finished transactions are skipped. */
   step(...numbers: number[]): this {
     for (const number of numbers) if (this.node.hasTimer('step', `${number}`)) this.node.fire('step', `${number}`);
     return this;
   }
 
-  /** Lets all run to their ends, the first ones first. */
+  /** Runs all transactions to completion, oldest first. */
   drain(): this {
     while (this.node.timers.size > 0) this.step(...this.begun.map((_, i) => i + 1));
     return this;
@@ -53,7 +54,7 @@ class Store {
     return (answer.value as Step[]).filter(([f]) => f === 'r').map(([, , value]) => value);
   }
 
-  /** As its clients saw it: all of them at once, each in a process of its own. */
+  /** Returns the client history, in which all transactions are concurrent and each has its own process. */
   history(): HistoryEvent[] {
     const events: Omit<HistoryEvent, 'index' | 'time'>[] = [];
     for (const [process, { steps }] of this.begun.entries())
@@ -77,7 +78,7 @@ class Store {
   }
 }
 
-/** Each phenomenon as the paper writes it, as the transactions and the order of their steps, ends included. */
+/** Each phenomenon from the paper, as its transactions and the order of their steps, including commits and aborts. */
 const PHENOMENA: Readonly<
   Record<string, { readonly of: readonly Step[][]; readonly order: readonly number[]; readonly firstAborts?: true }>
 > = {
@@ -93,7 +94,7 @@ const PHENOMENA: Readonly<
   'P1 dirty read': { of: [[a('x', 1)], [r('x')]], order: [1, 2, 1, 2], firstAborts: true },
   // r1[x] w2[x] c2 r1[x] c1
   'P2 fuzzy read': { of: [[r('x'), r('x')], [a('x', 1)]], order: [1, 2, 2, 1, 1] },
-  // r1[P] w2[y in P] r2[P] w1[z in P] c1 c2: both look for rows and find none
+  // r1[P] w2[y in P] r2[P] w1[z in P] c1 c2: both search for rows and find none.
   'P3 phantom': {
     of: [
       [r('new'), r('newer'), a('new', 1)],
@@ -127,7 +128,7 @@ const PHENOMENA: Readonly<
   },
 };
 
-/** Table 4 of the paper (its rows that are here), and what optimistic concurrency control promises: everything. */
+/** The implemented rows of the paper's Table 4, plus optimistic concurrency control, which allows no phenomena. */
 const ALLOWED: readonly (readonly [name: string, options: Options, phenomena: string])[] = [
   ['READ UNCOMMITTED', { level: 'read-uncommitted' }, 'P1 P2 P3 P4 A5A A5B'],
   ['READ COMMITTED', { level: 'read-committed' }, 'P2 P3 P4 A5A A5B'],
@@ -149,17 +150,17 @@ describe.each(ALLOWED)('Table 4, %s', (_, options, allowed) => {
     store.drain();
     const code = name.split(' ')[0] as Phenomenon;
     expect(store.keeps('serializable')).toBe(!allowed.split(' ').includes(code));
-    // The checker names it where the level allows it, and names nothing that the level forbids.
+    // The checker reports the phenomenon if the level allows it, and reports nothing that the level forbids.
     const { phenomena } = judge(store.history(), { consistency: 'all' });
     const found = PHENOMENA_OF_SQL.filter((one) => phenomena[one] > 0);
     expect(found.includes(code)).toBe(allowed.split(' ').includes(code));
-    // Two that found nothing and wrote are a write skew in shape, too: over items that were not there to be locked.
+    // This phantom also has the form of a write skew, over items that did not exist and so could not be locked.
     const shape = code === 'P3' && allowed.includes('P3') ? ['A5B'] : [];
     expect(found.filter((one) => !allowed.split(' ').includes(one) && !shape.includes(one))).toEqual([]);
   });
 });
 
-describe('what is computed from what was read', () => {
+describe('read-modify-write steps', () => {
   // H4 of section 4.1: r1[x=100] r2[x=100] w2[x=120] c2 w1[x=130] c1.
   it.each([
     ['read-committed', { level: 'read-committed' }, 'reply', [130]],
@@ -178,7 +179,7 @@ describe('what is computed from what was read', () => {
     expect(store.reads(audit)).toEqual(left);
   });
 
-  it('what the transaction has written itself counts, and no account is overdrawn', () => {
+  it('a transaction builds on its own writes, and no account is overdrawn', () => {
     const store = new Store({ balances: { x: 5 } });
     const [twice, more] = [
       store.begin(r('x'), ['add', 'x', -2], ['add', 'x', -3]),
@@ -194,7 +195,7 @@ describe('what is computed from what was read', () => {
 });
 
 describe('locks', () => {
-  it('a writer waits for readers, a reader for a writer, readers for nobody', () => {
+  it('a writer waits for readers, a reader waits for a writer, and readers do not block each other', () => {
     const store = new Store();
     const [one, two, three] = [store.begin(r('x')), store.begin(r('x')), store.begin(a('x', 1))] as const;
     store.step(one, two, three);
@@ -206,7 +207,7 @@ describe('locks', () => {
     expect(store.reads(four)).toEqual([[1]]);
   });
 
-  it('strict: what is written is let go only when the transaction has ended', () => {
+  it('strict: write locks are released only when the transaction ends', () => {
     const store = new Store();
     const one = store.begin(a('x', 1), r('y'));
     const two = store.begin(r('x'));
@@ -216,7 +217,7 @@ describe('locks', () => {
     expect(store.node.volatile.locks.get('x')?.holders).toEqual([{ id: two, mode: 'S' }]);
   });
 
-  it('an upgrade goes before those that wait, as they wait for its holder anyway', () => {
+  it('an upgrade goes ahead of the waiters, which are already blocked by its shared lock', () => {
     const store = new Store();
     const [one, two] = [store.begin(r('x'), a('x', 1)), store.begin(r('x'))];
     const three = store.begin(a('x', 2));
@@ -235,7 +236,7 @@ describe('deadlocks', () => {
     store.step(1, 2, 3, 3, 1, 2);
   };
 
-  it('of a circle of three the youngest is the victim, and what it wrote is undone', () => {
+  it('in a cycle of three, the youngest is the victim and its writes are rolled back', () => {
     const store = new Store();
     circle(store);
     expect(store.outcome(3)).toMatchObject({ kind: 'fail', value: 'victim of a deadlock' });
@@ -245,7 +246,7 @@ describe('deadlocks', () => {
     expect(store.node.volatile.locks.size).toBe(0);
   });
 
-  it('two readers that both want to write are one', () => {
+  it('two readers that both upgrade their locks deadlock', () => {
     const store = new Store();
     store.begin(r('x'), a('x', 1));
     store.begin(r('x'), a('x', 2));
@@ -257,7 +258,7 @@ describe('deadlocks', () => {
 describe('snapshot isolation, section 4.2', () => {
   const options: Options = { concurrency: 'snapshot' };
 
-  it('a transaction reads what had committed when it began, and what it wrote itself', () => {
+  it('a transaction reads its starting snapshot plus its own writes', () => {
     const store = new Store(options);
     const one = store.begin(r('x'), a('x', 1), r('x'), r('y'));
     store.begin(a('y', 2));
@@ -265,7 +266,7 @@ describe('snapshot isolation, section 4.2', () => {
     expect(store.reads(one)).toEqual([[], [1], []]);
   });
 
-  it('the first committer wins, whoever wrote first', () => {
+  it('the first committer wins, regardless of which transaction wrote first', () => {
     const store = new Store(options);
     store.begin(a('x', 1));
     store.begin(a('x', 2));
@@ -274,7 +275,7 @@ describe('snapshot isolation, section 4.2', () => {
     expect(store.outcome(1)).toMatchObject({ kind: 'fail', value: 'first committer wins: x was written meanwhile' });
   });
 
-  it('versions are kept for as long as a running transaction may ask for them, and no longer', () => {
+  it('versions are kept exactly as long as a running transaction may read them', () => {
     const store = new Store(options);
     const reader = store.begin(r('x'), r('x'));
     for (const value of [1, 2, 3]) {
@@ -291,7 +292,7 @@ describe('snapshot isolation, section 4.2', () => {
 describe('optimistic, Kung and Robinson', () => {
   const options: Options = { concurrency: 'optimistic' };
 
-  it('is refused when one that committed since its start wrote what it has read', () => {
+  it('aborts a transaction if a key that it read was overwritten after it started', () => {
     const store = new Store(options);
     store.begin(r('x'), a('y', 1));
     store.begin(a('x', 2));
@@ -299,7 +300,7 @@ describe('optimistic, Kung and Robinson', () => {
     expect(store.outcome(1)).toMatchObject({ kind: 'fail', value: 'validation failed: x was written meanwhile' });
   });
 
-  it('and not when it wrote what was only written, nor when it had committed before the start', () => {
+  it('allows conflicts on keys that were only written, and commits from before the start', () => {
     const store = new Store(options);
     store.begin(a('x', 1));
     store.begin(a('x', 2));
@@ -310,7 +311,7 @@ describe('optimistic, Kung and Robinson', () => {
     expect(store.reads(3)).toEqual([[2, 1]]);
   });
 
-  it('write sets are kept for as long as somebody is validated against them', () => {
+  it('keeps write sets as long as a running transaction must be validated against them', () => {
     const store = new Store(options);
     const long = store.begin(r('y'), r('y'));
     const short = store.begin(a('x', 1));
@@ -329,7 +330,7 @@ describe('the log', () => {
     }
   }
 
-  it('after a crash: what had committed is there, what was under way is not', () => {
+  it('recovers committed transactions after a crash, and discards running ones', () => {
     const store = new Store({ checkpointEvery: 3 });
     fill(store, 1, 8);
     const open = store.begin(a('x', 9));
@@ -339,7 +340,7 @@ describe('the log', () => {
     expect(store.node.volatile.commits).toBe(8);
   });
 
-  it('the old checkpoint with the shorter log, or the new one with the longer log, make the same state', () => {
+  it('gives the same state from the old checkpoint and shorter log as from the new checkpoint and longer log', () => {
     const store = new Store({ checkpointEvery: 3 });
     fill(store, 1, 5);
     const old = structuredClone(store.node.durable);
@@ -357,7 +358,7 @@ describe('the log', () => {
     }
   });
 
-  it('a record that was torn is cut off; one that is damaged otherwise halts the store', () => {
+  it('truncates a torn record, and halts on any other damage', () => {
     const store = new Store();
     fill(store, 1, 3);
     store.node.crash().restart([{ field: 'log', index: 2, kind: 'torn' }]);
@@ -367,7 +368,7 @@ describe('the log', () => {
   });
 });
 
-it('who comes when too many are running is sent away', () => {
+it('a transaction is rejected when too many are running', () => {
   const store = new Store({ runningMax: 1 });
   store.begin(r('x'));
   store.begin(r('x'));

@@ -10,7 +10,7 @@ const SEEDS = ['1', '2', '3', '4', '5'];
 
 const STORMY = ['transactions/stormy', 'transactions/stormy-snapshot', 'transactions/stormy-optimistic'];
 
-describe('swarms find nothing', () => {
+describe('swarms find no violation', () => {
   it.each(STORMY)('%s', (name) => {
     for (let seed = 1; seed <= 12; seed++) {
       const { added } = drawSwarm(named(name), `${seed}`);
@@ -20,7 +20,7 @@ describe('swarms find nothing', () => {
   });
 });
 
-describe('what a level allows, a stronger one does not', () => {
+describe('a stronger level prevents the anomaly of a weaker level', () => {
   it.each([
     ['transactions/dirty-read', { 'options.level': 'read-committed' }],
     ['transactions/fuzzy-read', { 'options.level': 'serializable' }],
@@ -37,7 +37,7 @@ describe('what a level allows, a stronger one does not', () => {
   });
 });
 
-describe('a bank: no audit finds another sum, until something lets updates get lost or be seen by halves', () => {
+describe('the bank total is constant unless lost updates or read skew are possible', () => {
   const sums = (settings: Readonly<Record<string, string>>, bug?: string): string[] =>
     SEEDS.flatMap((seed) => {
       const scenario = withSettings(named('transactions/bank'), settings);
@@ -63,8 +63,8 @@ describe('a bank: no audit finds another sum, until something lets updates get l
   });
 });
 
-describe('a scenario whose check names a level of isolation', () => {
-  it('is told with the anomaly, the transactions, and the time', () => {
+describe('a scenario that checks an isolation level', () => {
+  it('reports the anomaly, the transactions and the time', () => {
     const [violation] = runScenario(named('transactions/write-skew'), { seed: '1' }).violations;
     expect(violation).toMatchObject({
       property: 'serializable',
@@ -74,19 +74,19 @@ describe('a scenario whose check names a level of isolation', () => {
     expect((violation!.evidence as { readonly operations: readonly number[] }).operations).toHaveLength(2);
   });
 
-  it('allows what the level allows', () => {
+  it('accepts anomalies that the level allows', () => {
     const weaker = withSettings(named('transactions/write-skew'), { 'check.isolation': 'snapshot-isolation' });
     expect(runScenario(weaker, { seed: '1' }).verdict).toBe('ok');
   });
 
-  it('refuses a level that is none, and a model besides', () => {
+  it('rejects an unknown level, and a level combined with a model', () => {
     const scenario = named('transactions/write-skew');
     expect(() => withSettings(scenario, { 'check.isolation': 'serialisable' })).toThrow(/check\.isolation/);
     expect(() => withSettings(scenario, { 'check.model': 'kv' })).toThrow(/check/);
   });
 });
 
-describe('laws', () => {
+describe('determinism and bounds', () => {
   it.each(STORMY)('%s', (name) => {
     const config = { ...simulationConfig(named(name), { seed: '3' }), until: ms(4000) };
     assertReplaysIdentically(config);
@@ -95,42 +95,39 @@ describe('laws', () => {
   });
 });
 
-it.each(['locking', 'snapshot', 'optimistic'] as const)(
-  'an hour of %s leaves no more behind than a minute',
-  (concurrency) => {
-    const txn = (args: readonly (readonly [string, string, string | null])[]) => ({
-      request: 'txn',
-      args: args.map((step) => [...step]),
-    });
-    const simulation = new Simulation({
-      protocol: transactions,
-      nodes: 1,
-      seed: '1',
-      options: { concurrency },
-      until: seconds(3600),
-      clients: {
-        count: 3,
-        rate: 1,
-        keys: 3,
-        operations: [
-          txn([
-            ['r', '$key', null],
-            ['w', '$key', '$unique'],
-          ]),
-          txn([
-            ['r', 'x', null],
-            ['r', 'y', null],
-          ]),
-        ],
-      },
-    });
-    expect(simulation.run().violations).toEqual([]);
-    const [{ durable, volatile }] = simulation.world.nodes as unknown as [
-      { durable: ReturnType<typeof transactions.durable>; volatile: ReturnType<typeof transactions.volatile> },
-    ];
-    expect(durable.log.length).toBeLessThan(2 * 50);
-    expect(volatile.running.size).toBeLessThan(3);
-    expect(volatile.locks.size + volatile.validated.length).toBeLessThan(5);
-    for (const versions of volatile.versions.values()) expect(versions.length).toBeLessThan(4);
-  },
-);
+it.each(['locking', 'snapshot', 'optimistic'] as const)('the state of %s stays bounded over an hour', (concurrency) => {
+  const txn = (args: readonly (readonly [string, string, string | null])[]) => ({
+    request: 'txn',
+    args: args.map((step) => [...step]),
+  });
+  const simulation = new Simulation({
+    protocol: transactions,
+    nodes: 1,
+    seed: '1',
+    options: { concurrency },
+    until: seconds(3600),
+    clients: {
+      count: 3,
+      rate: 1,
+      keys: 3,
+      operations: [
+        txn([
+          ['r', '$key', null],
+          ['w', '$key', '$unique'],
+        ]),
+        txn([
+          ['r', 'x', null],
+          ['r', 'y', null],
+        ]),
+      ],
+    },
+  });
+  expect(simulation.run().violations).toEqual([]);
+  const [{ durable, volatile }] = simulation.world.nodes as unknown as [
+    { durable: ReturnType<typeof transactions.durable>; volatile: ReturnType<typeof transactions.volatile> },
+  ];
+  expect(durable.log.length).toBeLessThan(2 * 50);
+  expect(volatile.running.size).toBeLessThan(3);
+  expect(volatile.locks.size + volatile.validated.length).toBeLessThan(5);
+  for (const versions of volatile.versions.values()) expect(versions.length).toBeLessThan(4);
+});

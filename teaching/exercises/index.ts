@@ -3,4 +3,5 @@ import type { Exercise } from './exercise.js';
 
 export { goalName, inputOfGoal, scenarioOfGoal, type Exercise, type Goal } from './exercise.js';
 
+/** The built-in exercises. */
 export const exercises: readonly Exercise[] = [election];

@@ -60,8 +60,8 @@ describe.skipIf(browserMissing)('the cap --html page', () => {
     const opened = await openPage(browser, capPage([REPORT]));
     const figures = (await opened.page.locator('details table').textContent())!;
     expect(figures).toContain('n1 50/100, n2 50/100');
-    expect(figures).toContain('reads 3 errors, 2 silent of 10, writes 0 errors, 0 silent of 10');
-    expect(figures).toContain('after 0.19 s1234567');
+    expect(figures).toContain('reads 3 errors and 2 timeouts out of 10, writes 0 errors and 0 timeouts out of 10');
+    expect(figures).toContain('after 190 ms1234567');
     await opened.close();
   });
 

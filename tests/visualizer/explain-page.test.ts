@@ -41,12 +41,12 @@ describe.skipIf(browserMissing)('the explain --html page', () => {
     expect(await page.locator('script, img').count()).toBe(0);
     expect(await page.evaluate('window.broken')).toBeUndefined();
     expect(await page.locator('h2').allTextContents()).toEqual([
-      'Which of its faults suffice',
-      'What it needs',
-      'Where it turned',
-      'Where the planted bug struck',
-      'How it came about',
-      'The repro',
+      'Faults sufficient to cause the failure',
+      'Needed to reproduce',
+      'Turning point',
+      'Effect of the planted bug',
+      'Causal chain',
+      'Repro',
     ]);
     expect(await page.locator('.chain li').count()).toBe(4);
     expect(JSON.parse((await page.locator('.repro').textContent())!)).toMatchObject({ scenario: EVIL });

@@ -26,9 +26,9 @@ describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
     };
     await page.keyboard.press('PageDown');
     await page.getByRole('heading', { name: 'Ask' }).waitFor();
-    await page.getByRole('radio', { name: 'Nothing works any more' }).focus();
+    await page.getByRole('radio', { name: 'The cluster stops working' }).focus();
     await page.keyboard.press('Space');
-    expect(await page.locator('.question [role=status]').innerText()).toContain('✗ Three of five');
+    expect(await page.locator('.question [role=status]').innerText()).toContain('✗ No. Three of the five');
     await page.keyboard.press('ArrowDown');
     expect(await page.locator('.question [role=status]').innerText()).toContain('✓ Right.');
 
@@ -43,7 +43,7 @@ describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
     await press('show solution');
     await expect
       .poll(() => page.locator('.task').innerText(), { timeout: 30_000 })
-      .toMatch(/✓ Done\.\n+Say here what there is to see now/);
+      .toMatch(/✓ Done\.\n+Describe what has changed/);
     // Playback pauses at the event that the task's check looks for: a new leader.
     await page.keyboard.press('Space');
     await expect

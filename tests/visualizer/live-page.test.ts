@@ -298,7 +298,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await page.goto(`${address.split('#')[0]!}#scenario=raft/no-such-thing`);
     await expect
       .poll(() => page.locator('main').innerText(), { timeout: 30_000 })
-      .toContain('there is no scenario "raft/no-such-thing"');
+      .toContain('unknown scenario "raft/no-such-thing"');
     await close();
   });
 });

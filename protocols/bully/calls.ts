@@ -4,7 +4,7 @@ import type { Bully, Calls, Phase } from './shape.js';
 export type Site = Node<Bully>;
 
 /** An upper bound on the number of calls that a node makes in one incarnation. */
-const CALLS_A_LIFE = 1_000_000_000;
+const CALLS_PER_INCARNATION = 1_000_000_000;
 
 type Called = 'AreYouThere' | 'AreYouNormal' | 'Halt' | 'NewCoordinator' | 'Ready';
 
@@ -12,9 +12,9 @@ type Called = 'AreYouThere' | 'AreYouNormal' | 'Halt' | 'NewCoordinator' | 'Read
  * The paper's `CALL proc(j, …), ONTIMEOUT …`, sent to several nodes in parallel. The call completes when all targets
  * have responded, or after `callMs`. A node has only one call in progress, so a new call replaces the previous one.
  */
-export function call(node: Site, phase: Phase, type: Called, whom: readonly NodeId[]): void {
-  const number = begin(node, phase, whom, whom.length === 0 ? 0 : node.options.callMs);
-  for (const peer of whom) node.send(peer, { type, call: number });
+export function call(node: Site, phase: Phase, type: Called, targets: readonly NodeId[]): void {
+  const number = begin(node, phase, targets, targets.length === 0 ? 0 : node.options.callMs);
+  for (const peer of targets) node.send(peer, { type, call: number });
 }
 
 /** Waits for `forMs` milliseconds without expecting a `Response`. */
@@ -22,9 +22,9 @@ export function wait(node: Site, phase: Phase, forMs: number): void {
   begin(node, phase, [], forMs);
 }
 
-function begin(node: Site, phase: Phase, whom: readonly NodeId[], forMs: number): number {
-  const number = node.durable.lives * CALLS_A_LIFE + ++node.volatile.callsMade;
-  node.volatile.calls = { phase, number, awaited: [...whom], yes: [], no: [] };
+function begin(node: Site, phase: Phase, targets: readonly NodeId[], forMs: number): number {
+  const number = node.durable.lives * CALLS_PER_INCARNATION + ++node.volatile.callsMade;
+  node.volatile.calls = { phase, number, awaited: [...targets], yes: [], no: [] };
   node.setTimer('onTimeout', ms(forMs), { number });
   return number;
 }

@@ -84,8 +84,10 @@ function atRest(name: string, { says, source, broken }: AtRest): Invariant<Bully
       if (whyNotAtRest(world) !== null) return null;
       const up = world.nodes.filter((node) => node.up);
       const since = repairedAt(up[0]!);
-      const told = up.map((node) => broken(node, world)).find((sentence) => sentence !== null);
-      return told === undefined ? null : `${told}, although there have been no failures since ${formatDuration(since)}`;
+      const violation = up.map((node) => broken(node, world)).find((sentence) => sentence !== null);
+      return violation === undefined
+        ? null
+        : `${violation}, although there have been no failures since ${formatDuration(since)}`;
     },
   });
 }

@@ -9,6 +9,7 @@ import { timeoutMsMin, type Bully, type Calls } from './shape.js';
 
 export type { Bully } from './shape.js';
 
+/** Garcia-Molina's bully election, with a textbook variant and a partition-tolerant quorum variant. */
 export const bully = defineProtocol<Bully>({
   name: 'bully',
   source: 'Garcia-Molina 1982',
@@ -34,7 +35,7 @@ export const bully = defineProtocol<Bully>({
   /** Recovery(i): a restarted node has lost its volatile state and starts an election. */
   onStart(node) {
     node.durable.lives++;
-    watch(node);
+    armTimeout(node);
     if (node.options.electsAtStart) callElection(node);
   },
 
@@ -52,7 +53,7 @@ export const bully = defineProtocol<Bully>({
     AreYouNormal: (node, { call }, from) => respond(node, from, call, follows(node, from)),
     Halt(node, { call }, from) {
       halt(node, from);
-      watch(node);
+      armTimeout(node);
       respond(node, from, call, true);
     },
     NewCoordinator: (node, { call }, from) => respond(node, from, call, newCoordinator(node, from)),
@@ -69,7 +70,7 @@ export const bully = defineProtocol<Bully>({
     check,
     /** Timeout(i): probes the coordinator, or starts an election if there is none. */
     timeout(node) {
-      watch(node);
+      armTimeout(node);
       const { s, c, calls } = node.volatile;
       if (calls !== null) return; // A call is already in progress.
       if (c === null || (s !== 'Normal' && s !== 'Reorganization')) return callElection(node);
@@ -119,7 +120,7 @@ function follows({ volatile: { s, c } }: Site, coordinator: string): boolean {
   return s === 'Normal' && c === coordinator;
 }
 
-function watch(node: Site): void {
+function armTimeout(node: Site): void {
   const least = ms(timeoutMsMin(node));
   node.setTimer('timeout', node.random.integer('timeout', least, 2 * least));
 }

@@ -28,6 +28,7 @@ export interface Calls {
   no: NodeId[];
 }
 
+/** The shape of the bully election: the types of its options, state and events. */
 export interface Bully {
   options: {
     /**

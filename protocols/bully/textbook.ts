@@ -7,7 +7,7 @@ import { timeoutMsMin } from './shape.js';
 
 /** Sends ELECTION to all higher nodes. Each live recipient answers and starts its own election. */
 export function electionByTextbook(node: Site): void {
-  if (isAtIt(node)) return;
+  if (isElecting(node)) return;
   node.mark('election');
   for (const peer of above(node)) node.send(peer, { type: 'Election' });
   Object.assign(node.volatile, { s: 'Election', c: null });
@@ -26,7 +26,7 @@ export function answered(node: Site): void {
   if (node.volatile.calls?.phase === 'Election') wait(node, 'Announcement', timeoutMsMin(node));
 }
 
-function isAtIt({ volatile: { calls } }: Site): boolean {
+function isElecting({ volatile: { calls } }: Site): boolean {
   return calls?.phase === 'Election' || calls?.phase === 'Announcement';
 }
 

@@ -8,6 +8,7 @@ import type { ChangRoberts } from './shape.js';
 
 type Process = Node<ChangRoberts>;
 
+/** The Chang–Roberts leader election on an asynchronous, unidirectional ring. */
 export const changRoberts = defineProtocol<ChangRoberts>({
   name: 'chang-roberts',
   source: 'Chang, Roberts 1979',

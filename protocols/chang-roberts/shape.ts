@@ -1,6 +1,7 @@
 import type { ElectionStatus } from '../parts/election-properties.js';
 import type { Numbering } from '../parts/identities.js';
 
+/** The shape of the Chang–Roberts election: the types of its options, state and events. */
 export interface ChangRoberts {
   options: Numbering & {
     /** The nodes that start an election; empty means all. The others join when they receive a message. */

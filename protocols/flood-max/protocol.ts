@@ -9,6 +9,7 @@ import type { FloodMax } from './shape.js';
 
 type Process = Node<FloodMax>;
 
+/** FloodMax leader election on any connected synchronous network (Lynch 1996, section 4.1). */
 export const floodMax = defineProtocol<FloodMax>({
   name: 'flood-max',
   source: 'Lynch 1996, section 4.1',

@@ -3,6 +3,7 @@ import type { Numbering } from '../parts/identities.js';
 import type { Rounds } from '../parts/rounds.js';
 import type { TopologyName } from '../parts/topology.js';
 
+/** The shape of FloodMax: the types of its options, state and events. */
 export interface FloodMax {
   options: Numbering & {
     topology: TopologyName;

@@ -9,6 +9,7 @@ import type { Incoming, Lcr } from './shape.js';
 
 type Process = Node<Lcr>;
 
+/** The Le Lann–Chang–Roberts leader election on a synchronous ring (Lynch 1996, section 3.3). */
 export const lcr = defineProtocol<Lcr>({
   name: 'lcr',
   source: 'Lynch 1996, section 3.3, after Le Lann 1977 and Chang, Roberts 1979',

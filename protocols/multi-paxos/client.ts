@@ -1,7 +1,7 @@
 import type { NodeId, RequestRef, Session } from '../../engine/index.js';
 import { readKey, type KeyValueCommand } from '../parts/key-value.js';
 import { commandName } from '../parts/sessions.js';
-import { hasPromises, configurationOf, isOneToCome, isSettled, isWithinWindow } from './configuration.js';
+import { hasPromises, configurationOf, hasPendingConfiguration, isSettled, isWithinWindow } from './configuration.js';
 import { propose } from './proposing.js';
 import { quorumProblem } from './quorums.js';
 import type { Entry, MultiPaxos, MultiPaxosNode } from './shape.js';
@@ -58,6 +58,6 @@ export function onReconfigure(
   if (configuration.length === 0 || !different) return node.fail(ref, 'no set of nodes');
   const problem = quorumProblem({ members: configuration, options });
   if (problem !== null && !node.bug('accepts-unsafe-quorums')) return node.fail(ref, `unsafe quorums: ${problem}`);
-  if (isOneToCome(volatile) || !isSettled(node)) return node.redirect(ref, null);
+  if (hasPendingConfiguration(volatile) || !isSettled(node)) return node.redirect(ref, null);
   proposeFor(node, ref, { op: 'reconfigure', configuration }, session);
 }

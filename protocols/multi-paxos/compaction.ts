@@ -45,7 +45,7 @@ function forgetChosen(node: MultiPaxosNode, upTo: number): void {
  * Discards the votes covered by the snapshot. Called before recording a vote, and never in the step that writes the
  * snapshot.
  */
-export function cutVotes(durable: MultiPaxosDurable): void {
+export function discardCoveredVotes(durable: MultiPaxosDurable): void {
   const upTo = snapshotSlot(durable);
   if (durable.votes.size === 0 || upTo === 0) return;
   const first = durable.votes.keys().next().value;
@@ -80,7 +80,7 @@ export function installSnapshot(node: MultiPaxosNode, snapshot: DeepReadonly<Sna
  */
 export function restore(node: MultiPaxosNode): void {
   const { durable, volatile } = node;
-  cutVotes(durable);
+  discardCoveredVotes(durable);
   if (durable.snapshot !== null) durable.maxBal = laterBallot(durable.maxBal, durable.snapshot.bal);
   for (const { bal } of durable.votes.values()) durable.maxBal = laterBallot(durable.maxBal, bal);
   volatile.configurations = copyOfConfigurations(durable.snapshot?.configurations ?? initialConfigurations(node));

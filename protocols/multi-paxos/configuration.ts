@@ -41,7 +41,7 @@ export function currentConfiguration(volatile: Volatile): PlacedConfiguration {
 }
 
 /** True if a configuration has been chosen but does not yet apply to the next slot. */
-export function isOneToCome({ configurations, executed }: Volatile): boolean {
+export function hasPendingConfiguration({ configurations, executed }: Volatile): boolean {
   const latest = configurations[configurations.length - 1];
   return latest !== undefined && latest.from > executed + 1;
 }
@@ -80,7 +80,7 @@ export function isMember(id: NodeId, volatile: Volatile): boolean {
  * True if the node may run for leader. A former member may do so until it has retired, because it may be the only node
  * that knows about the new configuration.
  */
-export function mayStand(node: {
+export function mayCampaign(node: {
   readonly id: NodeId;
   readonly durable: Pick<DeepReadonly<MultiPaxosDurable>, 'retired'>;
   readonly volatile: Volatile;
@@ -97,7 +97,7 @@ function isFormer(id: NodeId, { configurations }: Volatile): boolean {
 /**
  * Returns the recipients of the leader's heartbeats: the members of the previous, current and pending configurations.
  */
-export function audience({ id, volatile }: MultiPaxosNode): NodeId[] {
+export function heartbeatRecipients({ id, volatile }: MultiPaxosNode): NodeId[] {
   const found: NodeId[] = [];
   for (const { members } of volatile.configurations) {
     for (const member of members) if (member !== id && !found.includes(member)) found.push(member);

@@ -4,7 +4,7 @@ import { followLeader, promise, refusesOlder, stepDown } from './ballots.js';
 import { currentConfiguration, retireIfNotNeeded } from './configuration.js';
 import { askPromises } from './leadership.js';
 import { catchUp, learnUpTo } from './learning.js';
-import { askAgain, sendHeartbeats } from './proposing.js';
+import { retransmitProposals, sendHeartbeats } from './proposing.js';
 import { phase2Quorum } from './quorums.js';
 import type { MultiPaxos, MultiPaxosNode } from './shape.js';
 
@@ -15,7 +15,7 @@ export function onHeartbeatTimer(node: MultiPaxosNode): void {
     node.mark('lost-quorum', undefined, 'no quorum answers it any more');
     return stepDown(node);
   }
-  askAgain(node);
+  retransmitProposals(node);
   askPromises(node);
   sendHeartbeats(node);
 }

@@ -49,7 +49,7 @@ export const agreement: Invariant<MultiPaxos> = invariant({
         learned.set(slot, { entry: copyOfEntry(entry), at: id });
         forgetOldest(learned);
       } else if (!sameEntry(known.entry, entry)) {
-        const [first, second] = showApart(known.entry, entry);
+        const [first, second] = showDistinctly(known.entry, entry);
         return `two commands were learned for slot ${slot}: ${first} by ${known.at} and ${second} by ${id}`;
       }
     }
@@ -78,7 +78,7 @@ function sameFields(a: object, b: object): boolean {
  * Formats two entries so that they can be distinguished. Retries have the same command and differ only in their request
  * IDs.
  */
-function showApart(a: Entry, b: Entry): string[] {
+function showDistinctly(a: Entry, b: Entry): string[] {
   const areAlike = showEntry(a) === showEntry(b);
   return [a, b].map((entry) => (areAlike ? `${showEntry(entry)} [${entry.ref}]` : showEntry(entry)));
 }
@@ -163,7 +163,7 @@ export const oneValuePerBallot: Invariant<MultiPaxos> = invariant({
 
 // -- Ballot Monotonicity --
 
-interface Life {
+interface Observed {
   readonly maxBal: Ballot | null;
   readonly promised: number;
   readonly lastVoted: number;
@@ -174,13 +174,13 @@ export const ballotMonotonicity: Invariant<MultiPaxos> = invariant({
   name: 'Ballot Monotonicity',
   says: 'While an acceptor is up, its promised ballot never decreases, it never promises a ballot below that of a leader it has followed, and it never votes below its promise.',
   source: 'Paxos Made Simple, section 2.2, P1a',
-  memory: () => new Map<string, Life>(),
+  memory: () => new Map<string, Observed>(),
   vacuous: (_, { nodes }) =>
     nodes.some(({ durable }) => durable.maxBal !== null) ? null : 'no acceptor made a promise',
-  afterStep(lives, node) {
+  afterStep(observed, node) {
     const { id, durable, volatile } = node;
     const { maxBal } = durable;
-    const before = lives.get(id);
+    const before = observed.get(id);
     const { promised, lastVoted } = volatile;
     if (
       before === undefined ||
@@ -188,7 +188,7 @@ export const ballotMonotonicity: Invariant<MultiPaxos> = invariant({
       before.promised !== promised ||
       before.lastVoted !== lastVoted
     ) {
-      lives.set(id, { maxBal, promised, lastVoted });
+      observed.set(id, { maxBal, promised, lastVoted });
     }
     const vote = durable.votes.get(lastVoted);
     if (vote !== undefined && compareBallots(vote.bal, maxBal) > 0) {
@@ -198,13 +198,14 @@ export const ballotMonotonicity: Invariant<MultiPaxos> = invariant({
     if (before !== undefined && before.maxBal !== maxBal && compareBallots(following, maxBal) > 0) {
       return `${id} followed the leader of ballot ${showBallot(following)} and then promised the lower ballot ${showBallot(maxBal)}`;
     }
-    if (before === undefined || !isSameLife(before, node) || compareBallots(maxBal, before.maxBal) >= 0) return null;
+    if (before === undefined || !isSameIncarnation(before, node) || compareBallots(maxBal, before.maxBal) >= 0)
+      return null;
     return `the promised ballot of ${id} decreased from ${showBallot(before.maxBal)} to ${showBallot(maxBal)}`;
   },
 });
 
 /** Detects a restart from the volatile counters, which a crash resets. */
-function isSameLife(before: Life, { volatile }: View): boolean {
+function isSameIncarnation(before: Observed, { volatile }: View): boolean {
   return volatile.promised >= before.promised && (volatile.promised > 0 || volatile.lastVoted > 0);
 }
 

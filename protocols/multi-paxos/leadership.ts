@@ -9,14 +9,14 @@ import {
   hasPromises,
   isWithinWindow,
   mayPropose,
-  mayStand,
+  mayCampaign,
 } from './configuration.js';
 import { propose, sendHeartbeats } from './proposing.js';
 import { NOOP, type Entry, type MultiPaxos, type MultiPaxosNode, type Snapshot, type Vote } from './shape.js';
 
 export function onElectionTimer(node: MultiPaxosNode): void {
   if (node.volatile.role === 'leader' || !electionTimedOut(node)) return;
-  if (mayStand(node)) beginBallot(node);
+  if (mayCampaign(node)) beginBallot(node);
   else armElectionTimer(node);
 }
 
@@ -76,7 +76,7 @@ export function onPhase1b(node: MultiPaxosNode, message: MessageOfType<MultiPaxo
   for (const vote of message.votes) if (isOpen(node, vote.slot)) noteReported(node, vote, from);
   volatile.promises.push(from);
   if (message.snapshot !== null) install(node, message.snapshot);
-  leadOn(node);
+  advanceLeadership(node);
 }
 
 /**
@@ -94,7 +94,7 @@ export function onInstallSnapshot(
   { snapshot }: MessageOfType<MultiPaxos, 'InstallSnapshot'>,
 ): void {
   install(node, snapshot);
-  leadOn(node);
+  advanceLeadership(node);
 }
 
 /** A snapshot may contain new configurations. A candidate or leader then needs promises from their acceptors too. */
@@ -137,7 +137,7 @@ function becomeLeader(node: MultiPaxosNode, bal: Ballot): void {
  * Call after receiving promises or executing slots. A candidate may now have a quorum, and a leader may be able to
  * propose more slots.
  */
-export function leadOn(node: MultiPaxosNode): void {
+export function advanceLeadership(node: MultiPaxosNode): void {
   const { volatile } = node;
   const { ballot, role, executed } = volatile;
   if (ballot === null) return;
@@ -145,7 +145,7 @@ export function leadOn(node: MultiPaxosNode): void {
   if (role === 'leader') {
     volatile.nextSlot = Math.max(volatile.nextSlot, executed + 1);
     proposeReported(node);
-  } else if (!mayStand(node)) {
+  } else if (!mayCampaign(node)) {
     stepDown(node);
   } else if (hasPromises(node, currentConfiguration(volatile))) {
     becomeLeader(node, ballot);

@@ -5,7 +5,7 @@ import { commandName, rememberResult, sessionState } from '../parts/sessions.js'
 import { copyValue } from '../parts/values.js';
 import { takeSnapshot } from './compaction.js';
 import { forgetConfigurations, placeConfiguration } from './configuration.js';
-import { askPromises, leadOn } from './leadership.js';
+import { askPromises, advanceLeadership } from './leadership.js';
 import type { Entry, MultiPaxos, MultiPaxosNode, Reconfiguration } from './shape.js';
 
 /**
@@ -57,7 +57,7 @@ export function executeChosen(node: MultiPaxosNode): void {
   if (volatile.executed === before) return;
   takeSnapshot(node);
   if (volatile.configurations !== configurations) askPromises(node);
-  leadOn(node);
+  advanceLeadership(node);
 }
 
 type Outcome = KeyValueResult | typeof REFUSED | undefined;

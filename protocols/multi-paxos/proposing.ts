@@ -1,7 +1,7 @@
 import { ms, type NodeId } from '../../engine/index.js';
 import { stepDown } from './ballots.js';
 import {
-  audience,
+  heartbeatRecipients,
   configurationOf,
   currentConfiguration,
   isMember,
@@ -32,7 +32,7 @@ function askVote(node: MultiPaxosNode, acceptor: NodeId, slot: number, entry: En
 }
 
 /** Retransmits phase 2 (a) requests that have gone unanswered for a heartbeat interval. */
-export function askAgain(node: MultiPaxosNode): void {
+export function retransmitProposals(node: MultiPaxosNode): void {
   const now = node.monotonic();
   for (const [slot, proposal] of node.volatile.proposals) {
     if (now - proposal.sentAt < ms(node.options.heartbeatMs)) continue;
@@ -48,7 +48,8 @@ export function sendHeartbeats(node: MultiPaxosNode): void {
   const { ballot, executed } = node.volatile;
   if (ballot === null) return;
   const settled = isSettled(node) ? currentConfiguration(node.volatile).from : 0;
-  for (const other of audience(node)) node.send(other, { type: 'Heartbeat', bal: ballot, executed, settled });
+  for (const other of heartbeatRecipients(node))
+    node.send(other, { type: 'Heartbeat', bal: ballot, executed, settled });
   node.setTimer('heartbeat', ms(node.options.heartbeatMs));
   if (settled > 0 && !isMember(node.id, node.volatile)) {
     retireIfNotNeeded(node, settled);

@@ -14,7 +14,7 @@ import { onNack } from './ballots.js';
 import { multiPaxosBugs } from './bugs.js';
 import { onCommand, onReconfigure } from './client.js';
 import { restore } from './compaction.js';
-import { mayStand } from './configuration.js';
+import { mayCampaign } from './configuration.js';
 import { onHeartbeat, onHeartbeatReply, onHeartbeatTimer } from './heartbeats.js';
 import { multiPaxosInvariants } from './invariants.js';
 import { onElectionTimer, onInstallSnapshot, onPhase1a, onPhase1b } from './leadership.js';
@@ -142,7 +142,7 @@ export const multiPaxos = defineProtocol<MultiPaxos>({
     'took-snapshot',
   ],
   role: ({ id, durable, volatile }) => ({
-    name: volatile.role === 'follower' && !mayStand({ id, durable, volatile }) ? 'outside' : volatile.role,
+    name: volatile.role === 'follower' && !mayCampaign({ id, durable, volatile }) ? 'outside' : volatile.role,
     term: showBallot(volatile.ballot ?? volatile.following ?? durable.maxBal),
   }),
   invariants: multiPaxosInvariants,

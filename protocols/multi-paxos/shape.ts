@@ -51,6 +51,7 @@ export interface Proposal {
 
 export type MultiPaxosRole = 'follower' | 'candidate' | 'leader';
 
+/** The options of Multi-Paxos. The README in this folder lists their defaults. */
 export interface MultiPaxosOptions {
   /** A node starts a ballot if it hears from no leader for a random time in [min, max] milliseconds. */
   electionTimeoutMsMin: number;
@@ -140,6 +141,7 @@ export interface MultiPaxosVolatile extends ElectionTimerState {
   lastVoted: number;
 }
 
+/** The names of the planted bugs in Multi-Paxos. */
 export type MultiPaxosBug =
   | 'accepts-unsafe-quorums'
   | 'adopts-last-promise'
@@ -155,6 +157,7 @@ export type MultiPaxosBug =
   | 'skips-new-promises'
   | 'reads-local';
 
+/** The shape of Multi-Paxos: the types of its options, state and events. */
 export interface MultiPaxos {
   options: MultiPaxosOptions;
   durable: MultiPaxosDurable;

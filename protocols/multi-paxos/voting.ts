@@ -1,7 +1,7 @@
 import type { MessageOfType, NodeId } from '../../engine/index.js';
 import { sameBallot } from '../parts/ballot.js';
 import { followLeader, promise, refusesOlder } from './ballots.js';
-import { cutVotes, snapshotSlot } from './compaction.js';
+import { discardCoveredVotes, snapshotSlot } from './compaction.js';
 import { configurationOf } from './configuration.js';
 import { executeChosen, learnUpTo } from './learning.js';
 import { phase2Quorum } from './quorums.js';
@@ -16,7 +16,7 @@ export function onPhase2a(node: MultiPaxosNode, message: MessageOfType<MultiPaxo
   if (refusesOlder(node, bal, from)) return;
   promise(node, bal);
   followLeader(node, bal);
-  cutVotes(durable);
+  discardCoveredVotes(durable);
   // A slot covered by the snapshot is already chosen, so the entry must be the same and the vote need not be stored.
   if (slot > snapshotSlot(durable)) {
     durable.votes.set(slot, { slot, bal, entry });

@@ -5,7 +5,7 @@ import type { Paxos, PaxosNode } from './shape.js';
 /** Paxos Made Simple, section 2.2, Phase 1 (b): promise to reject lower ballots, and report the latest vote. */
 export function onPhase1a(node: PaxosNode, { bal }: MessageOfType<Paxos, 'Phase1a'>, from: NodeId): void {
   const { durable, volatile } = node;
-  if (tellOutcome(node, from)) return;
+  if (sendOutcome(node, from)) return;
   const { maxBal, maxVBal, maxVal } = durable.acceptor;
   if (maxBal !== null && compareBallots(bal, maxBal) < 0) {
     node.mark('refused-phase-1', undefined, `it has promised ballot ${showBallot(maxBal)}`);
@@ -34,7 +34,7 @@ export function onPhase2a(node: PaxosNode, { bal, val }: MessageOfType<Paxos, 'P
 }
 
 /** If this node already knows the chosen value, sends it to the proposer and returns true. */
-function tellOutcome(node: PaxosNode, to: NodeId): boolean {
+function sendOutcome(node: PaxosNode, to: NodeId): boolean {
   const { outcome } = node.durable;
   if (outcome === null || to === node.id) return false;
   node.send(to, { type: 'Learned', val: outcome });

@@ -107,7 +107,7 @@ export const integrity: Invariant<Paxos> = invariant({
 
 // -- Ballots --
 
-interface Life {
+interface Observed {
   maxBal: Ballot | null;
   maxVBal: Ballot | null;
   promised: number;
@@ -118,15 +118,15 @@ export const ballotMonotonicity: Invariant<Paxos> = invariant({
   name: 'Ballot Monotonicity',
   says: 'While an acceptor is up, its ballots never decrease and it never votes below its promise.',
   source: 'Paxos Made Simple, section 2.2, P1a',
-  memory: () => new Map<string, Life>(),
+  memory: () => new Map<string, Observed>(),
   vacuous: (_, { nodes }) =>
     nodes.some(({ durable }) => durable.acceptor.maxBal !== null) ? null : 'no acceptor made a promise',
-  afterStep(lives, node) {
+  afterStep(observed, node) {
     const { maxBal, maxVBal } = node.durable.acceptor;
     const { promised } = node.volatile;
-    const before = lives.get(node.id);
-    const alive = before !== undefined && isSameLife(before, node);
-    lives.set(node.id, { maxBal, maxVBal, promised });
+    const before = observed.get(node.id);
+    const alive = before !== undefined && isSameIncarnation(before, node);
+    observed.set(node.id, { maxBal, maxVBal, promised });
     if (compareBallots(maxVBal, maxBal) > 0) {
       return `${node.id} voted in ballot ${showBallot(maxVBal)} but has promised only ballot ${showBallot(maxBal)}`;
     }
@@ -139,7 +139,7 @@ export const ballotMonotonicity: Invariant<Paxos> = invariant({
 });
 
 /** Detects a restart from the volatile counter, which a crash resets. */
-function isSameLife(before: Life, { volatile, durable }: NodeView<Paxos>): boolean {
+function isSameIncarnation(before: Observed, { volatile, durable }: NodeView<Paxos>): boolean {
   if (volatile.promised < before.promised) return false;
   return volatile.promised > 0 || sameBallot(durable.acceptor.maxVBal, before.maxVBal);
 }

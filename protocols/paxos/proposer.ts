@@ -10,23 +10,23 @@ export function onPropose(node: PaxosNode, { ref, args }: Request<Paxos, 'propos
   // The state uses null for "no value yet", so a ballot for null would never reach phase 2.
   if (args.value === null) return node.fail(ref, 'null cannot be proposed');
   volatile.waiting.push(ref);
-  bringForward(node, args.value);
+  submitValue(node, args.value);
 }
 
 /** Handles a value forwarded by a node that considers this node the distinguished proposer. */
 export function onForward(node: PaxosNode, { val }: MessageOfType<Paxos, 'Forward'>, from: NodeId): void {
   const { outcome } = node.durable;
   if (outcome !== null) return node.send(from, { type: 'Learned', val: outcome });
-  bringForward(node, val);
+  submitValue(node, val);
 }
 
-function bringForward(node: PaxosNode, value: Value): void {
+function submitValue(node: PaxosNode, value: Value): void {
   const { volatile } = node;
   volatile.proposal ??= value;
-  if (volatile.phase === 'idle') tryToHaveItChosen(node, volatile.proposal);
+  if (volatile.phase === 'idle') proposeOrForward(node, volatile.proposal);
 }
 
-function tryToHaveItChosen(node: PaxosNode, proposal: Value): void {
+function proposeOrForward(node: PaxosNode, proposal: Value): void {
   const distinguished = distinguishedProposer(node);
   if (distinguished === null || distinguished === node.id) return beginBallot(node);
   node.send(distinguished, { type: 'Forward', val: proposal });
@@ -65,7 +65,7 @@ function retryAfter(node: PaxosNode): Micros {
 
 export function onRetry(node: PaxosNode): void {
   const { proposal } = node.volatile;
-  if (node.durable.outcome === null && proposal !== null) tryToHaveItChosen(node, proposal);
+  if (node.durable.outcome === null && proposal !== null) proposeOrForward(node, proposal);
 }
 
 export function onPhase1b(node: PaxosNode, message: MessageOfType<Paxos, 'Phase1b'>, from: NodeId): void {

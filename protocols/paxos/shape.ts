@@ -11,6 +11,7 @@ export interface Vote {
   readonly val: Value;
 }
 
+/** The options of single-decree Paxos. The README in this folder lists their defaults. */
 export interface PaxosOptions {
   /** The time from the start of a ballot until the proposer starts the next one. */
   timeoutMs: number;
@@ -80,6 +81,7 @@ export interface PaxosVolatile {
   heardAt: Map<NodeId, Micros>;
 }
 
+/** The names of the planted bugs in single-decree Paxos. */
 export type PaxosBug =
   | 'adopts-last-promise'
   | 'forgets-promise'
@@ -88,6 +90,7 @@ export type PaxosBug =
   | 'counts-promises-not-promisers'
   | 'reuses-ballot';
 
+/** The shape of single-decree Paxos: the types of its options, state and events. */
 export interface Paxos {
   options: PaxosOptions;
   durable: PaxosDurable;

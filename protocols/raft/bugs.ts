@@ -1,5 +1,6 @@
 import type { PlantedBug } from '../../engine/index.js';
 
+/** The names of the planted bugs in Raft. */
 export type RaftBug =
   | 'commits-old-term-entries'
   | 'counts-votes-not-voters'

@@ -30,7 +30,7 @@ export function isVoter({ voters, oldVoters }: DeepReadonly<Configuration>, serv
  * configuration may campaign until that configuration is committed (thesis, 4.2.2), because the old voters may still
  * need it as leader.
  */
-export function mayStand({ id, volatile }: RaftNode): boolean {
+export function mayCampaign({ id, volatile }: RaftNode): boolean {
   const { configurations, commitIndex } = volatile;
   for (let place = configurations.length - 1; place >= 0; place -= 1) {
     const { index, configuration } = configurations[place] as PlacedConfiguration;

@@ -1,6 +1,6 @@
 import { ms, type DeepReadonly, type MessageOfType, type NodeId } from '../../engine/index.js';
 import { armElectionTimer, electionTimedOut } from '../parts/election-timer.js';
-import { configuration, mayStand } from './configuration.js';
+import { configuration, mayCampaign } from './configuration.js';
 import { discardCovered, lastLogIndex, lastLogTerm } from './log.js';
 import { leaveJointEarly } from './membership.js';
 import { isQuorum } from './quorum.js';
@@ -15,7 +15,7 @@ import type { Raft, RaftDurable, RaftNode } from './shape.js';
 /** Figure 2, Followers and Candidates: if the election timeout elapses, start an election. */
 export function onElectionTimer(node: RaftNode): void {
   if (node.volatile.role === 'leader' || !electionTimedOut(node)) return;
-  if (!mayStand(node)) {
+  if (!mayCampaign(node)) {
     // A non-voter cannot campaign, but it stops redirecting clients to a leader that has gone silent.
     node.volatile.leader = null;
     armElectionTimer(node);

@@ -40,7 +40,7 @@ export const electionSafety: Invariant<Raft> = invariant({
   memory: () => ({ leaders: new Map<number, string>() }),
   vacuous: ({ leaders }) => (leaders.size > 0 ? null : 'no leader was elected'),
   afterStep({ leaders }, node) {
-    if (node.volatile.role !== 'leader' || !isElectedForGood(node)) return;
+    if (node.volatile.role !== 'leader' || !isVoteSynced(node)) return;
     const term = node.durable.currentTerm;
     const leader = leaders.get(term);
     if (leader === node.id) return;
@@ -56,7 +56,7 @@ export const electionSafety: Invariant<Raft> = invariant({
  * the vote is synced. It sends nothing until the sync, and if it crashes first it may legitimately vote for another
  * server.
  */
-function isElectedForGood({ durable, synced }: View): boolean {
+function isVoteSynced({ durable, synced }: View): boolean {
   return synced === durable || synced.currentTerm >= durable.currentTerm;
 }
 
@@ -267,7 +267,7 @@ function ofTerm(atIndex: readonly FirstSeen[], term: number): FirstSeen | undefi
  * only voter commits an entry in the step that appends it, before the entry is synced. It sends nothing that depends on
  * the entry until the sync, so a crash may legitimately lose that commit.
  */
-function lastThatCounts(node: View, world: World<Raft>, index: number): number {
+function lastDurableCommit(node: View, world: World<Raft>, index: number): number {
   const { durable, synced } = node;
   if (synced === durable) return index;
   const onDisk = logEnd(synced);
@@ -346,7 +346,7 @@ function missingEntry(leader: View, commit: Commit | undefined): string | null {
 
 /** Returns the new commit if this step raised the highest index committed by any leader, otherwise null. */
 function noteCommit(commits: Commit[], node: View, world: World<Raft>): Commit | null {
-  const index = lastThatCounts(node, world, node.volatile.commitIndex);
+  const index = lastDurableCommit(node, world, node.volatile.commitIndex);
   const last = lastOf(commits);
   if (last !== undefined && last.index >= index) return null;
   const term = termIn(node.durable, index);
@@ -388,7 +388,7 @@ export const stateMachineSafety: Invariant<Raft> = invariant({
   afterStep({ applied, upTo }, node, world) {
     const before = upTo.get(node.id) ?? 0;
     if (node.volatile.lastApplied === before) return;
-    const lastApplied = lastThatCounts(node, world, node.volatile.lastApplied);
+    const lastApplied = lastDurableCommit(node, world, node.volatile.lastApplied);
     upTo.set(node.id, lastApplied);
     const included = snapshotEnd(node.durable);
     if (included > before) {

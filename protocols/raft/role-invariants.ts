@@ -22,20 +22,20 @@ export const stateFitsRole: Invariant<Raft> = invariant({
       newest.term = currentTerm;
       newest.leader = node.id;
     }
-    const stands = role === 'candidate' || role === 'pre-candidate';
-    if (stands !== votes.length > 0) return `${node.id} is a ${role} and has ${votes.length} votes`;
-    if (stands && leader !== null) return `${node.id} is campaigning but still considers ${leader} the leader`;
+    const isCampaigning = role === 'candidate' || role === 'pre-candidate';
+    if (isCampaigning !== votes.length > 0) return `${node.id} is a ${role} and has ${votes.length} votes`;
+    if (isCampaigning && leader !== null) return `${node.id} is campaigning but still considers ${leader} the leader`;
     if (role === 'leader')
       return leader === node.id ? null : `${node.id} is the leader but redirects clients to ${leader}`;
     if (leader === node.id) return `${node.id} is a ${role} but redirects clients to itself`;
     if (leader !== null && currentTerm === newest.term && leader !== newest.leader)
       return `${node.id} follows ${leader} in term ${currentTerm}, but the leader of that term is ${newest.leader}`;
-    const kept = keptFromLeading(node);
+    const kept = leftoverLeaderState(node);
     return kept === null ? null : `${node.id} is a ${role} but still has ${kept}`;
   },
 });
 
-function keptFromLeading({ volatile }: View): string | null {
+function leftoverLeaderState({ volatile }: View): string | null {
   if (volatile.reads.length > 0) return 'pending reads';
   if (volatile.change !== null) return 'a pending membership change';
   if (Object.keys(volatile.progress).length > 0) return 'follower progress';

@@ -35,6 +35,7 @@ export interface RaftDurable {
   snapshot: Snapshot | null;
 }
 
+/** A server's role. `pre-candidate` occurs only with the `preVote` option. */
 export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 /** Volatile state on all servers, on candidates and on leaders. */
@@ -132,6 +133,7 @@ export interface PlacedConfiguration {
   readonly configuration: Configuration;
 }
 
+/** The command of a log entry that changes the membership. */
 export interface ConfigurationCommand {
   readonly op: 'configuration';
   readonly configuration: Configuration;
@@ -170,6 +172,7 @@ export interface PendingUpdates extends PendingUpdate {
   later?: PendingUpdate[];
 }
 
+/** A reference to a pending request for a membership change. */
 export type MembershipRequest = RequestRef<Raft, 'addServer' | 'addLearner' | 'removeServer' | 'changeMembers'>;
 
 /** The progress of a new server, which becomes a voter once its log is nearly up to date (thesis, 4.2.1). */
@@ -208,6 +211,7 @@ export interface PendingTransfer {
 
 // -- Messages, timers and requests --
 
+/** The shape of Raft: the types of its options, state and events. */
 export interface Raft {
   options: RaftOptions;
   durable: RaftDurable;
@@ -284,6 +288,7 @@ export type RaftNode = Node<Raft>;
  */
 export type ReadMode = 'readIndex' | 'lease' | 'local';
 
+/** The options of Raft. The README in this folder lists their defaults. */
 export interface RaftOptions {
   /** Election timeouts are drawn uniformly from [min, max] milliseconds, on the server's own clock. */
   electionTimeoutMsMin: number;

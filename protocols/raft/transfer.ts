@@ -1,5 +1,5 @@
 import { ms, type MessageOfType, type NodeId, type Request } from '../../engine/index.js';
-import { configuration, isVoter, mayStand } from './configuration.js';
+import { configuration, isVoter, mayCampaign } from './configuration.js';
 import { startElection } from './election.js';
 import { lastLogIndex } from './log.js';
 import { replicateTo } from './replication.js';
@@ -51,7 +51,7 @@ export function continueTransfer(node: RaftNode): void {
  */
 export function onTimeoutNow(node: RaftNode, { term }: MessageOfType<Raft, 'TimeoutNow'>): void {
   observeTerm(node, term);
-  if (term !== node.durable.currentTerm || !mayStand(node)) return;
+  if (term !== node.durable.currentTerm || !mayCampaign(node)) return;
   node.mark('told-to-stand', { term });
   startElection(node, { mayDepose: true });
 }

@@ -4,7 +4,7 @@ import { isDecided } from './log.js';
 import type { LogRecord, ThreePhaseCommit, Transaction } from './shape.js';
 
 /** Each coordinator failure costs two timeouts to detect, plus at most two more for missing responses. */
-const TIMEOUTS_A_COORDINATOR = 5;
+const TIMEOUTS_PER_COORDINATOR = 5;
 
 /**
  * The purpose of the third phase. A recovered node does not count as operational, and may have to wait for a node that
@@ -22,7 +22,7 @@ const nonBlocking: Invariant<ThreePhaseCommit> = invariant({
     if (since === undefined) memory.byNode.set(node.id, (since = new Map()));
     if (since.size > live.size) for (const txn of since.keys()) if (!live.has(txn)) since.delete(txn);
     if (live.size === 0) return null;
-    const limit = TIMEOUTS_A_COORDINATOR * node.members.length * ms(node.options.timeoutMs);
+    const limit = TIMEOUTS_PER_COORDINATOR * node.members.length * ms(node.options.timeoutMs);
     for (const [txn, { phase }] of live) {
       if (phase === 'recover') continue;
       memory.hasWaited = true;

@@ -26,7 +26,7 @@ export function enter(node: Site, txn: Transaction, live: Omit<Live, 'states'>):
  * Sets the transaction's timer. A coordinator waits one timeout for a response. A participant waits two, so that the
  * coordinator has time to detect another node's failure first.
  */
-export function watch(node: Site, txn: Transaction, times: 1 | 2): void {
+export function armTimeout(node: Site, txn: Transaction, times: 1 | 2): void {
   node.setTimer('timeout', ms(times * node.options.timeoutMs), { txn }, txn);
 }
 
@@ -38,18 +38,18 @@ export function watch(node: Site, txn: Transaction, times: 1 | 2): void {
 export function decide(node: Site, txn: Transaction, decision: Decision, why?: string): void {
   conclude(node, txn, decision, node.id, why);
   node.reply(txn, decision);
-  tellUnacknowledged(node, txn, [...node.peers]);
+  resendDecision(node, txn, [...node.peers]);
 }
 
-export function tellUnacknowledged(node: Site, txn: Transaction, whom: NodeId[]): void {
-  node.volatile.unacknowledged.set(txn, whom);
+export function resendDecision(node: Site, txn: Transaction, targets: NodeId[]): void {
+  node.volatile.unacknowledged.set(txn, targets);
   const state = stateOf(node, txn);
   if (!isDecided(state)) return;
-  for (const peer of whom) tell(node, peer, txn, state);
-  watch(node, txn, 1);
+  for (const peer of targets) sendDecision(node, peer, txn, state);
+  armTimeout(node, txn, 1);
 }
 
-export function tell(node: Site, to: NodeId, txn: Transaction, decision: Decision): void {
+export function sendDecision(node: Site, to: NodeId, txn: Transaction, decision: Decision): void {
   node.send(to, { type: decision === 'commit' ? 'Commit' : 'Abort', txn });
 }
 
@@ -65,7 +65,7 @@ export function learn(node: Site, txn: Transaction, decision: Decision, from: No
     else conclude(node, txn, decision, from);
   }
   node.send(from, { type: 'Done', txn });
-  if (state !== undefined) watch(node, txn, 2);
+  if (state !== undefined) armTimeout(node, txn, 2);
 }
 
 function conclude(node: Site, txn: Transaction, decision: Decision, decider: NodeId, why?: string): void {

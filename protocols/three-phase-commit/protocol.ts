@@ -11,8 +11,8 @@ import {
   learn,
   onDone,
   stateOf,
-  tellUnacknowledged,
-  watch,
+  resendDecision,
+  armTimeout,
   write,
   type Site,
 } from './log.js';
@@ -22,6 +22,7 @@ import { elect, onState, onStateReq, onUrElected, preCommit, terminate } from '.
 
 export type { ThreePhaseCommit, Transaction } from './shape.js';
 
+/** Skeen's three-phase commit. It does not block on crashes, but is unsafe under partitions. */
 export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
   name: 'three-phase-commit',
   source: 'Skeen 1981; Bernstein, Hadzilacos, Goodman 1987, section 7.5',
@@ -50,7 +51,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
       write(node, txn, 'start');
       enter(node, txn, { coordinator: node.id, up: [...node.members], phase: 'votes', awaited: [...node.peers] });
       node.broadcast({ type: 'VoteReq', txn, no });
-      watch(node, txn, 1);
+      armTimeout(node, txn, 1);
     },
   },
 
@@ -66,7 +67,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
         node.mark('abort', { txn }, 'it votes No');
         node.send(coordinator, { type: 'No', txn });
       }
-      watch(node, txn, 2);
+      armTimeout(node, txn, 2);
     },
     Yes(node, { txn }, from) {
       const live = answered(node, txn, from, 'votes');
@@ -83,7 +84,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
       if (live?.phase !== 'follow' || live.coordinator !== from) return;
       write(node, txn, 'pre-commit');
       node.send(from, { type: 'Ack', txn });
-      watch(node, txn, 2);
+      armTimeout(node, txn, 2);
     },
     Ack(node, { txn }, from) {
       if (answered(node, txn, from, 'acks')?.awaited.length === 0) decide(node, txn, 'commit');
@@ -110,7 +111,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
       if (live?.phase === 'recover') return ask(node, txn);
       const missing = node.volatile.unacknowledged.get(txn);
       if (missing?.length === 0) forgetLater(node, txn);
-      else if (missing !== undefined) tellUnacknowledged(node, txn, missing);
+      else if (missing !== undefined) resendDecision(node, txn, missing);
       else if (isDecided(record?.state)) remind(node, txn, record!.decider!);
     },
     forget: (node, { txn }) => forget(node, txn),

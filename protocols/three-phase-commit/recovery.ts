@@ -1,5 +1,15 @@
 import type { NodeId } from '../../engine/index.js';
-import { decide, enter, isDecided, learn, stateOf, tell, tellUnacknowledged, watch, type Site } from './log.js';
+import {
+  decide,
+  enter,
+  isDecided,
+  learn,
+  stateOf,
+  sendDecision,
+  resendDecision,
+  armTimeout,
+  type Site,
+} from './log.js';
 import type { State, Transaction } from './shape.js';
 
 /**
@@ -9,8 +19,8 @@ import type { State, Transaction } from './shape.js';
 export function recover(node: Site): void {
   for (const [txn, { state, decider }] of [...node.durable.log]) {
     if (isDecided(state)) {
-      if (decider === node.id) tellUnacknowledged(node, txn, [...node.peers]);
-      else watch(node, txn, 2);
+      if (decider === node.id) resendDecision(node, txn, [...node.peers]);
+      else armTimeout(node, txn, 2);
     } else if (node.bug('aborts-on-recovery')) {
       decide(node, txn, 'abort');
     } else {
@@ -22,12 +32,12 @@ export function recover(node: Site): void {
 
 export function ask(node: Site, txn: Transaction): void {
   node.broadcast({ type: 'DecisionReq', txn });
-  watch(node, txn, 2);
+  armTimeout(node, txn, 2);
 }
 
 export function onDecisionReq(node: Site, txn: Transaction, from: NodeId): void {
   const state = stateOf(node, txn);
-  if (isDecided(state)) return tell(node, from, txn, state);
+  if (isDecided(state)) return sendDecision(node, from, txn, state);
   if (state === undefined) return decide(node, txn, 'abort', 'it has not voted, so nobody has committed');
   if (node.volatile.live.get(txn)?.phase === 'recover') node.send(from, { type: 'Recovering', txn, state });
 }

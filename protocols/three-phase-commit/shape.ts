@@ -32,6 +32,7 @@ export interface Live {
   states: Map<NodeId, State>;
 }
 
+/** The shape of three-phase commit: the types of its options, state and events. */
 export interface ThreePhaseCommit {
   options: {
     /** The probability that a participant votes Yes, if the request does not list the No voters. */

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../engine/index.js';
-import { decide, isDecided, stateOf, tell, watch, write, type Site } from './log.js';
+import { decide, isDecided, stateOf, sendDecision, armTimeout, write, type Site } from './log.js';
 import type { Live, State, Transaction } from './shape.js';
 
 /** The coordinator has failed, so elect the first node that is believed to be operational. */
@@ -9,12 +9,12 @@ export function elect(node: Site, txn: Transaction, live: Live): void {
   if (elected === node.id) return coordinate(node, txn, live);
   live.coordinator = elected;
   node.send(elected, { type: 'UrElected', txn });
-  watch(node, txn, 2);
+  armTimeout(node, txn, 2);
 }
 
 export function onUrElected(node: Site, txn: Transaction, from: NodeId): void {
   const state = stateOf(node, txn);
-  if (isDecided(state)) return tell(node, from, txn, state);
+  if (isDecided(state)) return sendDecision(node, from, txn, state);
   if (state === undefined) return decide(node, txn, 'abort', 'it was not asked to vote before the coordinator failed');
   const live = node.volatile.live.get(txn);
   if (live?.phase === 'follow') coordinate(node, txn, live);
@@ -29,7 +29,7 @@ function coordinate(node: Site, txn: Transaction, live: Live): void {
   node.mark('new-coordinator', { txn });
   for (const peer of live.awaited) node.send(peer, { type: 'StateReq', txn });
   if (live.awaited.length === 0) return terminate(node, txn, live);
-  watch(node, txn, 1);
+  armTimeout(node, txn, 1);
 }
 
 /** Follows `coordinator`. All nodes before it must have failed, or one of them would have been elected instead. */
@@ -54,7 +54,7 @@ export function onStateReq(node: Site, txn: Transaction, from: NodeId): void {
     live.phase = 'follow';
   }
   node.send(from, { type: 'State', txn, state });
-  watch(node, txn, 2);
+  armTimeout(node, txn, 2);
 }
 
 export function onState(node: Site, txn: Transaction, state: State, from: NodeId): void {
@@ -79,10 +79,10 @@ export function terminate(node: Site, txn: Transaction, live: Live): void {
   preCommit(node, txn, live, uncertain);
 }
 
-export function preCommit(node: Site, txn: Transaction, live: Live, whom: readonly NodeId[]): void {
-  if (whom.length === 0) return decide(node, txn, 'commit');
+export function preCommit(node: Site, txn: Transaction, live: Live, targets: readonly NodeId[]): void {
+  if (targets.length === 0) return decide(node, txn, 'commit');
   live.phase = 'acks';
-  live.awaited = [...whom];
-  for (const peer of whom) node.send(peer, { type: 'PreCommit', txn });
-  watch(node, txn, 1);
+  live.awaited = [...targets];
+  for (const peer of targets) node.send(peer, { type: 'PreCommit', txn });
+  armTimeout(node, txn, 1);
 }

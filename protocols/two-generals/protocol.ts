@@ -1,8 +1,10 @@
 import { defineProtocol, invariant, ms, type Invariant, type Node, type NodeId } from '../../engine/index.js';
 import { COUNT_FROM_0, COUNT_FROM_1, NON_NEGATIVE } from '../parts/option-rules.js';
 
+/** A general's decision at dawn. */
 export type Plan = 'attack' | 'retreat';
 
+/** The shape of the Two Generals protocol: the types of its options, state and events. */
 export interface TwoGenerals {
   options: {
     /** The number of copies of each message. Each copy is delayed or lost independently. */
@@ -17,6 +19,7 @@ export interface TwoGenerals {
      * first.
      */
     rule: 'last-message' | 'first-message';
+    /** The time at which each general decides, on his own clock. */
     dawnMs: number;
   };
   volatile: {
@@ -42,6 +45,7 @@ const coordinatedAttack: Invariant<TwoGenerals> = invariant({
   },
 });
 
+/** The Two Generals problem: a two-node acknowledgement protocol that message loss can always make disagree. */
 export const twoGenerals = defineProtocol<TwoGenerals>({
   name: 'two-generals',
   source: 'Akkoyunlu, Ekanadham, Huber 1975; Gray 1978',

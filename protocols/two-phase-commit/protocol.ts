@@ -8,6 +8,7 @@ export type { Decision, Transaction, TwoPhaseCommit } from './shape.js';
 
 type Site = Node<TwoPhaseCommit>;
 
+/** Two-phase commit, with optional presumed abort, presumed commit and cooperative termination. */
 export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   name: 'two-phase-commit',
   source: 'Bernstein, Hadzilacos, Goodman 1987, chapter 7; Gray 1978; Mohan, Lindsay, Obermarck 1986',
@@ -45,7 +46,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
     for (const [txn, { state, coordinator }] of [...node.durable.log]) {
       if (coordinator === node.id) decide(node, txn, state === 'commit' ? 'commit' : 'abort', node.peers);
       else if (state === 'yes') askForDecision(node, txn, coordinator);
-      else watch(node, txn);
+      else armTimeout(node, txn);
     }
   },
 
@@ -59,7 +60,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
       write(node, txn, 'start', node.id, node.options.presume !== 'abort');
       node.volatile.awaited.set(txn, [...node.peers]);
       node.broadcast({ type: 'VoteReq', txn, no });
-      watch(node, txn);
+      armTimeout(node, txn);
     },
     outcome(node, { ref, args }) {
       const state = find(node, args.txn)?.state ?? 'unknown';
@@ -77,34 +78,34 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
         if (!refused) conclude(node, txn, 'abort', coordinator, isAcknowledged(node, 'abort'), 'it votes No');
         node.send(coordinator, { type: 'No', txn });
       }
-      watch(node, txn);
+      armTimeout(node, txn);
     },
     Yes(node, { txn }, from) {
-      if (find(node, txn)?.state === 'start' && strikeOut(node, txn, from) === 0)
+      if (find(node, txn)?.state === 'start' && removeAwaited(node, txn, from) === 0)
         decide(node, txn, 'commit', node.peers);
     },
     No(node, { txn }, from) {
       const others = node.peers.filter((peer) => peer !== from);
       if (find(node, txn)?.state === 'start') decide(node, txn, 'abort', others, `${from} votes No`);
-      else strikeOut(node, txn, from); // A node that votes No has decided, so the vote counts as an acknowledgement.
+      else removeAwaited(node, txn, from); // A node that votes No has decided, so the vote counts as an acknowledgement.
     },
     Commit: (node, { txn }, from) => learn(node, txn, 'commit', from),
     Abort: (node, { txn }, from) => learn(node, txn, 'abort', from),
     Ack(node, { txn }, from) {
       if (find(node, txn)?.state === 'start') return; // The sender learned of a No vote before this coordinator did.
-      if (strikeOut(node, txn, from) === 0 && node.options.cooperative) node.send(from, { type: 'Forget', txn });
+      if (removeAwaited(node, txn, from) === 0 && node.options.cooperative) node.send(from, { type: 'Forget', txn });
     },
     DecisionReq(node, { txn, coordinator }, from) {
       const state = find(node, txn)?.state;
-      if (state === 'commit' || state === 'abort') return tell(node, from, txn, state);
+      if (state === 'commit' || state === 'abort') return sendDecision(node, from, txn, state);
       if (state !== undefined) return; // This node is also uncertain, or is still collecting votes.
       if (node.id !== coordinator) {
         // This node has not voted, so it may abort unilaterally. Force the record so that it can never vote Yes later.
         conclude(node, txn, 'abort', coordinator, true, 'it was not asked to vote yet');
-        watch(node, txn);
-        tell(node, from, txn, 'abort');
+        armTimeout(node, txn);
+        sendDecision(node, from, txn, 'abort');
       } else if (node.options.presume !== 'nothing') {
-        tell(node, from, txn, node.options.presume);
+        sendDecision(node, from, txn, node.options.presume);
       }
     },
     Forget: (node, { txn }) => forget(node, txn),
@@ -130,10 +131,10 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
       if (state === 'yes') return askForDecision(node, txn, coordinator);
       // Without cooperative termination only the coordinator is ever queried, so a participant may forget its decision.
       if (coordinator === node.id ? awaited.length === 0 : !node.options.cooperative) return forget(node, txn);
-      for (const peer of awaited) tell(node, peer, txn, state);
+      for (const peer of awaited) sendDecision(node, peer, txn, state);
       for (const peer of node.volatile.unflushed.get(txn) ?? []) node.send(peer, { type: 'Flush', txn });
       if (coordinator !== node.id) acknowledge(node, txn, coordinator);
-      watch(node, txn);
+      armTimeout(node, txn);
     },
   },
 
@@ -150,15 +151,15 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
 });
 
 /** Makes the coordinator's decision, or repeats it after a crash. */
-function decide(node: Site, txn: Transaction, decision: Decision, whom: readonly NodeId[], why?: string): void {
+function decide(node: Site, txn: Transaction, decision: Decision, targets: readonly NodeId[], why?: string): void {
   // An abort record need not be forced if a missing record, or a lone `start` record, already implies abort.
   const forced = decision === 'commit' || node.options.presume === 'nothing';
   conclude(node, txn, decision, node.id, forced && !node.bug('forgets-decision'), why);
-  const awaited = isAcknowledged(node, decision) && !node.bug('forgets-before-acknowledged') ? [...whom] : [];
+  const awaited = isAcknowledged(node, decision) && !node.bug('forgets-before-acknowledged') ? [...targets] : [];
   node.volatile.awaited.set(txn, awaited);
-  for (const peer of whom) tell(node, peer, txn, decision);
+  for (const peer of targets) sendDecision(node, peer, txn, decision);
   node.reply(txn, decision);
-  watch(node, txn);
+  armTimeout(node, txn);
 }
 
 /** Handles a decision that a participant receives from the coordinator or from another participant. */
@@ -168,7 +169,7 @@ function learn(node: Site, txn: Transaction, decision: Decision, from: NodeId): 
     if (node.options.cooperative && node.volatile.asked.has(txn)) flush(node, txn);
     // An acknowledgement guarantees that the record is durable.
     conclude(node, txn, decision, record.coordinator, isAcknowledged(node, decision));
-    watch(node, txn);
+    armTimeout(node, txn);
   }
   if (isAcknowledged(node, decision)) acknowledge(node, txn, record?.coordinator ?? from);
 }
@@ -205,7 +206,7 @@ function askForDecision(node: Site, txn: Transaction, coordinator: NodeId): void
   if (times === 2) node.mark('blocked', { txn });
   const message = { type: 'DecisionReq', txn, coordinator } as const;
   for (const peer of node.options.cooperative ? node.peers : [coordinator]) node.send(peer, message);
-  watch(node, txn);
+  armTimeout(node, txn);
 }
 
 /**
@@ -255,17 +256,17 @@ function forget(node: Site, txn: Transaction): void {
 }
 
 /** Removes a node from the awaited list and returns the number of nodes still awaited. */
-function strikeOut(node: Site, txn: Transaction, who: NodeId): number {
+function removeAwaited(node: Site, txn: Transaction, who: NodeId): number {
   const awaited = (node.volatile.awaited.get(txn) ?? []).filter((peer) => peer !== who);
   if (node.volatile.awaited.has(txn)) node.volatile.awaited.set(txn, awaited);
   return awaited.length;
 }
 
-function tell(node: Site, to: NodeId, txn: Transaction, decision: Decision): void {
+function sendDecision(node: Site, to: NodeId, txn: Transaction, decision: Decision): void {
   node.send(to, { type: decision === 'commit' ? 'Commit' : 'Abort', txn });
 }
 
 /** Restarts the transaction's timeout timer. */
-function watch(node: Site, txn: Transaction): void {
+function armTimeout(node: Site, txn: Transaction): void {
   node.setTimer('timeout', ms(node.options.timeoutMs), { txn }, txn);
 }

@@ -15,6 +15,7 @@ export interface LogRecord {
   coordinator: NodeId;
 }
 
+/** The shape of two-phase commit: the types of its options, state and events. */
 export interface TwoPhaseCommit {
   options: {
     /**

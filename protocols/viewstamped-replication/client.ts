@@ -12,9 +12,9 @@ type Ref = RequestRef<ViewstampedReplication>;
 /** Section 4.1, steps 1 to 3: handles a client request. Reads also go through the log unless they are fast reads. */
 export function onCommand(replica: Replica, ref: Ref, command: Entry['command'], session: Session | null): void {
   const { volatile, options } = replica;
-  if (!leads(replica)) return sendAway(replica, ref);
+  if (!leads(replica)) return redirectToPrimary(replica, ref);
   if (session !== null && answersFromTable(replica, ref, session)) return;
-  if (command.op === 'read' && readsAlone(replica)) {
+  if (command.op === 'read' && servesReadLocally(replica)) {
     replica.mark('fast-read');
     return replica.reply(
       ref as RequestRef<ViewstampedReplication, 'read'>,
@@ -39,7 +39,7 @@ function isGroup(configuration: readonly string[]): boolean {
  * Deviation: backups redirect clients to the primary. In the paper, backups drop requests and clients learn the
  * view-number from replies.
  */
-function sendAway(replica: Replica, ref: Ref): void {
+function redirectToPrimary(replica: Replica, ref: Ref): void {
   const { status, viewNumber, behind } = replica.volatile;
   const knows = status === 'normal' || status === 'transitioning' || status === 'shut-down';
   replica.redirect(ref, knows ? primaryOf(replica.volatile, behind ?? viewNumber) : null);
@@ -67,6 +67,6 @@ function answersFromTable(replica: Replica, ref: Ref, session: Session): boolean
   return true;
 }
 
-function readsAlone(replica: Replica): boolean {
+function servesReadLocally(replica: Replica): boolean {
   return replica.bug('reads-local') || (replica.options.fastReads && holdsLease(replica));
 }

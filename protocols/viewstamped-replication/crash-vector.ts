@@ -41,6 +41,6 @@ export function forgetStale(replica: Replica, collected: Map<NodeId, { readonly 
 }
 
 /** Gives this incarnation a number higher than any reported by the f + 1 replicas that responded. */
-export function numberThisLife({ id, volatile }: Replica): void {
+export function assignIncarnation({ id, volatile }: Replica): void {
   volatile.crashVector.set(id, crashes(volatile.crashVector, id) + 1);
 }

@@ -1,6 +1,6 @@
 import type { MessageOfType, NodeId } from '../../engine/index.js';
 import { isPrimary } from './group.js';
-import { leadOn, startLeading } from './leading.js';
+import { sendHeartbeats, startLeading } from './leading.js';
 import { beginRecovery } from './recovery-requests.js';
 import type { Replica, ViewstampedReplication } from './shape.js';
 
@@ -41,7 +41,7 @@ export function beginEpoch(replica: Replica, n: number, configuration: readonly 
   // A replica that learned of the epoch from STARTEPOCH has already entered it when it executes the reconfiguration.
   if (n <= volatile.epochStart) return;
   // Send a last COMMIT in the old epoch, so that the backups also execute the reconfiguration.
-  if (isPrimary(replica)) leadOn(replica);
+  if (isPrimary(replica)) sendHeartbeats(replica);
   enterEpoch(replica, {
     e: volatile.epochNumber + 1,
     v: volatile.lastNormalView,

@@ -23,6 +23,6 @@ export function leads(replica: { readonly id: NodeId; readonly volatile: Volatil
 }
 
 /** Sends a message to all other replicas in the configuration. */
-export function tellOthers(replica: Replica, message: Message<ViewstampedReplication>): void {
+export function sendToOthers(replica: Replica, message: Message<ViewstampedReplication>): void {
   for (const other of replica.volatile.configuration) if (other !== replica.id) replica.send(other, message);
 }

@@ -1,7 +1,7 @@
 import { ms } from '../../engine/index.js';
 import { askStartEpoch } from './epochs.js';
 import { leads } from './group.js';
-import { leadOn } from './leading.js';
+import { sendHeartbeats } from './leading.js';
 import { retryRecovery } from './recovery-requests.js';
 import type { Replica } from './shape.js';
 import { askForState } from './state-transfer.js';
@@ -17,6 +17,6 @@ export function onHeartbeatTimer(replica: Replica): void {
   askStartEpoch(replica);
   if (volatile.status === 'recovering') retryRecovery(replica);
   else if (volatile.status === 'view-change') repeatViewChange(replica);
-  else if (leads(replica)) leadOn(replica);
+  else if (leads(replica)) sendHeartbeats(replica);
   if (volatile.behind !== null) askForState(replica);
 }

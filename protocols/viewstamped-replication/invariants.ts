@@ -340,7 +340,7 @@ export const sameState: Invariant<ViewstampedReplication> = invariant({
 
 // -- Contiguous --
 
-interface Life {
+interface Observed {
   readonly epochNumber: number;
   readonly viewNumber: number;
   readonly commitNumber: number;
@@ -351,7 +351,7 @@ export const contiguous: Invariant<ViewstampedReplication> = invariant({
   name: 'Contiguous',
   says: 'Op-numbers have no gaps, the commit-number never exceeds the log, and view-numbers and commit-numbers never decrease.',
   source: 'Viewstamped Replication Revisited, section 4: the state at a replica',
-  memory: () => ({ lives: new Map<string, Life>(), compared: false }),
+  memory: () => ({ lives: new Map<string, Observed>(), compared: false }),
   vacuous: ({ compared }) => (compared ? null : 'no replica logged an operation or left view 0'),
   afterStep(memory, { id, volatile }) {
     const { lives } = memory;

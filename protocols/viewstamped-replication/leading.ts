@@ -1,5 +1,5 @@
 import type { MessageOfType } from '../../engine/index.js';
-import { tellOthers } from './group.js';
+import { sendToOthers } from './group.js';
 import { opNumber } from './log.js';
 import type { Entry, Replica, ViewstampedReplication } from './shape.js';
 
@@ -19,10 +19,10 @@ export function startLeading(replica: Replica): void {
  * Section 4.1, step 6: sends COMMIT to all backups, and resends the last PREPARE to those that have not acknowledged
  * the requests from before the last heartbeat. Deviation: COMMIT is sent even if the primary is not idle.
  */
-export function leadOn(replica: Replica): void {
+export function sendHeartbeats(replica: Replica): void {
   const { volatile } = replica;
   const { epochNumber: e, viewNumber: v, commitNumber: k, opNumberAtHeartbeat, prepared } = volatile;
-  tellOthers(replica, { type: 'Commit', e, v, k, sentAt: replica.monotonic() });
+  sendToOthers(replica, { type: 'Commit', e, v, k, sentAt: replica.monotonic() });
   const last = volatile.log.at(-1);
   if (last !== undefined && k < opNumberAtHeartbeat) {
     for (const other of volatile.configuration) {

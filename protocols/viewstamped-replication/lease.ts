@@ -31,7 +31,7 @@ export function holdsLease(replica: Replica): boolean {
 }
 
 /** A lease granted before a crash is forgotten but still binding, so assume that one was granted just now. */
-export function keepForgottenLease(replica: Replica): void {
+export function assumeLeaseGranted(replica: Replica): void {
   const { volatile, options } = replica;
   if (options.fastReads && !replica.bug('forgets-lease'))
     volatile.leaseUntil = replica.monotonic() + ms(options.leaseMs);

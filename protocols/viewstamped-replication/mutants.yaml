@@ -1,4 +1,4 @@
-# Mutants that no scenario kills, and why that is right (docs/reference/command.md, Untested code).
+# Mutants that no scenario kills, with the reason why each is harmless (see docs/reference/command.md).
 
 - file: client.ts
   code: status === 'normal' || status === 'transitioning' || status === 'shut-down'
@@ -27,10 +27,10 @@
 - file: client.ts
   code: session.sequence === latest.sequence
   becomes: session.sequence !== latest.sequence
-  why: The client repeats its request, and gets the result from the client-table.
+  why: The client retries and gets the result from the client-table.
 - file: client.ts
   code: waiting.set(latest.opNumber, ref)
-  why: The client repeats its request, and gets the result from the client-table.
+  why: The client retries and gets the result from the client-table.
 - file: crash-vector.ts
   code: count > crashes(volatile.crashVector, replica)
   becomes: count >= crashes(volatile.crashVector, replica)
@@ -38,7 +38,7 @@
 - file: epochs.ts
   code: e < volatile.epochNumber
   becomes: e <= volatile.epochNumber
-  why: The line before has dealt with equal epochs.
+  why: The previous line handles equal epochs.
 - file: execution.ts
   code: entry === undefined
   becomes: "false"
@@ -46,19 +46,19 @@
 - file: following.ts
   code: opNumber(volatile) > k
   becomes: "!(opNumber(volatile) > k)"
-  why: The primary repeats its last PREPARE, which the backup then acknowledges; a surplus PREPAREOK is true as well.
+  why: The primary retransmits its last PREPARE, which the backup then acknowledges. An extra PREPAREOK is also harmless.
 - file: following.ts
   code: opNumber(volatile) > k
   becomes: opNumber(volatile) >= k
-  why: The primary repeats its last PREPARE, which the backup then acknowledges; a surplus PREPAREOK is true as well.
+  why: The primary retransmits its last PREPARE, which the backup then acknowledges. An extra PREPAREOK is also harmless.
 - file: leading.ts
   code: k < opNumberAtHeartbeat
   becomes: k <= opNumberAtHeartbeat
-  why: Repeats a PREPARE that is not needed.
+  why: Only retransmits a PREPARE unnecessarily.
 - file: leading.ts
   code: n < opNumberAtHeartbeat
   becomes: n <= opNumberAtHeartbeat
-  why: Repeats a PREPARE that is not needed.
+  why: Only retransmits a PREPARE unnecessarily.
 - file: lease.ts
   code: volatile.commitNumber < volatile.viewStart
   becomes: volatile.commitNumber <= volatile.viewStart
@@ -70,7 +70,7 @@
 - file: log.ts
   code: n >= logStart
   becomes: n > logStart
-  why: Sends the checkpoint where the log would do.
+  why: Sends the checkpoint when the log alone would be enough.
 - file: log.ts
   code: part.after > volatile.commitNumber
   becomes: part.after >= volatile.commitNumber
@@ -81,11 +81,11 @@
 - file: log.ts
   code: cut <= 0
   becomes: "false"
-  why: The log never starts after the checkpoint, and cutting zero entries changes nothing.
+  why: The log never starts after the checkpoint, and removing zero entries has no effect.
 - file: log.ts
   code: cut <= 0
   becomes: cut < 0
-  why: The log never starts after the checkpoint, and cutting zero entries changes nothing.
+  why: The log never starts after the checkpoint, and removing zero entries has no effect.
 - file: normal.ts
   code: n > volatile.prepared[at]!.n
   becomes: n >= volatile.prepared[at]!.n
@@ -93,7 +93,7 @@
 - file: normal.ts
   code: k > volatile.commitNumber
   becomes: k >= volatile.commitNumber
-  why: There is nothing more to execute then.
+  why: There is nothing new to execute when the values are equal.
 - file: normal.ts
   code: n > highest
   becomes: n >= highest
@@ -129,7 +129,7 @@
   why: Runs only with truncatesEarly, whose scenario expects a violation.
 - file: view-change.ts
   code: replica.setTimer('lease', left)
-  why: The next repeated STARTVIEWCHANGE makes the replica check its lease again.
+  why: The next retransmitted STARTVIEWCHANGE makes the replica check its lease again.
 - file: view-change.ts
   code: primaryOf(volatile, v) !== replica.id
   becomes: "false"
@@ -140,7 +140,7 @@
 - file: view-change.ts
   code: a.vNormal > b.vNormal
   becomes: a.vNormal >= b.vNormal
-  why: The views differ here.
+  why: The views are never equal at this point.
 - file: view-change.ts
   code: a.n > b.n
   becomes: a.n >= b.n

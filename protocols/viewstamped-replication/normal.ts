@@ -1,7 +1,7 @@
 import type { MessageOfType, NodeId } from '../../engine/index.js';
 import { executeUpTo } from './execution.js';
 import { sendPrepareOk } from './following.js';
-import { isPrimary, quorum, tellOthers } from './group.js';
+import { isPrimary, quorum, sendToOthers } from './group.js';
 import { prepareMessage } from './leading.js';
 import { grantLease, noteLease } from './lease.js';
 import { append, opNumber } from './log.js';
@@ -14,7 +14,7 @@ import { hearOfLaterView } from './state-transfer.js';
 export function prepare(replica: Replica, entry: Entry): void {
   const { volatile } = replica;
   append(volatile, entry);
-  tellOthers(replica, prepareMessage(replica, entry));
+  sendToOthers(replica, prepareMessage(replica, entry));
   commitPrepared(replica);
 }
 

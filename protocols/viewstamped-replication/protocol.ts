@@ -43,6 +43,7 @@ function inEpoch<M extends { readonly e: number }>(handle: Handler<M>): Handler<
   };
 }
 
+/** Viewstamped Replication Revisited: a diskless replicated log, with a key-value store on top. */
 export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
   name: 'viewstamped-replication',
   source:

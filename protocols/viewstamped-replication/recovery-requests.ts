@@ -1,7 +1,7 @@
 import type { MessageOfType, NodeId } from '../../engine/index.js';
-import { mergeCrashVector, numberThisLife } from './crash-vector.js';
-import { quorum, tellOthers } from './group.js';
-import { keepForgottenLease } from './lease.js';
+import { mergeCrashVector, assignIncarnation } from './crash-vector.js';
+import { quorum, sendToOthers } from './group.js';
+import { assumeLeaseGranted } from './lease.js';
 import type { Replica, ViewstampedReplication } from './shape.js';
 
 /*
@@ -20,14 +20,14 @@ export function beginRecovery(replica: Replica): void {
   volatile.nonce = `${replica.wall()}.${replica.random.integer('nonce', 0, 0xffff_ffff)}`;
   volatile.numbering = options.crashVectors ? [] : null;
   volatile.recoveryResponses = new Map();
-  keepForgottenLease(replica);
+  assumeLeaseGranted(replica);
   retryRecovery(replica);
 }
 
 export function retryRecovery(replica: Replica): void {
   const { epochNumber: e, nonce: x, numbering, crashVector } = replica.volatile;
-  if (numbering !== null) tellOthers(replica, { type: 'CrashVectorRequest', e, x });
-  else tellOthers(replica, { type: 'Recovery', e, x, crashVector });
+  if (numbering !== null) sendToOthers(replica, { type: 'CrashVectorRequest', e, x });
+  else sendToOthers(replica, { type: 'Recovery', e, x, crashVector });
 }
 
 // -- The preliminary round: crash vectors --
@@ -52,6 +52,6 @@ export function onCrashVectorReply(
   if (!volatile.numbering.includes(from)) volatile.numbering.push(from);
   if (volatile.numbering.length < quorum(volatile.configuration)) return;
   volatile.numbering = null;
-  numberThisLife(replica);
+  assignIncarnation(replica);
   retryRecovery(replica);
 }

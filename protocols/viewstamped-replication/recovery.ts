@@ -60,7 +60,7 @@ function considerRecovered(replica: Replica): void {
   if (answer === undefined || answer.v !== latest || answer.state === null) return;
   const { log, k } = answer.state;
   volatile.recoveryResponses = new Map();
-  volatile.recoverAfter = mayHaveEnded(replica, answer.state);
+  volatile.recoverAfter = possiblyCommittedReconfiguration(replica, answer.state);
   if (!configuration.includes(replica.id)) {
     // The replica is not a member of this group, so it has made no promises that it needs to recover.
     volatile.status = 'waiting';
@@ -80,7 +80,10 @@ function considerRecovered(replica: Replica): void {
  *
  * @returns the op-number of that reconfiguration, or null if there is none.
  */
-function mayHaveEnded(replica: Replica, state: DeepReadonly<NonNullable<Response['state']>>): number | null {
+function possiblyCommittedReconfiguration(
+  replica: Replica,
+  state: DeepReadonly<NonNullable<Response['state']>>,
+): number | null {
   const { epochStart } = replica.volatile;
   const { log, viewStart } = state;
   const end = log.entries.find(({ command, opNumber }) => command.op === 'reconfigure' && opNumber > epochStart);

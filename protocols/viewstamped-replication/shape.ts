@@ -62,6 +62,7 @@ export interface Response {
  */
 export type Status = 'normal' | 'view-change' | 'recovering' | 'waiting' | 'transitioning' | 'shut-down';
 
+/** The options of Viewstamped Replication. The README in this folder lists their defaults. */
 export interface ViewstampedReplicationOptions {
   /** A backup starts a view change if it hears from no primary for a random time in [min, max] milliseconds. */
   electionTimeoutMsMin: number;
@@ -157,6 +158,7 @@ export interface ViewstampedReplicationVolatile extends ElectionTimerState {
   epochStarted: NodeId[];
 }
 
+/** The names of the planted bugs in Viewstamped Replication. */
 export type ViewstampedReplicationBug =
   | 'picks-log-by-op-number'
   | 'counts-messages-not-senders'
@@ -169,6 +171,7 @@ export type ViewstampedReplicationBug =
   | 'serves-after-reconfiguration'
   | 'forgets-next-epoch';
 
+/** The shape of Viewstamped Replication: the types of its options, state and events. */
 export interface ViewstampedReplication {
   options: ViewstampedReplicationOptions;
   volatile: ViewstampedReplicationVolatile;

@@ -72,7 +72,7 @@ export function onGetState(
   const { status, viewNumber, epochNumber: e, commitNumber: k } = volatile;
   if (status === 'normal' && viewNumber >= v) {
     replica.send(from, { type: 'NewState', e, v: viewNumber, log: logAfter(replica, n), n: opNumber(volatile), k });
-  } else if (e > 0 && v === 0) tellOfOldEpoch(replica, n, from);
+  } else if (e > 0 && v === 0) sendOldEpoch(replica, n, from);
 }
 
 /**
@@ -80,7 +80,7 @@ export function onGetState(
  * Later requests are left out, because the receiver is still in view 0 and cannot know in which view they were
  * committed.
  */
-function tellOfOldEpoch(replica: Replica, after: number, to: NodeId): void {
+function sendOldEpoch(replica: Replica, after: number, to: NodeId): void {
   const { epochNumber: e, epochStart, commitNumber } = replica.volatile;
   const log = logAfter(replica, after);
   if (commitNumber < epochStart || log.after > epochStart) return;

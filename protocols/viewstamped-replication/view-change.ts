@@ -3,7 +3,7 @@ import { armElectionTimer, electionTimedOut } from '../parts/election-timer.js';
 import { forgetStale, isStale, mergeCrashVector, STALE } from './crash-vector.js';
 import { executeUpTo } from './execution.js';
 import { enterView, settle } from './following.js';
-import { isPrimary, leads, primaryOf, quorum, tellOthers } from './group.js';
+import { isPrimary, leads, primaryOf, quorum, sendToOthers } from './group.js';
 import { startLeading } from './leading.js';
 import { leaseLeft } from './lease.js';
 import { adoptLog, canUse, logAfter, opNumber, wholeLog } from './log.js';
@@ -35,7 +35,7 @@ function startViewChange(replica: Replica, v: number): void {
   volatile.behind = null;
   volatile.early.clear();
   volatile.waiting.clear();
-  tellOthers(replica, { type: 'StartViewChange', e: volatile.epochNumber, v });
+  sendToOthers(replica, { type: 'StartViewChange', e: volatile.epochNumber, v });
   armElectionTimer(replica);
   considerDoViewChange(replica);
 }
@@ -87,7 +87,7 @@ function report({ volatile }: Replica): Report {
 export function repeatViewChange(replica: Replica): void {
   const { volatile } = replica;
   const { epochNumber: e, viewNumber: v, didViewChange } = volatile;
-  tellOthers(replica, { type: 'StartViewChange', e, v });
+  sendToOthers(replica, { type: 'StartViewChange', e, v });
   const primary = primaryOf(volatile, v);
   if (didViewChange && primary !== replica.id) {
     replica.send(primary, { type: 'DoViewChange', e, v, ...report(replica) });
@@ -135,7 +135,7 @@ function considerStartView(replica: Replica): void {
   replica.mark('started-view', { v, n: opNumber(volatile) });
   if (replica.bug('forgets-client-table')) volatile.underWay.clear();
   const { epochNumber: e, logStart } = volatile;
-  tellOthers(replica, { type: 'StartView', e, v, log: logAfter(replica, logStart), n: opNumber(volatile), k });
+  sendToOthers(replica, { type: 'StartView', e, v, log: logAfter(replica, logStart), n: opNumber(volatile), k });
   volatile.doViewChanges.clear();
   // Step 4: the primary executes the requests known to be committed and resumes normal operation.
   executeUpTo(replica, k);

@@ -50,7 +50,7 @@ export function accept(history: History, txn: Txn): void {
  * proposals. Before that, its disk may have the transaction but not the new epoch, and a quorum of such followers could
  * lose the transaction to a longer history from an earlier epoch.
  */
-export function sayAck(node: ZabNode, zxid: Zxid): void {
+export function sendAck(node: ZabNode, zxid: Zxid): void {
   const { volatile } = node;
   const { leader, acknowledged } = volatile;
   if (leader === null || !acknowledged) return;
@@ -96,7 +96,7 @@ export function commitAcknowledged(node: ZabNode): void {
  * Step ℓ.3.4. COMMIT-LD carries the last committed zxid, rather than the one that the follower acknowledged (issue 3 in
  * ZooKeeper's specification).
  */
-export function sayCommitLeader(node: ZabNode, to: NodeId): void {
+export function sendCommitLeader(node: ZabNode, to: NodeId): void {
   if (to !== node.id) node.send(to, { type: 'COMMIT-LD', zxid: deliveredZxid(node) });
 }
 

@@ -12,19 +12,19 @@ export function onCommand(
   session: Session | null,
 ): void {
   const { volatile, options } = node;
-  if (volatile.phase !== 'broadcast' || volatile.state !== 'leading') return node.redirect(ref, whomToAsk(node));
+  if (volatile.phase !== 'broadcast' || volatile.state !== 'leading') return node.redirect(ref, redirectTarget(node));
   if (volatile.proposals.size >= options.outstandingMax) return node.fail(ref, 'overloaded');
   propose(node, ref, command, session);
 }
 
-function whomToAsk({ id, volatile }: ZabNode): NodeId | null {
+function redirectTarget({ id, volatile }: ZabNode): NodeId | null {
   return volatile.leader === id ? null : volatile.leader;
 }
 
 export function onRead(node: ZabNode, ref: RequestRef<Zab, 'read'>, key: string, session: Session | null): void {
   const { volatile, options } = node;
   if (options.reads === 'broadcast') return onCommand(node, ref, { op: 'read', key }, session);
-  if (volatile.phase !== 'broadcast') return node.redirect(ref, whomToAsk(node));
+  if (volatile.phase !== 'broadcast') return node.redirect(ref, redirectTarget(node));
   if (options.reads === 'local') return node.reply(ref, readKey(volatile.machine.data, key));
   volatile.syncs += 1;
   volatile.syncing.set(volatile.syncs, { ref, key });

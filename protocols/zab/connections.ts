@@ -1,5 +1,5 @@
 import type { NodeId } from '../../engine/index.js';
-import { dismiss, sayEpoch } from './discovery.js';
+import { dismiss, sendCEpoch } from './discovery.js';
 import { lookForLeader, notify } from './looking.js';
 import type { ZabNode } from './shape.js';
 
@@ -19,5 +19,5 @@ export function onReset(node: ZabNode, peer: NodeId): void {
 export function onOpen(node: ZabNode, peer: NodeId): void {
   const { state, phase, leader } = node.volatile;
   if (state === 'looking') notify(node, peer);
-  else if (leader === peer && phase === 'discovery') sayEpoch(node);
+  else if (leader === peer && phase === 'discovery') sendCEpoch(node);
 }

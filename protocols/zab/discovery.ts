@@ -16,10 +16,10 @@ export function follow(node: ZabNode, leader: NodeId): void {
   volatile.leader = leader;
   volatile.heardAt = node.monotonic();
   volatile.early = new Map();
-  sayEpoch(node);
+  sendCEpoch(node);
 }
 
-export function sayEpoch(node: ZabNode): void {
+export function sendCEpoch(node: ZabNode): void {
   const { volatile, durable } = node;
   if (volatile.leader === null) return;
   node.send(volatile.leader, { type: 'CEPOCH', acceptedEpoch: durable.acceptedEpoch, session: volatile.session });
@@ -116,12 +116,12 @@ function acceptEpoch(node: ZabNode, epoch: number): void {
 }
 
 /** ACK-E(f.a, h_f). */
-export function sayAckEpoch(node: ZabNode, promise: boolean): void {
+export function sendAckEpoch(node: ZabNode, promise: boolean): void {
   const { durable, volatile, options } = node;
   if (volatile.leader === null) return;
   const ackEpoch: AckEpoch = {
     currentEpoch: durable.currentEpoch,
-    lastZxid: copyZxid(toldZxid(node)),
+    lastZxid: copyZxid(reportedZxid(node)),
     history: options.synchronization === 'paper' && volatile.leader !== node.id ? durable.history : null,
   };
   if (promise) volatile.promise = { epoch: durable.acceptedEpoch, to: volatile.leader };
@@ -129,7 +129,7 @@ export function sayAckEpoch(node: ZabNode, promise: boolean): void {
   else node.send(volatile.leader, { type: 'ACK-E', ...ackEpoch, promise });
 }
 
-function toldZxid(node: ZabNode): Zxid {
+function reportedZxid(node: ZabNode): Zxid {
   const { durable, options } = node;
   if (options.synchronization === 'zookeeper' && node.bug('keeps-uncommitted')) {
     return deliveredZxid(node);

@@ -66,7 +66,7 @@ function emptySequence(): Sequence {
   return { places: new Map(), placeOf: new Map(), upTo: new Map(), compared: false };
 }
 
-function whyUncompared({ compared }: Sequence): string | null {
+function vacuousReason({ compared }: Sequence): string | null {
   return compared ? null : 'no transaction was delivered by two nodes';
 }
 
@@ -104,7 +104,7 @@ export const totalOrder: Invariant<Zab> = invariant({
   says: 'If some process delivers transaction a before b, then any process that delivers b has already delivered a.',
   source: 'Zab, DSN 2011, section III',
   memory: emptySequence,
-  vacuous: whyUncompared,
+  vacuous: vacuousReason,
   afterStep(sequence, view) {
     for (const { txn, index, elsewhere } of differences(sequence, view)) {
       if (elsewhere === undefined || elsewhere === index) continue;
@@ -119,7 +119,7 @@ export const agreement: Invariant<Zab> = invariant({
   says: 'For any two processes, one has delivered every transaction that the other has.',
   source: 'Zab, DSN 2011, section III',
   memory: emptySequence,
-  vacuous: whyUncompared,
+  vacuous: vacuousReason,
   afterStep(sequence, view) {
     for (const { txn, index, elsewhere } of differences(sequence, view)) {
       const known = sequence.places.get(index);

@@ -1,16 +1,16 @@
-# Mutants that no scenario kills, and why that is right (docs/reference/command.md, Untested code).
+# Mutants that no scenario kills, with the reason why each is harmless (see docs/reference/command.md).
 
 - file: broadcast.ts
   code: leader === null || !acknowledged
   becomes: "false"
-  why: The simulated disk runs one sync at a time, and the sync that covers a proposal after NEWLEADER covers the epoch too.
+  why: The simulated disk runs one sync at a time, so the sync that covers a proposal after NEWLEADER also covers the epoch.
 - file: broadcast.ts
   code: leader === null || !acknowledged
   becomes: leader === null && !acknowledged
-  why: The simulated disk runs one sync at a time, and the sync that covers a proposal after NEWLEADER covers the epoch too.
+  why: The simulated disk runs one sync at a time, so the sync that covers a proposal after NEWLEADER also covers the epoch.
 - file: broadcast.ts
   code: learner.heardAt = node.monotonic()
-  why: The follower's answer to the next PING records that it was heard.
+  why: The follower's reply to the next PING updates heardAt anyway.
 - file: client.ts
   code: volatile.leader === id
   becomes: volatile.leader !== id
@@ -22,19 +22,19 @@
 - file: delivery.ts
   code: volatile.state !== 'leading' || zxid.epoch !== volatile.epoch
   becomes: "false"
-  why: No client waits at a follower, or at a leader that delivers its initial history.
+  why: No client is waiting on a follower, or on a leader that is delivering its initial history.
 - file: delivery.ts
   code: volatile.state !== 'leading' || zxid.epoch !== volatile.epoch
   becomes: volatile.state !== 'leading' && zxid.epoch !== volatile.epoch
-  why: No client waits at a follower, or at a leader that delivers its initial history.
+  why: No client is waiting on a follower, or on a leader that is delivering its initial history.
 - file: delivery.ts
   code: ref === undefined || application.session === 'stale'
   becomes: "false"
-  why: Each proposal of a leader has a waiting client, and a client ignores an answer to a request that it has abandoned.
+  why: Every proposal has a waiting client, and a client ignores a reply to a request that it has abandoned.
 - file: delivery.ts
   code: ref === undefined || application.session === 'stale'
   becomes: ref === undefined && application.session === 'stale'
-  why: Each proposal of a leader has a waiting client, and a client ignores an answer to a request that it has abandoned.
+  why: Every proposal has a waiting client, and a client ignores a reply to a request that it has abandoned.
 - file: delivery.ts
   code: index - options.snapshotAfter + 1
   becomes: index - options.snapshotAfter
@@ -42,7 +42,7 @@
 - file: delivery.ts
   code: cut <= 0
   becomes: cut < 0
-  why: Cutting zero transactions changes nothing.
+  why: Removing zero transactions has no effect.
 - file: discovery.ts
   code: volatile.leader === null
   becomes: "false"
@@ -60,15 +60,15 @@
   why: Only the invariant Promises Rise reads this field.
 - file: discovery.ts
   code: learner.heardAt = node.monotonic()
-  why: ACK-LD records again that the follower was heard, before the leader counts it.
+  why: ACK-LD updates heardAt again before the leader counts this follower.
 - file: election.ts
   code: a.peerEpoch > b.peerEpoch
   becomes: a.peerEpoch >= b.peerEpoch
-  why: The epochs differ here.
+  why: The epochs are never equal at this point.
 - file: election.ts
   code: zxids > 0
   becomes: zxids >= 0
-  why: The zxids differ here.
+  why: The zxids are never equal at this point.
 - file: election.ts
   code: state === 'looking' && vote !== null
   becomes: state === 'looking' || vote !== null
@@ -96,7 +96,7 @@
 - file: synchronization.ts
   code: a.currentEpoch > b.currentEpoch
   becomes: a.currentEpoch >= b.currentEpoch
-  why: The epochs differ here.
+  why: The epochs are never equal at this point.
 - file: synchronization.ts
   code: volatile.promised = new Map()
   why: "Only frees memory: the map is not read again before the next election clears it."

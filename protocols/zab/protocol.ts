@@ -1,12 +1,12 @@
 import { defineProtocol } from '../../engine/index.js';
 import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
 import { COUNT_FROM_1, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
-import { onAck, onCommit, onCommitLeader, onPropose, sayAck } from './broadcast.js';
+import { onAck, onCommit, onCommitLeader, onPropose, sendAck } from './broadcast.js';
 import { zabBugs } from './bugs.js';
 import { onCommand, onRead } from './client.js';
 import { onOpen, onReset } from './connections.js';
 import { restore } from './delivery.js';
-import { onAckEpoch, onCEpoch, onNewEpoch, sayAckEpoch } from './discovery.js';
+import { onAckEpoch, onCEpoch, onNewEpoch, sendAckEpoch } from './discovery.js';
 import { onFinalizeTimer, onNotification } from './election.js';
 import { emptyHistory } from './history.js';
 import { zabInvariants } from './invariants.js';
@@ -21,7 +21,7 @@ import {
   onNewLeader,
   onSnap,
   onTrunc,
-  sayAckLeader,
+  sendAckLeader,
   updateCurrentEpoch,
 } from './synchronization.js';
 
@@ -168,14 +168,14 @@ function onSynced(node: ZabNode, token: Token): void {
   if (token.session !== node.volatile.session) return;
   switch (token.then) {
     case 'ACK-E':
-      return sayAckEpoch(node, token.promise);
+      return sendAckEpoch(node, token.promise);
     case 'currentEpoch':
       return updateCurrentEpoch(node, token.epoch);
     case 'history':
       return logLate(node, token);
     case 'ACK-LD':
-      return sayAckLeader(node, token.epoch, token.zxid);
+      return sendAckLeader(node, token.epoch, token.zxid);
     case 'ACK':
-      return sayAck(node, token.zxid);
+      return sendAck(node, token.zxid);
   }
 }

@@ -3,6 +3,7 @@ import type { KeyValueMachine, KeyValueRequests } from '../parts/key-value.js';
 import type { History, Txn } from './history.js';
 import type { Zxid } from './zxid.js';
 
+/** The options of Zab. The README in this folder lists their defaults. */
 export interface ZabOptions {
   /** The unit of `initLimit` and `syncLimit`. A leader pings its followers and checks its quorum once per tick. */
   tickMs: number;
@@ -155,6 +156,7 @@ export type Token =
       readonly turns: number;
     };
 
+/** The names of the planted bugs in Zab. */
 export type ZabBug =
   | 'proposes-to-acknowledged'
   | 'delivers-whole-history'
@@ -166,6 +168,7 @@ export type ZabBug =
   | 'counts-acks-not-ackers'
   | 'answers-earlier-life';
 
+/** The shape of Zab: the types of its options, state and events. */
 export interface Zab {
   options: ZabOptions;
   durable: ZabDurable;

@@ -1,5 +1,5 @@
 import type { DeepReadonly, MessageOfType, NodeId } from '../../engine/index.js';
-import { accept, commitAcknowledged, countAck, sayCommitLeader } from './broadcast.js';
+import { accept, commitAcknowledged, countAck, sendCommitLeader } from './broadcast.js';
 import { deliverUpTo, restore } from './delivery.js';
 import { copyHistory, indexUpTo, lastIndex, lastZxid, txnAt, txnsAfter, zxidAt, type History } from './history.js';
 import { hearsLeader } from './liveness.js';
@@ -56,7 +56,7 @@ export function sendNewLeader(node: ZabNode, to: NodeId, learner: Learner): void
   learner.newLeaderSent = true;
   if (to === node.id) return acceptNewLeader(node, volatile.epoch, null);
   const byPaper = options.synchronization === 'paper';
-  if (!byPaper) bringUpToDate(node, to, ackEpoch.lastZxid);
+  if (!byPaper) syncFollower(node, to, ackEpoch.lastZxid);
   node.send(to, { type: 'NEWLEADER', epoch: volatile.epoch, history: byPaper ? durable.history : null });
   // The follower's history is no longer needed.
   learner.ackEpoch = { ...ackEpoch, history: null };
@@ -66,7 +66,7 @@ export function sendNewLeader(node: ZabNode, to: NodeId, learner: Learner): void
  * ZooKeeper's synchronisation (LearnerHandler, syncFollower and queueCommittedProposals): truncates the follower's
  * extra transactions (TRUNC) and sends the missing ones (DIFF), or sends the whole state (SNAP).
  */
-function bringUpToDate(node: ZabNode, to: NodeId, theirs: Zxid): void {
+function syncFollower(node: ZabNode, to: NodeId, theirs: Zxid): void {
   const { history } = node.durable;
   const common = indexUpTo(history, theirs);
   const zxid = zxidAt(history, common);
@@ -155,7 +155,7 @@ function acceptNewLeader(node: ZabNode, epoch: number, history: DeepReadonly<His
   }
   if (node.bug('acknowledges-unsynced')) {
     whenSynced(node, { then: 'history', session, epoch, history, turns: 0 });
-    return sayAckLeader(node, epoch, copyZxid(lastZxid(history ?? durable.history)));
+    return sendAckLeader(node, epoch, copyZxid(lastZxid(history ?? durable.history)));
   }
   if (history !== null) installHistory(node, history);
   whenSynced(node, { then: 'currentEpoch', session, epoch });
@@ -185,7 +185,7 @@ export function updateCurrentEpoch(node: ZabNode, epoch: number): void {
   whenSynced(node, { then: 'ACK-LD', session: volatile.session, epoch, zxid });
 }
 
-export function sayAckLeader(node: ZabNode, epoch: number, zxid: Zxid): void {
+export function sendAckLeader(node: ZabNode, epoch: number, zxid: Zxid): void {
   const { volatile } = node;
   if (volatile.leader === null) return;
   volatile.acknowledged = true;
@@ -217,7 +217,7 @@ function countAckLeader(node: ZabNode, from: NodeId, zxid: Zxid): void {
   for (const [counter, proposal] of volatile.proposals) {
     if (compareZxids({ epoch: volatile.epoch, counter }, zxid) <= 0) countAck(node, proposal, from);
   }
-  sayCommitLeader(node, from);
+  sendCommitLeader(node, from);
   commitAcknowledged(node);
 }
 
@@ -227,5 +227,5 @@ function establish(node: ZabNode): void {
   volatile.counter = 0;
   node.mark('became-leader', { epoch: volatile.epoch });
   deliverUpTo(node, lastIndex(durable.history));
-  for (const [follower, { acknowledged }] of volatile.learners) if (acknowledged) sayCommitLeader(node, follower);
+  for (const [follower, { acknowledged }] of volatile.learners) if (acknowledged) sendCommitLeader(node, follower);
 }

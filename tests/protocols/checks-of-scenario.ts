@@ -3,18 +3,18 @@ import { runScenario, withSettings } from '../../scenarios/index.js';
 import { overridesNode, type Sabotage } from '../laws/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 
-/** The invariants that seed 1 of a scenario reports as not checked. */
+/** Returns the invariants that seed 1 of a scenario reports as not checked. */
 export function notCheckedIn(scenario: string, settings: Record<string, string> = {}): string[] {
   const { result } = runScenario(withSettings(named(scenario), settings), { seed: '1', evidence: false });
   return result.invariantsNotChecked.map(({ check }) => check);
 }
 
-/** The handlers behave as if they had these options, whichever ones the scenario sets. */
+/** Makes the handlers behave as if they had these options, regardless of the scenario's settings. */
 export function withOptions(options: object): Sabotage {
   return overridesNode<{ options: object }>((node) => ({ options: { ...node.options, ...options } }));
 }
 
-/** The message with which an option value is refused; an empty string if it is accepted. */
+/** Returns the error message for an option value, or an empty string if the value is accepted. */
 export function refusalOf(scenario: string, option: string, value: string): string {
   try {
     withSettings(named(scenario), { [`options.${option}`]: value });

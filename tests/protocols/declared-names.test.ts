@@ -7,13 +7,13 @@ import { catalogue, protocols, runScenario, type Scenario } from '../../scenario
 const RUNS_MAX = 3;
 const VIRTUAL_US = 1_500_000;
 
-/** The roles that a protocol's nodes were in, and its marks, in a few runs: a storm first, where there is one. */
+/** Collects the roles and marks that a protocol produces in a few runs, starting with a storm if it has one. */
 function seenOf(protocol: AnyProtocol): { readonly roles: Set<string>; readonly marks: Set<string> } {
   const seen = new Set<string>();
   const marks = new Set<string>();
   const look: Invariant<object> = invariant({
     name: 'roles',
-    says: 'looks at roles',
+    says: 'records the roles',
     memory: () => ({}),
     afterStep: (_, node) => {
       if (node.up) seen.add(protocol.role!(node).name);
@@ -47,9 +47,9 @@ describe.each(withRoles.map((protocol) => [protocol.name, protocol] as const))(
       for (const [, mark] of code.matchAll(/\.mark\(\s*'([^']+)'/g)) marks.add(mark!);
       expect([...marks].filter((mark) => !protocol.marks!.includes(mark))).toEqual([]);
     });
-    it('are all named in its code', () => {
+    it('all appear in its source code', () => {
       const undeclared = code.replaceAll(/^ {2}(roles|marks): \[[^\]]*\],$/gm, '').toLowerCase();
-      // What is made from another name (`Election` → `election`) is found in any case.
+      // A derived name (`Election` → `election`) is found by ignoring case.
       const names = [...protocol.roles!, ...protocol.marks!];
       expect(names.filter((one) => !undeclared.includes(`'${one}'`))).toEqual([]);
     });

@@ -4,16 +4,16 @@ import type { PicturedNode } from '../../protocols/parts/figure.js';
 import { catalogue, protocols, runScenario, type Scenario } from '../../scenarios/index.js';
 import { NodeStates } from '../../report/model/node-states.js';
 
-/** Two Generals keep two fields, which say all. */
+/** Two Generals has only two state fields, which need no figure. */
 const WITHOUT = ['two-generals'];
 
-describe('the figure of a node', () => {
-  it('is there for every protocol', () => {
+describe('node figures', () => {
+  it('exist for every protocol', () => {
     const missing = protocols.map(({ name }) => name).filter((name) => !figures.has(name));
     expect(missing).toEqual(WITHOUT);
   });
 
-  it.each([...figures.keys()])('%s: shows something of each node at every moment', (name) => {
+  it.each([...figures.keys()])('%s: show something for each node at every step', (name) => {
     const scenario = catalogue.find((one) => one.kind === 'scenario' && one.protocol.name === name) as Scenario;
     const { result } = runScenario(scenario, { seed: '1', trace: 'states', speed: 'recorded' });
     const events = [...result.trace!.events()];

@@ -11,10 +11,10 @@ import { raft } from '../../protocols/raft/protocol.js';
 import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
 import { zab } from '../../protocols/zab/protocol.js';
 
-// The stores and the model by which they are judged are written apart, and must say the same.
+// The stores and the model that checks them are implemented separately, and must agree.
 
 const VALUES = [null, 1, 2, 'a', [1, 2], { a: [1], b: 2 }] as const;
-// Equal to values above, but other objects.
+// Equal to values above, but distinct objects.
 const DATA: readonly KeyValueDatum[] = [null, 1, 2, 'a', [], [1], [1, 2], { b: 2, a: [1] }];
 const key = 'x';
 
@@ -39,14 +39,14 @@ function operationOf(command: KeyValueCommand, result: Value): Operation {
   } as unknown as Operation;
 }
 
-describe('applyCommand and the model kv', () => {
-  it.each(DATA.map((datum) => [JSON.stringify(datum), datum] as const))('agree where a key holds %s', (_, datum) => {
+describe('applyCommand and the kv model', () => {
+  it.each(DATA.map((datum) => [JSON.stringify(datum), datum] as const))('agree when a key holds %s', (_, datum) => {
     for (const command of commands) {
       const data = new Map([[key, datum]]);
       const result = applyCommand(data, command) as Value;
       const operation = operationOf(command, result);
       if (command.op === 'cas') expect(result, JSON.stringify(command)).toBe(sameValue(datum, command.from));
-      // A refused compare-and-set changes nothing, in either.
+      // A failed compare-and-set changes nothing in either implementation.
       const expected = operation.outcome === 'failed' ? [datum] : kv.rule(command.op)!.step(datum as Value, operation);
       expect(expected, JSON.stringify(command)).toEqual([data.get(key)]);
     }
@@ -56,7 +56,7 @@ describe('applyCommand and the model kv', () => {
 const stores = { raft, multiPaxos, viewstampedReplication, zab, primaryBackup };
 
 describe('an append to a key that holds a number', () => {
-  it.each(Object.entries(stores))('begins a new list in %s', (_, protocol) => {
+  it.each(Object.entries(stores))('starts a new list in %s', (_, protocol) => {
     const steps = [
       ['write', { key, value: 1 }],
       ['append', { key, value: 2 }],

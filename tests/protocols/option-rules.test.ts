@@ -21,7 +21,7 @@ describe('option values', () => {
     ['two-phase-commit', { yesProbability: 90 }, 'a number from 0 to 1'],
     ['three-phase-commit', { repairedAfterMs: '8s' }, 'a number from 0, or null'],
     ['flood-max', { identities: ['a'] }, 'a list of numbers'],
-  ])('of %s are refused: %j', (protocol, options, message) => {
+  ])('%s rejects %j', (protocol, options, message) => {
     expect(start(protocol, options)).toThrow(message);
   });
 
@@ -29,7 +29,7 @@ describe('option values', () => {
     ['raft', { electionTimeoutMsMin: 300, voters: ['n1', 'n2'] }],
     ['multi-paxos', { q1: null, q2: 2, configuration: ['n1', 'n2'] }],
     ['transactions', { balances: { a: 5 }, filled: ['x'] }],
-  ])('of %s are accepted: %j', (protocol, options) => {
+  ])('%s accepts %j', (protocol, options) => {
     expect(start(protocol, options)).not.toThrow();
   });
 });

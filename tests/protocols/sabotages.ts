@@ -51,7 +51,7 @@ export const neverCommits = {
   'answers without a vote': answersAtOnce('begin', () => 'commit'),
 };
 
-/** Variants of each protocol that lack a guarantee. The first variant of a protocol is the hardest one to notice. */
+/** Sabotaged variants of each protocol, each lacking one guarantee. The first variant is the hardest to detect. */
 export const sabotages: Readonly<Record<string, Readonly<Record<string, Sabotage>>>> = {
   raft: {
     ...ofStores,
@@ -98,7 +98,7 @@ export const sabotages: Readonly<Record<string, Readonly<Record<string, Sabotage
   },
 };
 
-/** Variants for the storms that are about changes of membership. */
+/** Sabotaged variants for the membership storms. */
 export const membershipSabotages: Readonly<Record<string, Sabotage>> = {
   'raft/stormy-membership': replacesHandlers({
     onRequest: { addServer: nothing, addLearner: nothing, removeServer: nothing, changeMembers: nothing },

@@ -52,30 +52,24 @@ export interface Script<P> {
   readonly id?: string;
   /** Default `n1`, `n2`, `n3`. */
   readonly members?: readonly string[];
-  /** Laid over the protocol's defaults. */
+  /** Overrides for the protocol's default options. */
   readonly options?: Partial<OptionsOf<P>>;
   readonly bugs?: readonly BugOf<P>[];
-  /** What is on the disk before the first start, laid over the protocol's own. */
+  /** Overrides for the protocol's initial durable state. */
   readonly durable?: Partial<DurableOf<P>>;
   /**
-   * Draws in [0, 1) by label, used up in turn; the last one repeats. A label without any draws 0.5. As in the engine, a
-   * `chance` of p is taken by draws of 1 − p and more.
+   * Random draws in [0, 1) by label, consumed in order; the last one repeats. A label with no draws yields 0.5. As in
+   * the engine, `chance(p)` is true for draws of at least 1 − p.
    */
   readonly draws?: Readonly<Record<string, readonly number[]>>;
 }
 
 /**
- * A node without a simulation: a test plays the messages, timers and requests one by one to the protocol's handlers and
- * reads what came of it. Nothing happens by itself, and nothing by chance.
+ * A node without a simulation. A test feeds messages, timers and requests to the protocol's handlers one at a time and
+ * inspects the results. Nothing happens spontaneously or randomly.
  *
- * As in the engine, what a handler sends is fixed (copied, frozen) when the handler has ended, and what it is given is
- * frozen.
- *
- * @example
- * const node = new ScriptedNode(raft, { id: 'n2' });
- * node.start();
- * node.deliver('n1', { type: 'RequestVote', term: 1, … });
- * expect(node.takeSent()).toEqual([{ to: 'n1', message: { type: 'Vote', … } }]);
+ * As in the engine, a handler's inputs are frozen, and its outgoing messages are copied and frozen when it returns. A
+ * typical test calls `start()`, then `deliver(from, message)`, and checks `takeSent()`.
  */
 export class ScriptedNode<P extends object> {
   readonly id: NodeId;
@@ -83,19 +77,19 @@ export class ScriptedNode<P extends object> {
   readonly options: OptionsOf<P>;
   durable: DurableOf<P>;
   volatile: VolatileOf<P>;
-  /** Since the last `takeSent`, in order. */
+  /** The messages sent since the last `takeSent`, in order. */
   sent: Sent<P>[] = [];
-  /** Running timers, by name, or `name/key`. */
+  /** Pending timers, keyed by name or `name/key`. */
   readonly timers = new Map<string, SetTimer>();
   readonly answers: Answer[] = [];
   readonly marks: Mark[] = [];
-  /** Tokens that the protocol asked its disk to sync; answer them with `protocol.onDisk`. */
+  /** The tokens of requested disk syncs. Complete them by calling `protocol.onDisk`. */
   readonly syncs: Plain[] = [];
   up = false;
   haltedBecause: string | null = null;
-  /** What `monotonic()` and `wall()` say. */
+  /** The time returned by `monotonic()` and `wall()`. */
   now: Micros = 0;
-  /** What `rarely()` says. */
+  /** The result of `rarely()`. */
   rarely = false;
   private readonly bugs: ReadonlySet<string>;
   private readonly draws: Map<string, number[]>;
@@ -107,7 +101,7 @@ export class ScriptedNode<P extends object> {
   ) {
     this.id = nodeId(script.id ?? 'n1');
     this.members = (script.members ?? ['n1', 'n2', 'n3']).map(nodeId);
-    if (!this.members.includes(this.id)) throw new Error(`${this.id} is none of ${this.members.join(', ')}`);
+    if (!this.members.includes(this.id)) throw new Error(`${this.id} is not one of ${this.members.join(', ')}`);
     this.options = frozenCopy(Object.assign({}, protocol.options, script.options) as OptionsOf<P>);
     this.durable = Object.assign(protocol.durable() as object, script.durable) as DurableOf<P>;
     this.volatile = protocol.volatile();
@@ -117,19 +111,19 @@ export class ScriptedNode<P extends object> {
   }
 
   start(reason: StartReason = 'first', damage: readonly Damage[] = []): this {
-    if (this.up) throw new Error(`${this.id} is up already`);
+    if (this.up) throw new Error(`${this.id} is already up`);
     this.up = true;
     this.haltedBecause = null;
     this.volatile = this.protocol.volatile();
     return this.step((node) => this.protocol.onStart?.(node, { reason, damage }));
   }
 
-  /** Timers and volatile state are gone. What was sent before the crash stays in `sent`. */
+  /** Discards timers and volatile state. Messages sent before the crash stay in `sent`. */
   crash(): this {
     this.up = false;
     this.timers.clear();
     this.volatile = this.protocol.volatile();
-    // The image on the disk shares nothing with what handlers held.
+    // The disk image must not share objects with the handlers.
     this.durable = structuredClone(this.durable);
     return this;
   }
@@ -147,7 +141,7 @@ export class ScriptedNode<P extends object> {
     return this.step((node) => handler(node, frozenCopy(message), nodeId(from)));
   }
 
-  /** Fires a timer that is running. */
+  /** Fires a pending timer. */
   fire(name: TimerName<P>, key?: string): this {
     const timer = found(this.timers.get(timerId(name, key)), `running timer ${timerId(name, key)} at ${this.id}`);
     this.timers.delete(timerId(name, key));
@@ -158,7 +152,7 @@ export class ScriptedNode<P extends object> {
     return this.step((node) => handlers[name]!(node, timer.payload, timer.key));
   }
 
-  /** @returns the request's reference, by which `answerTo` finds the answer. */
+  /** Returns the request's reference, which `answerTo` uses to look up the reply. */
   request<K extends RequestName<P>>(
     name: K,
     args: Request<P, K>['args'],
@@ -170,12 +164,12 @@ export class ScriptedNode<P extends object> {
     return ref;
   }
 
-  /** The first answer, which is the one that counts. */
+  /** Returns the first reply to a request. Later replies are ignored. */
   answerTo(ref: string): Answer | undefined {
     return this.answers.find((answer) => answer.ref === ref);
   }
 
-  /** What was sent since the last call. */
+  /** Returns and clears the messages sent since the last call. */
   takeSent(): readonly Sent<P>[] {
     const sent = this.sent;
     this.sent = [];
@@ -208,7 +202,7 @@ export class ScriptedNode<P extends object> {
     return this.protocol.role?.(this.view());
   }
 
-  /** Runs a handler and fixes what it sent. */
+  /** Runs a handler and freezes the messages that it sent. */
   step(handler: (node: Node<P>) => unknown): this {
     if (!this.up) throw new Error(`${this.id} is not up`);
     const before = this.sent.length;
@@ -240,7 +234,8 @@ export class ScriptedNode<P extends object> {
       send,
       broadcast: (message: Message<P>) => peers.forEach((peer) => send(peer, message)),
       setTimer: (name: string, after: Micros, payload?: Plain, key?: string) => {
-        if (!Number.isSafeInteger(after) || after < 0) throw new Error(`timer ${name} after ${after} µs`);
+        if (!Number.isSafeInteger(after) || after < 0)
+          throw new Error(`timer ${name} has an invalid delay of ${after} µs`);
         this.timers.set(timerId(name, key), frozenCopy({ name, key, after, payload }));
       },
       cancelTimer: (name: string, key?: string) => void this.timers.delete(timerId(name, key)),
@@ -269,12 +264,12 @@ export class ScriptedNode<P extends object> {
 }
 
 /**
- * Several scripted nodes and the messages between them, which wait until the test delivers or drops them. The protocol's
- * invariants watch every step that goes through the cluster: `violations` holds what they said.
+ * Several scripted nodes and the messages between them, which stay pending until the test delivers or drops them. The
+ * protocol's invariants check every step made through the cluster, and their messages are collected in `violations`.
  */
 export class ScriptedCluster<P extends object> {
   readonly nodes: ReadonlyMap<string, ScriptedNode<P>>;
-  /** On their way, oldest first. */
+  /** The messages in flight, oldest first. */
   pending: { readonly from: NodeId; readonly to: NodeId; readonly message: Message<P> }[] = [];
   readonly violations: string[] = [];
   now: Micros = 0;
@@ -301,7 +296,7 @@ export class ScriptedCluster<P extends object> {
     return found(this.nodes.get(id), `node ${id}`);
   }
 
-  /** Does something with a node that makes it step, such as `fire`, `restart` or `request`. */
+  /** Runs an action that makes a node take a step, such as `fire`, `restart` or `request`. */
   do<T>(id: string, act: (node: ScriptedNode<P>) => T): T {
     const node = this.node(id);
     node.now = this.now;
@@ -311,23 +306,23 @@ export class ScriptedCluster<P extends object> {
     return result;
   }
 
-  /** Delivers the oldest message that fits. What is sent to a node that is down is lost. */
+  /** Delivers the oldest matching message. A message to a crashed node is lost. */
   deliver(fits: { type?: MessageType<P>; from?: string; to?: string } = {}): this {
     const { from, to, message } = this.take(fits);
     if (this.node(to).up) this.do(to, (node) => node.deliver(from, message));
     return this;
   }
 
-  /** Loses the oldest message that fits. */
+  /** Drops the oldest matching message. */
   drop(fits: { type?: MessageType<P>; from?: string; to?: string } = {}): this {
     this.take(fits);
     return this;
   }
 
-  /** Delivers whatever is on its way, oldest first, and what follows from it. */
+  /** Delivers all pending messages, oldest first, including any that they trigger. */
   deliverAll(stepsMax = 1000): this {
     for (let steps = 0; this.pending.length > 0; steps++) {
-      if (steps === stepsMax) throw new Error(`messages still flow after ${stepsMax} deliveries`);
+      if (steps === stepsMax) throw new Error(`messages are still pending after ${stepsMax} deliveries`);
       this.deliver();
     }
     return this;
@@ -338,7 +333,7 @@ export class ScriptedCluster<P extends object> {
     return this;
   }
 
-  /** Lets `atEnd` of every invariant look at how it ended. */
+  /** Runs every invariant's `atEnd` check. */
   end(): readonly string[] {
     this.watch(null);
     return this.violations;
@@ -350,7 +345,7 @@ export class ScriptedCluster<P extends object> {
         (fits.type ?? message.type) === message.type && (fits.from ?? from) === from && (fits.to ?? to) === to,
     );
     const flowing = this.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`).join(', ');
-    const taken = found(this.pending[at], `message ${JSON.stringify(fits)} on its way, only [${flowing}]`);
+    const taken = found(this.pending[at], `pending message matching ${JSON.stringify(fits)}, only [${flowing}]`);
     this.pending.splice(at, 1);
     return taken;
   }
@@ -378,7 +373,7 @@ function found<T>(value: T | undefined, what: string): T {
   return value;
 }
 
-/** Plain data, copied and frozen all the way down. */
+/** Returns a deeply frozen copy of plain data. */
 function frozenCopy<T>(value: T): T {
   return freeze(structuredClone(value));
 }

@@ -10,7 +10,7 @@ function notChecked(name: string, changes: object = {}): Record<string, string> 
 }
 
 describe('a run in which nothing happens', () => {
-  /** These compare state that every node has from its start. */
+  /** These invariants compare state that every node has from the start. */
   const ALWAYS_CHECKED = [
     'State Fits Role',
     'Latest Configuration In Force',

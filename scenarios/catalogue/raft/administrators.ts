@@ -1,7 +1,7 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, mixedWorkload } from '../key-value-workload.js';
-import { administer, firstAtTheEnd, linearizableWithAdministration, never, theLeaderStays } from './workload.js';
+import { administer, n1LeadsFirst, linearizableWithAdministration, never, theLeaderStays } from './workload.js';
 
 /** Invalid requests: n9 does not exist, n5 is not a voter yet, and n1 already is one. */
 const refused = [
@@ -107,7 +107,7 @@ export const administrators: ScenarioDefinition = {
     'result. A request for a different change, or an invalid one, is rejected immediately.',
   nodes: 5,
   options: { voters: ['n1', 'n2', 'n3'], preVote: true, checkQuorum: true },
-  nodeOptions: firstAtTheEnd,
+  nodeOptions: n1LeadsFirst,
   until: '4s',
   network: { latency: '5ms' },
   script: [

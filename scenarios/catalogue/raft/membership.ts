@@ -2,7 +2,7 @@ import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, mixedWorkload } from '../key-value-workload.js';
 import { invariantsOnly, oneCourse, standingAfter, write } from '../store-course.js';
-import { administer, firstAtTheEnd, linearizableWithAdministration, theLeaderStays } from './workload.js';
+import { administer, n1LeadsFirst, linearizableWithAdministration, theLeaderStays } from './workload.js';
 
 export const membershipChange: ScenarioDefinition = {
   protocol: raft,
@@ -89,7 +89,7 @@ export const removedLeaderIsNeeded: ScenarioDefinition = {
     'is behind. Only n1 can win, so it campaigns although it is no longer a voter, commits its own removal, and ' +
     'steps down.',
   nodes: 2,
-  nodeOptions: firstAtTheEnd,
+  nodeOptions: n1LeadsFirst,
   until: '5s',
   network: dataCentre,
   clients: { ...mixedWorkload, start: '1500ms', stop: '4500ms' },

@@ -2,7 +2,7 @@ import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
 import { write } from '../store-course.js';
-import { firstAtTheEnd, flapping, parted } from './workload.js';
+import { n1LeadsFirst, flapping, chainPartition } from './workload.js';
 
 export const deafLeader: ScenarioDefinition = {
   protocol: raft,
@@ -99,11 +99,11 @@ export const chained: ScenarioDefinition = {
     'the middle server follows it. Then the other end does the same. The cycle stops when the middle server happens ' +
     'to win, because both ends can reach it. Compare raft/chained-pre-vote.',
   nodes: 3,
-  nodeOptions: firstAtTheEnd,
+  nodeOptions: n1LeadsFirst,
   until: '8s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '7500ms' },
-  faults: parted,
+  faults: chainPartition,
   check: linearizableStore,
 };
 
@@ -116,12 +116,12 @@ export const chainedPreVote: ScenarioDefinition = {
     'and the leader stays. The server at the far end still receives no entries, because the middle server does not ' +
     'forward them.',
   nodes: 3,
-  nodeOptions: firstAtTheEnd,
+  nodeOptions: n1LeadsFirst,
   options: { preVote: true, checkQuorum: true },
   until: '8s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '7500ms' },
-  faults: parted,
+  faults: chainPartition,
   check: linearizableStore,
   properties: [
     {

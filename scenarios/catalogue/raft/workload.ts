@@ -88,9 +88,9 @@ export function never(
 }
 
 /** A permanent partition between n1 and n3, which leaves the chain n1 – n2 – n3. */
-export const parted = [
+export const chainPartition = [
   { do: 'partition', shape: { chain: true }, at: '1500ms' },
 ] as const satisfies ScenarioInput['faults'];
 
 /** Makes n1 the first leader. */
-export const firstAtTheEnd = { n1: { electionTimeoutMsMin: 120, electionTimeoutMsMax: 140 } };
+export const n1LeadsFirst = { n1: { electionTimeoutMsMin: 120, electionTimeoutMsMax: 140 } };

@@ -1,7 +1,8 @@
 import type { ScenarioInput } from '../../schema/schema.js';
-import { linearizableIfRead, linearizableStore } from '../key-value-workload.js';
+import { linearizableIfRead } from '../key-value-workload.js';
 
-type Scripted = NonNullable<ScenarioInput['script']>[number];
+export { administer, linearizableWithAdministration } from '../multi-paxos/administration.js';
+
 type Fault = NonNullable<ScenarioInput['faults']>[number];
 
 /** Shared settings for scripted scenarios: a fast network, and a linearizability check if there are any reads. */
@@ -27,14 +28,3 @@ export function cutOff(
     ...(lasts === undefined ? {} : { for: lasts }),
   };
 }
-
-/** Returns a scripted administrative request that changes the set of replicas. */
-export function administer(at: string, configuration: string[], target?: string): Scripted {
-  const asked = { at, client: 'c9', request: 'reconfigure', args: { configuration } };
-  return target === undefined ? asked : { ...asked, target };
-}
-
-export const linearizableWithAdministration = {
-  ...linearizableStore,
-  leaveOut: ['reconfigure'],
-} as const satisfies ScenarioInput['check'];

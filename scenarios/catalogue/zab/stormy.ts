@@ -5,7 +5,7 @@ import { linearizableStore, mixedWorkload, mostlyQuick, sometimesVeryLate } from
 import { succeedAfterFaults, succeedAtAll } from '../liveness-properties.js';
 import { shortElections } from '../short-elections.js';
 
-const weather = {
+const storm = {
   nodes: 5,
   until: '11s',
   network: { latency: mostlyQuick, loss: 0.05, retransmit: '20ms' },
@@ -32,7 +32,7 @@ const weather = {
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioDefinition = {
-  ...weather,
+  ...storm,
   protocol: zab,
   name: 'zab/stormy',
   summary:
@@ -45,7 +45,7 @@ export const stormy: ScenarioDefinition = {
 };
 
 export const zookeeperStormy: ScenarioDefinition = {
-  ...weather,
+  ...storm,
   protocol: zab,
   name: 'zab/zookeeper/stormy',
   summary: 'The zab/stormy storm with ZooKeeper’s follower synchronization: DIFF, TRUNC and SNAP.',
@@ -114,7 +114,7 @@ export const stormySync: ScenarioDefinition = {
 };
 
 export const stormyLocal: ScenarioDefinition = {
-  ...weather,
+  ...storm,
   protocol: zab,
   name: 'zab/stormy-local',
   summary:

@@ -13,7 +13,7 @@ function cluster(options: Partial<Bully['options']> = {}, script: Pick<Script<Bu
   return new ScriptedCluster(bully, MEMBERS, { options: { electsAtStart: false, ...options }, ...script });
 }
 
-function flowing(c: Cluster): string[] {
+function inFlight(c: Cluster): string[] {
   return c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`);
 }
 
@@ -27,7 +27,7 @@ function elect(c: Cluster, id: string): Cluster {
   return c;
 }
 
-/** Delivers all that flows, and lets time pass where calls wait, until nothing is under way. */
+/** Delivers all messages and fires call timeouts until the cluster is idle. */
 function settle(c: Cluster, timersMax = 50): Cluster {
   for (let i = 0; i < timersMax; i++) {
     c.deliverAll();
@@ -35,21 +35,21 @@ function settle(c: Cluster, timersMax = 50): Cluster {
     if (waiting === undefined) return c;
     c.do(waiting.id, (node) => node.fire('onTimeout'));
   }
-  throw new Error('it never settles');
+  throw new Error('the cluster did not settle');
 }
 
-/** n4 leads all. */
+/** Returns a cluster with n4 as coordinator. */
 function led(options: Partial<Bully['options']> = {}, script: Pick<Script<Bully>, 'bugs'> = {}): Cluster {
   const c = cluster(options, script);
   return settle(elect(c, 'n4'));
 }
 
 describe('Election(i)', () => {
-  it('step 1: asks all above whether they are there', () => {
-    expect(flowing(elect(cluster(), 'n2'))).toEqual(['n2>n3 AreYouThere', 'n2>n4 AreYouThere']);
+  it('step 1: sends AreYouThere to all higher nodes', () => {
+    expect(inFlight(elect(cluster(), 'n2'))).toEqual(['n2>n3 AreYouThere', 'n2>n4 AreYouThere']);
   });
 
-  it('step 1: if anybody is, that is the end of it', () => {
+  it('step 1: stops if a higher node responds', () => {
     const c = elect(cluster(), 'n2');
     c.crash('n4').deliverAll();
     c.do('n2', (node) => node.fire('onTimeout'));
@@ -57,19 +57,19 @@ describe('Election(i)', () => {
     expect(state(c, 'n2')).toEqual(['Down', null]);
   });
 
-  it('step 2: otherwise it halts all below, one after the other, from the highest down', () => {
+  it('step 2: otherwise halts the lower nodes one at a time, highest first', () => {
     const c = elect(cluster(), 'n3');
     c.crash('n4').deliverAll();
     c.do('n3', (node) => node.fire('onTimeout'));
-    expect(flowing(c)).toEqual(['n3>n2 Halt']);
+    expect(inFlight(c)).toEqual(['n3>n2 Halt']);
     expect(state(c, 'n3')).toEqual(['Election', null]);
     c.deliver();
     expect(state(c, 'n2')).toEqual(['Election', null]);
     c.deliver();
-    expect(flowing(c)).toEqual(['n3>n1 Halt']);
+    expect(inFlight(c)).toEqual(['n3>n1 Halt']);
   });
 
-  it('step 2: who does not answer is left out', () => {
+  it('step 2: skips a node that does not respond', () => {
     const c = elect(cluster(), 'n3');
     c.crash('n4').crash('n2').deliverAll();
     settle(c);
@@ -77,24 +77,24 @@ describe('Election(i)', () => {
     expect(state(c, 'n3')).toEqual(['Normal', 'n3']);
   });
 
-  it('step 3: tells those that it has halted that it leads; step 4: makes them ready', () => {
+  it('steps 3 and 4: sends NewCoordinator and then Ready to the halted nodes', () => {
     const c = elect(cluster(), 'n4');
     c.do('n4', (node) => node.fire('onTimeout'));
     for (let i = 0; i < 3; i++) c.deliver().deliver();
-    expect(flowing(c)).toEqual(['n4>n3 NewCoordinator', 'n4>n2 NewCoordinator', 'n4>n1 NewCoordinator']);
+    expect(inFlight(c)).toEqual(['n4>n3 NewCoordinator', 'n4>n2 NewCoordinator', 'n4>n1 NewCoordinator']);
     expect(state(c, 'n4')).toEqual(['Reorganization', 'n4']);
     for (let i = 0; i < 6; i++) c.deliver();
-    expect(flowing(c)).toEqual(['n4>n3 Ready', 'n4>n2 Ready', 'n4>n1 Ready']);
+    expect(inFlight(c)).toEqual(['n4>n3 Ready', 'n4>n2 Ready', 'n4>n1 Ready']);
     expect(state(c, 'n1')).toEqual(['Reorganization', 'n4']);
     c.deliverAll();
     expect(MEMBERS.map((id) => state(c, id))).toEqual(MEMBERS.map(() => ['Normal', 'n4']));
     expect(c.violations).toEqual([]);
   });
 
-  it.each(['NewCoordinator', 'Ready'] as const)('a follower that fails before %s: the election begins anew', (type) => {
+  it.each(['NewCoordinator', 'Ready'] as const)('restarts the election if a follower fails before %s', (type) => {
     const c = elect(cluster(), 'n4');
     c.do('n4', (node) => node.fire('onTimeout'));
-    while (!flowing(c).includes(`n4>n1 ${type}`)) c.deliver();
+    while (!inFlight(c).includes(`n4>n1 ${type}`)) c.deliver();
     c.crash('n1').deliverAll();
     c.do('n4', (node) => node.fire('onTimeout'));
     expect(c.node('n4').marked('election')).toBe(2);
@@ -105,7 +105,7 @@ describe('Election(i)', () => {
 });
 
 describe('immediate procedures', () => {
-  it('Halt: stops the election that it finds, and remembers who said so', () => {
+  it('Halt: stops any election in progress and records the sender', () => {
     const c = elect(cluster(), 'n2');
     c.do('n2', (node) => node.deliver('n4', { type: 'Halt', call: 7 }));
     expect(c.node('n2').volatile).toMatchObject({ s: 'Election', h: 'n4', calls: null });
@@ -113,7 +113,7 @@ describe('immediate procedures', () => {
     expect(c.pending.at(-1)?.message).toEqual({ type: 'Response', call: 7, yes: true });
   });
 
-  it('NewCoordinator: only from the node that halted it, and only once', () => {
+  it('NewCoordinator: is accepted once, and only from the node that sent Halt', () => {
     const c = led();
     const offer = (from: string): boolean => {
       c.do('n1', (node) => node.deliver(from, { type: 'NewCoordinator', call: 7 }));
@@ -127,14 +127,14 @@ describe('immediate procedures', () => {
     expect(offer('n3')).toBe(false);
   });
 
-  it('Ready: only of its coordinator, and only in Reorganization', () => {
+  it('Ready: is accepted only from the coordinator, and only in state Reorganization', () => {
     const c = led();
     c.do('n1', (node) => node.deliver('n3', { type: 'Halt', call: 6 }));
     c.do('n1', (node) => node.deliver('n3', { type: 'Ready', call: 7 }));
     expect(state(c, 'n1')).toEqual(['Election', null]);
   });
 
-  it('AreYouThere: always; AreYouNormal: only when it follows the one who asks', () => {
+  it('AreYouThere always gets yes; AreYouNormal gets yes only if the node follows the sender', () => {
     const c = led();
     const answers = (type: 'AreYouThere' | 'AreYouNormal', from: string): boolean => {
       c.do('n1', (node) => node.deliver(from, { type, call: 7 }));
@@ -150,10 +150,10 @@ describe('immediate procedures', () => {
 });
 
 describe('Timeout(i)', () => {
-  it('asks whether the coordinator is there, and calls an election when it is not', () => {
+  it('probes the coordinator, and starts an election if it does not respond', () => {
     const c = led();
     c.do('n3', (node) => node.fire('timeout'));
-    expect(flowing(c)).toEqual(['n3>n4 AreYouThere']);
+    expect(inFlight(c)).toEqual(['n3>n4 AreYouThere']);
     c.deliverAll();
     expect(c.node('n3').marked('election')).toBe(0);
     c.crash('n4').do('n3', (node) => node.fire('timeout'));
@@ -165,11 +165,11 @@ describe('Timeout(i)', () => {
     expect(c.violations).toEqual([]);
   });
 
-  it('left in Reorganization by itself, it calls an election', () => {
+  it('starts an election if the node is stuck in its own Reorganization', () => {
     const c = cluster().crash('n4');
     elect(c, 'n3').deliverAll();
     c.do('n3', (node) => node.fire('onTimeout'));
-    while (!flowing(c).includes('n3>n1 NewCoordinator')) c.deliver();
+    while (!inFlight(c).includes('n3>n1 NewCoordinator')) c.deliver();
     c.crash('n1').deliverAll();
     c.do('n4', (node) => node.restart());
     c.do('n3', (node) => node.fire('onTimeout'));
@@ -180,33 +180,33 @@ describe('Timeout(i)', () => {
     expect(state(c, 'n2')).toEqual(['Normal', 'n3']);
   });
 
-  it('halted and told nothing more, it calls an election', () => {
+  it('starts an election if nothing follows a Halt', () => {
     const c = cluster();
     c.do('n1', (node) => node.deliver('n4', { type: 'Halt', call: 6 }));
     c.do('n1', (node) => node.fire('timeout'));
-    expect(flowing(c)).toContain('n1>n2 AreYouThere');
+    expect(inFlight(c)).toContain('n1>n2 AreYouThere');
   });
 });
 
 describe('Check(i) and Recovery(i)', () => {
-  it('the coordinator asks all; a new election wins back who is not normal', () => {
+  it('the coordinator checks all nodes, and starts an election if one is not Normal', () => {
     const c = led();
     c.crash('n1').node('n1').restart();
     c.do('n4', (node) => node.fire('check'));
-    expect(flowing(c)).toEqual(['n4>n1 AreYouNormal', 'n4>n2 AreYouNormal', 'n4>n3 AreYouNormal']);
+    expect(inFlight(c)).toEqual(['n4>n1 AreYouNormal', 'n4>n2 AreYouNormal', 'n4>n3 AreYouNormal']);
     settle(c);
     expect(state(c, 'n1')).toEqual(['Normal', 'n4']);
     expect(c.violations).toEqual([]);
   });
 
-  it('a node that does not answer is no reason for an election', () => {
+  it('an unresponsive node does not trigger an election', () => {
     const c = led();
     c.crash('n1').do('n4', (node) => node.fire('check'));
     settle(c);
     expect(c.node('n4').marked('election')).toBe(1);
   });
 
-  it('a coordinator checks on time whatever else it has begun, and does not begin an election twice', () => {
+  it('a coordinator checks on schedule even during another call, and does not start an election twice', () => {
     const c = led();
     elect(c, 'n4').do('n4', (node) => node.fire('check'));
     expect(c.node('n4').volatile.calls?.phase).toBe('AreYouNormal');
@@ -216,15 +216,15 @@ describe('Check(i) and Recovery(i)', () => {
     expect(c.node('n4').hasTimer('check')).toBe(true);
   });
 
-  it('a node that recovers calls an election', () => {
+  it('a recovering node starts an election', () => {
     const c = new ScriptedCluster(bully, MEMBERS);
-    expect(flowing(c)).toContain('n3>n4 AreYouThere');
+    expect(inFlight(c)).toContain('n3>n4 AreYouThere');
     settle(c);
     expect(MEMBERS.map((id) => state(c, id))).toEqual(MEMBERS.map(() => ['Normal', 'n4']));
     expect(c.violations).toEqual([]);
   });
 
-  it('an answer to an earlier life is none', () => {
+  it('a response to an earlier incarnation is ignored', () => {
     const c = elect(cluster(), 'n2');
     const { message } = c.pending[0]!;
     c.pending = [];
@@ -236,14 +236,14 @@ describe('Check(i) and Recovery(i)', () => {
 });
 
 describe('with a quorum', () => {
-  it('too few followers: it does not lead', () => {
+  it('a node with too few followers does not become coordinator', () => {
     const c = cluster({ quorum: true });
     c.crash('n1').crash('n2');
     settle(elect(c, 'n4'));
     expect(state(c, 'n4')).toEqual(['Election', null]);
   });
 
-  it('waits for an earlier lease to run out before it leads', () => {
+  it('a node waits for any earlier lease to expire before taking over', () => {
     const c = cluster({ quorum: true });
     elect(c, 'n4').do('n4', (node) => node.fire('onTimeout'));
     c.deliverAll();
@@ -253,7 +253,7 @@ describe('with a quorum', () => {
     expect(state(c, 'n4')).toEqual(['Normal', 'n4']);
   });
 
-  it('steps down when a majority is no longer with it', () => {
+  it('a coordinator steps down when it loses its majority', () => {
     const c = led({ quorum: true });
     c.crash('n1')
       .crash('n2')
@@ -265,20 +265,20 @@ describe('with a quorum', () => {
 });
 
 describe('the textbook variant', () => {
-  it('ELECTION to all above; ANSWER and an election of its own; COORDINATOR to all below', () => {
+  it('ELECTION goes to all higher nodes, which ANSWER and start their own; COORDINATOR goes to all lower nodes', () => {
     const c = cluster({ variant: 'textbook' }).crash('n4');
     elect(c, 'n2');
-    expect(flowing(c)).toEqual(['n2>n3 Election', 'n2>n4 Election']);
+    expect(inFlight(c)).toEqual(['n2>n3 Election', 'n2>n4 Election']);
     c.deliver();
-    expect(flowing(c)).toEqual(['n2>n4 Election', 'n3>n2 Answer', 'n3>n4 Election']);
+    expect(inFlight(c)).toEqual(['n2>n4 Election', 'n3>n2 Answer', 'n3>n4 Election']);
     c.deliverAll();
     c.do('n3', (node) => node.fire('onTimeout'));
-    expect(flowing(c)).toEqual(['n3>n1 Coordinator', 'n3>n2 Coordinator']);
+    expect(inFlight(c)).toEqual(['n3>n1 Coordinator', 'n3>n2 Coordinator']);
     c.deliverAll();
     expect(['n1', 'n2', 'n3'].map((id) => state(c, id))).toEqual(Array(3).fill(['Normal', 'n3']));
   });
 
-  it('a node calls one election at a time, and another when nobody announces itself', () => {
+  it('a node runs one election at a time, and restarts it if no coordinator is announced', () => {
     const c = cluster({ variant: 'textbook' });
     elect(c, 'n2').deliver({ to: 'n3' }).deliver({ type: 'Answer' });
     c.do('n2', (node) => node.deliver('n1', { type: 'Election' }));
@@ -287,14 +287,14 @@ describe('the textbook variant', () => {
     expect(c.node('n2').marked('election')).toBe(2);
   });
 
-  it('a coordinator from below is told better', () => {
+  it('COORDINATOR from a lower node triggers an election', () => {
     const c = led({ variant: 'textbook' });
     c.do('n3', (node) => node.deliver('n2', { type: 'Coordinator' }));
-    expect(flowing(c)).toEqual(['n3>n4 Election']);
+    expect(inFlight(c)).toEqual(['n3>n4 Election']);
   });
 });
 
-describe('what is promised can break', () => {
+describe('each invariant can fail', () => {
   function spoilt(spoil: (volatile: Bully['volatile'], id: string) => void): readonly string[] {
     const c = led({ repairedAfterMs: 0 });
     expect(c.violations).toEqual([]);
@@ -305,13 +305,13 @@ describe('what is promised can break', () => {
 
   it('everybody settles', () => {
     expect(spoilt((volatile, id) => void (id === 'n2' && (volatile.s = 'Election')))).toEqual([
-      'everybody settles: n2 is in Election, though nothing has failed since 0 µs',
+      'everybody settles: n2 is in state Election, although there have been no failures since 0 µs',
     ]);
   });
 
   it('the highest leads', () => {
     expect(spoilt((volatile) => void (volatile.c = nodeId('n3')))).toEqual([
-      'the highest leads: n1 follows n3, while n4 is up, though nothing has failed since 0 µs',
+      'the highest leads: n1 follows n3, but the higher node n4 is up, although there have been no failures since 0 µs',
     ]);
   });
 

@@ -12,11 +12,11 @@ function ring(identities: readonly number[], options: Partial<ChangRoberts['opti
   return new ScriptedCluster(changRoberts, members, { options: { identities, ...options } });
 }
 
-function flowing(c: Cluster): string[] {
+function inFlight(c: Cluster): string[] {
   return c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type} ${message.number}`);
 }
 
-/** Delivers everything, oldest first. @returns how many messages there were of each type. */
+/** Delivers all messages, oldest first, and returns the number of each type. */
 function deliverAll(c: Cluster): Record<string, number> {
   const counts: Record<string, number> = {};
   while (c.pending.length > 0) {
@@ -28,36 +28,36 @@ function deliverAll(c: Cluster): Record<string, number> {
 }
 
 describe('the election', () => {
-  it('a process that calls an election sends its own number to the next', () => {
+  it('a starter sends its own number to its successor', () => {
     const c = ring([3, 1, 2]);
-    expect(flowing(c)).toEqual(['n1>n2 Election 3', 'n2>n3 Election 1', 'n3>n1 Election 2']);
+    expect(inFlight(c)).toEqual(['n1>n2 Election 3', 'n2>n3 Election 1', 'n3>n1 Election 2']);
   });
 
-  it('a larger number is passed on', () => {
+  it('a larger number is forwarded', () => {
     const c = ring([3, 1, 2]).deliver({ from: 'n1' });
-    expect(flowing(c)).toContain('n2>n3 Election 3');
+    expect(inFlight(c)).toContain('n2>n3 Election 3');
   });
 
-  it('a smaller number goes no further', () => {
+  it('a smaller number is discarded', () => {
     const c = ring([3, 1, 2]).deliver({ from: 'n3' });
-    expect(flowing(c)).toEqual(['n1>n2 Election 3', 'n2>n3 Election 1']);
+    expect(inFlight(c)).toEqual(['n1>n2 Election 3', 'n2>n3 Election 1']);
   });
 
-  it('a process that has not begun sends its own number in place of a smaller one', () => {
+  it('a sleeping process replaces a smaller number with its own', () => {
     const c = ring([1, 3, 2], { starters: ['n1'] }).deliver();
-    expect(flowing(c)).toEqual(['n2>n3 Election 3']);
+    expect(inFlight(c)).toEqual(['n2>n3 Election 3']);
     expect(c.node('n2').role()?.name).toBe('participant');
   });
 
-  it('a process that has passed on a larger number does not begin any more', () => {
+  it('a process that has forwarded a larger number no longer sends its own', () => {
     const c = ring([3, 1, 2], { starters: ['n1', 'n2'], startWithinMs: 100 });
     c.do('n1', (node) => node.fire('start'));
     c.deliver({ from: 'n1' });
     c.do('n2', (node) => node.fire('start'));
-    expect(flowing(c)).toEqual(['n2>n3 Election 3']);
+    expect(inFlight(c)).toEqual(['n2>n3 Election 3']);
   });
 
-  it('the process whose own number returns is elected, and no other', () => {
+  it('only the process whose own number returns is elected', () => {
     const c = ring([3, 1, 2]);
     const { Election } = deliverAll(c);
     expect(Election).toBe(3 + 1 + 1);
@@ -65,7 +65,7 @@ describe('the election', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('n more messages announce it', () => {
+  it('the announcement takes n more messages', () => {
     for (const n of [1, 2, 5, 9]) {
       const c = ring(Array.from({ length: n }, (_, i) => ((i * 7) % 13) + i / 100));
       expect(deliverAll(c)['Elected']).toBe(n);
@@ -74,7 +74,7 @@ describe('the election', () => {
   });
 });
 
-describe('what it costs', () => {
+describe('message complexity', () => {
   it.each([1, 2, 3, 8])('n = %d: 2n − 1 at best, n(n + 1)/2 at worst', (n) => {
     const rising = Array.from({ length: n }, (_, i) => i + 1);
     expect(deliverAll(ring(rising))['Election']).toBe(2 * n - 1);
@@ -82,8 +82,8 @@ describe('what it costs', () => {
   });
 });
 
-describe('whatever the order of delivery', () => {
-  it('the same one is elected', () => {
+describe('with any delivery order', () => {
+  it('the same process is elected', () => {
     for (let i = 0; i < 40; i++) {
       const c = ring([4, 2, 6, 1, 5, 3]);
       for (let step = 0; c.pending.length > 0; step++) {
@@ -95,14 +95,14 @@ describe('whatever the order of delivery', () => {
     }
   });
 
-  it('a second copy of the winning number changes nothing', () => {
+  it('a duplicate of the winning number has no effect', () => {
     const c = ring([3, 1, 2]).deliverAll();
     c.do('n1', (node) => node.deliver('n3', { type: 'Election', number: 3 }));
     expect(c.pending).toEqual([]);
   });
 });
 
-describe('what is promised can break', () => {
+describe('each invariant can fail', () => {
   it('the maximum leads', () => {
     const c = ring([3, 1, 2]).deliverAll();
     c.do('n2', (node) => node.deliver('n1', { type: 'Elected', number: 2 }));

@@ -26,7 +26,7 @@ const small = [
 ] as const;
 
 describe.each(small)('$name', (experiment, settings, comparisons) => {
-  it('measures what the formulas say', () => {
+  it('measures the values that the formulas predict', () => {
     const { comparisons: made, tables } = report(experiment, settings);
     expect(made).toHaveLength(comparisons);
     expect(made.filter(({ holds }) => !holds)).toEqual([]);
@@ -35,18 +35,18 @@ describe.each(small)('$name', (experiment, settings, comparisons) => {
 });
 
 describe('experiments', () => {
-  it('are the same again with the same seed, and others with another', () => {
+  it('are reproducible with the same seed and differ with another', () => {
     const digest = (seed: string): string => report(changRobertsComplexity, { placements: 2 }, seed).digest;
     expect(digest('1')).toBe(digest('1'));
     expect(digest('1')).not.toBe(digest('2'));
   });
 
-  it('notice an algorithm that takes more messages than it should', () => {
+  it('detect an algorithm that sends too many messages', () => {
     const repeating: AnyProtocol = {
       ...changRoberts,
       onMessage: {
         ...changRoberts.onMessage,
-        // Repeats what it swallows, to nobody's harm.
+        // Resends the numbers that it should discard, which is wasteful but safe.
         Election(node, message, from) {
           const own = node.durable.identity!;
           if (message.number < own && own === 2) node.send(node.id, { type: 'Elected', number: own });
@@ -70,22 +70,22 @@ describe('experiments', () => {
   });
 });
 
-describe('what the figures are made of', () => {
-  it('ringMessages: each number goes on until it meets a larger one', () => {
+describe('helpers behind the measurements', () => {
+  it('ringMessages: each number travels until it meets a larger one', () => {
     expect(ringMessages([1, 2, 3, 4])).toBe(7);
     expect(ringMessages([4, 3, 2, 1])).toBe(10);
     expect(ringMessages([2, 4, 1, 3])).toBe(1 + 4 + 1 + 2);
     expect(ringMessages([1])).toBe(1);
   });
 
-  it('over all placements of six numbers the mean is 6·H₆ exactly', () => {
+  it('the mean over all placements of six numbers is exactly 6·H₆', () => {
     const all = permutations([1, 2, 3, 4, 5, 6]);
     expect(all).toHaveLength(720);
     const sum = all.reduce((total, numbers) => total + ringMessages(numbers), 0);
     expect(sum / 720).toBeCloseTo(6 * harmonic(6), 10);
   });
 
-  it('placements are permutations, every one about as often', () => {
+  it('placements are uniformly distributed permutations', () => {
     const counts = new Map<string, number>();
     for (let i = 0; i < 2400; i++) {
       const numbers = placement('7', String(i), 4);
@@ -93,12 +93,12 @@ describe('what the figures are made of', () => {
       counts.set(numbers.join(), (counts.get(numbers.join()) ?? 0) + 1);
     }
     expect(counts.size).toBe(24);
-    // χ² with 23 degrees of freedom: 49.7 is passed once in a thousand.
+    // A χ² statistic with 23 degrees of freedom exceeds 49.7 with probability 0.001.
     const chiSquare = [...counts.values()].reduce((sum, count) => sum + (count - 100) ** 2 / 100, 0);
     expect(chiSquare).toBeLessThan(49.7);
   });
 
-  it('means and their intervals', () => {
+  it('computes means and confidence intervals', () => {
     const mean = new Mean();
     for (const value of [2, 4, 4, 4, 5, 5, 7, 9]) mean.add(value);
     expect(mean.mean).toBeCloseTo(5, 12);

@@ -6,7 +6,7 @@ import { floodMax } from '../../../protocols/flood-max/protocol.js';
 import { lcr } from '../../../protocols/lcr/protocol.js';
 import { TOPOLOGIES } from '../../../protocols/parts/topology.js';
 
-// Each protocol under whatever its model allows, and a look at whether the plans bite.
+// Fuzzes each protocol with the faults that its model allows, and checks that the same fault plans find planted bugs.
 
 interface Clean {
   readonly runs: number;
@@ -29,7 +29,10 @@ function broken(seeds: number, config: (seed: number) => SimulationConfig): RunR
   return results.filter(({ violations }) => violations.length > 0);
 }
 
-/** A plan of its own for each seed: which faults, how many, how dense; small numbers from the seed by different moduli. */
+/**
+ * Derives a fault plan from the seed. The kind, number and density of faults are the seed modulo different small
+ * numbers.
+ */
 function crashes(seed: number): Fault[] {
   const every = ms(60 + ((seed * 37) % 400));
   const lasts = ms(5 + ((seed * 53) % 350));
@@ -59,7 +62,7 @@ function bullyConfig(seed: number, options: Partial<Bully['options']>, faults: F
     nodes: 3 + (seed % 5),
     seed: String(seed),
     options: { repairedAfterMs: 6000, ...options },
-    // The bound of the model: a call and its answer take 20 ms at most, and the detector waits 25.
+    // The model's bound holds: a round trip takes at most 20 ms, and the failure detector waits 25 ms.
     network: {
       latency:
         seed % 2 === 0
@@ -77,12 +80,12 @@ function bullyConfig(seed: number, options: Partial<Bully['options']>, faults: F
 }
 
 describe('bully', () => {
-  it('is clean under crashes and restarts at any time, with bounded delays', () => {
+  it('has no violations under arbitrary crashes and restarts with bounded delays', () => {
     const { marks } = clean(150, (seed) => bullyConfig(seed, {}, crashes(seed)));
     expect(marks.get('became-coordinator')).toBeGreaterThan(300);
   });
 
-  it('with the quorum, also under partitions, losses and delays without bound', () => {
+  it('has no violations with a quorum under partitions, message loss and unbounded delays', () => {
     const faults = (seed: number): Fault[] => [
       ...crashes(seed),
       {
@@ -102,7 +105,7 @@ describe('bully', () => {
     const { marks } = clean(100, config);
     expect(marks.get('stepped-down')).toBeGreaterThan(50);
     expect(marks.get('became-coordinator')).toBeGreaterThan(200);
-    // The same plans without it: nearly all of them make two coordinators.
+    // Without a quorum, nearly all of the same plans produce two coordinators.
     const without = broken(20, (seed) => bullyConfig(seed, {}, faults(seed)));
     expect(without.length).toBeGreaterThan(10);
     expect(without[0]!.violations[0]!.property).toBe('one coordinator');
@@ -132,7 +135,7 @@ describe('chang-roberts', () => {
     ...(bug === undefined ? {} : { bug }),
   });
 
-  it('is clean whatever the pace, the order and the number of copies', () => {
+  it('has no violations under arbitrary delays, reordering and duplication', () => {
     expect(clean(300, config).marks.get('elected')).toBe(300);
   });
 
@@ -141,7 +144,7 @@ describe('chang-roberts', () => {
   });
 });
 
-/** Latency and clocks within the bounds that a round of 20 ms allows for some 40 rounds: 18 ms + 2 · 0.1 % of 0.8 s. */
+/** Latency and clock drift that a 20 ms round tolerates for about 40 rounds: 18 ms + 2 · 0.1% of 0.8 s. */
 const withinBounds = {
   network: { latency: { uniform: [0, ms(18)] }, duplicate: 0.2 },
   clocks: { offsetMax: seconds(5), driftPpmMax: 1000 },
@@ -157,13 +160,13 @@ describe('lcr', () => {
     ...(bug === undefined ? {} : { bug }),
   });
 
-  it('is clean within its bounds', () => {
+  it('has no violations within its timing bounds', () => {
     const { marks } = clean(200, config);
     expect(marks.get('elected')).toBe(200);
     expect(marks.get('too-late')).toBeUndefined();
   });
 
-  it('and not where messages may take longer than a round', () => {
+  it('fails if messages can take longer than a round', () => {
     const late = broken(40, (seed) => ({ ...config(seed), network: { latency: { uniform: [0, ms(24)] } } }));
     expect(late.length).toBeGreaterThan(20);
   });
@@ -189,7 +192,7 @@ describe('flood-max', () => {
     ...(bug === undefined ? {} : { bug }),
   });
 
-  it('is clean on every topology within its bounds', () => {
+  it('has no violations on any topology within its timing bounds', () => {
     const { marks } = clean(210, config);
     expect(marks.get('elected')).toBe(210);
     expect(marks.get('too-late')).toBeUndefined();

@@ -11,7 +11,7 @@ const topology = fc.record({
 });
 
 describe('topologies', () => {
-  it('are connected, without loops, and every edge can be used both ways', () => {
+  it('are connected, undirected and free of self-loops', () => {
     fc.assert(
       fc.property(topology, fc.integer({ min: 1, max: 30 }), (kind, n) => {
         const adjacency = adjacencyOf(kind, n);
@@ -29,7 +29,7 @@ describe('topologies', () => {
     );
   });
 
-  it('have the diameter that Floyd and Warshall find', () => {
+  it('have the diameter computed by Floyd–Warshall', () => {
     fc.assert(
       fc.property(topology, fc.integer({ min: 1, max: 14 }), (kind, n) => {
         const adjacency = adjacencyOf(kind, n);
@@ -59,20 +59,20 @@ describe('topologies', () => {
     expect([diameterOf(adjacency), directedEdges(adjacency)]).toEqual([diameter, edges]);
   });
 
-  it('random ones differ by their number, and are the same again by it', () => {
+  it('are reproducible from the graph number, and differ between numbers', () => {
     const drawn = (graph: number): string => JSON.stringify(adjacencyOf({ kind: 'random', extraEdges: 5, graph }, 12));
     expect(drawn(1)).toBe(drawn(1));
     expect(new Set(Array.from({ length: 50 }, (_, graph) => drawn(graph))).size).toBe(50);
   });
 
-  it('a ring goes round', () => {
+  it('a ring wraps around', () => {
     const members = ['a', 'b', 'c'].map(nodeId);
     expect(members.map((id) => successor(members, id))).toEqual(['b', 'c', 'a']);
   });
 });
 
 describe('rounds', () => {
-  it('keep what is early, refuse what is late, and give what was in time', () => {
+  it('buffer early messages, reject late ones and return those that arrived on time', () => {
     const rounds = newRounds<string>();
     expect(arrive(rounds, 2, 'early')).toBe(true);
     expect(arrive(rounds, 1, 'a')).toBe(true);
@@ -84,7 +84,7 @@ describe('rounds', () => {
     expect(rounds.inbox.size).toBe(0);
   });
 
-  it('end at whole multiples of their length', () => {
+  it('end at integer multiples of the round length', () => {
     const rounds = newRounds<never>();
     rounds.startedAt = 100;
     expect(restOfRound(rounds, 20, 100)).toBe(20);

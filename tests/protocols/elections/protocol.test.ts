@@ -26,13 +26,13 @@ function said(name: string, settings: Record<string, string> = {}): string[] {
   return run(name, settings).violations.map(({ message }) => message);
 }
 
-/** Messages between nodes. */
+/** Returns the number of messages sent between nodes. */
 function messages(name: string, settings: Record<string, string> = {}): number {
   return run(name, settings).result.statistics.sent;
 }
 
 describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))('%s', (_, scenario) => {
-  it('ends as it says with every seed', () => {
+  it('has the expected outcome with every seed', () => {
     for (let seed = 0; seed < 5; seed++) {
       const { expected, violations } = runScenario(scenario, { seed: String(seed) });
       expect(expected, `seed ${seed}: ${JSON.stringify(violations)}`).toBe(true);
@@ -40,7 +40,7 @@ describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))('
   });
 
   const bugs = Object.entries(scenario.protocol.bugs).filter(([, bug]) => bug.scenario === scenario.name);
-  it.each(bugs)('shows %s with every seed', (bug, { property }) => {
+  it.each(bugs)('finds %s with every seed', (bug, { property }) => {
     for (let seed = 0; seed < 5; seed++) {
       const { violations } = runScenario(scenario, { seed: String(seed), bug });
       expect(violations[0]?.property, `seed ${seed}`).toBe(property);
@@ -55,35 +55,35 @@ describe.each([
   'chang-roberts/stormy',
   'lcr/stormy',
   'flood-max/stormy',
-])('laws: %s', (name) => {
-  it('both speeds give one run', () => {
+])('determinism: %s', (name) => {
+  it('both execution modes produce the same run', () => {
     assertSameAtBothSpeeds({ ...simulationConfig(named(name), { seed: '1' }), trace: 'events' }, ['1', '2', '3']);
   });
 
-  it('its choices give it again', () => {
+  it('replays from its recorded choices', () => {
     assertReplaysIdentically(simulationConfig(named(name), { seed: '4' }));
   });
 
-  it('needs nothing of the machine', () => {
+  it('does not use the host’s clock or randomness', () => {
     assertRunsPoisoned(simulationConfig(named(name), { seed: '5' }));
   });
 });
 
-describe('the scenarios show what they say', () => {
+describe('the scenarios match their descriptions', () => {
   it('split brain: the two sides follow different coordinators', () => {
     expect(said('bully/split-brain')).toEqual([
       expect.stringMatching(/^n[123] \((Reorganization|Normal)\) follows n3, while n[45] \(Normal\) follows n5$/),
     ]);
   });
 
-  it('by the textbook all goes well until the highest node returns', () => {
+  it('the textbook variant is safe until the highest node recovers', () => {
     for (let seed = 1; seed <= 40; seed++) {
       const { violations } = run('bully/textbook-returning-coordinator', {}, String(seed));
       expect(violations[0], `seed ${seed}`).toMatchObject({ property: 'one coordinator', time: 2_500_000 });
     }
   });
 
-  it('with the quorum the coordinator of the smaller side steps down before the other begins, and the highest is back', () => {
+  it('with a quorum, the minority’s coordinator steps down before the new one starts, and the highest node returns', () => {
     const { result } = runScenario(named('bully/split-brain-quorum'), { seed: '1', trace: 'events' });
     const marks = [...result.trace!.events()].filter(({ kind }) => kind === 'mark');
     const at = (name: string, node: string): number[] =>
@@ -95,34 +95,34 @@ describe('the scenarios show what they say', () => {
     expect(at('became-coordinator', 'n5').at(-1)).toBeGreaterThan(3_000_000);
   });
 
-  it('a slow network is none with a failure detector that waits long enough', () => {
+  it('a slow network is harmless if the failure detector waits long enough', () => {
     expect(said('bully/slow-network')[0]).toMatch(/follows/);
     expect(said('bully/slow-network', { 'options.callMs': '250' })).toEqual([]);
   });
 
-  it('the cascade takes (n − 1)² + (n − 2) messages, and the answer to the client', () => {
+  it('the cascade takes (n − 1)² + (n − 2) messages, plus the reply to the client', () => {
     const { result } = runScenario(named('bully/textbook-cascade'), { seed: '1', trace: 'events' });
     const types = [...result.trace!.events()].filter(({ kind }) => kind === 'send').map(({ name }) => name!);
     const election = types.filter((type) => ['Election', 'Answer', 'Coordinator'].includes(type));
     expect(election).toHaveLength(25 + 4);
   });
 
-  it('on a ring: n(n + 1)/2 or 2n − 1, and n', () => {
+  it('a ring takes n(n + 1)/2 or 2n − 1 messages, plus n for the announcement', () => {
     expect(messages('chang-roberts/worst-placement')).toBe(36 + 8);
     expect(messages('chang-roberts/worst-placement', { 'options.placement': 'ascending' })).toBe(15 + 8);
     expect(messages('lcr/worst-placement')).toBe(36 + 8);
   });
 
-  it('longer rounds make up for a slow link', () => {
+  it('longer rounds compensate for a slow link', () => {
     expect(said('lcr/slow-link', { 'options.roundMs': '100' })).toEqual([]);
     expect(said('flood-max/slow-network', { 'options.roundMs': '70' })).toEqual([]);
   });
 
-  it('the clock that drifts is what breaks it', () => {
+  it('the drifting clock causes the failure', () => {
     expect(said('lcr/drifting-clock', { 'clocks.perNode.n4.driftPpm': '-50' })).toEqual([]);
   });
 
-  it('a diameter that is believed large enough is enough', () => {
+  it('an upper bound on the diameter is enough', () => {
     expect(said('flood-max/underestimated-diameter', { 'options.diameter': '5' })).toEqual([]);
     expect(said('flood-max/underestimated-diameter', { 'options.diameter': '4' })).not.toEqual([]);
   });
@@ -132,7 +132,7 @@ describe('the scenarios show what they say', () => {
     expect(messages('flood-max/optimised')).toBeLessThan(30);
   });
 
-  it('on the grid: six rounds of 48 messages', () => {
+  it('the grid takes six rounds of 48 messages', () => {
     expect(messages('flood-max/grid')).toBe(6 * 48);
   });
 });

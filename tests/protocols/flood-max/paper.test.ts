@@ -14,7 +14,7 @@ function graph(identities: readonly number[], options: Options, script: Pick<Scr
   return new ScriptedCluster(floodMax, members, { options: { identities, ...options }, ...script });
 }
 
-function flowing(c: Cluster): string[] {
+function inFlight(c: Cluster): string[] {
   return c.pending.map(({ from, to, message }) => `${from}>${to} ${message.uid}`);
 }
 
@@ -33,14 +33,14 @@ function volatiles(c: Cluster): FloodMax['volatile'][] {
 const LINE: Options = { topology: 'line' };
 
 describe('FloodMax', () => {
-  it('in each round every node sends the largest UID that it has seen to all neighbours', () => {
+  it('in each round, every node sends the largest UID it has seen to all neighbours', () => {
     const c = graph([5, 1, 2, 3], LINE);
-    expect(flowing(c)).toEqual(['n1>n2 5', 'n2>n1 1', 'n2>n3 1', 'n3>n2 2', 'n3>n4 2', 'n4>n3 3']);
+    expect(inFlight(c)).toEqual(['n1>n2 5', 'n2>n1 1', 'n2>n3 1', 'n3>n2 2', 'n3>n4 2', 'n4>n3 3']);
     round(c);
-    expect(flowing(c)).toEqual(['n1>n2 5', 'n2>n1 5', 'n2>n3 5', 'n3>n2 3', 'n3>n4 3', 'n4>n3 3']);
+    expect(inFlight(c)).toEqual(['n1>n2 5', 'n2>n1 5', 'n2>n3 5', 'n3>n2 3', 'n3>n4 3', 'n4>n3 3']);
   });
 
-  it('no node decides before as many rounds as the diameter, and then all do', () => {
+  it('all nodes decide after exactly `diameter` rounds', () => {
     const c = graph([5, 1, 2, 3], LINE);
     round(c);
     round(c);
@@ -70,11 +70,11 @@ describe('FloodMax', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('alone it is the leader at once', () => {
+  it('a single node is elected immediately', () => {
     expect(graph([7], LINE).node('n1').volatile).toMatchObject({ status: 'leader', leader: 7 });
   });
 
-  it('a bound on the diameter does as well, at the price of its rounds', () => {
+  it('an upper bound on the diameter works but costs extra rounds', () => {
     const c = graph([5, 1, 2, 3], { ...LINE, diameter: 6 });
     let messages = 0;
     while (c.pending.length > 0) messages += round(c);
@@ -84,19 +84,19 @@ describe('FloodMax', () => {
 });
 
 describe('OptFloodMax', () => {
-  it('speaks only in the round after it has learned of a larger UID', () => {
+  it('sends only in the round after learning a larger UID', () => {
     const c = graph([5, 1, 2, 3], { ...LINE, variant: 'optimised' });
     round(c);
-    // n1 has learned nothing, and n4 neither.
-    expect(flowing(c)).toEqual(['n2>n1 5', 'n2>n3 5', 'n3>n2 3', 'n3>n4 3']);
+    // Neither n1 nor n4 has learned anything new.
+    expect(inFlight(c)).toEqual(['n2>n1 5', 'n2>n3 5', 'n3>n2 3', 'n3>n4 3']);
     round(c);
-    expect(flowing(c)).toEqual(['n3>n2 5', 'n3>n4 5']);
+    expect(inFlight(c)).toEqual(['n3>n2 5', 'n3>n4 5']);
     round(c);
     expect(volatiles(c).map(({ leader }) => leader)).toEqual([5, 5, 5, 5]);
   });
 });
 
-describe('planted bugs, one by one', () => {
+describe('planted bugs', () => {
   it.each([
     ['one-round-short', {}],
     ['sends-own-only', {}],

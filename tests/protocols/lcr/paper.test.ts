@@ -13,13 +13,13 @@ function ring(uids: readonly number[], script: Pick<Script<Lcr>, 'bugs'> = {}): 
   return new ScriptedCluster(lcr, members, { options: { identities: uids }, ...script });
 }
 
-function flowing(c: Cluster): string[] {
+function inFlight(c: Cluster): string[] {
   return c.pending.map(
     ({ from, to, message }) => `${from}>${to} ${message.type} ${message.uid} in round ${message.round}`,
   );
 }
 
-/** Delivers what was sent in this round, and ends it everywhere. */
+/** Delivers this round's messages and ends the round on every node. */
 function round(c: Cluster): number {
   const messages = c.pending.length;
   for (let i = 0; i < messages; i++) c.deliver();
@@ -33,21 +33,21 @@ function statuses(c: Cluster): string[] {
 }
 
 describe('msgs', () => {
-  it('in round 1 every process sends its own UID', () => {
-    expect(flowing(ring([3, 1, 2]))).toEqual([
+  it('in round 1, every process sends its own UID', () => {
+    expect(inFlight(ring([3, 1, 2]))).toEqual([
       'n1>n2 Uid 3 in round 1',
       'n2>n3 Uid 1 in round 1',
       'n3>n1 Uid 2 in round 1',
     ]);
   });
 
-  it('in later rounds only processes with something to relay send', () => {
+  it('in later rounds, only processes with a UID to relay send a message', () => {
     const c = ring([3, 1, 2]);
     round(c);
-    expect(flowing(c)).toEqual(['n2>n3 Uid 3 in round 2']);
+    expect(inFlight(c)).toEqual(['n2>n3 Uid 3 in round 2']);
   });
 
-  it('a round ends by the clock, at the same time in spite of late timers', () => {
+  it('rounds end on schedule even if timers fire late', () => {
     const c = ring([3, 1, 2]);
     const node = c.node('n1');
     c.now = ms(21);
@@ -57,7 +57,7 @@ describe('msgs', () => {
 });
 
 describe('trans', () => {
-  it('v > u: relayed; v < u: discarded; neither before the round is over', () => {
+  it('v > u is relayed and v < u is discarded, at the end of the round', () => {
     const c = ring([3, 1, 2]);
     const before = c.pending.length;
     for (let i = 0; i < before; i++) c.deliver();
@@ -66,7 +66,7 @@ describe('trans', () => {
     expect(['n1', 'n2', 'n3'].map((id) => c.node(id).volatile.send)).toEqual([null, 3, null]);
   });
 
-  it('v = u: leader, in round n', () => {
+  it('v = u elects the leader in round n', () => {
     for (const n of [1, 2, 3, 7]) {
       const c = ring(Array.from({ length: n }, (_, i) => i + 1));
       for (let r = 1; r < n; r++) round(c);
@@ -77,7 +77,7 @@ describe('trans', () => {
     }
   });
 
-  it('what is sent in a round that the receiver has not begun waits for it', () => {
+  it('a message for a future round is buffered', () => {
     const c = ring([3, 1, 2]);
     c.do('n2', (node) => node.deliver('n1', { type: 'Uid', round: 2, uid: 9 }));
     c.do('n2', (node) => node.fire('round'));
@@ -86,7 +86,7 @@ describe('trans', () => {
     expect(c.node('n2').volatile.send).toBe(9);
   });
 
-  it('what comes after its round is over is lost', () => {
+  it('a message for a past round is dropped', () => {
     const c = ring([3, 1, 2]);
     c.do('n2', (node) => node.fire('round'));
     c.deliver({ from: 'n1' });
@@ -96,8 +96,8 @@ describe('trans', () => {
   });
 });
 
-describe('halting, by a report of the leader', () => {
-  it('all know after round 2n − 1 and have halted after 2n, and n messages were added', () => {
+describe('halting with a report from the leader', () => {
+  it('all nodes know the leader after round 2n − 1 and halt after 2n, at the cost of n more messages', () => {
     const n = 6;
     const c = ring([2, 6, 3, 1, 5, 4]);
     let messages = 0;
@@ -106,13 +106,13 @@ describe('halting, by a report of the leader', () => {
     messages += round(c);
     expect([...c.nodes.values()].map(({ volatile }) => volatile.halted)).toEqual(Array(n).fill(true));
     expect([...c.nodes.values()].some((node) => node.hasTimer('round'))).toBe(false);
-    // UIDs: 2 goes 1, 6 goes 6, 3 goes 2, 1 goes 1, 5 goes 3, 4 goes 2.
+    // Hops per UID: 2 → 1, 6 → 6, 3 → 2, 1 → 1, 5 → 3, 4 → 2.
     expect(messages).toBe(1 + 6 + 2 + 1 + 3 + 2 + n);
     expect(c.end()).toEqual([]);
   });
 });
 
-describe('planted bugs, one by one', () => {
+describe('planted bugs', () => {
   it('relays-smaller', () => {
     const c = ring([3, 1, 2], { bugs: ['relays-smaller'] });
     for (let r = 0; r < 3; r++) round(c);

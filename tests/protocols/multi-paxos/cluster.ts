@@ -26,7 +26,7 @@ export function cluster(options: Partial<MultiPaxosOptions> = {}, members = THRE
   return new ScriptedCluster(multiPaxos, members, { options });
 }
 
-/** n1 has executed phase 1, and everybody knows. */
+/** Returns a cluster in which n1 has completed phase 1 and all nodes follow it. */
 export function led(options: Partial<MultiPaxosOptions> = {}, members = THREE): Cluster {
   const c = cluster(options, members);
   stand(c, 'n1');
@@ -34,7 +34,7 @@ export function led(options: Partial<MultiPaxosOptions> = {}, members = THREE): 
   return c;
 }
 
-/** Its election time-out has passed. */
+/** Fires the node's election timeout. */
 export function stand(c: Cluster, id: string): void {
   c.now += ms(1000);
   c.do(id, (node) => node.fire('election'));
@@ -49,6 +49,6 @@ export function write(c: Cluster, value: number, id = 'n1'): string {
   return c.do(id, (node) => node.request('write', { key: 'x', value }));
 }
 
-export function flowing(c: Cluster, type: string): string[] {
+export function inFlight(c: Cluster, type: string): string[] {
   return c.pending.filter(({ message }) => message.type === type).map(({ from, to }) => `${from}>${to}`);
 }

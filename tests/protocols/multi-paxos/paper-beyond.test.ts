@@ -5,7 +5,7 @@ import { ScriptedNode } from '../scripted-cluster.js';
 import { type Cluster, cluster, heartbeat, led, stand, write } from './cluster.js';
 
 describe('compaction', () => {
-  /** n1 has executed six slots, of which n3 has heard nothing. */
+  /** n1 has executed six slots, and n3 has missed all of them. */
   function compacted(): Cluster {
     const c = led({ snapshotAfter: 2 });
     for (let value = 1; value <= 6; value++) {
@@ -16,14 +16,14 @@ describe('compaction', () => {
     return c;
   }
 
-  it('a snapshot takes the place of votes, which are cut in a later step', () => {
+  it('a snapshot replaces votes, which are discarded in a later step', () => {
     const { durable, volatile } = compacted().node('n1');
     expect(volatile.executed).toBe(6);
     expect(durable.snapshot?.slot).toBe(6);
     expect(Math.min(...durable.votes.keys())).toBeGreaterThan(4);
   });
 
-  it('who needs what is compacted gets the snapshot', () => {
+  it('a node that needs compacted slots is sent the snapshot', () => {
     const c = compacted();
     heartbeat(c);
     c.deliverAll();
@@ -31,7 +31,7 @@ describe('compaction', () => {
     expect(c.node('n3').marked('installed-snapshot')).toBe(1);
   });
 
-  it('a promise brings the snapshot to a new leader that lacks it', () => {
+  it('a promise includes the snapshot if the new leader lacks it', () => {
     const c = compacted();
     c.crash('n1');
     stand(c, 'n3');
@@ -45,7 +45,7 @@ describe('compaction', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('a restart begins with the snapshot', () => {
+  it('a restart restores the snapshot', () => {
     const c = compacted();
     c.crash('n1');
     c.do('n1', (node) => node.restart());
@@ -57,7 +57,7 @@ describe('compaction', () => {
 describe('Flexible Paxos', () => {
   const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-  it('quorums of the two phases must meet, and need not be majorities', () => {
+  it('phase 1 and phase 2 quorums must intersect but need not be majorities', () => {
     for (let n = 1; n <= 7; n++) {
       for (let q1 = 1; q1 <= n; q1++) {
         for (let q2 = 1; q2 <= n; q2++) {
@@ -71,7 +71,7 @@ describe('Flexible Paxos', () => {
     }
   });
 
-  it('unsafe quorums are refused at the start', () => {
+  it('unsafe quorums are rejected at start-up', () => {
     const options = { q1: 2, q2: 3 };
     const node = new ScriptedNode(multiPaxos, { members: FIVE, options }).start();
     expect(node.haltedBecause).toBe(
@@ -82,7 +82,7 @@ describe('Flexible Paxos', () => {
     expect(careless.haltedBecause).toBeNull();
   });
 
-  it('q1 promises make a leader, q2 votes choose', () => {
+  it('q1 promises elect a leader, and q2 votes choose a command', () => {
     const c = cluster({ q1: 4, q2: 2 }, FIVE);
     stand(c, 'n1');
     for (const to of FIVE.slice(0, 3)) c.deliver({ type: 'Phase1a', to }).deliver({ type: 'Phase1b', from: to });
@@ -97,7 +97,7 @@ describe('Flexible Paxos', () => {
   });
 });
 
-describe('what a fault-free command costs', () => {
+describe('cost of a fault-free command', () => {
   const COMMANDS = 10;
 
   function run(nodes: number): RunResult {
@@ -121,7 +121,7 @@ describe('what a fault-free command costs', () => {
     }).run();
   }
 
-  it.each([3, 5, 7])('%i nodes: n − 1 requests for votes and n − 1 votes between nodes, and phase 1 once', (n) => {
+  it.each([3, 5, 7])('%i nodes: n − 1 Phase2a and n − 1 Phase2b messages per command, and phase 1 only once', (n) => {
     const counts: Record<string, number> = {};
     for (const { kind, name, node, peer } of run(n).trace!.events()) {
       if (kind === 'send' && node !== peer && name!.startsWith('Phase')) counts[name!] = (counts[name!] ?? 0) + 1;
@@ -134,7 +134,7 @@ describe('what a fault-free command costs', () => {
     });
   });
 
-  it('two message delays from the leader’s request to its decision; four from client to client', () => {
+  it('two message delays from proposal to decision, and four from request to reply', () => {
     const { history } = run(5);
     const invoked = history.filter(({ type }) => type === 'invoke');
     const answered = history.filter(({ type }) => type === 'ok');

@@ -4,8 +4,8 @@ import { multiPaxos, type MultiPaxos, type MultiPaxosBug } from '../../../protoc
 import type { MultiPaxosOptions, Vote } from '../../../protocols/multi-paxos/shape.js';
 import { ScriptedCluster } from '../scripted-cluster.js';
 
-// Lamport, Paxos Made Simple, 2001, section 3, at its end: the set of servers is part of the state, and the state after slot i
-// says who executes slot i + α.
+// Lamport, Paxos Made Simple, 2001, end of section 3: the set of servers is part of the state, and the state after slot
+// i determines the servers for slot i + α.
 
 type Cluster = ScriptedCluster<MultiPaxos>;
 
@@ -13,7 +13,7 @@ const SIX = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 const OLD = ['n1', 'n2', 'n3'];
 const NEW = ['n4', 'n5', 'n6'];
 
-/** n1 leads n1, n2 and n3; n4, n5 and n6 are there. α is 3. */
+/** n1 leads the configuration {n1, n2, n3}, while n4, n5 and n6 are idle. α is 3. */
 function led(options: Partial<MultiPaxosOptions> = {}, bugs: MultiPaxosBug[] = []): Cluster {
   const c = new ScriptedCluster(multiPaxos, SIX, { options: { configuration: OLD, alpha: 3, ...options }, bugs });
   stand(c, 'n1');
@@ -39,14 +39,14 @@ function write(c: Cluster, value: number, id = 'n1'): string {
   return c.do(id, (node) => node.request('write', { key: 'x', value }));
 }
 
-/** Who is asked for a vote on each slot. */
+/** Returns the acceptors that are sent a Phase2a, by slot. */
 function asked(c: Cluster): Record<number, NodeId[]> {
   const slots: Record<number, NodeId[]> = {};
   for (const { to, message } of c.pending) if (message.type === 'Phase2a') (slots[message.slot] ??= []).push(to);
   return slots;
 }
 
-/** Everything arrives, but from and to these nothing does. */
+/** Delivers all messages except those to or from the given nodes. */
 function deliverWithout(c: Cluster, ...cutOff: string[]): void {
   for (;;) {
     c.pending = c.pending.filter(({ from, to }) => from === to || !(cutOff.includes(from) || cutOff.includes(to)));
@@ -57,7 +57,7 @@ function deliverWithout(c: Cluster, ...cutOff: string[]): void {
 }
 
 describe('section 3, the window', () => {
-  it('a leader asks votes for α slots beyond those that are executed, and for no more', () => {
+  it('a leader proposes at most α slots beyond the last executed one', () => {
     const c = led();
     const refs = [1, 2, 3, 4].map((value) => write(c, value));
     expect(Object.keys(asked(c))).toEqual(['1', '2', '3']);
@@ -67,7 +67,7 @@ describe('section 3, the window', () => {
     expect(Object.keys(asked(c))).toEqual(['4']);
   });
 
-  it('with the planted bug it asks for any', () => {
+  it('with the planted bug, it ignores the window', () => {
     const c = led({}, ['leaves-window']);
     for (const value of [1, 2, 3, 4]) write(c, value);
     expect(Object.keys(asked(c))).toEqual(['1', '2', '3', '4']);
@@ -75,7 +75,7 @@ describe('section 3, the window', () => {
 });
 
 describe('section 3, the state after slot i determines the acceptors of slot i + α', () => {
-  it('until then the old acceptors vote, and no-ops fill what is free', () => {
+  it('until then the old acceptors vote, and no-ops fill the free slots', () => {
     const c = led();
     reconfigure(c, NEW);
     write(c, 1);
@@ -92,7 +92,7 @@ describe('section 3, the state after slot i determines the acceptors of slot i +
     expect(asked(c)).toEqual({ 4: NEW });
   });
 
-  it('a vote counts only where its acceptor belongs', () => {
+  it('a vote counts only if the acceptor is in the slot’s configuration', () => {
     const c = led();
     const ref = write(c, 1);
     c.pending = [];
@@ -102,7 +102,7 @@ describe('section 3, the state after slot i determines the acceptors of slot i +
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
   });
 
-  it('new acceptors vote before they know anything: what they vote on needs no state', () => {
+  it('new acceptors vote before catching up, because voting needs no state', () => {
     const c = led();
     reconfigure(c, NEW);
     c.pending = c.pending.filter(({ message }) => message.type !== 'Heartbeat');
@@ -113,7 +113,7 @@ describe('section 3, the state after slot i determines the acceptors of slot i +
     expect(c.node('n1').answerTo(ref)?.kind).toBe('reply');
   });
 
-  it('one change at a time: a second one that gets into the log meanwhile is refused everywhere', () => {
+  it('a second change that reaches the log while one is pending is rejected by every node', () => {
     const c = led();
     const refs = [reconfigure(c, NEW), reconfigure(c, ['n2', 'n3', 'n4'])];
     c.deliverAll();
@@ -148,7 +148,7 @@ describe('section 3, the state after slot i determines the acceptors of slot i +
     [['n1', 'n1', 'n2'], 'no set of nodes'],
     [SIX, 'unsafe quorums: 2 promises and 3 votes out of 6 nodes need not meet: q1 + q2 must exceed 6'],
     [['n1', 'n2'], 'unsafe quorums: a quorum of 3 out of 2 nodes'],
-  ])('refuses %j, where q1 is 2 and q2 is 3', (configuration, reason) => {
+  ])('rejects %j when q1 is 2 and q2 is 3', (configuration, reason) => {
     const c = led({ q1: 2, q2: 3 });
     const ref = reconfigure(c, configuration);
     expect(c.node('n1').answerTo(ref)).toMatchObject({ kind: 'fail', value: reason });
@@ -156,7 +156,7 @@ describe('section 3, the state after slot i determines the acceptors of slot i +
 });
 
 describe('phase 1 of a new configuration', () => {
-  it('comes before the first request for a vote there', () => {
+  it('precedes the first proposal to that configuration', () => {
     const c = led();
     reconfigure(c, NEW);
     while (c.node('n1').volatile.executed < 3) {
@@ -173,12 +173,12 @@ describe('phase 1 of a new configuration', () => {
   });
 
   it.each([[[], 1] as const, [['skips-new-promises'], 2] as const])(
-    'finds what an earlier leader had chosen there (with planted bugs %j: slot 4 holds %i)',
+    'finds the command chosen under an earlier leader (with planted bugs %j, slot 4 holds %i)',
     (bugs, value) => {
       const c = led({}, [...bugs]);
       reconfigure(c, NEW);
       c.pending = c.pending.filter(({ to }) => to !== 'n2');
-      // n3 votes, and never hears what was chosen.
+      // n3 votes but never learns the result.
       while (c.pending.length > 0) {
         c.pending = c.pending.filter(
           ({ to, message }) => to !== 'n2' && !(to === 'n3' && message.type === 'Heartbeat'),
@@ -197,7 +197,7 @@ describe('phase 1 of a new configuration', () => {
     },
   );
 
-  it('a late promise of an acceptor that was not needed changes nothing', () => {
+  it('a late promise that was not needed has no effect', () => {
     const c = led();
     const late: Vote = {
       slot: 2,
@@ -213,14 +213,14 @@ describe('phase 1 of a new configuration', () => {
 });
 
 describe('joining and leaving', () => {
-  it('a node that is no acceptor does not stand, and sends clients to the leader', () => {
+  it('a non-member does not start a ballot, and redirects clients to the leader', () => {
     const c = led();
     stand(c, 'n5');
     expect(c.node('n5').role()?.name).toBe('outside');
     expect(c.pending.filter(({ message }) => message.type === 'Phase1a')).toEqual([]);
   });
 
-  it('where a configuration begins there is a snapshot, which says who votes; a restart begins with it', () => {
+  it('a new configuration triggers a snapshot that records its members and is restored on restart', () => {
     const c = led();
     write(c, 7);
     c.deliverAll();
@@ -238,7 +238,7 @@ describe('joining and leaving', () => {
     expect(c.node('n4').role()?.name).toBe('follower');
   });
 
-  it('a leader that is no acceptor any more leads until the new ones know all; then the old ones retire', () => {
+  it('a removed leader keeps leading until the new acceptors have caught up, and then the old ones retire', () => {
     const c = led();
     reconfigure(c, NEW);
     c.deliverAll();
@@ -259,7 +259,7 @@ describe('joining and leaving', () => {
     expect(c.node('n6').role()?.name).toBe('leader');
   });
 
-  it('a former acceptor that was not told so still stands: it may be the only one that knows', () => {
+  it('a former acceptor that has not retired may still start a ballot', () => {
     const c = led();
     reconfigure(c, NEW);
     deliverWithout(c, ...NEW);
@@ -273,7 +273,7 @@ describe('joining and leaving', () => {
     expect(c.node('n4').volatile.configurations.length).toBe(2);
   });
 
-  it('no further change before the last one is in force and settled', () => {
+  it('no change is accepted until the previous one has taken effect and settled', () => {
     const c = led();
     reconfigure(c, ['n3', 'n4', 'n5']);
     c.deliver({ type: 'Phase2a', to: 'n1' }).deliver({ type: 'Phase2b', from: 'n1' });
@@ -287,14 +287,14 @@ describe('joining and leaving', () => {
   });
 });
 
-it('a change costs one phase 1 with the new acceptors and at most α − 1 no-ops; it is in force two round trips after the request', () => {
+it('a change costs one phase 1 with the new acceptors and at most α − 1 no-ops, and takes two round trips', () => {
   const c = led({ alpha: 10 });
   c.node('n1').takeSent();
   const counts: Record<string, number> = {};
   reconfigure(c, NEW);
   let delays = 0;
   for (; c.pending.length > 0 && c.node('n1').volatile.executed < 10; delays += 1) {
-    // What a node says to itself arrives at once.
+    // A node's messages to itself arrive immediately.
     const own = (): boolean => c.pending.some(({ from, to }) => from === to);
     const round = c.pending.filter(({ from, to }) => from !== to);
     for (const { message } of round) counts[message.type] = (counts[message.type] ?? 0) + 1;

@@ -4,21 +4,21 @@ import type { Ballot } from '../../../protocols/parts/ballot.js';
 import { multiPaxos, type MultiPaxos, type MultiPaxosBug } from '../../../protocols/multi-paxos/protocol.js';
 import type { Vote } from '../../../protocols/multi-paxos/shape.js';
 import { ScriptedNode } from '../scripted-cluster.js';
-import { ballot, entry, flowing, heartbeat, led, stand, vote, write, THREE } from './cluster.js';
+import { ballot, entry, inFlight, heartbeat, led, stand, vote, write, THREE } from './cluster.js';
 
 describe('section 3, the leader', () => {
   it('executes phase 1 once, for all slots', () => {
     const c = led();
     expect(c.node('n1').role()).toEqual({ name: 'leader', term: '1.n1' });
     for (const value of [1, 2, 3]) write(c, value);
-    expect(flowing(c, 'Phase1a')).toEqual([]);
-    expect(flowing(c, 'Phase2a')).toHaveLength(9);
+    expect(inFlight(c, 'Phase1a')).toEqual([]);
+    expect(inFlight(c, 'Phase2a')).toHaveLength(9);
     c.deliverAll();
     expect(c.node('n1').volatile.executed).toBe(3);
     expect(c.end()).toEqual([]);
   });
 
-  it('gives each command the next slot, and answers when it is chosen and executed', () => {
+  it('assigns each command the next slot, and replies once it is chosen and executed', () => {
     const c = led();
     const ref = write(c, 7);
     c.deliver({ type: 'Phase2a', to: 'n1' }).deliver({ type: 'Phase2b', from: 'n1' });
@@ -50,29 +50,29 @@ describe('section 3, the leader', () => {
     expect(c.node('n1').answerTo(ref)?.value).toBe(5);
   });
 
-  it('others send clients to it', () => {
+  it('is where other nodes redirect clients', () => {
     const c = led();
     const ref = write(c, 1, 'n2');
     expect(c.node('n2').answerTo(ref)).toEqual({ ref, kind: 'redirect', value: 'n1' });
   });
 
-  it('asks again for votes that are missing, and only those', () => {
+  it('retransmits only to acceptors that have not voted', () => {
     const c = led();
     write(c, 1);
     c.deliver({ type: 'Phase2a', to: 'n1' }).deliver({ type: 'Phase2b', from: 'n1' });
     c.drop({ type: 'Phase2a', to: 'n2' }).drop({ type: 'Phase2a', to: 'n3' });
     heartbeat(c);
-    expect(flowing(c, 'Phase2a')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Phase2a')).toEqual(['n1>n2', 'n1>n3']);
   });
 
-  it('gives way to a higher ballot', () => {
+  it('yields to a higher ballot', () => {
     const c = led();
     stand(c, 'n3');
     c.deliverAll();
     expect(THREE.map((id) => c.node(id).role()?.name)).toEqual(['follower', 'follower', 'leader']);
   });
 
-  it('that hears no quorum steps down', () => {
+  it('steps down if it does not hear from a quorum', () => {
     const c = led();
     c.now += ms(301);
     c.do('n1', (node) => node.fire('heartbeat'));
@@ -106,8 +106,8 @@ describe('section 3, a new leader', () => {
         }) => [slot, command.op === 'write' ? command.value : command.op],
       );
 
-  it('the example of the paper: slots 1 to 134, 138 and 139 are known; 135 and 140 are reported; 136 and 137 become no-ops', () => {
-    // Here with the first slots cut short: what stands for 134 is a snapshot.
+  it('the paper’s example: slots 1 to 134, 138 and 139 are known; 135 and 140 are reported; 136 and 137 become no-ops', () => {
+    // A snapshot stands in for slots 1 to 134.
     const node = new ScriptedNode(multiPaxos, {
       id: 'n1',
       durable: {
@@ -140,7 +140,7 @@ describe('section 3, a new leader', () => {
     expect(node.marked('filled-gap')).toBe(2);
   });
 
-  it('P2c for each slot: the vote in the highest ballot, in whatever order the promises come', () => {
+  it('P2c for each slot: adopts the vote with the highest ballot, in any order of promises', () => {
     const told: [string, Vote[]][] = [
       ['n1', []],
       ['n2', [vote(1, ballot(0, 'n8'), 8)]],
@@ -160,7 +160,7 @@ describe('section 3, a new leader', () => {
   it.each([
     ['adopts-last-promise', 8],
     ['ignores-promised-votes', undefined],
-  ] as const)('%s shows', (bug, value) => {
+  ] as const)('%s adopts the wrong vote', (bug, value) => {
     const node = candidate(bug);
     promise(node, 'n3', [vote(1, ballot(0, 'n9'), 9)]);
     promise(node, 'n2', [vote(1, ballot(0, 'n8'), 8)]);
@@ -168,13 +168,13 @@ describe('section 3, a new leader', () => {
     expect(proposed(node)[0]?.[1]).toBe(value);
   });
 
-  it('counts acceptors and not messages', () => {
+  it('counts acceptors, not messages', () => {
     const node = candidate();
     for (let times = 0; times < 5; times++) promise(node, 'n2', []);
     expect(node.role()?.name).toBe('candidate');
   });
 
-  it('never uses a ballot twice, whatever crashes', () => {
+  it('never reuses a ballot, even after a crash', () => {
     const node = candidate().crash().restart();
     node.now = ms(2000);
     node.fire('election');
@@ -189,7 +189,7 @@ describe('the acceptor', () => {
   const accept = (bal: Ballot, slot: number, value: number) =>
     ({ type: 'Phase2a', bal, slot, entry: entry(value), executed: 0 }) as const;
 
-  it('promises for all slots at once, and tells its votes from the slot on that it is asked for', () => {
+  it('promises for all slots at once, and reports its votes from the requested slot onwards', () => {
     const node = acceptor();
     for (const slot of [1, 2, 4]) node.deliver('n1', accept(ballot(1, 'n1'), slot, slot));
     node.takeSent();
@@ -202,7 +202,7 @@ describe('the acceptor', () => {
     ]);
   });
 
-  it('a node that follows a leader has promised its ballot, also if only a heartbeat has come', () => {
+  it('promises the ballot of any leader that it follows, even after only a heartbeat', () => {
     const node = acceptor();
     node.deliver('n3', { type: 'Heartbeat', bal: ballot(2, 'n3'), executed: 0, settled: 0 });
     node.crash().restart().takeSent();
@@ -212,7 +212,7 @@ describe('the acceptor', () => {
     ]);
   });
 
-  it('what it has promised and voted outlives a crash', () => {
+  it('keeps its promises and votes across a crash', () => {
     const node = acceptor();
     node.deliver('n1', accept(ballot(1, 'n1'), 1, 1));
     node.deliver('n3', { type: 'Phase1a', bal: ballot(2, 'n3'), from: 1 });
@@ -223,13 +223,13 @@ describe('the acceptor', () => {
     expect(node.sentOfType('Phase1b')[0]?.message.votes).toEqual([vote(1, ballot(1, 'n1'), 1)]);
   });
 
-  it('a crash that kept a vote and lost its promise: the vote is a promise', () => {
+  it('treats a vote as a promise if a crash lost the promise', () => {
     const votes = new Map([[1, vote(1, ballot(5, 'n1'), 1)]]);
     const node = new ScriptedNode(multiPaxos, { id: 'n2', durable: { votes } }).start('restart');
     expect(node.durable.maxBal).toEqual(ballot(5, 'n1'));
   });
 
-  it('a crash that kept a snapshot and lost its promise: the snapshot is a promise', () => {
+  it('treats a snapshot as a promise if a crash lost the promise', () => {
     const machine = { data: new Map(), sessions: new Map() };
     const snapshot = {
       slot: 3,
@@ -242,7 +242,7 @@ describe('the acceptor', () => {
     expect(node.sentOfType('Nack')).toHaveLength(1);
   });
 
-  it('does not go on with a damaged disk', () => {
+  it('halts if its disk is damaged', () => {
     const node = acceptor()
       .crash()
       .restart([{ field: 'votes', kind: 'corrupt' }]);
@@ -251,7 +251,7 @@ describe('the acceptor', () => {
 });
 
 describe('learning', () => {
-  it('a learner executes what it has voted for in the ballot of the leader that says so', () => {
+  it('a learner executes its own vote if it was cast in the announcing leader’s ballot', () => {
     const c = led();
     write(c, 1);
     c.deliverAll();
@@ -264,14 +264,14 @@ describe('learning', () => {
   it.each([
     [[], 0],
     [['learns-any-vote'], 1],
-  ] as const)('a vote in another ballot says nothing (%j)', (bugs, executed) => {
+  ] as const)('a vote from another ballot is not trusted (%j)', (bugs, executed) => {
     const node = new ScriptedNode(multiPaxos, { id: 'n2', bugs: [...bugs] }).start();
     node.deliver('n1', { type: 'Phase2a', bal: ballot(1, 'n1'), slot: 1, entry: entry(1), executed: 0 }).takeSent();
     node.deliver('n3', { type: 'Heartbeat', bal: ballot(2, 'n3'), executed: 1, settled: 0 });
     expect(node.sentOfType('HeartbeatReply')[0]?.message.executed).toBe(executed);
   });
 
-  it('one that lags behind is told what was chosen', () => {
+  it('a lagging learner is sent the chosen commands', () => {
     const c = led();
     write(c, 1);
     for (let times = 0; times < 2; times++) {
@@ -285,7 +285,7 @@ describe('learning', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('a command that was overtaken is sent away: it never takes effect', () => {
+  it('a command that lost its slot is redirected and never takes effect', () => {
     const c = led();
     const ref = write(c, 1);
     c.pending = [];

@@ -22,31 +22,31 @@ import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } 
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);
-  if (found.kind !== 'scenario') throw new Error(`${name} is no scenario`);
+  if (found.kind !== 'scenario') throw new Error(`${name} is not a scenario`);
   return found;
 }
 
 const SEEDS = ['1', '2', '3', '4', '5'];
 
 describe.each(Object.entries(multiPaxos.bugs))('%s', (bug, { property, scenario }) => {
-  it(`breaks ${property} in its scenario, whatever the seed`, () => {
+  it(`violates ${property} in its scenario with every seed`, () => {
     const broken = SEEDS.map((seed) => runScenario(named(scenario), { seed, bug, evidence: false }));
     expect(broken.map(({ violations }) => violations[0]?.property)).toEqual(SEEDS.map(() => property));
   });
 
-  it('and the correct protocol does not', () => {
+  it('passes the same scenario without the bug', () => {
     for (const seed of SEEDS) expect(runScenario(named(scenario), { seed }).verdict).toBe('ok');
   });
 });
 
-it('nodes with unsafe quorums halt, and say why', () => {
+it('nodes with unsafe quorums halt and report the reason', () => {
   const config = simulationConfig(named('multi-paxos/bug-unsafe-quorums'), { seed: '1', trace: 'events' });
   const halts = [...new Simulation(config).run().trace!.events()].filter(({ kind }) => kind === 'halt');
   expect(halts.map(({ node }) => node)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
   expect(halts[0]?.why).toContain('q1 + q2 must exceed 5');
 });
 
-describe('what scenarios are there to show', () => {
+describe('the scenarios match their descriptions', () => {
   it.each([
     ['multi-paxos/happy-path', 'became-leader', 1, 1],
     ['multi-paxos/gap', 'filled-gap', 2, 2],
@@ -69,20 +69,20 @@ describe('what scenarios are there to show', () => {
     }
   });
 
-  it('the gap is filled with no-ops, and what follows it is executed', () => {
+  it('the gap is filled with no-ops, and the command after it is executed', () => {
     const { history } = runScenario(named('multi-paxos/gap'), { seed: '1' }).result;
     expect(history.find(({ type, f }) => type === 'ok' && f === 'read')?.value).toBe(3);
   });
 });
 
-describe('whatever goes wrong', () => {
+describe('under random faults', () => {
   it.each([
     ['multi-paxos/stormy', 40],
     ['multi-paxos/stormy-reconfiguration', 40],
     ['multi-paxos/unsynced-disk', 10],
     ['multi-paxos/lagging-learner', 20],
     ['multi-paxos/flexible-quorums', 20],
-  ])('%s: swarms of faults find nothing', (name, seeds) => {
+  ])('%s: swarm testing finds no violation', (name, seeds) => {
     const scenario = { ...named(name), until: seconds(2) };
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= seeds; seed++) {
@@ -114,17 +114,18 @@ describe('laws', () => {
   const short = { ...config, until: ms(1500) };
   const disk = { syncLatency: { uniform: [ms(1), ms(30)] }, torn: 0.5 } as const;
 
-  it('one digest at both speeds', () => assertSameAtBothSpeeds(short, ['1', '2']));
-  it('one digest at both speeds, while acceptors change', () => {
+  it('both execution modes give the same digest', () => assertSameAtBothSpeeds(short, ['1', '2']));
+  it('both execution modes give the same digest during reconfiguration', () => {
     const changing = simulationConfig(named('multi-paxos/stormy-reconfiguration'), { seed: '1', trace: 'events' });
     assertSameAtBothSpeeds({ ...changing, until: ms(2500) }, ['1']);
   });
-  it('one digest at both speeds, on disks that lose', () => assertSameAtBothSpeeds({ ...short, disk }, ['1']));
-  it('the choices are the run', () => assertReplaysIdentically(short));
-  it('nothing of the machine is needed', () => assertRunsPoisoned(short));
+  it('both execution modes give the same digest with lossy disks', () =>
+    assertSameAtBothSpeeds({ ...short, disk }, ['1']));
+  it('a run replays from its recorded choices', () => assertReplaysIdentically(short));
+  it('a run does not use the host’s clock or randomness', () => assertRunsPoisoned(short));
 });
 
-/** A cluster of bare states: a test changes them as a (wrong) protocol would. */
+/** Node states without a protocol. A test modifies them directly, as a buggy protocol might. */
 class States {
   private readonly views = new Map<string, NodeView<MultiPaxos>>();
   private readonly memory: unknown;
@@ -167,17 +168,19 @@ describe('each invariant can fail', () => {
     const states = new States(agreement);
     expect(states.step('n1', {}, learned(entry(1), entry(2)))).toBeNull();
     expect(states.step('n2', {}, learned(entry(1)))).toBeNull();
-    expect(states.step('n2', {}, learned(entry(1), NOOP))).toBe('for slot 2 n1 has learned write x = 2 and n2 no-op');
+    expect(states.step('n2', {}, learned(entry(1), NOOP))).toBe(
+      'two commands were learned for slot 2: write x = 2 by n1 and no-op by n2',
+    );
   });
 
-  it('Agreement: after a restart everything is looked at again', () => {
+  it('Agreement rechecks all slots after a restart', () => {
     const states = new States(agreement);
     expect(states.step('n1', {}, learned(entry(1)))).toBeNull();
     expect(states.step('n1', {}, learned())).toBeNull();
     expect(states.step('n1', {}, learned(entry(2)))).toContain('for slot 1');
   });
 
-  it('Agreement remembers so much and no more', () => {
+  it('Agreement uses bounded memory', () => {
     const memory = agreement.memory() as { learned: Map<number, unknown> };
     const chosen = new Map(Array.from({ length: REMEMBERED_SLOTS_MAX + 10 }, (_, i) => [i + 1, entry(1)]));
     const node = { id: nodeId('n1'), volatile: { chosen, executed: chosen.size } } as unknown as NodeView<MultiPaxos>;
@@ -198,7 +201,9 @@ describe('each invariant can fail', () => {
     });
     expect(states.step('n1', snapshot(3, [1, 2]))).toBeNull();
     expect(states.step('n2', snapshot(3, [1, 2]))).toBeNull();
-    expect(states.step('n3', snapshot(3, [1, 3]))).toBe('at slot 3 n1 and n3 hold different values of x');
+    expect(states.step('n3', snapshot(3, [1, 3]))).toBe(
+      'the snapshots of n1 and n3 at slot 3 have different values for x',
+    );
   });
 
   describe('Slot Configuration', () => {
@@ -207,32 +212,36 @@ describe('each invariant can fail', () => {
     const first = placed(1, 'n1', 'n2', 'n3');
     const second = placed(1 + alpha, 'n3', 'n4', 'n5');
 
-    it('all know the same', () => {
+    it('nodes must agree on the configuration', () => {
       const states = new States(slotConfiguration);
       expect(states.step('n1', {}, { configurations: [first] })).toBeNull();
       expect(states.step('n1', {}, { configurations: [first, second], executed: 1 })).toBeNull();
       expect(states.step('n2', {}, { configurations: [first, second], executed: 7 })).toBeNull();
       const other = [first, placed(1 + alpha, 'n1', 'n4', 'n5')];
-      expect(states.step('n3', {}, { configurations: other, executed: 1 })).toContain('does not know that n3, n4, n5');
+      expect(states.step('n3', {}, { configurations: other, executed: 1 })).toContain(
+        'does not know that configuration {n3, n4, n5}',
+      );
       expect(states.step('n4', {}, { configurations: [first], executed: 9 })).toContain(
-        'does not know that n3, n4, n5',
+        'does not know that configuration {n3, n4, n5}',
       );
     });
 
-    it('nobody learns of one for a slot that was already open', () => {
+    it('a configuration must not start at a slot that was already open for proposals', () => {
       const states = new States(slotConfiguration);
       expect(states.step('n1', {}, { configurations: [first], executed: 1 })).toBeNull();
-      expect(states.step('n1', {}, { configurations: [first, second], executed: 2 })).toContain('n1 learns now');
+      expect(states.step('n1', {}, { configurations: [first, second], executed: 2 })).toContain('n1 learned too late');
     });
 
-    it('who votes is of the slot’s configuration, and somebody knows it', () => {
+    it('a voter must be in the slot’s configuration, which must already be known', () => {
       const states = new States(slotConfiguration);
       const configurations = [first, second];
       expect(states.step('n3', {}, { configurations, executed: 1, lastVoted: alpha })).toBeNull();
       expect(states.step('n3', {}, { configurations, executed: 1, lastVoted: alpha + 1 })).toBeNull();
       expect(states.step('n2', {}, { configurations: [first], lastVoted: alpha })).toBeNull();
-      expect(states.step('n2', {}, { lastVoted: alpha + 1 })).toContain('which belongs to n3, n4, n5');
-      expect(states.step('n3', {}, { lastVoted: alpha + 2 })).toContain('not beyond slot 101');
+      expect(states.step('n2', {}, { lastVoted: alpha + 1 })).toContain(
+        "is not in that slot's configuration {n3, n4, n5}",
+      );
+      expect(states.step('n3', {}, { lastVoted: alpha + 2 })).toContain('known only up to slot 101');
     });
   });
 
@@ -242,20 +251,24 @@ describe('each invariant can fail', () => {
       [{ votes: new Map([[4, { slot: 4, bal: bal(number), entry: entry(value) }]]) }, { lastVoted: 4 }] as const;
     expect(states.step('n1', ...voted(1, 1))).toBeNull();
     expect(states.step('n2', ...voted(2, 2))).toBeNull();
-    expect(states.step('n3', ...voted(1, 2))).toContain('in ballot 1.n1 n1 has voted for write x = 1 in slot 4 and n3');
+    expect(states.step('n3', ...voted(1, 2))).toContain(
+      'two commands for slot 4 in ballot 1.n1: n1 voted for write x = 1 and n3',
+    );
   });
 
-  it('Ballot Monotonicity: within a life', () => {
+  it('Ballot Monotonicity, within one incarnation', () => {
     const states = new States(ballotMonotonicity);
     expect(states.step('n1', { maxBal: bal(3) }, { promised: 1 })).toBeNull();
     expect(states.step('n1', { maxBal: bal(2) }, { promised: 0 })).toBeNull();
     expect(states.step('n1', { maxBal: bal(4) }, { promised: 1 })).toBeNull();
-    expect(states.step('n1', { maxBal: bal(3) }, { promised: 2 })).toBe('n1 goes back from ballot 4.n1 to 3.n1');
+    expect(states.step('n1', { maxBal: bal(3) }, { promised: 2 })).toBe(
+      'the promised ballot of n1 decreased from 4.n1 to 3.n1',
+    );
     const votes = new Map([[1, { slot: 1, bal: bal(9), entry: entry(1) }]]);
-    expect(states.step('n2', { votes }, { lastVoted: 1 })).toContain('promised only none');
+    expect(states.step('n2', { votes }, { lastVoted: 1 })).toContain('promised only ballot none');
     expect(states.step('n3', { maxBal: bal(1) }, { following: bal(5) })).toBeNull();
     expect(states.step('n3', { maxBal: bal(4) }, { promised: 1 })).toBe(
-      'n3 has followed the leader of ballot 5.n1, and now promises 4.n1',
+      'n3 followed the leader of ballot 5.n1 and then promised the lower ballot 4.n1',
     );
   });
 });

@@ -25,7 +25,7 @@ function sent(node: ScriptedNode<Paxos>): string[] {
 }
 
 describe('section 2.2, the acceptor', () => {
-  it('Phase 1 (b): answers a higher number with a promise and the vote in the highest ballot below', () => {
+  it('Phase 1 (b): responds to a higher ballot with a promise and its latest vote', () => {
     const node = acceptor();
     node.deliver('n1', { type: 'Phase2a', bal: ballot(1, 'n1'), val: 'a' });
     node.takeSent();
@@ -36,7 +36,7 @@ describe('section 2.2, the acceptor', () => {
     expect(node.durable.acceptor).toEqual({ maxBal: ballot(2, 'n3'), maxVBal: ballot(1, 'n1'), maxVal: 'a' });
   });
 
-  it('Phase 1 (b): tells a lower number to give up', () => {
+  it('Phase 1 (b): responds to a lower ballot with a Nack', () => {
     const node = acceptor();
     node.deliver('n3', { type: 'Phase1a', bal: ballot(2, 'n3') }).takeSent();
     node.deliver('n1', { type: 'Phase1a', bal: ballot(1, 'n1') });
@@ -46,14 +46,14 @@ describe('section 2.2, the acceptor', () => {
     expect(node.durable.acceptor.maxBal).toEqual(ballot(2, 'n3'));
   });
 
-  it('of two equal numbers the later name has the higher ballot', () => {
+  it('breaks ties between equal ballot numbers by node name', () => {
     const node = acceptor();
     node.deliver('n3', { type: 'Phase1a', bal: ballot(1, 'n3') });
     node.deliver('n1', { type: 'Phase1a', bal: ballot(1, 'n1') });
     expect(sent(node)).toEqual(['Phase1b>n3', 'Nack>n1']);
   });
 
-  it('Phase 2 (b), P1a: votes unless it has answered a Phase 1a of a higher number', () => {
+  it('Phase 2 (b), P1a: votes unless it has promised a higher ballot', () => {
     const node = acceptor();
     node.deliver('n3', { type: 'Phase1a', bal: ballot(2, 'n3') }).takeSent();
     node.deliver('n1', { type: 'Phase2a', bal: ballot(1, 'n1'), val: 'a' });
@@ -63,20 +63,20 @@ describe('section 2.2, the acceptor', () => {
     expect(node.durable.acceptor).toEqual({ maxBal: ballot(2, 'n3'), maxVBal: ballot(2, 'n3'), maxVal: 'b' });
   });
 
-  it('Phase 2 (b): a vote in a ballot that it was never asked to promise is a promise too', () => {
+  it('Phase 2 (b): treats a vote as a promise, even without a preceding Phase 1a', () => {
     const node = acceptor();
     node.deliver('n3', { type: 'Phase2a', bal: ballot(5, 'n3'), val: 'b' }).takeSent();
     node.deliver('n1', { type: 'Phase1a', bal: ballot(4, 'n1') });
     expect(sent(node)).toEqual(['Nack>n1']);
   });
 
-  it('P1: votes for the first value that it hears of', () => {
+  it('P1: votes for the first value that it receives', () => {
     const node = acceptor();
     node.deliver('n1', { type: 'Phase2a', bal: ballot(1, 'n1'), val: 'a' });
     expect(node.durable.acceptor.maxVal).toBe('a');
   });
 
-  it('section 2.5: what it has promised and voted outlives a crash', () => {
+  it('section 2.5: keeps its promise and vote across a crash', () => {
     const node = acceptor();
     node.deliver('n1', { type: 'Phase2a', bal: ballot(1, 'n1'), val: 'a' });
     node.deliver('n3', { type: 'Phase1a', bal: ballot(2, 'n3') });
@@ -87,7 +87,7 @@ describe('section 2.2, the acceptor', () => {
     expect(node.sentOfType('Phase1b')[0]?.message).toMatchObject({ maxVBal: ballot(1, 'n1'), maxVal: 'a' });
   });
 
-  it('does not go on with a damaged disk', () => {
+  it('halts if its disk is damaged', () => {
     const node = acceptor()
       .crash()
       .restart([{ field: 'acceptor', kind: 'corrupt' }]);
@@ -110,14 +110,14 @@ describe('section 2.2, the proposer', () => {
 
   const proposed = (node: ScriptedNode<Paxos>) => node.sentOfType('Phase2a').map(({ message }) => message.val)[0];
 
-  it('Phase 1 (a): sends a new number to a majority (here: to all, itself included), after noting it', () => {
+  it('Phase 1 (a): persists a new ballot number and sends it to all acceptors, including itself', () => {
     const node = new ScriptedNode(paxos, { id: 'n1', members: FIVE }).start();
     node.request('propose', { value: 'a' });
     expect(sent(node)).toEqual(FIVE.map((id) => `Phase1a>${id}`));
     expect(node.durable.lastTried).toBe(1);
   });
 
-  it('Phase 2 (a): is free to propose its own value where no promise tells of a vote', () => {
+  it('Phase 2 (a): proposes its own value if no promise reports a vote', () => {
     const node = proposer();
     promise(node, 'n1');
     promise(node, 'n2');
@@ -126,7 +126,7 @@ describe('section 2.2, the proposer', () => {
     expect(proposed(node)).toBe('own');
   });
 
-  it('Phase 2 (a), P2c: takes the value of the highest-numbered vote among a majority, in whatever order they come', () => {
+  it('Phase 2 (a), P2c: adopts the highest-numbered vote in a majority, in any order of promises', () => {
     const votes = [
       ['n2', [ballot(3, 'n2'), 'newest']],
       ['n3', [ballot(2, 'n5'), 'older']],
@@ -144,7 +144,7 @@ describe('section 2.2, the proposer', () => {
     }
   });
 
-  it('the counterexample to adopting any value: the last promise tells of an older vote', () => {
+  it('counterexample to adopting any value: the last promise reports an older vote', () => {
     for (const [bugs, value] of [
       [[], 'newest'],
       [['adopts-last-promise'], 'older'],
@@ -157,20 +157,20 @@ describe('section 2.2, the proposer', () => {
     }
   });
 
-  it('counts acceptors and not messages', () => {
+  it('counts acceptors, not messages', () => {
     const node = proposer();
     for (let times = 0; times < 5; times++) promise(node, 'n2');
     expect(proposed(node)).toBeUndefined();
   });
 
-  it('does not count promises to an earlier ballot', () => {
+  it('ignores promises for an earlier ballot', () => {
     const node = proposer();
     node.fire('retry').takeSent();
     for (const from of ['n1', 'n2', 'n3']) promise(node, from);
     expect(proposed(node)).toBeUndefined();
   });
 
-  it('abandons its ballot when it is told of a higher one, and tries above that', () => {
+  it('abandons its ballot on learning of a higher one, and retries above it', () => {
     const node = proposer();
     node.deliver('n2', { type: 'Nack', bal: ballot(1, 'n1'), maxBal: ballot(7, 'n2') });
     for (const from of ['n1', 'n3', 'n4']) promise(node, from);
@@ -179,7 +179,7 @@ describe('section 2.2, the proposer', () => {
     expect(node.sentOfType('Phase1a')[0]?.message.bal).toEqual(ballot(8, 'n1'));
   });
 
-  it('section 2.5: never uses a number twice, whatever crashes', () => {
+  it('section 2.5: never reuses a ballot number, even after a crash', () => {
     const node = proposer().crash().restart();
     node.request('propose', { value: 'other' });
     expect(node.sentOfType('Phase1a')[0]?.message.bal).toEqual(ballot(2, 'n1'));
@@ -187,7 +187,7 @@ describe('section 2.2, the proposer', () => {
 });
 
 describe('section 2.1, choosing a value', () => {
-  it('P2: a value that was chosen stays so, whoever proposes later', () => {
+  it('P2: a chosen value stays chosen, whichever node proposes later', () => {
     const c = cluster(FIVE);
     c.do('n1', (node) => node.request('propose', { value: 'a' }));
     c.deliverAll();
@@ -198,7 +198,7 @@ describe('section 2.1, choosing a value', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('a vote that did not make a majority may be overtaken: it was not chosen', () => {
+  it('a value without a majority is not chosen and may be superseded', () => {
     const c = cluster();
     c.do('n1', (node) => node.request('propose', { value: 'a' }));
     c.deliver({ type: 'Phase1a', to: 'n1' }).deliver({ type: 'Phase1a', to: 'n2' });
@@ -213,7 +213,7 @@ describe('section 2.1, choosing a value', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('a single acceptor that fails does not block the others', () => {
+  it('a single failed acceptor does not block the others', () => {
     const c = cluster();
     c.crash('n3');
     const ref = c.do('n1', (node) => node.request('propose', { value: 'a' }));
@@ -223,7 +223,7 @@ describe('section 2.1, choosing a value', () => {
 });
 
 describe('section 2.3, learning a chosen value', () => {
-  it('from the acceptors: from a majority that voted in one ballot', () => {
+  it('a node learns from a majority of acceptors that voted in the same ballot', () => {
     const node = acceptor();
     node.deliver('n1', { type: 'Phase2b', bal: ballot(1, 'n1'), val: 'a' });
     node.deliver('n3', { type: 'Phase2b', bal: ballot(2, 'n3'), val: 'a' });
@@ -232,7 +232,7 @@ describe('section 2.3, learning a chosen value', () => {
     expect(node.durable.outcome).toBe('a');
   });
 
-  it('from a distinguished learner, to which alone the acceptors write', () => {
+  it('a node learns from a distinguished learner, which alone receives the votes', () => {
     const c = cluster(['n1', 'n2', 'n3'], { learners: 'distinguished' });
     c.do('n1', (node) => node.request('propose', { value: 'a' }));
     c.deliverAll();
@@ -241,11 +241,11 @@ describe('section 2.3, learning a chosen value', () => {
 });
 
 describe('section 2.4, progress', () => {
-  it('two proposers overtake each other as long as one likes', () => {
+  it('two proposers can preempt each other indefinitely', () => {
     const c = cluster();
     const turns = ['n1', 'n3'];
     for (const id of turns) c.do(id, (node) => node.request('propose', { value: `of ${id}` }));
-    // Each has its promises before the other asks for votes.
+    // Each proposer collects its promises before the other sends Phase 2a.
     for (let turn = 0; turn < 40; turn++) {
       const id = turns[turn % 2]!;
       if (turn > 1) c.do(id, (node) => node.fire('retry'));
@@ -267,7 +267,7 @@ describe('section 2.4, progress', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('the distinguished proposer is the first that is heard; others give it their values', () => {
+  it('the distinguished proposer is the first reachable node, and the others forward their values to it', () => {
     const node = new ScriptedNode(paxos, { id: 'n2', options: { cure: 'distinguished' } }).start();
     node.takeSent();
     node.request('propose', { value: 'a' });
@@ -277,7 +277,7 @@ describe('section 2.4, progress', () => {
     expect(node.sentOfType('Phase1a')).toHaveLength(3);
   });
 
-  it('the distinguished proposer proposes what it is given, and tells what was chosen already', () => {
+  it('the distinguished proposer proposes a forwarded value, or replies with the value already chosen', () => {
     const c = cluster(['n1', 'n2', 'n3'], { cure: 'distinguished' });
     const ref = c.do('n3', (node) => node.request('propose', { value: 'a' }));
     c.deliverAll();
@@ -287,7 +287,7 @@ describe('section 2.4, progress', () => {
   });
 });
 
-describe('what a fault-free decision costs', () => {
+describe('cost of a fault-free decision', () => {
   function decide(nodes: number, learners: PaxosOptions['learners']): RunResult {
     return new Simulation({
       protocol: paxos,
@@ -324,7 +324,7 @@ describe('what a fault-free decision costs', () => {
   );
 
   it.each([3, 5, 7])(
-    '%i nodes with a distinguished learner: the sum instead of the product, at one more delay',
+    '%i nodes with a distinguished learner: linear instead of quadratic messages, with one more delay',
     (n) => {
       expect(sentBetweenNodes(decide(n, 'distinguished'))).toEqual({
         Phase1a: n - 1,
@@ -336,13 +336,13 @@ describe('what a fault-free decision costs', () => {
     },
   );
 
-  // Of three nodes two are a majority: one that votes has its own vote and, by then, the proposer's.
+  // With three nodes, a voter's own vote and the proposer's already form a majority.
   it.each([
     ['all', 5, 4, 4],
     ['distinguished', 5, 4, 5],
     ['all', 3, 4, 3],
   ] as const)(
-    'learners %s, %i nodes: delays until the proposer and the others learn',
+    'learners %s, %i nodes: message delays until the proposer and the other nodes learn the value',
     (learners, n, proposer, others) => {
       const learnedAt = new Map<string, number>();
       for (const { kind, name, node, time } of decide(n, learners).trace!.events()) {

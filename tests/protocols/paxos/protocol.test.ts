@@ -9,19 +9,19 @@ import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } 
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);
-  if (found.kind !== 'scenario') throw new Error(`${name} is no scenario`);
+  if (found.kind !== 'scenario') throw new Error(`${name} is not a scenario`);
   return found;
 }
 
 const SEEDS = ['1', '2', '3', '4', '5'];
 
 describe.each(Object.entries(paxos.bugs))('%s', (bug, { property, scenario }) => {
-  it(`breaks ${property} in its scenario, whatever the seed`, () => {
+  it(`violates ${property} in its scenario with every seed`, () => {
     const broken = SEEDS.map((seed) => runScenario(named(scenario), { seed, bug }).violations[0]?.property);
     expect(broken).toEqual(SEEDS.map(() => property));
   });
 
-  it('and the correct protocol does not', () => {
+  it('passes the same scenario without the bug', () => {
     for (const seed of SEEDS) expect(runScenario(named(scenario), { seed }).verdict).toBe('ok');
   });
 });
@@ -33,7 +33,7 @@ it('an acceptor that votes below its promise lets two values be chosen', () => {
 });
 
 describe('progress', () => {
-  it('two proposers with fixed time-outs choose nothing, however long they try', () => {
+  it('two proposers with fixed timeouts never choose a value', () => {
     for (const seed of SEEDS) {
       const { result, violations } = runScenario(named('paxos/duelling-proposers'), { seed });
       expect(violations.map(({ property }) => property)).toEqual(['progress']);
@@ -42,7 +42,7 @@ describe('progress', () => {
     }
   });
 
-  it.each(['paxos/random-back-off', 'paxos/distinguished-proposer'])('%s cures it', (name) => {
+  it.each(['paxos/random-back-off', 'paxos/distinguished-proposer'])('%s ends the duel', (name) => {
     for (const seed of SEEDS) {
       const { verdict, result } = runScenario(named(name), { seed });
       expect(verdict).toBe('ok');
@@ -51,14 +51,14 @@ describe('progress', () => {
     }
   });
 
-  it('a minority chooses nothing', () => {
+  it('a minority cannot choose a value', () => {
     const { result } = runScenario(named('paxos/no-majority'), { seed: '1' });
     expect(result.marks.get('learned')).toBeUndefined();
   });
 });
 
-describe('whatever goes wrong', () => {
-  it.each(['paxos/stormy', 'paxos/lossy-disks'])('%s: swarms of faults find nothing', (name) => {
+describe('under random faults', () => {
+  it.each(['paxos/stormy', 'paxos/lossy-disks'])('%s: swarm testing finds no violation', (name) => {
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= 100; seed++) {
       const {
@@ -75,7 +75,7 @@ describe('whatever goes wrong', () => {
     }
   });
 
-  it('but an acceptor that forgets is outside the model', () => {
+  it('an acceptor that loses its state is outside the model', () => {
     for (const seed of SEEDS) {
       expect(runScenario(named('paxos/wiped-disk'), { seed }).violations[0]?.property).toBe('Agreement');
     }
@@ -85,9 +85,9 @@ describe('whatever goes wrong', () => {
 describe('laws', () => {
   const config = simulationConfig(named('paxos/stormy'), { seed: '1', trace: 'events' });
 
-  it('one digest at both speeds', () => assertSameAtBothSpeeds(config, ['1', '2', '3']));
-  it('the choices are the run', () => assertReplaysIdentically(config));
-  it('nothing of the machine is needed', () => assertRunsPoisoned(config));
+  it('both execution modes give the same digest', () => assertSameAtBothSpeeds(config, ['1', '2', '3']));
+  it('a run replays from its recorded choices', () => assertReplaysIdentically(config));
+  it('a run does not use the host’s clock or randomness', () => assertRunsPoisoned(config));
 });
 
 describe('ballots', () => {
@@ -98,7 +98,7 @@ describe('ballots', () => {
     { number: 2, node: 'n1' },
   ] as (Ballot | null)[];
 
-  it('are in one order: by number, then by name; none comes first', () => {
+  it('are ordered by number and then by node name, with null first', () => {
     ballots.forEach((a, i) => {
       ballots.forEach((b, j) => {
         expect(Math.sign(compareBallots(a, b))).toBe(Math.sign(i - j));
@@ -108,7 +108,7 @@ describe('ballots', () => {
   });
 });
 
-/** A cluster of bare states: a test changes them as a (wrong) protocol would. */
+/** Node states without a protocol. A test modifies them directly, as a buggy protocol might. */
 class States {
   private readonly views = new Map<string, NodeView<Paxos>>();
   private readonly memory: unknown;
@@ -141,7 +141,7 @@ describe('each invariant can fail', () => {
     votes: new Map(given.map(([from, ballot, val]) => [nodeId(from), { bal: ballot, val }])),
   });
 
-  it('Agreement: two values with a majority each, wherever the votes were heard of', () => {
+  it('Agreement: two values each get a majority, whichever learners received the votes', () => {
     const states = new States(agreement);
     expect(states.step('n1', {}, votes(['n1', bal(1), 'a']))).toBeNull();
     expect(states.step('n2', {}, votes(['n2', bal(1), 'a']))).toBeNull();
@@ -152,10 +152,10 @@ describe('each invariant can fail', () => {
     );
   });
 
-  it('Agreement: somebody learns what was not chosen', () => {
+  it('Agreement: a node learns a value that was not chosen', () => {
     const states = new States(agreement);
     expect(states.step('n1', { outcome: 'a' })).toBeNull();
-    expect(states.step('n2', { outcome: 'b' })).toBe('a was learned by n1, and b is learned by n2');
+    expect(states.step('n2', { outcome: 'b' })).toBe('a was learned by n1, but then b was learned by n2');
   });
 
   it('Validity', () => {
@@ -163,7 +163,7 @@ describe('each invariant can fail', () => {
     expect(states.step('n1', {}, { proposal: 'a' })).toBeNull();
     expect(states.step('n2', { acceptor: { maxBal: bal(1), maxVBal: bal(1), maxVal: 'a' } })).toBeNull();
     expect(states.step('n2', { acceptor: { maxBal: bal(1), maxVBal: bal(1), maxVal: 'b' } })).toContain(
-      'nobody has proposed',
+      'was never proposed',
     );
   });
 
@@ -171,17 +171,19 @@ describe('each invariant can fail', () => {
     const states = new States(integrity);
     expect(states.step('n1', { outcome: 'a' })).toBeNull();
     expect(states.step('n1', { outcome: null })).toBeNull();
-    expect(states.step('n1', { outcome: 'b' })).toBe('n1 has learned a and then b');
+    expect(states.step('n1', { outcome: 'b' })).toBe('n1 learned a and later learned b');
   });
 
-  it('Ballot Monotonicity: within a life', () => {
+  it('Ballot Monotonicity, within one incarnation', () => {
     const states = new States(ballotMonotonicity);
     const promised = (number: number) => ({ acceptor: { maxBal: bal(number), maxVBal: null, maxVal: null } });
     expect(states.step('n1', promised(3), { promised: 1 })).toBeNull();
-    // A crash has taken what was not synced.
+    // A crash has lost the unsynced promise.
     expect(states.step('n1', promised(2), { promised: 0 })).toBeNull();
     expect(states.step('n1', promised(4), { promised: 1 })).toBeNull();
-    expect(states.step('n1', promised(3), { promised: 2 })).toBe('n1 goes back from ballot 4.n1 to 3.n1');
+    expect(states.step('n1', promised(3), { promised: 2 })).toBe(
+      'the promised ballot of n1 decreased from 4.n1 to 3.n1',
+    );
     expect(states.step('n2', { acceptor: { maxBal: bal(1), maxVBal: bal(2), maxVal: 'a' } })).toContain(
       'promised only',
     );

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { Simulation } from '../../../engine/index.js';
 import { scenarioNamed, simulationConfig, type Scenario } from '../../../scenarios/index.js';
 
-// That each planted bug is found in its own scenario is tested in tests/scenarios/catalogue-bugs.test.ts.
+// tests/scenarios/catalogue-bugs.test.ts checks that each planted bug is found in its own scenario.
 
-it('clears-vote-on-leader: after the second vote of one server, a second leader is elected in the same term', () => {
+it('clears-vote-on-leader: a server’s second vote elects a second leader in the same term', () => {
   const scenario = scenarioNamed('raft/bug-delayed-vote-request') as Scenario;
   const config = simulationConfig(scenario, { seed: '1', bug: 'clears-vote-on-leader' });
   const { violations } = new Simulation({ ...config, continueAfterViolation: true }).run();

@@ -21,7 +21,7 @@ import {
 import { raft, type Entry, type Raft, type RaftDurable, type RaftVolatile } from '../../../protocols/raft/protocol.js';
 import { entries, entry } from './scripted-node.js';
 
-/** Servers without a protocol: a test sets their states, right or wrong, and the invariant sees each change. */
+/** Server states without a protocol. A test sets them directly, and the invariant sees each change. */
 class States {
   readonly views = new Map<string, NodeView<Raft>>();
   private readonly memory: unknown;
@@ -34,7 +34,7 @@ class States {
     return { now: 0, nodes: [...this.views.values()], node: (id) => this.views.get(id) };
   }
 
-  /** Changes the state of this server. @returns what the invariant says of the change. */
+  /** Changes a server's state and returns the invariant's result. */
   step(
     id: string,
     change: { durable?: Partial<RaftDurable>; volatile?: Partial<RaftVolatile>; synced?: Partial<RaftDurable> },
@@ -75,18 +75,18 @@ const snapshotTo = (lastIncludedIndex: number, lastIncludedTerm: number): Pick<R
 });
 
 describe('Election Safety', () => {
-  it('is broken by two leaders of one term', () => {
+  it('is violated by two leaders in one term', () => {
     const states = new States(electionSafety);
     expect(states.step('n1', leads(3))).toBeNull();
     expect(states.step('n1', leads(3))).toBeNull();
     expect(states.step('n2', leads(4))).toBeNull();
     expect(states.step('n1', follows(3))).toBeNull();
-    expect(states.step('n2', leads(3))).toBe('n1 and n2 both lead term 3');
+    expect(states.step('n2', leads(3))).toBe('n1 and n2 are both leaders of term 3');
   });
 });
 
 describe('One Vote Per Term', () => {
-  it('is broken by a second vote in one term, even if the first was cleared before', () => {
+  it('is violated by a second vote in one term, even if the first was cleared', () => {
     const states = new States(oneVotePerTerm);
     expect(states.step('n1', votes(2, 'n2'))).toBeNull();
     expect(states.step('n2', votes(2, 'n3'))).toBeNull();
@@ -99,7 +99,7 @@ describe('One Vote Per Term', () => {
     expect(cleared.step('n1', votes(3, 'n2'))).toContain('n1 voted for n3 and then for n2');
   });
 
-  it('holds if a crash has taken a vote that was not synced', () => {
+  it('holds if a crash lost an unsynced vote', () => {
     const states = new States(oneVotePerTerm);
     states.step('n1', votes(2, 'n2'));
     states.step('n1', votes(3, 'n3'));
@@ -109,20 +109,22 @@ describe('One Vote Per Term', () => {
 });
 
 describe('Leader Append-Only', () => {
-  it('is broken by a leader that truncates or overwrites its log', () => {
+  it('is violated by a leader that truncates or overwrites its log', () => {
     const states = new States(leaderAppendOnly);
     expect(states.step('n1', leads(3, entries(1, [1, 3])))).toBeNull();
     expect(states.step('n1', leads(3, entries(1, [1, 3, 3])))).toBeNull();
-    expect(states.step('n1', leads(3, entries(1, [1, 3])))).toContain('n1, leader of term 3, cut its log from 3 to 2');
+    expect(states.step('n1', leads(3, entries(1, [1, 3])))).toContain(
+      'n1, the leader of term 3, truncated its log from 3 to 2',
+    );
 
     const other = new States(leaderAppendOnly);
     other.step('n1', leads(3, entries(1, [1, 2])));
     expect(other.step('n1', leads(3, entries(1, [1, 3, 3])))).toContain(
-      'put an entry of term 3 in the place of entry 2 of term 2',
+      'overwrote entry 2 (term 2) with an entry from term 3',
     );
   });
 
-  it('holds if a follower truncates its log, or a leader discards what a snapshot covers', () => {
+  it('holds if a follower truncates its log or a leader compacts its log', () => {
     const states = new States(leaderAppendOnly);
     states.step('n1', leads(3, entries(1, [1, 3])));
     expect(states.step('n1', { durable: { log: entries(3, [3]), ...snapshotTo(2, 3) } })).toBeNull();
@@ -133,51 +135,51 @@ describe('Leader Append-Only', () => {
 });
 
 describe('Log Matching', () => {
-  it('is broken by two commands at one index and term', () => {
+  it('is violated by two commands with the same index and term', () => {
     const states = new States(logMatching);
     expect(states.step('n1', hasLog(entries(1, [1, 1])))).toBeNull();
     const other: Entry = { ...entry(2, 1), command: { op: 'write', key: 'x', value: 99 } };
     expect(states.step('n2', hasLog([entry(1, 1), other]))).toBe(
-      'entry 2 of term 1 is write x = 2 at n1 and write x = 99 at n2',
+      'entry 2 (term 1) is write x = 2 on n1 but write x = 99 on n2',
     );
   });
 
-  it('is broken by two sessions at one index and term', () => {
+  it('is violated by two sessions with the same index and term', () => {
     const states = new States(logMatching);
     states.step('n1', hasLog([{ ...entry(1, 1), session: { client: 'c', sequence: 1 } }]));
     expect(states.step('n2', hasLog([{ ...entry(1, 1), session: { client: 'c', sequence: 2 } }]))).toContain(
-      'entry 1 of term 1',
+      'entry 1 (term 1)',
     );
   });
 
-  it('is broken by the same entry after different ones', () => {
+  it('is violated by equal entries with different predecessors', () => {
     const states = new States(logMatching);
     states.step('n1', hasLog(entries(1, [1, 2, 3])));
     expect(states.step('n2', hasLog(entries(1, [1, 1, 3])))).toBe(
-      'entry 3 of term 3 follows an entry of term 2 at n1 and one of term 1 at n2',
+      'entry 3 (term 3) follows an entry from term 2 on n1 but an entry from term 1 on n2',
     );
   });
 
-  it('is broken by entries that changed while the log kept its length', () => {
+  it('is violated by entries that change while the log length stays the same', () => {
     const states = new States(logMatching);
     states.step('n1', hasLog(entries(1, [1, 2, 2])));
     states.step('n2', hasLog(entries(1, [1, 1, 1])));
     const other: Entry = { ...entry(2, 2), command: { op: 'noop' } };
-    expect(states.step('n2', hasLog([entry(1, 1), other, entry(3, 2)]))).toContain('entry 2 of term 2');
+    expect(states.step('n2', hasLog([entry(1, 1), other, entry(3, 2)]))).toContain('entry 2 (term 2)');
   });
 
-  it('is broken by a gap in a log; a change in its middle is found when the run ends', () => {
+  it('is violated by a gap in a log, and detects a change in the middle at the end of the run', () => {
     const states = new States(logMatching);
-    expect(states.step('n1', hasLog([entry(1, 1), entry(3, 1)]))).toBe('n1 keeps entry 3 in the place of entry 2');
+    expect(states.step('n1', hasLog([entry(1, 1), entry(3, 1)]))).toBe('n1 stores entry 3 at log index 2');
 
     const middle = new States(logMatching);
     middle.step('n1', hasLog(entries(1, [1, 1, 1])));
     const other: Entry = { ...entry(2, 1), command: { op: 'noop' } };
     expect(middle.step('n1', hasLog([entry(1, 1), other, entry(3, 1)]))).toBeNull();
-    expect(middle.end()).toContain('entry 2 of term 1');
+    expect(middle.end()).toContain('entry 2 (term 1)');
   });
 
-  it('holds for logs that are equal, truncated, or begin after a snapshot', () => {
+  it('holds for logs that are equal, truncated or compacted', () => {
     const states = new States(logMatching);
     states.step('n1', hasLog(entries(1, [1, 1, 2])));
     expect(states.step('n2', hasLog(entries(1, [1, 1])))).toBeNull();
@@ -188,7 +190,7 @@ describe('Log Matching', () => {
   });
 });
 
-it('Log Matching holds if the log of a halted server differs, as its disk may be damaged', () => {
+it('Log Matching ignores the log of a halted server, whose disk may be damaged', () => {
   const states = new States(logMatching);
   states.step('n1', hasLog(entries(1, [1, 1])));
   const damaged = [entry(1, 1), { ...entry(2, 1), command: { op: 'noop' } as const }];
@@ -198,30 +200,32 @@ it('Log Matching holds if the log of a halted server differs, as its disk may be
     return states.end();
   };
   expect(entryChangesIn(false)).toBeNull();
-  expect(entryChangesIn(true)).toContain('entry 2 of term 1');
+  expect(entryChangesIn(true)).toContain('entry 2 (term 1)');
 });
 
 describe('Leader Completeness', () => {
-  it('is broken by a later leader that lacks a committed entry', () => {
+  it('is violated by a later leader that lacks a committed entry', () => {
     const states = new States(leaderCompleteness);
     expect(states.step('n1', leads(2, entries(1, [1, 2]), 2))).toBeNull();
     expect(states.step('n2', leads(3, entries(1, [1, 2, 3]), 0))).toBeNull();
     expect(states.step('n3', leads(4, entries(1, [1])))).toBe(
-      'n3 leads term 4 without entry 2 of term 2, which n1 committed in term 2: its log ends at 1',
+      'n3 is the leader of term 4 but is missing entry 2 (term 2), which n1 committed in term 2: its log ends at 1',
     );
   });
 
-  it('is broken by a later leader that has another entry in its place', () => {
+  it('is violated by a later leader that has a different entry at that index', () => {
     const states = new States(leaderCompleteness);
     states.step('n1', leads(2, entries(1, [1, 2]), 2));
-    expect(states.step('n3', leads(4, entries(1, [1, 3])))).toContain('there it has one of term 3');
+    expect(states.step('n3', leads(4, entries(1, [1, 3])))).toContain('its entry at that index is from term 3');
   });
 
-  it('is broken by an old leader that commits an entry which a later leader lacks', () => {
+  it('is violated by an old leader that commits an entry which a later leader lacks', () => {
     const states = new States(leaderCompleteness);
     states.step('n1', leads(2, entries(1, [1, 2])));
     states.step('n2', leads(3, entries(1, [1, 3])));
-    expect(states.step('n1', leads(2, entries(1, [1, 2]), 2))).toContain('n2 leads term 3 without entry 2 of term 2');
+    expect(states.step('n1', leads(2, entries(1, [1, 2]), 2))).toContain(
+      'n2 is the leader of term 3 but is missing entry 2 (term 2)',
+    );
   });
 
   it('holds if the entry is in the later leader’s snapshot, or was committed in a later term', () => {
@@ -231,13 +235,13 @@ describe('Leader Completeness', () => {
     expect(states.step('n3', { durable: { currentTerm: 2, log: [] }, volatile: { role: 'leader' } })).toBeNull();
   });
 
-  it('holds if a crash has taken an entry that only its leader had, and not yet synced', () => {
+  it('holds if a crash lost an unsynced entry that only the leader had', () => {
     for (const elsewhere of [false, true]) {
       const states = new States(leaderCompleteness);
       if (elsewhere) states.step('n2', hasLog(entries(1, [1, 2])));
       states.step('n1', { ...leads(2, entries(1, [1, 2]), 2), synced: hasLog(entries(1, [1])).durable });
       const lacking = states.step('n3', leads(3, entries(1, [1, 3])));
-      if (elsewhere) expect(lacking).toContain('n3 leads term 3 without entry 2 of term 2');
+      if (elsewhere) expect(lacking).toContain('n3 is the leader of term 3 but is missing entry 2 (term 2)');
       else expect(lacking).toBeNull();
     }
   });
@@ -246,16 +250,16 @@ describe('Leader Completeness', () => {
 describe('State Machine Safety', () => {
   const applies = (log: Entry[], lastApplied: number) => ({ durable: { log }, volatile: { lastApplied } });
 
-  it('is broken by different entries applied at one index', () => {
+  it('is violated by different entries applied at the same index', () => {
     const states = new States(stateMachineSafety);
     expect(states.step('n1', applies(entries(1, [1, 1]), 2))).toBeNull();
     expect(states.step('n2', applies(entries(1, [1, 2]), 1))).toBeNull();
     expect(states.step('n2', applies(entries(1, [1, 2]), 2))).toBe(
-      'at index 2 n1 applied write x = 2 of term 1 and n2 applied write x = 2 of term 2',
+      'at index 2, n1 applied write x = 2 (term 1) but n2 applied write x = 2 (term 2)',
     );
   });
 
-  it('is broken by a snapshot that ends with another entry than was applied there', () => {
+  it('is violated by a snapshot whose last entry differs from the one applied at that index', () => {
     const states = new States(stateMachineSafety);
     states.step('n1', applies(entries(1, [1, 1]), 2));
     expect(states.step('n2', { durable: { log: [], ...snapshotTo(2, 2) }, volatile: { lastApplied: 2 } })).toContain(
@@ -263,7 +267,7 @@ describe('State Machine Safety', () => {
     );
   });
 
-  it('holds if a crash has taken an applied entry that was not synced', () => {
+  it('holds if a crash lost an applied but unsynced entry', () => {
     for (const onDisk of [1, 2]) {
       const states = new States(stateMachineSafety);
       states.step('n1', { ...applies(entries(1, [1, 1]), 2), synced: { log: entries(1, [1, 1]).slice(0, onDisk) } });
@@ -274,7 +278,7 @@ describe('State Machine Safety', () => {
     }
   });
 
-  it('holds if a server applies its log again after a restart', () => {
+  it('holds if a server reapplies its log after a restart', () => {
     const states = new States(stateMachineSafety);
     states.step('n1', applies(entries(1, [1, 1]), 2));
     expect(states.step('n1', { volatile: { lastApplied: 0 } })).toBeNull();
@@ -284,7 +288,7 @@ describe('State Machine Safety', () => {
 
 describe('State Fits Role', () => {
   const [n1, n2] = [nodeId('n1'), nodeId('n2')];
-  /** n1 leads term 3, and then n2 is in this state. */
+  /** Makes n1 the leader of term 3, and then puts n2 in the given state. */
   const besideLeader = (volatile: Partial<RaftVolatile>, currentTerm = 3): string | null => {
     const states = new States(stateFitsRole);
     const leading = { role: 'leader', leader: n1, progress: { [n2]: {} } } as Partial<RaftVolatile>;
@@ -296,15 +300,15 @@ describe('State Fits Role', () => {
   it.each([
     [{ role: 'follower', votes: [n2] }, 'n2 is a follower and has 1 votes'],
     [{ role: 'candidate', votes: [] }, 'n2 is a candidate and has 0 votes'],
-    [{ role: 'candidate', votes: [n2], leader: n1 }, 'n2 stands for election although n1 leads'],
-    [{ role: 'leader', leader: null }, 'n2 leads, and sends clients to null'],
-    [{ leader: n2 }, 'n2 is a follower, and sends clients to itself'],
-    [{ leader: nodeId('n3') }, 'n2 follows n3 in term 3, which n1 leads'],
-    [{ progress: { [n1]: {} } }, 'still has the progress of followers'],
-    [{ reads: [{}] }, 'still has reads'],
-    [{ change: {} }, 'still has a change of membership'],
-    [{ leader: n1, transfer }, 'still has a transfer'],
-  ] as [object, string][])('is broken by %j', (state, message) => {
+    [{ role: 'candidate', votes: [n2], leader: n1 }, 'n2 is campaigning but still considers n1 the leader'],
+    [{ role: 'leader', leader: null }, 'n2 is the leader but redirects clients to null'],
+    [{ leader: n2 }, 'n2 is a follower but redirects clients to itself'],
+    [{ leader: nodeId('n3') }, 'n2 follows n3 in term 3, but the leader of that term is n1'],
+    [{ progress: { [n1]: {} } }, 'still has follower progress'],
+    [{ reads: [{}] }, 'still has pending reads'],
+    [{ change: {} }, 'still has a pending membership change'],
+    [{ leader: n1, transfer }, 'still has a pending leadership transfer'],
+  ] as [object, string][])('is violated by %j', (state, message) => {
     expect(besideLeader(state)).toContain(message);
   });
 
@@ -316,7 +320,7 @@ describe('State Fits Role', () => {
   });
 });
 
-it('Snapshots Keep Up is broken by a server that takes none, or goes back behind its last one', () => {
+it('Snapshots Keep Up is violated by a server that takes no snapshot or falls behind its own snapshot', () => {
   const states = new States(snapshotsKeepUp);
   const { snapshotAfter } = raft.options;
   expect(states.step('n1', { volatile: { lastApplied: snapshotAfter - 1 } })).toBeNull();
@@ -324,21 +328,23 @@ it('Snapshots Keep Up is broken by a server that takes none, or goes back behind
     'n1 has applied 200 entries since its last snapshot',
   );
   expect(states.step('n1', { durable: snapshotTo(snapshotAfter, 1) })).toBeNull();
-  expect(states.step('n1', { volatile: { lastApplied: 7 } })).toContain('its snapshot holds 200');
+  expect(states.step('n1', { volatile: { lastApplied: 7 } })).toContain('its snapshot covers 200');
 });
 
-it('Only Committed Is Applied is broken by a commit index that falls', () => {
+it('Only Committed Is Applied is violated by a decreasing commit index', () => {
   const states = new States(appliesWhatIsCommitted);
   expect(states.step('n1', { volatile: { commitIndex: 5, lastApplied: 5 } })).toBeNull();
-  expect(states.step('n1', { volatile: { commitIndex: 4 } })).toBe('n1 has applied 5 entries, and 4 are committed');
+  expect(states.step('n1', { volatile: { commitIndex: 4 } })).toBe(
+    'n1 has applied 5 entries, but its commit index is 4',
+  );
 });
 
-it('No Forgotten Clients is broken by a client that waits for an applied entry', () => {
+it('No Forgotten Clients is violated by a client that waits for an applied entry', () => {
   const states = new States(noForgottenClients);
   const updates = new Map([[6, {}]]) as unknown as RaftVolatile['updates'];
   expect(states.step('n1', { volatile: { updates, lastApplied: 5 } })).toBeNull();
   expect(states.step('n1', { volatile: { lastApplied: 6 } })).toBe(
-    'a client of n1 waits for entry 6, and 6 are applied',
+    'a client of n1 is still waiting for entry 6, although entries up to 6 have been applied',
   );
 });
 
@@ -351,23 +357,23 @@ describe('Latest Configuration In Force', () => {
     volatile: { configurations: indices.map((index) => ({ index, configuration })) },
   });
 
-  it('is broken by a server that does not use what it appends, or uses what it has truncated', () => {
+  it('is violated by a server that ignores an appended configuration or keeps a truncated one', () => {
     const states = new States(latestConfigurationInForce);
     const log = [entry(1, 1), change(2, 1), entry(3, 1)];
     expect(states.step('n1', { ...hasLog(log), ...uses(0, 2) })).toBeNull();
     expect(states.step('n1', hasLog([...log, entry(4, 1)]))).toBeNull();
     expect(states.step('n1', hasLog([...log, change(4, 1)]))).toBeNull();
     expect(states.step('n1', hasLog([...log, change(4, 2)]))).toBe(
-      'n1 uses the configuration of entry 2, and the latest one in its log is entry 4',
+      'n1 uses the configuration from entry 2, but the latest one in its log is entry 4',
     );
     expect(states.step('n1', uses(0, 2, 4))).toBeNull();
     expect(states.step('n1', hasLog([entry(1, 1)]))).toBe(
-      'n1 uses the configuration of entry 4, and the latest one in its log is entry 0',
+      'n1 uses the configuration from entry 4, but the latest one in its log is entry 0',
     );
     expect(states.step('n1', uses(0))).toBeNull();
   });
 
-  it('is broken by a snapshot with a later configuration, or one that is not in force', () => {
+  it('is violated by a snapshot whose configuration is too new or is not used', () => {
     const states = new States(latestConfigurationInForce);
     const { snapshot } = snapshotTo(5, 1);
     const placed = (index: number) => ({
@@ -375,15 +381,15 @@ describe('Latest Configuration In Force', () => {
     });
     expect(states.step('n1', { ...placed(3), ...uses(3) })).toBeNull();
     expect(states.step('n1', uses(0))).toBe(
-      'n1 uses the configuration of entry 0, and the latest one in its log is entry 3',
+      'n1 uses the configuration from entry 0, but the latest one in its log is entry 3',
     );
     expect(states.step('n1', { ...placed(6), ...uses(6) })).toBe(
-      'the snapshot of n1 ends at entry 5, and has the configuration of entry 6',
+      'the snapshot of n1 ends at entry 5 but holds the configuration from entry 6',
     );
   });
 });
 
-it('Machines Agree is broken by other data after the same entries', () => {
+it('Machines Agree is violated by different data after the same entries', () => {
   const states = new States(machinesAgree);
   const after = (lastApplied: number, value: number) => {
     const machine = { data: new Map([['x', value]]), sessions: new Map() };
@@ -394,10 +400,10 @@ it('Machines Agree is broken by other data after the same entries', () => {
   states.step('n3', after(5, 1));
   expect(states.end()).toBeNull();
   states.step('n3', after(6, 1));
-  expect(states.end()).toBe('n2 and n3 have other data after the same 6 entries');
+  expect(states.end()).toBe('n2 and n3 have different data after applying the same 6 entries');
 });
 
-it('invariants remember the newest REMEMBERED_ENTRIES_MAX entries only', () => {
+it('invariants remember only the newest REMEMBERED_ENTRIES_MAX entries', () => {
   const states = new States(stateMachineSafety);
   const log: Entry[] = [];
   for (let index = 1; index <= REMEMBERED_ENTRIES_MAX + 10; index += 1) log.push(entry(index, 1));

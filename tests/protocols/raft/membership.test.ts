@@ -7,7 +7,7 @@ import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
 
 const named = (name: string): Scenario => scenarioNamed(name) as Scenario;
 
-/** The servers that are up when a run of this scenario has ended. */
+/** Runs a scenario and returns the servers that are up at the end. */
 function end(name: string, seed: string): { id: string; volatile: RaftVolatile }[] {
   const simulation = new Simulation(simulationConfig(named(name), { seed }));
   expect(simulation.run().violations).toEqual([]);
@@ -20,8 +20,8 @@ function end(name: string, seed: string): { id: string; volatile: RaftVolatile }
 const voters = ({ volatile }: { volatile: RaftVolatile }): readonly string[] =>
   volatile.configurations.at(-1)!.configuration.voters;
 
-describe('change of membership in a simulation', () => {
-  it('one by one, two of three servers are replaced, and the old ones can be stopped', () => {
+describe('membership changes in a simulation', () => {
+  it('two of three servers are replaced one at a time, and the old ones can be stopped', () => {
     for (const seed of ['1', '2', '3']) {
       const states = end('raft/membership-change', seed);
       expect(states.map(({ id }) => id)).toEqual(['n3', 'n4', 'n5']);
@@ -35,13 +35,13 @@ describe('change of membership in a simulation', () => {
     }
   });
 
-  it('a crash may take the vote by which the only voter leads, and another leads that term', () => {
+  it('a crash may lose a sole voter’s vote for itself, and another server may then lead that term', () => {
     const scenario = named('raft/stormy-membership');
-    // n1 votes for itself and crashes before its disk has synced that. Restarted, it votes for n3 in the same term.
+    // n1 votes for itself and crashes before the vote is synced. After restarting, it votes for n3 in the same term.
     expect(fuzzSeed(scenario, '6001544', { settings: {} }).verdict).toBe('ok');
   });
 
-  it('a learner becomes a voter and replaces another one', () => {
+  it('a learner becomes a voter and replaces another server', () => {
     for (const seed of ['1', '2', '3']) {
       const states = end('raft/learner', seed);
       expect(states.map(({ id }) => id)).toEqual(['n2', 'n3', 'n4']);
@@ -49,7 +49,7 @@ describe('change of membership in a simulation', () => {
     }
   });
 
-  it('with checkQuorum, removed servers that go on standing for election do not depose the leader', () => {
+  it('with checkQuorum, removed servers that keep campaigning do not depose the leader', () => {
     const leaders = (checkQuorum: boolean, seed: string): number => {
       const scenario = named('raft/removed-server');
       const config = simulationConfig(scenario, { seed });
@@ -63,7 +63,7 @@ describe('change of membership in a simulation', () => {
     }
   });
 
-  it('leadership is handed to its target, and stays if the target is cut off', () => {
+  it('leadership moves to the transfer target, or stays if the target is partitioned', () => {
     const { result } = runScenario(named('raft/leadership-transfer'), { seed: '1' });
     expect(result.marks.get('told-to-stand')).toBeGreaterThanOrEqual(3);
     expect(result.marks.get('gave-up-transfer')).toBe(1);
@@ -71,7 +71,7 @@ describe('change of membership in a simulation', () => {
   });
 
   it.each(['5051', '9733'])(
-    'no invariant breaks when a cluster of one loses entries that its disk has not synced: seed %s',
+    'no invariant is violated when a single-node cluster loses unsynced entries: seed %s',
     (seed) => {
       const scenario = named('raft/stormy-membership');
       const { added } = drawSwarm(scenario, seed);
@@ -80,7 +80,7 @@ describe('change of membership in a simulation', () => {
     },
   );
 
-  it('a follower that refuses everything does not make its leader send more and more messages', () => {
+  it('a follower that rejects everything does not cause a message storm', () => {
     const scenario = named('raft/stormy-membership');
     const { added } = drawSwarm(scenario, '10');
     const { result } = runScenario(scenario, { seed: '10', ...added, bug: 'keeps-conflicting-entry' });
@@ -88,7 +88,7 @@ describe('change of membership in a simulation', () => {
     expect(result.events).toBeLessThan(100_000);
   });
 
-  it('the storm reaches every stage of a change, and nothing breaks', () => {
+  it('the storm reaches every stage of a change without a violation', () => {
     const scenario = named('raft/stormy-membership');
     const reached = new Map<string, number>();
     for (let seed = 1; seed <= 8; seed += 1) {

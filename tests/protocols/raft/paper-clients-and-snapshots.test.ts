@@ -13,7 +13,7 @@ function settledLeader(setup: ConstructorParameters<typeof ScriptedNode>[0] = {}
 }
 
 describe('Raft 8: clients', () => {
-  it('a follower redirects clients to the leader, if it knows one', () => {
+  it('a follower redirects clients to the leader, if known', () => {
     const node = new ScriptedNode().start();
     const first = node.request('write', { key: 'x', value: 1 });
     node.receive('n3', append(1, [0, 0]));
@@ -24,7 +24,7 @@ describe('Raft 8: clients', () => {
     ]);
   });
 
-  it('compare-and-set, append and read return what the key-value store says', () => {
+  it('compare-and-set, append and read return the key-value store’s results', () => {
     const node = new ScriptedNode({ members: ['n1'] }).start();
     node.fire('election');
     node.request('cas', { key: 'x', from: null, to: 1 });
@@ -37,7 +37,7 @@ describe('Raft 8: clients', () => {
     expect(node.replies.map(({ result }) => result)).toEqual([true, false, null, null, 1, [3, 4], null]);
   });
 
-  it('thesis 6.3: a retried command takes effect once and gets the first answer', () => {
+  it('thesis 6.3: a retried command takes effect once and returns the original result', () => {
     const node = new ScriptedNode({ members: ['n1'] }).start();
     node.fire('election');
     const session = { client: 'c1', sequence: 1 };
@@ -52,7 +52,7 @@ describe('Raft 8: clients', () => {
     expect(node.marked('retried-session-request')).toBe(3);
   });
 
-  it('above sessionsMax the client that has been silent for longest is forgotten', () => {
+  it('the least recently active client is evicted above sessionsMax', () => {
     const node = new ScriptedNode({ members: ['n1'], options: { sessionsMax: 2 } }).start();
     node.fire('election');
     for (const client of ['a', 'b', 'a', 'c']) {
@@ -61,7 +61,7 @@ describe('Raft 8: clients', () => {
     expect([...node.volatile.machine.sessions.keys()].sort()).toEqual(['a', 'c']);
   });
 
-  it('a client whose entry was overwritten is redirected, as its command can no longer take effect', () => {
+  it('a client whose entry was overwritten is redirected, because its command can no longer take effect', () => {
     const node = settledLeader();
     const ref = node.request('write', { key: 'x', value: 1 });
     node.receive('n3', append(2, [1, 1], [2], 2));
@@ -69,14 +69,14 @@ describe('Raft 8: clients', () => {
     expect(node.replies).toEqual([]);
   });
 
-  it('a former leader answers its client when the next leader commits the entry', () => {
+  it('a former leader replies to its client when the next leader commits the entry', () => {
     const node = settledLeader();
     const ref = node.request('write', { key: 'x', value: 1 });
     node.receive('n3', append(2, [2, 1], [2], 3));
     expect(node.replies).toEqual([{ ref, result: null }]);
   });
 
-  it('a leader with pendingMax uncommitted entries, or waiting reads, refuses more', () => {
+  it('a leader with pendingMax uncommitted entries or pending reads rejects further requests', () => {
     const node = settledLeader({ options: { pendingMax: 3 } });
     for (let value = 0; value < 5; value += 1) node.request('write', { key: 'x', value });
     expect(node.failures).toHaveLength(2);
@@ -87,7 +87,7 @@ describe('Raft 8: clients', () => {
 });
 
 describe('thesis 6.4: reads without the log', () => {
-  it('a read is answered after a majority has answered heartbeats that were sent after it came', () => {
+  it('a read is served after a majority acknowledges heartbeats sent after the read arrived', () => {
     const node = settledLeader();
     const ref = node.request('read', { key: 'x' });
     const rounds = node.takeAll('AppendEntries').map(({ round }) => round);
@@ -99,7 +99,7 @@ describe('thesis 6.4: reads without the log', () => {
     expect(node.marked('read-index-served')).toBe(1);
   });
 
-  it('reads that come while a round is under way share the next one', () => {
+  it('reads that arrive during a round share the next round', () => {
     const node = settledLeader();
     const first = node.request('read', { key: 'x' });
     const late = [node.request('read', { key: 'x' }), node.request('read', { key: 'x' })];
@@ -107,14 +107,14 @@ describe('thesis 6.4: reads without the log', () => {
     node.acknowledge('n2', 1, 1);
     expect(node.replies).toEqual([{ ref: first, result: null }]);
     expect(node.takeAll('AppendEntries').map(({ round }) => round)).toEqual([2, 2]);
-    // An answer to round 1 does not confirm round 2.
+    // A reply to round 1 does not confirm round 2.
     node.acknowledge('n3', 1, 1);
     expect(node.replies).toHaveLength(1);
     node.acknowledge('n3', 1, 2);
     expect(node.replies.slice(1)).toEqual(late.map((ref) => ({ ref, result: null })));
   });
 
-  it('if the heartbeats of a round are lost, the answers to the next ones confirm it', () => {
+  it('if a round’s heartbeats are lost, replies to later heartbeats confirm the round', () => {
     const node = settledLeader();
     node.request('read', { key: 'x' });
     const late = node.request('read', { key: 'x' });
@@ -128,7 +128,7 @@ describe('thesis 6.4: reads without the log', () => {
     expect(node.replies).toHaveLength(2);
   });
 
-  it('a new leader answers no read before it has committed an entry of its own term', () => {
+  it('a new leader serves no read until it has committed an entry from its own term', () => {
     const served = (node: ScriptedNode): number => {
       node.with(1, [1]).start().lead();
       node.request('read', { key: 'x' });
@@ -142,14 +142,14 @@ describe('thesis 6.4: reads without the log', () => {
     expect(served(new ScriptedNode({ members: three, bug: 'reads-before-own-term-commit' }))).toBe(1);
   });
 
-  it('a follower that refuses entries confirms the leadership all the same', () => {
+  it('a follower that rejects entries still confirms the leadership', () => {
     const node = settledLeader();
     node.request('read', { key: 'x' });
     node.refuse('n3', 1, null);
     expect(node.replies).toHaveLength(1);
   });
 
-  it('a refusal of a heartbeat from an earlier term of the same leader does not confirm its present term', () => {
+  it('the rejection of a heartbeat from the leader’s earlier term does not confirm its current term', () => {
     const served = (setup: ConstructorParameters<typeof ScriptedNode>[0]): number => {
       const node = settledLeader(setup);
       node.request('read', { key: 'x' });
@@ -168,7 +168,7 @@ describe('thesis 6.4: reads without the log', () => {
     expect(served({ bug: 'counts-outdated-heartbeats' })).toBe(1);
   });
 
-  it('a leader that steps down redirects its waiting reads', () => {
+  it('a leader that steps down redirects its pending reads', () => {
     const node = settledLeader();
     const ref = node.request('read', { key: 'x' });
     node.receive('n3', append(2, [1, 1]));
@@ -177,7 +177,7 @@ describe('thesis 6.4: reads without the log', () => {
     expect(node.replies).toEqual([]);
   });
 
-  it('reads are answered at once with readMode local, and with the planted bug reads-local', () => {
+  it('reads are served immediately with readMode local, and with the planted bug reads-local', () => {
     const wrong = settledLeader({ bug: 'reads-local' });
     wrong.request('read', { key: 'x' });
     expect(wrong.replies).toHaveLength(1);
@@ -192,7 +192,7 @@ describe('thesis 6.4.1: the leader’s lease', () => {
   // 150 ms · (1 − 0.25) / (1 + 0.25)
   const lease = ms(90);
 
-  it('begins when the answered heartbeat was sent, and is shortened by the drift of clocks', () => {
+  it('starts when the acknowledged heartbeat was sent, and is shortened to allow for clock drift', () => {
     const node = settledLeader({ options });
     const sentAt = node.now;
     node.now += ms(20);
@@ -206,14 +206,14 @@ describe('thesis 6.4.1: the leader’s lease', () => {
     expect(node.volatile.reads).toHaveLength(1);
   });
 
-  it('does not hold before the leader has committed an entry of its own term', () => {
+  it('is not valid until the leader has committed an entry from its own term', () => {
     const node = new ScriptedNode({ members: three, options }).with(1, [1]).start().lead();
     node.acknowledge('n2', 1);
     node.request('read', { key: 'x' });
     expect(node.replies).toEqual([]);
   });
 
-  it('a follower refuses its vote until the lease has run out, even after a restart', () => {
+  it('makes a follower deny votes until it expires, even after a restart', () => {
     const node = new ScriptedNode({ members: three, options }).start();
     node.receive('n2', append(1, [0, 0]));
     node.crashAndRestart();
@@ -238,7 +238,7 @@ describe('Raft 7: log compaction', () => {
     return node;
   }
 
-  it('a snapshot is taken after snapshotAfter entries; a later step discards those that it covers', () => {
+  it('a snapshot is taken after snapshotAfter entries, and a later step discards the entries that it covers', () => {
     const node = compacted();
     expect(node.durable.snapshot).toMatchObject({ lastIncludedIndex: 3, lastIncludedTerm: 1 });
     expect(node.durable.snapshot?.machine.data.get('l')).toEqual([1, 2]);
@@ -246,7 +246,7 @@ describe('Raft 7: log compaction', () => {
     expect(node.marked('compacted-log')).toBe(1);
   });
 
-  it('after a restart the state machine begins with the snapshot and its sessions', () => {
+  it('a restart restores the state machine and its sessions from the snapshot', () => {
     const node = compacted();
     node.crashAndRestart();
     expect(node.volatile).toMatchObject({ lastApplied: 3, commitIndex: 3 });
@@ -256,7 +256,7 @@ describe('Raft 7: log compaction', () => {
     expect(node.durable.snapshot?.machine.data.get('l')).toEqual([1, 2]);
   });
 
-  it('a follower that needs discarded entries gets the snapshot, and then the entries after it', () => {
+  it('a follower that needs compacted entries is sent the snapshot and then the entries after it', () => {
     const leader = new ScriptedNode({ members: three, options }).start().lead();
     for (let value = 1; value <= 4; value += 1) leader.request('append', { key: 'l', value });
     leader.acknowledge('n2', 5);
@@ -304,7 +304,7 @@ describe('Raft 7: log compaction', () => {
     expect(node.durable.log.map(({ index }) => index)).toEqual([4, 5, 6]);
   });
 
-  it('Figure 13, 7: if the log has another entry in its place, the log is discarded', () => {
+  it('Figure 13, 7: if the log has a conflicting entry at that index, the log is discarded', () => {
     const node = new ScriptedNode().with(3, [1, 1, 3, 3]).start();
     node.receive('n2', snapshot(3, 2));
     node.receive('n2', append(4, [3, 2], [4]));
@@ -312,7 +312,7 @@ describe('Raft 7: log compaction', () => {
     expect(node.volatile.machine.data.get('x')).toBe(3);
   });
 
-  it('a log that ends before the snapshot is discarded, but only after the snapshot is on the disk', () => {
+  it('a log that ends before the snapshot is discarded, but only after the snapshot is on disk', () => {
     const node = new ScriptedNode().with(1, [1, 1]).start();
     node.receive('n2', snapshot(9, 2));
     expect(node.durable.log).toHaveLength(2);
@@ -323,7 +323,7 @@ describe('Raft 7: log compaction', () => {
     expect(node.durable.log.map(({ index }) => index)).toEqual([10]);
   });
 
-  it('a snapshot of entries that are applied already changes nothing', () => {
+  it('a snapshot of entries that have already been applied has no effect', () => {
     const node = new ScriptedNode().start();
     node.receive('n2', append(4, [0, 0], [1, 1, 2, 3], 4));
     node.take();
@@ -333,7 +333,7 @@ describe('Raft 7: log compaction', () => {
     expect(node.takeOne('InstallSnapshotReply').lastIncludedIndex).toBe(3);
   });
 
-  it('Figure 13, 1: a snapshot of an older term is refused, which its sender, elected again, does not take for a success', () => {
+  it('Figure 13, 1: a snapshot from an older term is rejected, and its re-elected sender does not count a success', () => {
     const matches = (bug?: 'credits-refused-snapshot'): number | undefined => {
       const planted = bug === undefined ? {} : { bug };
       const node = new ScriptedNode(planted).with(5, [1]).start();
@@ -349,8 +349,11 @@ describe('Raft 7: log compaction', () => {
     expect(matches('credits-refused-snapshot')).toBe(9);
   });
 
-  describe('a crash keeps one half of a step that changes the snapshot and the log', () => {
-    /** n1 has entries 1 to 6 of term 1 and installs a snapshot up to entry 4 of term 2. The crash keeps only `kept`. */
+  describe('a crash persists only half of a step that changes both the snapshot and the log', () => {
+    /**
+     * n1 has entries 1 to 6 from term 1 and installs a snapshot that ends at entry 4 from term 2. Only `kept` survives
+     * the crash.
+     */
     const torn = (kept: 'log' | 'snapshot', bug?: 'trusts-log-behind-snapshot'): ScriptedNode => {
       const node = new ScriptedNode(bug === undefined ? {} : { bug }).with(3, [1, 1, 1, 1, 1, 1]).start();
       const before = structuredClone(node.durable);

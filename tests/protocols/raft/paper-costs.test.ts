@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ms, Simulation, type SimulationConfig, type TraceEvent } from '../../../engine/index.js';
 import { raft, type RaftOptions } from '../../../protocols/raft/protocol.js';
 
-// What one operation costs if nothing fails: n servers, and the same delay for every message.
+// The cost of one fault-free operation with n servers and a constant message delay.
 
 const D = 10;
 
@@ -18,7 +18,7 @@ function operation(
     until: ms(1_000),
     network: { latency: { constant: ms(D) } },
     clocks: { offsetMax: 0, driftPpmMax: 0 },
-    // n1 leads, and no heartbeat of its timer falls into the 60 ms that are watched.
+    // n1 is the leader, and none of its periodic heartbeats falls within the 60 ms being measured.
     options: { heartbeatMs: 145, electionTimeoutMsMin: 300, electionTimeoutMsMax: 300, ...options },
     nodeOptions: { n1: { electionTimeoutMsMin: 150, electionTimeoutMsMax: 150 } },
     script: [
@@ -49,15 +49,15 @@ function operation(
 }
 
 describe.each([3, 5, 7])('%d servers', (n) => {
-  it('a write takes 2(n − 1) messages, and four delays: client to leader, to the followers, and back', () => {
+  it('a write takes 2(n − 1) messages and four delays: client to leader, leader to followers, and back', () => {
     expect(operation(n, 'write')).toEqual({ latencyMs: 4 * D, entries: n - 1, heartbeats: 0, replies: n - 1 });
   });
 
-  it('a read by ReadIndex takes as many messages and delays, and appends no entry', () => {
+  it('a ReadIndex read takes as many messages and delays as a write, but appends no entry', () => {
     expect(operation(n, 'read')).toEqual({ latencyMs: 4 * D, entries: 0, heartbeats: n - 1, replies: n - 1 });
   });
 
-  it('a read by lease takes no messages between servers', () => {
+  it('a lease read takes no messages between servers', () => {
     const { latencyMs, entries, replies } = operation(n, 'read', { readMode: 'lease' });
     expect({ latencyMs, entries, replies }).toEqual({ latencyMs: 2 * D, entries: 0, replies: 0 });
   });

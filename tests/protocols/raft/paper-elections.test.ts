@@ -20,7 +20,7 @@ describe('Raft 5.1: terms', () => {
     }
   });
 
-  it('a request of an older term is refused with the current term', () => {
+  it('a request from an older term is rejected with the current term', () => {
     const node = new ScriptedNode().with(4, []).start();
     node.receive('n2', asks(3, 9, 3));
     expect(node.takeOne('RequestVoteReply')).toMatchObject({ to: 'n2', term: 4, voteGranted: false });
@@ -29,7 +29,7 @@ describe('Raft 5.1: terms', () => {
     expect(node.volatile.leader).toBeNull();
   });
 
-  it('a vote of an older term does not count', () => {
+  it('a vote from an older term does not count', () => {
     const node = new ScriptedNode({ members: ['n1', 'n2', 'n3'] }).with(2, []).start();
     node.fire('election');
     node.receive('n2', votes(2));
@@ -40,14 +40,14 @@ describe('Raft 5.1: terms', () => {
 });
 
 describe('Raft 5.2: leader election', () => {
-  it('servers start as followers, with an election time-out from the configured range', () => {
+  it('servers start as followers, with an election timeout from the configured range', () => {
     const node = new ScriptedNode().start();
     expect(node.volatile.role).toBe('follower');
     expect(node.timers.get('election')).toBe(ms(150));
     expect(node.sent).toEqual([]);
   });
 
-  it('after the election time-out a follower raises its term, votes for itself and asks the others', () => {
+  it('after the election timeout, a follower increments its term, votes for itself and requests votes', () => {
     const node = new ScriptedNode().with(2, [1, 2, 2]).start();
     node.fire('election');
     expect(node.durable).toMatchObject({ currentTerm: 3, votedFor: { term: 3, candidate: 'n1' } });
@@ -58,7 +58,7 @@ describe('Raft 5.2: leader election', () => {
     expect(node.timers.has('election')).toBe(true);
   });
 
-  it('a heartbeat resets the election time-out', () => {
+  it('a heartbeat resets the election timeout', () => {
     const node = new ScriptedNode().start();
     node.receive('n2', append(1, [0, 0]));
     node.now = ms(140);
@@ -69,7 +69,7 @@ describe('Raft 5.2: leader election', () => {
     expect(node.timers.get('election')).toBe(ms(140 + 150));
   });
 
-  it('a refused vote does not reset the election time-out', () => {
+  it('denying a vote does not reset the election timeout', () => {
     const node = new ScriptedNode().with(1, [1]).start();
     node.now = ms(140);
     node.receive('n2', asks(5, 0, 0));
@@ -91,7 +91,7 @@ describe('Raft 5.2: leader election', () => {
     expect(node.timers.has('heartbeat')).toBe(true);
   });
 
-  it('a vote that is delivered twice counts once', () => {
+  it('a duplicated vote counts once', () => {
     const node = new ScriptedNode().start();
     node.fire('election');
     for (let i = 0; i < 3; i += 1) node.receive('n2', votes(1));
@@ -109,13 +109,13 @@ describe('Raft 5.2: leader election', () => {
     expect(sent.map(({ to }) => to)).toEqual(['n2', 'n3', 'n4', 'n5']);
   });
 
-  it('a cluster of one elects itself', () => {
+  it('a single-node cluster elects itself', () => {
     const node = new ScriptedNode({ members: ['n1'] }).start();
     node.fire('election');
     expect(node.volatile).toMatchObject({ role: 'leader', commitIndex: 1 });
   });
 
-  it('a candidate follows a leader of its own term or a later one, not of an earlier one', () => {
+  it('a candidate follows a leader from its own or a later term, but not from an earlier term', () => {
     const node = new ScriptedNode().with(4, []).start();
     node.fire('election');
     node.receive('n2', append(4, [0, 0]));
@@ -128,7 +128,7 @@ describe('Raft 5.2: leader election', () => {
     expect(node.takeOne('RequestVoteReply').voteGranted).toBe(false);
   });
 
-  it('after a split vote the next time-out begins an election in the next term', () => {
+  it('after a split vote, the next timeout starts an election in the next term', () => {
     const node = new ScriptedNode().start();
     node.fire('election');
     node.receive('n2', votes(1));
@@ -138,7 +138,7 @@ describe('Raft 5.2: leader election', () => {
     expect(node.volatile.votes).toEqual(['n1']);
   });
 
-  it('one vote per term, first come first served; the same candidate gets it again', () => {
+  it('one vote per term, first come first served, and granted again to the same candidate', () => {
     const node = new ScriptedNode().start();
     node.receive('n2', asks(1, 0, 0));
     expect(node.takeOne('RequestVoteReply')).toMatchObject({ voteGranted: true, term: 1 });
@@ -150,7 +150,7 @@ describe('Raft 5.2: leader election', () => {
     expect(node.takeOne('RequestVoteReply')).toMatchObject({ voteGranted: true, term: 2 });
   });
 
-  it('a vote outlives a crash', () => {
+  it('a vote survives a crash', () => {
     const votesTwice = (node: ScriptedNode): boolean => {
       node.start().receive('n2', asks(1, 0, 0));
       node.crashAndRestart();
@@ -161,7 +161,7 @@ describe('Raft 5.2: leader election', () => {
     expect(votesTwice(new ScriptedNode({ bug: 'forgets-vote' }))).toBe(true);
   });
 
-  it('a server that learns who leads its term still remembers its vote', () => {
+  it('a server remembers its vote after discovering the leader of its term', () => {
     const votesAgain = (node: ScriptedNode): boolean => {
       node.start().receive('n2', asks(1, 0, 0));
       node.receive('n2', append(1, [0, 0]));
@@ -201,11 +201,11 @@ describe('Raft 5.4.1: the election restriction', () => {
     [[1, 2, 2], 2, 2, false],
     [[1, 1, 1], 1, 2, true], // later term, shorter log
     [[1, 3], 5, 2, false], // longer log, earlier term
-  ])('own terms %j, candidate ends with entry %i of term %i: %s', (own, index, term, expected) => {
+  ])('voter has terms %j, candidate’s last entry is %i from term %i: %s', (own, index, term, expected) => {
     expect(granted(own, index, term)).toBe(expected);
   });
 
-  it('each planted bug grants a vote that the rule refuses', () => {
+  it('each planted bug grants a vote that the rule denies', () => {
     expect(granted([1], 0, 0, new ScriptedNode({ bug: 'skips-log-check' }))).toBe(true);
     expect(granted([1, 3], 5, 2, new ScriptedNode({ bug: 'compares-length-only' }))).toBe(true);
     expect(granted([1, 2, 2], 2, 2, new ScriptedNode({ bug: 'refuses-only-if-both-higher' }))).toBe(true);
@@ -218,7 +218,7 @@ describe('thesis 9.6: pre-vote', () => {
   const wouldYou = (term: number, lastLogIndex: number, lastLogTerm: number) =>
     ({ type: 'PreVote', term, lastLogIndex, lastLogTerm, askedAt: 7 }) as const;
 
-  it('a server raises its term only after a majority has said that it would vote for it', () => {
+  it('a server increments its term only after a majority has granted its pre-vote', () => {
     const node = new ScriptedNode({ options }).with(2, []).start();
     node.fire('election');
     expect(node.volatile.role).toBe('pre-candidate');
@@ -235,7 +235,7 @@ describe('thesis 9.6: pre-vote', () => {
     expect(node.takeAll('RequestVote')).toHaveLength(4);
   });
 
-  it('only answers to the latest PreVote count: the voter may have heard a leader since the earlier one', () => {
+  it('only replies to the latest PreVote count, because a voter may since have heard from a leader', () => {
     const node = new ScriptedNode({ options }).with(2, []).start();
     node.fire('election');
     const { askedAt: early } = node.takeAll('PreVote')[0]!;
@@ -249,7 +249,7 @@ describe('thesis 9.6: pre-vote', () => {
     expect(node.volatile.role).toBe('candidate');
   });
 
-  it('a server may grant several pre-votes for one term, and does not change its state', () => {
+  it('a server may grant several pre-votes for one term without changing its state', () => {
     const node = new ScriptedNode({ options }).with(2, []).start();
     for (const peer of ['n2', 'n3']) {
       node.receive(peer, wouldYou(3, 0, 0));
@@ -258,7 +258,7 @@ describe('thesis 9.6: pre-vote', () => {
     expect(node.durable).toMatchObject({ currentTerm: 2, votedFor: null });
   });
 
-  it('a pre-vote is refused while a leader is heard, if the log is behind, and if the term is old', () => {
+  it('a pre-vote is denied if the voter has a leader, the log is behind, or the term is stale', () => {
     const node = new ScriptedNode({ options }).with(2, [2]).start();
     node.receive('n2', wouldYou(3, 0, 0));
     node.receive('n2', wouldYou(2, 1, 2));
@@ -270,7 +270,7 @@ describe('thesis 9.6: pre-vote', () => {
     expect(node.takeOne('PreVoteReply').voteGranted).toBe(true);
   });
 
-  it('a leader that has stepped down gets the votes of servers that have heard it just before', () => {
+  it('a leader that has stepped down gets the votes of its recent followers', () => {
     const node = new ScriptedNode({ options: { preVote: true, checkQuorum: true } }).start();
     node.receive('n2', append(1, [0, 0]));
     node.take();
@@ -280,7 +280,7 @@ describe('thesis 9.6: pre-vote', () => {
     expect(node.takeOne('RequestVoteReply').voteGranted).toBe(true);
   });
 
-  it('a refused pre-vote may tell of a higher term', () => {
+  it('a denied pre-vote can reveal a higher term', () => {
     const node = new ScriptedNode({ options }).start();
     node.fire('election');
     node.receive('n2', { type: 'PreVoteReply', term: 6, voteGranted: false, askedAt: node.now });
@@ -292,7 +292,7 @@ describe('thesis 9.6: pre-vote', () => {
 describe('thesis 6.2 and 4.2.3: check quorum', () => {
   const options = { checkQuorum: true };
 
-  it('a leader that hears no majority for an election time-out steps down', () => {
+  it('a leader steps down if it does not hear from a majority for an election timeout', () => {
     const node = new ScriptedNode({ options }).start().lead();
     for (let i = 0; i < 4; i += 1) {
       node.fire('heartbeat');
@@ -304,7 +304,7 @@ describe('thesis 6.2 and 4.2.3: check quorum', () => {
     expect(node.marked('lost-quorum')).toBe(1);
   });
 
-  it('a leader that hears a majority stays leader', () => {
+  it('a leader that hears from a majority stays leader', () => {
     const node = new ScriptedNode({ options }).start().lead();
     for (let i = 0; i < 20; i += 1) {
       node.fire('heartbeat');
@@ -314,7 +314,7 @@ describe('thesis 6.2 and 4.2.3: check quorum', () => {
     expect(node.volatile.role).toBe('leader');
   });
 
-  it('a follower that hears its leader refuses its vote, and does not adopt the candidate’s term', () => {
+  it('a follower with a live leader denies its vote and does not adopt the candidate’s term', () => {
     const node = new ScriptedNode({ options }).start();
     node.receive('n2', append(1, [0, 0]));
     node.take();

@@ -10,7 +10,7 @@ const latest = (node: ScriptedNode): Configuration => node.volatile.configuratio
 const voteFor = (node: ScriptedNode, from: string): void =>
   node.receive(from, { type: 'RequestVoteReply', term: node.durable.currentTerm, voteGranted: true });
 
-/** n1 leads n2 and n3, and n4 is a learner: its configuration is entry 2, and is committed. */
+/** n1 leads the voters n2 and n3, and n4 is a learner. That configuration is entry 2 and is committed. */
 function leader(setup: { bug?: RaftBug; snapshotAfter?: number } = {}): ScriptedNode {
   const { bug, snapshotAfter = 200 } = setup;
   const node = new ScriptedNode({ members, options: { voters, snapshotAfter }, ...(bug && { bug }) }).start();
@@ -25,7 +25,7 @@ function leader(setup: { bug?: RaftBug; snapshotAfter?: number } = {}): Scripted
 }
 
 describe('thesis 4.2.1: non-voting members', () => {
-  it('addLearner appends the configuration at once, and the voters commit it', () => {
+  it('addLearner appends the configuration immediately, and the voters commit it', () => {
     const node = new ScriptedNode({ members, options: { voters } }).start();
     node.fire('election');
     voteFor(node, 'n2');
@@ -40,14 +40,14 @@ describe('thesis 4.2.1: non-voting members', () => {
 
   it('a learner receives entries and heartbeats like a voter', () => {
     const node = leader();
-    // It has no log yet: its first answer is a refusal, and the leader sends it all entries.
+    // The learner's log is empty, so it rejects the first message and the leader sends it all entries.
     node.refuse('n4', 1, null);
     expect(node.takeAll('AppendEntries').map(({ to, entries }) => [to, entries.length])).toEqual([['n4', 2]]);
     node.fire('heartbeat');
     expect(node.takeAll('AppendEntries').map(({ to }) => to)).toEqual(['n2', 'n3', 'n4']);
   });
 
-  it('a learner counts in no majority', () => {
+  it('a learner does not count towards any majority', () => {
     const committed = (bug?: RaftBug): number => {
       const node = leader(bug && { bug });
       node.request('write', { key: 'x', value: 1 });
@@ -69,7 +69,7 @@ describe('thesis 4.2.1: non-voting members', () => {
     expect(node.volatile.role).toBe('leader');
   });
 
-  it('a learner never stands for election, but votes if asked: it may be a voter by now and not know', () => {
+  it('a learner never campaigns, but votes if asked, because it may have been promoted without knowing', () => {
     const other = leader();
     other.refuse('n4', 1, null);
     const { entries } = other.takeOne('AppendEntries');
@@ -83,7 +83,7 @@ describe('thesis 4.2.1: non-voting members', () => {
     expect(node.takeOne('RequestVoteReply')).toMatchObject({ voteGranted: true });
   });
 
-  it('addServer makes a learner a voter at once, if it has caught up already', () => {
+  it('addServer promotes a learner immediately if it has already caught up', () => {
     const node = leader();
     node.acknowledge('n4', 2);
     const ref = node.request('addServer', { server: 'n4' });
@@ -102,7 +102,7 @@ describe('thesis 4.2.1: non-voting members', () => {
     expect(latest(node).learners).toEqual([]);
   });
 
-  it('after removeServer a learner receives nothing', () => {
+  it('a learner receives nothing after removeServer', () => {
     const node = leader();
     node.request('removeServer', { server: 'n4' });
     expect(latest(node)).toEqual({ voters, oldVoters: null, learners: [] });
@@ -111,7 +111,7 @@ describe('thesis 4.2.1: non-voting members', () => {
     expect(node.takeAll('AppendEntries').map(({ to }) => to)).toEqual(['n2', 'n3']);
   });
 
-  it('addLearner refuses a voter, and changes nothing for a learner', () => {
+  it('addLearner rejects a voter and has no effect on an existing learner', () => {
     const node = leader();
     const voter = node.request('addLearner', { server: 'n2' });
     expect(node.failures).toEqual([{ ref: voter, reason: 'n2 is a voter' }]);

@@ -45,8 +45,8 @@ const latest = (node: ScriptedNode): Configuration => node.volatile.configuratio
 const voteFor = (node: ScriptedNode, from: string): void =>
   node.receive(from, { type: 'RequestVoteReply', term: node.durable.currentTerm, voteGranted: true });
 
-describe('thesis 4.1: configurations are entries of the log', () => {
-  it('a configuration is in force as soon as it is appended, and the one before it again if it is truncated', () => {
+describe('thesis 4.1: configurations are log entries', () => {
+  it('a configuration takes effect when it is appended, and reverts if it is truncated', () => {
     const node = cluster(['n1', 'n2', 'n3']).start();
     node.receive('n2', { ...append(1, [0, 0]), entries: [entry(1, 1), configurationEntry(2, 1, ['n1', 'n2'])] });
     expect(latest(node).voters).toEqual(['n1', 'n2']);
@@ -55,7 +55,7 @@ describe('thesis 4.1: configurations are entries of the log', () => {
     expect(latest(node).voters).toEqual(['n1', 'n2', 'n3']);
   });
 
-  it('after a restart the latest configuration in the log is in force', () => {
+  it('a restarted server uses the latest configuration in its log', () => {
     const node = cluster(['n1', 'n2', 'n3']).start();
     node.receive('n2', { ...append(1, [0, 0]), entries: [configurationEntry(1, 1, ['n1', 'n2', 'n3', 'n4'])] });
     node.crashAndRestart();
@@ -63,7 +63,7 @@ describe('thesis 4.1: configurations are entries of the log', () => {
     expect(node.volatile.others).toEqual(['n2', 'n3', 'n4']);
   });
 
-  it('a snapshot contains the configuration as of its last entry, and a server that installs it uses that', () => {
+  it('a snapshot contains the configuration as of its last entry, and a server that installs it adopts it', () => {
     const node = leader(['n1', 'n2', 'n3'], { options: { snapshotAfter: 2 } });
     node.request('removeServer', { server: 'n3' });
     node.acknowledge('n2', 2);
@@ -90,7 +90,7 @@ describe('thesis 4.1: one server at a time', () => {
     expect(latest(node).voters).toEqual(['n1', 'n2', 'n3', 'n4']);
     node.acknowledge('n2', 2);
     expect(node.replies).toEqual([]);
-    // Three of four.
+    // A majority is now three of four.
     node.acknowledge('n4', 2);
     expect(node.replies).toEqual([{ ref, result: null }]);
   });
@@ -103,7 +103,7 @@ describe('thesis 4.1: one server at a time', () => {
     expect(node.replies).toEqual([{ ref, result: null }]);
   });
 
-  it('the next configuration is appended only after the last one is committed', () => {
+  it('the next configuration is appended only after the previous one is committed', () => {
     const node = leader(['n1', 'n2', 'n3', 'n4', 'n5']);
     node.request('removeServer', { server: 'n5' });
     const second = node.request('removeServer', { server: 'n4' });
@@ -115,7 +115,7 @@ describe('thesis 4.1: one server at a time', () => {
     expect(node.replies.map(({ ref }) => ref)).toContain(second);
   });
 
-  it('a request for another change is refused meanwhile, and one for the same change gets its answer', () => {
+  it('during a change, a different request is rejected and an identical request shares the result', () => {
     const node = leader(['n1', 'n2', 'n3']);
     const first = node.request('addServer', { server: 'n4' });
     const other = node.request('addServer', { server: 'n5' });
@@ -129,7 +129,7 @@ describe('thesis 4.1: one server at a time', () => {
     expect(node.replies.map(({ ref }) => ref)).toEqual([first, again, late, done]);
   });
 
-  it('all clients that asked for a change are told that it is done, or that it has been given up', () => {
+  it('every client that requested a change is told whether it completed or was aborted', () => {
     const node = leader(['n1', 'n2', 'n3']);
     const refs = [1, 2].map(() => node.request('changeMembers', { voters: ['n1', 'n2'] }));
     node.acknowledge('n2', 2);
@@ -141,7 +141,7 @@ describe('thesis 4.1: one server at a time', () => {
     expect(silent.failures).toEqual(given.map((ref) => ({ ref, reason: 'n4 does not answer' })));
   });
 
-  it('every server refuses a request that names a server that does not exist', () => {
+  it('any server rejects a request that names an unknown server', () => {
     for (const node of [leader(['n1', 'n2', 'n3']), cluster(['n1', 'n2', 'n3']).start()]) {
       node.request('addServer', { server: 'n99' });
       node.request('addLearner', { server: 'n99' });
@@ -161,7 +161,7 @@ describe('thesis 4.1: one server at a time', () => {
     expect(follower.redirects).toEqual([{ ref, to: 'n2' }]);
   });
 
-  it('Ongaro 2015: no configuration is appended before the leader has committed an entry of its own term', () => {
+  it('Ongaro 2015: a leader appends no configuration until it has committed an entry from its own term', () => {
     const appended = (node: ScriptedNode): number => {
       node.with(1, [1, 1]).start().lead();
       node.request('removeServer', { server: 'n5' });
@@ -175,7 +175,7 @@ describe('thesis 4.1: one server at a time', () => {
     expect(appended(cluster(five, { bug: 'changes-before-own-commit' }))).toBe(1);
   });
 
-  it('a cluster of one can grow, and shrink back to one', () => {
+  it('a single-node cluster can grow and shrink back to one node', () => {
     const node = leader(['n1']);
     node.request('addServer', { server: 'n2' });
     node.acknowledge('n2', 1);
@@ -188,7 +188,7 @@ describe('thesis 4.1: one server at a time', () => {
 });
 
 describe('thesis 4.2.1: new servers catch up', () => {
-  it('in rounds, until one takes less than an election time-out', () => {
+  it('in rounds, until a round takes less than an election timeout', () => {
     const node = leader(['n1', 'n2', 'n3']);
     node.request('addServer', { server: 'n4' });
     node.request('write', { key: 'x', value: 1 });
@@ -201,7 +201,7 @@ describe('thesis 4.2.1: new servers catch up', () => {
     expect(latest(node).voters).toContain('n4');
   });
 
-  it('for catchUpRoundsMax rounds at most', () => {
+  it('for at most catchUpRoundsMax rounds', () => {
     const node = leader(['n1', 'n2', 'n3'], { options: { catchUpRoundsMax: 2 } });
     const ref = node.request('addServer', { server: 'n4' });
     for (const value of [1, 2]) {
@@ -213,14 +213,14 @@ describe('thesis 4.2.1: new servers catch up', () => {
     expect(node.volatile).toMatchObject({ change: null, others: ['n2', 'n3'] });
   });
 
-  it('a server that does not answer for an election time-out is not added', () => {
+  it('a server that does not respond for an election timeout is not added', () => {
     const node = leader(['n1', 'n2', 'n3']);
     const ref = node.request('addServer', { server: 'n4' });
     for (let i = 0; i < 5; i += 1) node.fire('heartbeat');
     expect(node.failures).toEqual([{ ref, reason: 'n4 does not answer' }]);
   });
 
-  it('a server that is catching up counts in no majority', () => {
+  it('a server that is catching up does not count towards any majority', () => {
     const node = leader(['n1', 'n2', 'n3']);
     node.request('addServer', { server: 'n4' });
     node.request('write', { key: 'x', value: 1 });
@@ -239,11 +239,11 @@ describe('thesis 4.2.1: new servers catch up', () => {
 });
 
 describe('thesis 4.2.2: removing the leader', () => {
-  it('the leader does not count itself in the new configuration, and steps down when that is committed', () => {
+  it('the leader does not count itself in the new configuration, and steps down when it is committed', () => {
     const node = leader(['n1', 'n2', 'n3']);
     const ref = node.request('removeServer', { server: 'n1' });
     node.acknowledge('n2', 2);
-    // n1 and n2 are two of three in the old configuration; of the new one n2 is one of two.
+    // n1 and n2 are two of three in the old configuration, but n2 is only one of two in the new one.
     expect(node.volatile).toMatchObject({ role: 'leader', commitIndex: 1 });
     node.acknowledge('n3', 2);
     expect(node.replies).toEqual([{ ref, result: null }]);
@@ -265,7 +265,7 @@ describe('thesis 4.2.2: removing the leader', () => {
     expect(node.volatile.role).toBe('leader');
   });
 
-  it('a server that has not been added yet never stands for election', () => {
+  it('a server that has not been added yet never starts an election', () => {
     const node = cluster(['n1', 'n2', 'n3'], { id: 'n4' }).start();
     node.receive('n1', append(1, [0, 0], [1]));
     node.take();
@@ -276,8 +276,8 @@ describe('thesis 4.2.2: removing the leader', () => {
   });
 });
 
-describe('thesis 4.1 and 4.2.3: servers outside of the configuration', () => {
-  it('a server votes for a candidate, and accepts entries from a leader, that is not in its configuration', () => {
+describe('thesis 4.1 and 4.2.3: servers outside the configuration', () => {
+  it('a server grants votes to, and accepts entries from, servers outside its configuration', () => {
     const node = cluster(['n1', 'n2', 'n3']).start();
     node.receive('n5', { type: 'RequestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 });
     expect(node.takeOne('RequestVoteReply').voteGranted).toBe(true);
@@ -285,7 +285,7 @@ describe('thesis 4.1 and 4.2.3: servers outside of the configuration', () => {
     expect(node.takeOne('AppendEntriesReply').success).toBe(true);
   });
 
-  it('votes of servers that are not in the configuration do not count', () => {
+  it('votes from servers outside the configuration do not count', () => {
     const node = cluster(['n1', 'n2', 'n3']).start();
     node.fire('election');
     voteFor(node, 'n4');
@@ -295,7 +295,7 @@ describe('thesis 4.1 and 4.2.3: servers outside of the configuration', () => {
 });
 
 describe('paper, section 6: joint consensus', () => {
-  /** The leader n1 has appended C_old,new (from n1 n2 n3 to n1 n4 n5) and not sent it to any other server. */
+  /** The leader n1 has appended C_old,new (from {n1, n2, n3} to {n1, n4, n5}) but has not replicated it yet. */
   function joint(setup: ConstructorParameters<typeof ScriptedNode>[0] = {}): { node: ScriptedNode; ref: string } {
     const node = leader(['n1', 'n2', 'n3'], setup);
     const ref = node.request('changeMembers', { voters: ['n1', 'n4', 'n5'] });
@@ -307,7 +307,7 @@ describe('paper, section 6: joint consensus', () => {
     return { node, ref };
   }
 
-  it('C_old,new is committed by majorities of both; then C_new is appended, and committed by its own majority', () => {
+  it('C_old,new is committed by both majorities, and C_new is then committed by its own majority', () => {
     const { node, ref } = joint();
     node.acknowledge('n4', 2);
     node.acknowledge('n5', 2);
@@ -321,7 +321,7 @@ describe('paper, section 6: joint consensus', () => {
     expect(node.volatile.others).toEqual(['n4', 'n5']);
   });
 
-  it('under C_old,new a candidate needs majorities of both', () => {
+  it('under C_old,new, a candidate needs both majorities', () => {
     const node = cluster(['n1', 'n2', 'n3']).start();
     node.receive('n2', {
       ...append(1, [0, 0]),
@@ -335,7 +335,7 @@ describe('paper, section 6: joint consensus', () => {
     expect(node.volatile.role).toBe('leader');
   });
 
-  it('a new leader finishes the change that the last one has begun, after C_old,new is committed', () => {
+  it('a new leader completes its predecessor’s change once C_old,new is committed', () => {
     const joined = (node: ScriptedNode): readonly string[] | null => {
       node.start();
       node.receive('n2', {
@@ -354,7 +354,7 @@ describe('paper, section 6: joint consensus', () => {
     expect(joined(cluster(['n1', 'n2', 'n3'], { bug: 'leaves-joint-early' }))).toBeNull();
   });
 
-  it('a change to the present voters is answered at once', () => {
+  it('a change to the current set of voters succeeds immediately', () => {
     const node = leader(['n1', 'n2', 'n3']);
     const ref = node.request('changeMembers', { voters: ['n3', 'n2', 'n1', 'n1'] });
     expect(node.replies).toEqual([{ ref, result: null }]);

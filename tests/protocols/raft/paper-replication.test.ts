@@ -5,7 +5,7 @@ import { append, ScriptedNode } from './scripted-node.js';
 const three = ['n1', 'n2', 'n3'];
 
 describe('Raft 5.3: the leader', () => {
-  it('begins its term with a no-op, and sends it from nextIndex = its last index + 1', () => {
+  it('starts its term with a no-op, sent from nextIndex = last index + 1', () => {
     const node = new ScriptedNode().with(3, [1, 2, 3]).start().lead();
     expect(node.durable.log.at(-1)).toMatchObject({ index: 4, term: 4, command: { op: 'noop' } });
     const [first] = node.takeAll('AppendEntries');
@@ -18,7 +18,7 @@ describe('Raft 5.3: the leader', () => {
     });
   });
 
-  it('answers a client when a majority has the entry, and not before', () => {
+  it('replies to a client only when a majority has the entry', () => {
     const node = new ScriptedNode().start().lead();
     const ref = node.request('write', { key: 'x', value: 7 });
     node.acknowledge('n2', 2);
@@ -35,7 +35,7 @@ describe('Raft 5.3: the leader', () => {
     const minorityCommits = (node: ScriptedNode): boolean => {
       node.start().lead();
       node.request('write', { key: 'x', value: 7 });
-      // Only n2 answers.
+      // Only n2 replies.
       node.acknowledge('n2', 1);
       node.acknowledge('n2', 2);
       node.fire('heartbeat');
@@ -47,7 +47,7 @@ describe('Raft 5.3: the leader', () => {
     expect(minorityCommits(new ScriptedNode({ bug: 'credits-wrong-follower' }))).toBe(true);
   });
 
-  it('without pipelining, sends the next entries when the last message is answered', () => {
+  it('without pipelining, sends the next entries once the previous message is acknowledged', () => {
     const node = new ScriptedNode({ members: three, options: { entriesPerAppendMax: 2 } }).start().lead();
     node.take();
     for (let value = 0; value < 4; value += 1) node.request('write', { key: 'x', value });
@@ -71,7 +71,7 @@ describe('Raft 5.3: the leader', () => {
       for (let value = 0; value < count; value += 1) node.request('write', { key: 'x', value });
     };
 
-    it('pipelining: pipelineMax messages at once, after the follower has confirmed its first entry', () => {
+    it('pipelining: up to pipelineMax messages are in flight once the follower has acknowledged an entry', () => {
       const node = pipelining();
       write(node, 5);
       expect(sent(node)).toEqual([]);
@@ -81,12 +81,12 @@ describe('Raft 5.3: the leader', () => {
       expect(sent(node)).toEqual([[5], [6]]);
     });
 
-    it('a lost message is sent again, with all that followed it', () => {
+    it('a lost message is resent, together with all later ones', () => {
       const node = pipelining();
       node.acknowledge('n2', 1);
       write(node, 2);
       expect(sent(node)).toEqual([[2], [3]]);
-      // Entry 3 overtakes entry 2: refused. And then both are lost.
+      // Entry 3 overtakes entry 2 and is rejected. Then both are lost.
       node.refuse('n2', 2, null);
       expect(sent(node)).toEqual([[2]]);
       node.fire('heartbeat');
@@ -95,12 +95,12 @@ describe('Raft 5.3: the leader', () => {
       expect(sent(node)).toEqual([[2], [3]]);
     });
 
-    it('the leader answers each refusal with one message, so that messages do not multiply', () => {
+    it('the leader sends only one message per rejection, so that traffic does not multiply', () => {
       const node = pipelining();
       node.acknowledge('n2', 1);
       write(node, 5);
       expect(sent(node)).toEqual([[2], [3], [4]]);
-      // Entry 2 is late: 3 and 4 are refused.
+      // Entry 2 is delayed, so 3 and 4 are rejected.
       node.refuse('n2', 2, null);
       node.refuse('n2', 2, null);
       expect(sent(node)).toEqual([[2], [2]]);
@@ -108,7 +108,7 @@ describe('Raft 5.3: the leader', () => {
       expect(sent(node)).toEqual([[3], [4], [5]]);
     });
 
-    it('batching: entries that come within batchMs are sent together', () => {
+    it('batching: entries that arrive within batchMs are sent together', () => {
       const node = new ScriptedNode({ members: ['n1', 'n2'], options: { batchMs: 5 } }).start().lead();
       node.acknowledge('n2', 1);
       node.take();
@@ -122,12 +122,12 @@ describe('Raft 5.3: the leader', () => {
     });
   });
 
-  it('sends entries again that are not acknowledged within a heartbeat interval', () => {
+  it('resends entries that are not acknowledged within a heartbeat interval', () => {
     const node = new ScriptedNode({ members: three }).start().lead();
     node.take();
     node.fire('heartbeat');
     expect(node.takeAll('AppendEntries').map(({ entries }) => entries.length)).toEqual([0, 0]);
-    // The heartbeat was answered, the no-op before it was not.
+    // The heartbeat was acknowledged, but the no-op before it was not.
     node.acknowledge('n2', 0);
     expect(node.takeOne('AppendEntries').entries.map(({ index }) => index)).toEqual([1]);
   });
@@ -148,7 +148,7 @@ describe('Raft 5.3: the leader', () => {
     node.acknowledge('n2', 1);
     node.take();
     const began = node.now;
-    // n2 gets an entry, n3 still owes an answer to the no-op.
+    // n2 is sent an entry, while n3 has not yet acknowledged the no-op.
     node.now = began + ms(30);
     node.request('write', { key: 'x', value: 1 });
     expect(node.take().map(({ to }) => to)).toEqual(['n2']);
@@ -160,14 +160,14 @@ describe('Raft 5.3: the leader', () => {
     expect(node.takeAll('AppendEntries')).toMatchObject([{ to: 'n2', entries: [] }]);
   });
 
-  it('after a refusal, continues where the conflicting term begins in the follower’s log', () => {
+  it('after a rejection, backs up to the start of the conflicting term in the follower’s log', () => {
     const node = new ScriptedNode({ members: three }).with(6, [1, 1, 4, 4, 5, 5, 6, 6]).start().lead();
     node.take();
     node.refuse('n2', 4, 2);
     expect(node.takeOne('AppendEntries')).toMatchObject({ prevLogIndex: 3, prevLogTerm: 4 });
   });
 
-  it('… or where that term ends in its own log, if it has any entry of it', () => {
+  it('after a rejection, backs up to the end of the conflicting term if its own log contains that term', () => {
     const node = new ScriptedNode({ members: three }).with(6, [1, 4, 4, 5]).start().lead();
     node.take();
     node.refuse('n2', 2, 4);
@@ -176,7 +176,7 @@ describe('Raft 5.3: the leader', () => {
     expect(node.takeOne('AppendEntries')).toMatchObject({ prevLogIndex: 0, prevLogTerm: 0 });
   });
 
-  it('a late refusal does not lower nextIndex below what is known to match', () => {
+  it('a stale rejection does not lower nextIndex below matchIndex', () => {
     const node = new ScriptedNode({ members: three }).with(1, [1, 1, 1]).start().lead();
     node.acknowledge('n2', 4);
     node.take();
@@ -187,7 +187,7 @@ describe('Raft 5.3: the leader', () => {
 });
 
 describe('Raft 5.3: the follower', () => {
-  it('refuses entries if the one before them is missing or of another term, and says where to go on', () => {
+  it('rejects entries if the previous entry is missing or conflicts, and reports where to resume', () => {
     const node = new ScriptedNode().with(5, [1, 2, 2, 2]).start();
     node.receive('n2', append(5, [7, 5], [5]));
     expect(node.takeOne('AppendEntriesReply')).toMatchObject({ success: false, conflictIndex: 5, conflictTerm: null });
@@ -196,7 +196,7 @@ describe('Raft 5.3: the follower', () => {
     expect(node.terms()).toEqual([1, 2, 2, 2]);
   });
 
-  // Figure 7: the leader of term 8 has this log; followers (a) to (f) come to agree with it.
+  // Figure 7: the leader of term 8 has this log, and followers (a) to (f) converge to it.
   const leaderLog = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
   it.each([
     ['a', [1, 1, 1, 4, 4, 5, 5, 6, 6]],
@@ -205,7 +205,7 @@ describe('Raft 5.3: the follower', () => {
     ['d', [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7]],
     ['e', [1, 1, 1, 4, 4, 4, 4]],
     ['f', [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]],
-  ])('Figure 7 (%s): the follower’s log becomes the leader’s', (_, followerLog) => {
+  ])('Figure 7 (%s): the follower’s log converges to the leader’s', (_, followerLog) => {
     const leader = new ScriptedNode({ members: three }).with(7, leaderLog).start().lead();
     const follower = new ScriptedNode({ id: 'n2', members: three }).with(7, followerLog).start();
     let exchanges = 0;
@@ -221,7 +221,7 @@ describe('Raft 5.3: the follower', () => {
     expect(follower.terms()).toEqual([...leaderLog, 8]);
   });
 
-  it('keeps entries that follow those of a late message', () => {
+  it('keeps later entries when a delayed message arrives', () => {
     const cut = (node: ScriptedNode): number[] => {
       node.start();
       node.receive('n2', append(1, [0, 0], [1, 1, 1]));
@@ -242,7 +242,7 @@ describe('Raft 5.3: the follower', () => {
     expect(node.marked('truncated-log')).toBe(1);
   });
 
-  it('commits only entries that the message has confirmed', () => {
+  it('commits only entries that the message has verified', () => {
     const commits = (node: ScriptedNode): number => {
       node
         .with(2, [1, 1, 2, 2])
@@ -254,7 +254,7 @@ describe('Raft 5.3: the follower', () => {
     expect(commits(new ScriptedNode({ bug: 'commits-past-new-entries' }))).toBe(4);
   });
 
-  it('applies entries in order, and a late message does not lower the commit index', () => {
+  it('applies entries in order, and a delayed message does not lower the commit index', () => {
     const node = new ScriptedNode().start();
     node.receive('n2', append(1, [0, 0], [1, 1, 1], 2));
     expect(node.volatile).toMatchObject({ commitIndex: 2, lastApplied: 2 });
@@ -264,8 +264,8 @@ describe('Raft 5.3: the follower', () => {
   });
 });
 
-describe('Raft 5.4.2: committing entries of earlier terms', () => {
-  it('an entry of an earlier term is not committed by counting: Figure 8 (c)', () => {
+describe('Raft 5.4.2: committing entries from earlier terms', () => {
+  it('an entry from an earlier term is not committed by counting replicas: Figure 8 (c)', () => {
     const node = new ScriptedNode().with(3, [1, 2]).start().lead();
     node.acknowledge('n2', 2);
     node.acknowledge('n3', 2);
@@ -277,7 +277,7 @@ describe('Raft 5.4.2: committing entries of earlier terms', () => {
     expect(wrong.volatile.commitIndex).toBe(2);
   });
 
-  it('it is committed together with the first entry of the leader’s own term: Figure 8 (e)', () => {
+  it('it is committed together with the first entry from the leader’s own term: Figure 8 (e)', () => {
     const node = new ScriptedNode().with(3, [1, 2]).start().lead();
     node.acknowledge('n2', 3);
     node.acknowledge('n3', 3);
@@ -286,7 +286,7 @@ describe('Raft 5.4.2: committing entries of earlier terms', () => {
 });
 
 describe('Raft 5.5 and 5.6: crashes and timing', () => {
-  it('after a restart a server has its log, and applies it again when it learns the commit index', () => {
+  it('a restarted server keeps its log, and reapplies it when it learns the commit index', () => {
     const node = new ScriptedNode().start();
     node.receive('n2', append(1, [0, 0], [1, 1], 2));
     node.crashAndRestart();
@@ -296,7 +296,7 @@ describe('Raft 5.5 and 5.6: crashes and timing', () => {
     expect(node.volatile.machine.data.get('x')).toBe(2);
   });
 
-  it('the heartbeat interval is shorter than the shortest election time-out', () => {
+  it('the heartbeat interval is shorter than the minimum election timeout', () => {
     const { options } = new ScriptedNode();
     expect(ms(options.heartbeatMs)).toBeLessThan(ms(options.electionTimeoutMsMin));
   });
@@ -321,7 +321,7 @@ describe('a damaged disk', () => {
     expect(node.timers.size).toBe(0);
   });
 
-  it('a crash keeps the vote and loses its term: the term is taken from the vote', () => {
+  it('if a crash keeps the vote but loses its term, the term is restored from the vote', () => {
     const node = new ScriptedNode();
     node.durable.currentTerm = 3;
     node.durable.votedFor = { term: 4, candidate: node.id };
@@ -329,7 +329,7 @@ describe('a damaged disk', () => {
     expect(node.durable.currentTerm).toBe(4);
   });
 
-  it('a crash keeps the new term and loses the vote: the vote of the last term does not bind', () => {
+  it('if a crash keeps the new term but loses the vote, the previous term’s vote is not binding', () => {
     const node = new ScriptedNode();
     node.durable.currentTerm = 4;
     node.durable.votedFor = { term: 3, candidate: 'n2' as typeof node.id };

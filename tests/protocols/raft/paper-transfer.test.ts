@@ -11,7 +11,7 @@ function settledLeader(setup: ConstructorParameters<typeof ScriptedNode>[0] = {}
 }
 
 describe('thesis 3.10: leadership transfer', () => {
-  it('the leader takes no more updates, brings the target up to date, and sends it TimeoutNow', () => {
+  it('the leader stops accepting updates, brings the target up to date, and sends it TimeoutNow', () => {
     const node = settledLeader();
     const ref = node.request('transferLeadership', { to: 'n3' });
     const refused = node.request('write', { key: 'x', value: 1 });
@@ -25,7 +25,7 @@ describe('thesis 3.10: leadership transfer', () => {
     expect(node.replies).toEqual([{ ref, result: true }]);
   });
 
-  it('the target starts an election at once, without a pre-vote, and with mayDepose', () => {
+  it('the target starts an election immediately, without a pre-vote and with mayDepose', () => {
     const node = new ScriptedNode({ members: three, options: { preVote: true, checkQuorum: true } }).start();
     node.receive('n2', append(1, [0, 0], [1]));
     node.take();
@@ -36,7 +36,7 @@ describe('thesis 3.10: leadership transfer', () => {
     ]);
   });
 
-  it('4.2.3: with mayDepose a server votes although it hears the leader', () => {
+  it('4.2.3: with mayDepose, a server grants its vote despite having a live leader', () => {
     const node = new ScriptedNode({ members: three, options: { checkQuorum: true } }).start();
     node.receive('n2', append(1, [0, 0]));
     node.take();
@@ -47,7 +47,7 @@ describe('thesis 3.10: leadership transfer', () => {
     expect(node.takeOne('RequestVoteReply')).toMatchObject({ term: 2, voteGranted: true });
   });
 
-  it('after an election time-out the leader gives up, and takes updates again', () => {
+  it('after an election timeout, the leader aborts the transfer and accepts updates again', () => {
     const node = settledLeader();
     const ref = node.request('transferLeadership', { to: 'n3' });
     for (let i = 0; i < 4; i += 1) node.fire('heartbeat');
@@ -56,7 +56,7 @@ describe('thesis 3.10: leadership transfer', () => {
     expect(node.durable.log).toHaveLength(2);
   });
 
-  it('the transfer has failed if another server than the target becomes leader', () => {
+  it('the transfer fails if a server other than the target becomes leader', () => {
     const node = settledLeader();
     const ref = node.request('transferLeadership', { to: 'n3' });
     node.receive('n2', append(2, [1, 1], [2]));
@@ -68,7 +68,7 @@ describe('thesis 3.10: leadership transfer', () => {
     expect(again.replies).toEqual([{ ref: second, result: false }]);
   });
 
-  it('refused: a transfer to a server without a vote, or during another one; one to the leader itself is done at once', () => {
+  it('a transfer to a non-voter or during another transfer is rejected; a transfer to the leader itself succeeds', () => {
     const node = settledLeader();
     const itself = node.request('transferLeadership', { to: 'n1' });
     const stranger = node.request('transferLeadership', { to: 'n4' });
@@ -78,7 +78,7 @@ describe('thesis 3.10: leadership transfer', () => {
     expect(node.failures.map(({ ref }) => ref)).toEqual([stranger, second]);
   });
 
-  it('all clients that asked for the same transfer are told its result', () => {
+  it('every client that requested the same transfer gets its result', () => {
     const node = settledLeader();
     const refs = [1, 2, 3].map(() => node.request('transferLeadership', { to: 'n3' }));
     node.receive('n3', append(2, [1, 1], [2]));
@@ -89,14 +89,14 @@ describe('thesis 3.10: leadership transfer', () => {
     expect(stalled.replies).toEqual(given.map((ref) => ({ ref, result: false })));
   });
 
-  it('every server refuses a transfer to a server that does not exist', () => {
+  it('any server rejects a transfer to an unknown server', () => {
     const ref = new ScriptedNode({ members: three }).start().request('transferLeadership', { to: 'n77' });
     const follower = new ScriptedNode({ members: three }).start();
     follower.request('transferLeadership', { to: 'n77' });
     expect(follower.failures).toEqual([{ ref, reason: 'there is no server n77' }]);
   });
 
-  it('a server ignores a TimeoutNow of an older term, and one that comes before it is a member', () => {
+  it('a server ignores TimeoutNow from an older term, or if it is not a member yet', () => {
     const node = new ScriptedNode({ members: three }).start();
     node.receive('n2', append(3, [0, 0]));
     node.receive('n2', { type: 'TimeoutNow', term: 2 });
@@ -106,7 +106,7 @@ describe('thesis 3.10: leadership transfer', () => {
     expect(stranger.volatile.role).toBe('follower');
   });
 
-  it('6.4.1: after TimeoutNow the leader no longer answers reads by lease, as others may elect a new leader', () => {
+  it('6.4.1: after TimeoutNow the leader stops serving lease reads, because others may elect a new leader', () => {
     const node = settledLeader({ options: { readMode: 'lease' } });
     node.now += 1_000;
     node.acknowledge('n2', 1);
@@ -114,7 +114,7 @@ describe('thesis 3.10: leadership transfer', () => {
     expect(node.replies).toHaveLength(1);
     node.request('transferLeadership', { to: 'n2' });
     node.request('read', { key: 'x' });
-    // The transfer is given up, but TimeoutNow may still be on its way.
+    // The transfer has been aborted, but TimeoutNow may still be in flight.
     for (let i = 0; i < 5; i += 1) node.fire('heartbeat');
     node.acknowledge('n2', 1, 0);
     node.request('read', { key: 'x' });

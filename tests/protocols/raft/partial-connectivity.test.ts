@@ -37,7 +37,7 @@ describe('constrained election', () => {
 describe('chained', () => {
   it.each(OPTIONS)('preVote: $preVote, checkQuorum: $checkQuorum', (options) => {
     const leaders = outcomes('raft/chained', options).map(({ leaders }) => leaders);
-    // With either option the server in the middle refuses its vote while it hears the leader.
+    // With either option, the middle server denies its vote while it hears from the leader.
     if (options.preVote || options.checkQuorum) expect(leaders).toEqual(SEEDS.map(() => 1));
     else expect(Math.max(...leaders)).toBeGreaterThan(3);
   });

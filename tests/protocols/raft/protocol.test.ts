@@ -37,13 +37,13 @@ const stormy: readonly Fault[] = [
 ];
 
 describe('Raft in a simulation', () => {
-  it('elects a leader and answers its clients', () => {
+  it('elects a leader and serves clients', () => {
     const result = run(config('1', { network: {} }));
     expect(result.marks.get('became-leader')).toBe(1);
     expect(answered(result)).toBeGreaterThan(200);
   });
 
-  it('stays linearizable through all faults, and answers clients again after them', () => {
+  it('stays linearizable under all faults, and serves clients again afterwards', () => {
     const reached = new Map<string, number>();
     for (const seed of ['1', '2', '3', '4', '5', '6', '7', '8']) {
       const result = run(
@@ -78,7 +78,7 @@ describe('Raft in a simulation', () => {
     }
   });
 
-  it('both speeds give the same digest', () => {
+  it('both execution modes give the same digest', () => {
     const given = config('9', { until: seconds(3), faults: stormy, options: { snapshotAfter: 20, readMode: 'lease' } });
     const direct = new Simulation({ ...given, speed: 'direct' }).run();
     const recorded = new Simulation({ ...given, speed: 'recorded' }).run();
@@ -95,7 +95,7 @@ describe('Raft in a simulation', () => {
     expect(result.marks.get('installed-snapshot')).toBeGreaterThan(0);
   });
 
-  it('the log stays short, as snapshots replace it', () => {
+  it('snapshots keep the log short', () => {
     const simulation = new Simulation(config('1', { options: { snapshotAfter: 50 }, network: {} }));
     const result = simulation.run();
     expect(result.marks.get('compacted-log')).toBeGreaterThan(10);
@@ -108,7 +108,7 @@ describe('Raft in a simulation', () => {
 });
 
 describe('leader leases', () => {
-  /** n1 leads and is cut off from 290 ms on. Its lease must run out before n2 is elected and takes writes. */
+  /** n1 is the leader and is partitioned at 290 ms. Its lease must expire before n2 is elected and accepts writes. */
   const cutOff = (driftPpm: number): SimulationConfig =>
     config('1', {
       nodes: 3,
@@ -157,7 +157,7 @@ describe('leader leases', () => {
 });
 
 describe('a damaged disk', () => {
-  it('stops its server, and the others go on', () => {
+  it('halts its server, and the others continue', () => {
     const result = run(
       config('3', {
         disk: {},

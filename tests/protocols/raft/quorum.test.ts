@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { hasQuorumReached, reachedByQuorum } from '../../../protocols/raft/quorum.js';
 import type { RaftNode } from '../../../protocols/raft/shape.js';
 
-it('counting followers and sorting their values agree on what a quorum has reached', () => {
+it('the counting and sorting implementations agree on the value that a quorum has reached', () => {
   const server = fc.constantFrom('n1', 'n2', 'n3', 'n4', 'n5', 'n6');
   const voters = fc.uniqueArray(server, { minLength: 1 });
   const known = fc.dictionary(server, fc.nat(4));

@@ -23,8 +23,8 @@ export interface Sent {
 type MessageNamed<T extends Message<Raft>['type']> = Extract<Message<Raft>, { type: T }>;
 
 /**
- * One Raft server without a network. A test calls its handlers, and reads what they sent, answered and marked. Time
- * moves only when a test changes `now` or fires a timer, and a random number is always the lowest possible.
+ * A single Raft server without a network. A test calls its handlers and inspects the resulting messages, replies and
+ * marks. Time advances only when a test changes `now` or fires a timer, and every random choice takes its lowest value.
  */
 export class ScriptedNode implements Node<Raft> {
   readonly id: NodeId;
@@ -59,7 +59,7 @@ export class ScriptedNode implements Node<Raft> {
     return this.members.filter((member) => member !== this.id);
   }
 
-  // -- What a test does --
+  // -- Test API --
 
   start(
     reason: 'first' | 'restart' = 'first',
@@ -139,7 +139,7 @@ export class ScriptedNode implements Node<Raft> {
     return this;
   }
 
-  /** Wins an election for the next term, with the votes of the first half of its peers. */
+  /** Wins an election for the next term, with votes from the first half of its peers. */
   lead(): this {
     this.timers.set('election', this.now + 1_000_000);
     this.fire('election');
@@ -151,7 +151,7 @@ export class ScriptedNode implements Node<Raft> {
     return this;
   }
 
-  /** The follower answers that its log equals the leader's up to `matchIndex`. */
+  /** Delivers a follower's acknowledgement that its log matches the leader's up to `matchIndex`. */
   acknowledge(from: string, matchIndex: number, round = this.volatile.round, sentAt = this.now): void {
     const term = this.durable.currentTerm;
     this.receive(from, {
@@ -185,7 +185,7 @@ export class ScriptedNode implements Node<Raft> {
     return { id, members, options, durable, synced: durable, volatile, up: this.halted === null } as NodeView<Raft>;
   }
 
-  // -- What the handlers see --
+  // -- Node API used by the handlers --
 
   send(to: NodeId, message: Message<Raft>): void {
     this.sent.push({ to, message: structuredClone(message) });
@@ -216,7 +216,7 @@ export class ScriptedNode implements Node<Raft> {
   }
 
   sync(): void {
-    throw new Error('Raft leaves its disk to the engine');
+    throw new Error('Raft is not expected to sync its disk explicitly');
   }
 
   monotonic(): Micros {
@@ -224,7 +224,7 @@ export class ScriptedNode implements Node<Raft> {
   }
 
   wall(): Micros {
-    throw new Error('Raft needs no wall clock');
+    throw new Error('Raft is not expected to read the wall clock');
   }
 
   readonly random = {
@@ -253,7 +253,7 @@ export class ScriptedNode implements Node<Raft> {
 
 export type DurableView = DeepReadonly<RaftDurable>;
 
-/** Entries of these terms from this index on; each writes its index to x. */
+/** Builds entries with the given terms, starting at index `from`. Each entry writes its index to x. */
 export function entries(from: number, terms: readonly number[]): Entry[] {
   return terms.map((term, place) => entry(from + place, term));
 }
@@ -262,7 +262,7 @@ export function entry(index: number, term: number): Entry {
   return { index, term, command: { op: 'write', key: 'x', value: index }, session: null };
 }
 
-/** An AppendEntries of `leader`'s term with entries of these terms after prevLogIndex. */
+/** Builds an AppendEntries in `leader`'s term, with entries of the given terms after prevLogIndex. */
 export function append(
   term: number,
   previous: readonly [index: number, term: number],

@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { RaftBug } from '../../../protocols/raft/bugs.js';
 import { runScenario, scenarioNamed, type Scenario } from '../../../scenarios/index.js';
 
-/** The first property that breaks in a run, or the verdict. The run has none of the faults that a campaign adds. */
+/**
+ * Returns the first violated property, or else the verdict. The run has none of the extra faults that a campaign adds.
+ */
 function first(storm: string, seed: string, bug?: RaftBug): string {
   const scenario = scenarioNamed(storm) as Scenario;
   const { verdict, violations } = runScenario(scenario, {

@@ -7,7 +7,8 @@ import {
 } from '../../../protocols/three-phase-commit/protocol.js';
 import { ScriptedCluster } from '../scripted-cluster.js';
 
-// Bernstein, Hadzilacos, Goodman 1987, section 7.5, rule by rule. n1 coordinates, all vote Yes unless they are named.
+// Bernstein, Hadzilacos, Goodman 1987, section 7.5, rule by rule. n1 coordinates, and nodes vote Yes unless stated
+// otherwise.
 
 type Cluster = ScriptedCluster<ThreePhaseCommit>;
 
@@ -16,7 +17,7 @@ const MEMBERS = ['n1', 'n2', 'n3'];
 const cluster = (): Cluster => new ScriptedCluster(threePhaseCommit, MEMBERS);
 const begin = (c: Cluster, ...no: string[]): Transaction =>
   c.do('n1', (node) => node.request('begin', { no: no.map(nodeId) }));
-const flowing = (c: Cluster): string[] => c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`);
+const inFlight = (c: Cluster): string[] => c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`);
 const states = (c: Cluster, txn: Transaction) => MEMBERS.map((id) => c.node(id).durable.log.get(txn)?.state);
 
 function all(c: Cluster, type: keyof ThreePhaseCommit['messages']): void {
@@ -28,7 +29,7 @@ function timeout(c: Cluster, id: string, txn: Transaction): void {
   c.do(id, (node) => node.fire('timeout', txn));
 }
 
-/** All have voted Yes; the first pre-commits are on their way. */
+/** All nodes have voted Yes, and the PRE-COMMIT messages are in flight. */
 function voted(c: Cluster): Transaction {
   const txn = begin(c);
   all(c, 'VoteReq');
@@ -36,21 +37,21 @@ function voted(c: Cluster): Transaction {
   return txn;
 }
 
-/** The coordinator is gone, with all that it had sent. */
+/** Crashes a node and drops all messages that it had sent. */
 function crash(c: Cluster, id: string): void {
   c.crash(id);
   c.pending = c.pending.filter(({ from }) => from !== id);
 }
 
 describe('the protocol without failures', () => {
-  it('steps 1 to 3: when all have voted Yes, the coordinator sends PRE-COMMIT, and has not decided', () => {
+  it('steps 1 to 3: after unanimous Yes votes, the coordinator sends PRE-COMMIT without deciding', () => {
     const c = cluster();
     const txn = voted(c);
-    expect(flowing(c)).toEqual(['n1>n2 PreCommit', 'n1>n3 PreCommit']);
+    expect(inFlight(c)).toEqual(['n1>n2 PreCommit', 'n1>n3 PreCommit']);
     expect(states(c, txn)).toEqual(['pre-commit', 'yes', 'yes']);
   });
 
-  it('steps 4 and 5: committable ones acknowledge, and with the last acknowledgement the coordinator commits', () => {
+  it('steps 4 and 5: committable nodes acknowledge, and the coordinator commits on the last acknowledgement', () => {
     const c = cluster();
     const txn = voted(c);
     all(c, 'PreCommit');
@@ -62,7 +63,7 @@ describe('the protocol without failures', () => {
     expect(states(c, txn)).toEqual(['commit', 'commit', 'commit']);
   });
 
-  it('one No: all abort', () => {
+  it('a single No aborts the transaction everywhere', () => {
     const c = cluster();
     const txn = begin(c, 'n3');
     all(c, 'VoteReq');
@@ -70,10 +71,10 @@ describe('the protocol without failures', () => {
     expect(states(c, txn)).toEqual(['abort', 'abort', 'abort']);
   });
 
-  it('a No of the coordinator never leaves it', () => {
+  it('a coordinator that votes No sends no messages', () => {
     const c = cluster();
     expect(c.node('n1').answerTo(begin(c, 'n1'))?.value).toBe('abort');
-    expect(flowing(c)).toEqual([]);
+    expect(inFlight(c)).toEqual([]);
   });
 });
 
@@ -85,24 +86,24 @@ describe('time-outs', () => {
     expect(states(c, txn)[0]).toBe('abort');
   });
 
-  it('the coordinator commits without those that do not acknowledge PRE-COMMIT: they have failed', () => {
+  it('the coordinator commits without nodes that do not acknowledge PRE-COMMIT, presuming that they failed', () => {
     const c = cluster();
     const txn = voted(c);
     timeout(c, 'n1', txn);
     expect(states(c, txn)[0]).toBe('commit');
   });
 
-  it('a participant elects the first that is taken to be operational, and tells it', () => {
+  it('a participant elects the first operational node and notifies it', () => {
     const c = cluster();
     const txn = voted(c);
     crash(c, 'n1');
     timeout(c, 'n3', txn);
-    expect(flowing(c)).toEqual(['n3>n2 UrElected']);
+    expect(inFlight(c)).toEqual(['n3>n2 UrElected']);
     c.deliver();
-    expect(flowing(c)).toEqual(['n2>n3 StateReq']);
+    expect(inFlight(c)).toEqual(['n2>n3 StateReq']);
   });
 
-  it('and the next one when that has failed too', () => {
+  it('a participant elects the next node if the first has also failed', () => {
     const c = cluster();
     const txn = voted(c);
     crash(c, 'n1');
@@ -110,12 +111,12 @@ describe('time-outs', () => {
     timeout(c, 'n3', txn);
     timeout(c, 'n3', txn);
     expect(c.node('n3').marked('new-coordinator')).toBe(1);
-    expect(states(c, txn)[2]).toBe('abort'); // It is alone, and uncertain.
+    expect(states(c, txn)[2]).toBe('abort'); // It is the only operational node, and is uncertain.
   });
 });
 
 describe('the termination protocol', () => {
-  /** n2 takes over, with n2 and n3 in these states, and hears of n3's. */
+  /** Sets up the states of n2 and n3, and then lets n2 take over and collect n3's state. */
   function takeOver(prepare: (c: Cluster, txn: Transaction) => void): { c: Cluster; txn: Transaction } {
     const c = cluster();
     const txn = voted(c);
@@ -126,14 +127,14 @@ describe('the termination protocol', () => {
     return { c, txn };
   }
 
-  it('TR1: somebody has aborted → abort', () => {
+  it('TR1: some node has aborted → abort', () => {
     const { c, txn } = takeOver(
       (cluster, id) => void cluster.node('n3').durable.log.set(id, { state: 'abort', decider: null }),
     );
     expect(states(c, txn)[1]).toBe('abort');
   });
 
-  it('TR2: somebody has committed → commit', () => {
+  it('TR2: some node has committed → commit', () => {
     const { c, txn } = takeOver((cluster) => {
       all(cluster, 'PreCommit');
       all(cluster, 'Ack');
@@ -142,23 +143,23 @@ describe('the termination protocol', () => {
     expect(states(c, txn)[1]).toBe('commit');
   });
 
-  it('TR3: all are uncertain → abort', () => {
+  it('TR3: all nodes are uncertain → abort', () => {
     const { c, txn } = takeOver(() => undefined);
     expect(states(c, txn)[1]).toBe('abort');
   });
 
-  it('TR4: somebody is committable → PRE-COMMIT to the uncertain ones first, then commit', () => {
+  it('TR4: some node is committable → PRE-COMMIT to the uncertain nodes, then commit', () => {
     const { c, txn } = takeOver((cluster) => cluster.deliver({ type: 'PreCommit', to: 'n3' }));
-    // n2 itself was the uncertain one: nobody is left to be told.
+    // n2 was the only uncertain node, so no PRE-COMMIT is needed.
     expect(states(c, txn)).toEqual(['pre-commit', 'commit', 'pre-commit']);
     const other = takeOver((cluster) => cluster.deliver({ type: 'PreCommit', to: 'n2' }));
-    expect(flowing(other.c)).toContain('n2>n3 PreCommit');
+    expect(inFlight(other.c)).toContain('n2>n3 PreCommit');
     expect(states(other.c, other.txn)[1]).toBe('pre-commit');
     other.c.deliver({ type: 'PreCommit', to: 'n3' }).deliver({ type: 'Ack', from: 'n3' });
     expect(states(other.c, other.txn)[1]).toBe('commit');
   });
 
-  it('a node that is asked for its state before it was asked to vote refuses', () => {
+  it('a node that is asked for its state before voting aborts', () => {
     const c = cluster();
     const txn = begin(c);
     c.deliver({ type: 'VoteReq', to: 'n2' });
@@ -170,16 +171,16 @@ describe('the termination protocol', () => {
 });
 
 describe('recovery', () => {
-  it('a node that has voted Yes and not decided asks, even if it is committable', () => {
+  it('an undecided node that voted Yes asks for the decision, even if it is committable', () => {
     const c = cluster();
     const txn = voted(c);
     crash(c, 'n1');
     c.do('n1', (node) => node.restart());
-    expect(flowing(c)).toEqual(['n1>n2 DecisionReq', 'n1>n3 DecisionReq']);
+    expect(inFlight(c)).toEqual(['n1>n2 DecisionReq', 'n1>n3 DecisionReq']);
     expect(states(c, txn)[0]).toBe('pre-commit');
   });
 
-  it('and takes no part in the termination protocol', () => {
+  it('a recovering node does not take part in the termination protocol', () => {
     const c = cluster();
     const txn = voted(c);
     crash(c, 'n1');
@@ -188,10 +189,10 @@ describe('recovery', () => {
     c.pending = [];
     timeout(c, 'n2', txn);
     c.deliver({ type: 'StateReq', to: 'n3' });
-    expect(flowing(c)).toEqual([]);
+    expect(inFlight(c)).toEqual([]);
   });
 
-  it('who has decided tells it', () => {
+  it('a node that has decided sends it the decision', () => {
     const c = cluster();
     const txn = voted(c);
     crash(c, 'n1');
@@ -202,7 +203,7 @@ describe('recovery', () => {
     expect(states(c, txn)[0]).toBe('abort');
   });
 
-  it('total failure: when all are back, they know what the last one knew', () => {
+  it('total failure: once all nodes are back, they decide from the state of the last one to fail', () => {
     const c = cluster();
     const txn = voted(c);
     c.deliver({ type: 'PreCommit', to: 'n3' });
@@ -213,7 +214,7 @@ describe('recovery', () => {
     expect(states(c, txn)).toEqual(['commit', 'commit', 'commit']);
   });
 
-  it('and none of them decides before', () => {
+  it('total failure: no node decides until all are back', () => {
     const c = cluster();
     const txn = voted(c);
     for (const id of MEMBERS) crash(c, id);
@@ -224,12 +225,12 @@ describe('recovery', () => {
   });
 });
 
-it('a decision is forgotten when all have acknowledged it, and a question about it can no longer be on its way', () => {
+it('a decision is forgotten once all nodes have acknowledged it and no query can still be in flight', () => {
   const c = cluster();
   const txn = voted(c);
   c.deliverAll();
   timeout(c, 'n1', txn);
-  // The last one to acknowledge was told at once; the other one reminds the decider.
+  // The last node to acknowledge was told immediately; the other one acknowledges again.
   timeout(c, 'n2', txn);
   c.deliverAll();
   for (const id of MEMBERS) c.do(id, (node) => node.fire('forget', txn));
@@ -237,12 +238,12 @@ it('a decision is forgotten when all have acknowledged it, and a question about 
   expect(c.violations).toEqual([]);
 });
 
-it('… also where the coordinator has learned it, after a crash, from one that had refused', () => {
+it('a decision is forgotten even if a restarted coordinator learned it from a node that voted No', () => {
   const c = cluster();
   const txn = begin(c, 'n2');
   all(c, 'VoteReq');
   crash(c, 'n1');
-  // n3 asks n2, which has aborted and takes n1 for the decider. n1 asks all, and hears it of n2 first.
+  // n3 asks n2, which has aborted and regards n1 as the decider. n1 asks all nodes and hears from n2 first.
   timeout(c, 'n3', txn);
   c.deliverAll();
   c.do('n1', (node) => node.restart());

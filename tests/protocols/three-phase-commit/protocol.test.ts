@@ -8,15 +8,15 @@ import { named } from '../../scenarios/catalogue-runs.js';
 
 type Handlers = typeof threePhaseCommit.onMessage;
 
-it('costs what the book says, and does not wait where two-phase commit does', () => {
+it('has the costs given in the book, and does not block where two-phase commit does', () => {
   const experiment = scenarioNamed('three-phase-commit/against-two-phase-commit');
-  if (experiment.kind !== 'experiment') throw new Error('it should be an experiment');
+  if (experiment.kind !== 'experiment') throw new Error('expected an experiment');
   const { comparisons } = experiment.run({ seed: '1', settings: {}, progress: () => undefined });
   expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
   expect(comparisons).toHaveLength(20);
 });
 
-it('swarms find nothing in three-phase-commit/stormy', () => {
+it('swarm testing finds no violation in three-phase-commit/stormy', () => {
   const scenario = named('three-phase-commit/stormy');
   for (let seed = 1; seed <= 8; seed++) {
     const { added } = drawSwarm(scenario, `${seed}`);
@@ -25,7 +25,7 @@ it('swarms find nothing in three-phase-commit/stormy', () => {
   }
 });
 
-it('leaves nothing behind', () => {
+it('leaves no state behind', () => {
   const config = simulationConfig(named('three-phase-commit/stormy'), { seed: '1' });
   const simulation = new Simulation({ ...config, until: seconds(12) });
   expect(simulation.run().violations).toEqual([]);
@@ -35,7 +35,7 @@ it('leaves nothing behind', () => {
   }
 });
 
-describe('each of its own properties is seen to break, by a mistake made for it alone', () => {
+describe('each invariant is violated by a targeted mutation', () => {
   function run(mutation: Partial<Handlers>, name: string): RunResult {
     const protocol = { ...threePhaseCommit, onMessage: { ...threePhaseCommit.onMessage, ...mutation } };
     const config = simulationConfig(named(name), { seed: '1' });
@@ -44,10 +44,10 @@ describe('each of its own properties is seen to break, by a mistake made for it 
   const said = (result: RunResult): string[] =>
     result.violations.map(({ property, message }) => `${property}: ${message}`);
 
-  it('non-blocking: nobody answers a new coordinator, which then waits for ever', () => {
+  it('non-blocking: no node responds to a new coordinator, which then waits forever', () => {
     const { StateReq } = threePhaseCommit.onMessage;
     const mutation: Partial<Handlers> = {
-      // It takes orders from the new coordinator anew each time, and never loses patience with it.
+      // The node keeps following the new coordinator and never times out on it.
       StateReq(node, message, from) {
         StateReq(node, message, from);
         node.send(from, { type: 'UrElected', txn: message.txn });
@@ -56,11 +56,11 @@ describe('each of its own properties is seen to break, by a mistake made for it 
       UrElected: (node, { txn }) => node.setTimer('timeout', seconds(60), { txn }, txn),
     };
     expect(said(run(mutation, 'three-phase-commit/uncertain-together'))[0]).toMatch(
-      /^non-blocking: n\d has not failed, and not decided on c1#\S+ for 1\.\d+ s$/,
+      /^non-blocking: n\d has stayed up but is still undecided on c1#\S+ after 1\.\d+ s$/,
     );
   });
 
-  it('AC1 and AC3, which it shares with two-phase commit', () => {
+  it('AC1 and AC3, which are shared with two-phase commit', () => {
     const opposite: Partial<Handlers> = {
       Commit: (node, { txn }, from) => threePhaseCommit.onMessage.Abort(node, { type: 'Abort', txn }, from),
     };
@@ -74,7 +74,7 @@ describe('each of its own properties is seen to break, by a mistake made for it 
 
 describe('laws', () => {
   const config = { ...simulationConfig(named('three-phase-commit/stormy'), { seed: '3' }), until: ms(2500) };
-  it('the choices are the run', () => assertReplaysIdentically(config));
-  it('one digest at both speeds', () => assertSameAtBothSpeeds(config, ['1', '2']));
-  it('nothing of the machine is needed', () => assertRunsPoisoned(config));
+  it('a run replays from its recorded choices', () => assertReplaysIdentically(config));
+  it('both execution modes give the same digest', () => assertSameAtBothSpeeds(config, ['1', '2']));
+  it('a run does not use the host’s clock or randomness', () => assertRunsPoisoned(config));
 });

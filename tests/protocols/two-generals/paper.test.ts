@@ -9,7 +9,7 @@ function generals(options: Options): ScriptedCluster<TwoGenerals> {
   return new ScriptedCluster(twoGenerals, ['a', 'b'], { options });
 }
 
-/** Lets `delivered` messengers through, catches the next one and whoever would follow, and waits for dawn. */
+/** Delivers the first `delivered` messages, drops all later ones, and advances to dawn. */
 function campaign(
   options: Options,
   delivered: number,
@@ -27,7 +27,7 @@ function campaign(
 }
 
 describe('messengers', () => {
-  it('the first general sends the order, the other one answers, until all acknowledgements are made', () => {
+  it('the first general sends the order, and the two take turns acknowledging', () => {
     const c = generals({ acknowledgements: 2 });
     const seen: unknown[] = [];
     while (c.pending.length > 0) {
@@ -42,7 +42,7 @@ describe('messengers', () => {
     ]);
   });
 
-  it('each message takes all messengers; the first to arrive is answered, the others are not', () => {
+  it('each message is sent by every messenger, and only the first copy is acknowledged', () => {
     const c = generals({ messengers: 3, acknowledgements: 1 });
     expect(c.pending).toHaveLength(3);
     c.deliver();
@@ -51,7 +51,7 @@ describe('messengers', () => {
     expect(c.pending.filter(({ from }) => from === 'b')).toHaveLength(3);
   });
 
-  it('a messenger who comes after dawn changes nothing', () => {
+  it('a messenger who arrives after dawn has no effect', () => {
     const c = generals({ acknowledgements: 0 });
     c.do('b', (node) => node.fire('dawn'));
     c.deliver();
@@ -60,12 +60,12 @@ describe('messengers', () => {
 });
 
 describe('rules', () => {
-  it('the order alone: the first general attacks in any case', () => {
+  it('with no acknowledgements, the first general always attacks', () => {
     expect(campaign({ acknowledgements: 0 }, 0)).toMatchObject({ plans: ['attack', 'retreat'] });
     expect(campaign({ acknowledgements: 0 }, 1)).toMatchObject({ plans: ['attack', 'attack'], violations: [] });
   });
 
-  it('the first message is enough: the answer to the order decides, further answers only cost', () => {
+  it('first-message: the first acknowledgement decides, and further ones only add cost', () => {
     for (const acknowledgements of [1, 2, 5]) {
       const options = { acknowledgements, rule: 'first-message' } as const;
       expect(campaign(options, 0).plans).toEqual(['retreat', 'retreat']);
@@ -74,7 +74,7 @@ describe('rules', () => {
     }
   });
 
-  it('the last message is needed: only its own loss parts them, whichever it is', () => {
+  it('last-message: the generals disagree only if the last message is lost', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 12 }), fc.nat(), (acknowledgements, n) => {
         const delivered = n % (acknowledgements + 2);
@@ -89,12 +89,12 @@ describe('rules', () => {
   });
 });
 
-describe('why no finite protocol does it', () => {
-  // Every protocol of this family attacks when all messengers arrive and has somebody retreat when none does. Taking away
-  // one delivery after another, from the last, each changes what one general knows; somewhere a plan changes, and there
-  // the other general, who cannot have noticed, still has his.
+describe('why no finite protocol solves the problem', () => {
+  // Every protocol in this family attacks if all messages arrive, and makes a general retreat if none does. Remove
+  // deliveries one at a time, starting with the last. Each removal changes what only one general knows, so at some
+  // point his plan changes while the other's stays the same.
   it.each(['first-message', 'last-message'] as const)(
-    'rule %s: somewhere the loss of one messenger parts them',
+    'rule %s: the loss of some single message makes the generals disagree',
     (rule) => {
       for (let acknowledgements = 0; acknowledgements <= 8; acknowledgements++) {
         const outcomes = Array.from({ length: acknowledgements + 2 }, (_, k) =>

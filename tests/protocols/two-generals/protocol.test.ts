@@ -19,7 +19,7 @@ function run(
   }).run();
 }
 
-/** How often each of these came about: both attack, one attacks alone. */
+/** Returns the fractions of runs in which both generals attack and in which one attacks alone. */
 function frequencies(
   runs: number,
   loss: number,
@@ -40,7 +40,10 @@ function frequencies(
 
 const RUNS = 2000;
 
-/** Four standard deviations of a frequency: with the seeds fixed it cannot flicker, and a wrong formula is further off. */
+/**
+ * A range of four standard deviations. The seeds are fixed, so the test cannot flake, and a wrong formula falls outside
+ * the range.
+ */
 function around(probability: number): [number, number] {
   const margin = 4 * Math.sqrt((probability * (1 - probability)) / RUNS);
   return [probability - margin, probability + margin];
@@ -57,7 +60,7 @@ describe('two generals in the simulation', () => {
     [0.5, 1],
     [0.5, 3],
     [0.3, 2],
-  ])('the order, loss %d, %d messengers: it never arrives with probability p^k', (loss, messengers) => {
+  ])('loss %d, %d messengers: the order is lost with probability p^k', (loss, messengers) => {
     const { both, alone } = frequencies(RUNS, loss, { messengers, acknowledgements: 0 });
     expectAround(alone, loss ** messengers);
     expect(both + alone).toBe(1);
@@ -67,14 +70,17 @@ describe('two generals in the simulation', () => {
     [0.3, 1, 1],
     [0.3, 1, 4],
     [0.5, 2, 3],
-  ])('loss %d, %d messengers, %d acknowledgements: parted with q^r (1 − q)', (loss, messengers, acknowledgements) => {
-    const q = 1 - loss ** messengers;
-    const { both, alone } = frequencies(RUNS, loss, { messengers, acknowledgements });
-    expectAround(alone, q ** acknowledgements * (1 - q));
-    expectAround(both, q ** (acknowledgements + 1));
-  });
+  ])(
+    'loss %d, %d messengers, %d acknowledgements: the generals disagree with probability q^r (1 − q)',
+    (loss, messengers, acknowledgements) => {
+      const q = 1 - loss ** messengers;
+      const { both, alone } = frequencies(RUNS, loss, { messengers, acknowledgements });
+      expectAround(alone, q ** acknowledgements * (1 - q));
+      expectAround(both, q ** (acknowledgements + 1));
+    },
+  );
 
-  it('without loss they attack together, whatever the rule', () => {
+  it('without loss, both attack under either rule', () => {
     for (const rule of ['last-message', 'first-message'] as const) {
       for (let acknowledgements = 0; acknowledgements < 6; acknowledgements++) {
         expect(run(1, 0, { acknowledgements, rule }).marks.get('attack')).toBe(2);
@@ -82,7 +88,7 @@ describe('two generals in the simulation', () => {
     }
   });
 
-  it('is the same at both speeds', () => {
+  it('both execution modes give the same run', () => {
     for (let seed = 0; seed < 20; seed++) {
       const options = { messengers: 2, acknowledgements: 3 };
       expect(run(seed, 0.4, options, 'recorded').digest).toBe(run(seed, 0.4, options).digest);

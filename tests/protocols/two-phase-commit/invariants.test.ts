@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type RunResult, type SimulationConfig } from '../../../engine/index.js';
 import { twoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
 
-// Each property is seen to break, by a mistake made here for it alone.
+// Each property is violated by a mutation written for it here.
 
 type Handlers = typeof twoPhaseCommit.onMessage;
 
@@ -19,11 +19,11 @@ function said(result: RunResult, property: string): string | undefined {
 const { Yes, Abort, Commit } = twoPhaseCommit.onMessage;
 
 describe('the properties of atomic commitment', () => {
-  it('are kept where nothing is changed', () => {
+  it('hold for the unmodified protocol', () => {
     for (const no of [[], ['n2'], ['n2', 'n3']]) expect(run({}, no).violations).toEqual([]);
   });
 
-  it('are not broken by a decision that a crash takes before it is on the disk: nobody has heard of it', () => {
+  it('hold if a crash loses an unsynced decision that no other node has seen', () => {
     const result = run({}, [], {
       disk: { syncLatency: { constant: ms(20) } },
       faults: [{ do: 'crash', whom: 'subject', when: { mark: 'commit' }, after: ms(5), for: ms(100) }],
@@ -38,9 +38,9 @@ describe('the properties of atomic commitment', () => {
     expect(said(result, 'AC1 agreement')).toMatch(/^n[23] decides abort on c1#\S+, on which n1 has decided commit$/);
   });
 
-  it('AC2: a participant does what it is told even when it has decided', () => {
+  it('AC2: a participant follows a new decision after it has already decided', () => {
     const turnaround: Partial<Handlers> = {
-      // n2 is told both, one after the other, and believes both.
+      // n2 receives Commit and then Abort, and follows both.
       Commit(node, message, from) {
         Commit(node, message, from);
         if (node.id === 'n2') node.send(node.id, { type: 'Abort', txn: message.txn });
@@ -51,7 +51,7 @@ describe('the properties of atomic commitment', () => {
     expect(said(result, 'AC2 no reversal')).toMatch(/^n2 decides abort on c1#\S+ after it had decided commit$/);
   });
 
-  it('AC3: the coordinator takes a No for a Yes', () => {
+  it('AC3: the coordinator counts a No as a Yes', () => {
     const result = run({ No: (node, { txn }, from) => Yes(node, { type: 'Yes', txn }, from) }, ['n2'], {
       continueAfterViolation: true,
     });
@@ -63,13 +63,13 @@ describe('the properties of atomic commitment', () => {
       Yes: (node, { txn }, from) => twoPhaseCommit.onMessage.No(node, { type: 'No', txn }, from),
     };
 
-    it('the coordinator takes a Yes for a No', () => {
+    it('the coordinator counts a Yes as a No', () => {
       const result = run(mutation, []);
       expect(said(result, 'AC4 non-triviality')).toMatch(/^n1 has aborted c1#\S+, for which all have voted Yes/);
       expect(said(run(mutation, ['n2']), 'AC4 non-triviality')).toBeUndefined();
     });
 
-    it('says nothing of runs in which something has failed', () => {
+    it('does not apply to runs with failures', () => {
       const crash = [{ do: 'crash', whom: 'n3', at: ms(5), for: ms(1) }] as const;
       expect(said(run(mutation, [], { faults: crash }), 'AC4 non-triviality')).toBeUndefined();
       const slow = { latency: { constant: ms(150) } };
@@ -77,7 +77,7 @@ describe('the properties of atomic commitment', () => {
       expect(run({}, [], { network: slow }).violations).toEqual([]);
     });
 
-    it('is not misled by clocks that run fast', () => {
+    it('is not affected by fast clocks', () => {
       const faults = [{ do: 'clock', whom: 'all', driftPpm: 900_000, at: 0 }] as const;
       for (let latency = 40; latency < 80; latency += 2) {
         const network = { latency: { constant: ms(latency) } };
@@ -89,12 +89,12 @@ describe('the properties of atomic commitment', () => {
   describe('AC5', () => {
     const deaf: Partial<Handlers> = { Commit: () => undefined, DecisionReq: () => undefined };
 
-    it('a participant does not hear what is decided', () => {
+    it('a participant never receives the decision', () => {
       const message = said(run(deaf, [], { options: { repairedAfterMs: 0 } }), 'AC5 termination');
       expect(message).toMatch(/^n[23] has not decided on c1#\S+, though nothing has failed for 2\.9\d+ s$/);
     });
 
-    it('says nothing where failures are not repaired, or just so', () => {
+    it('does not apply if failures are not repaired, or were repaired too recently', () => {
       expect(run(deaf, []).violations).toEqual([]);
       expect(run(deaf, [], { options: { repairedAfterMs: 2500 } }).violations).toEqual([]);
       const down = [{ do: 'crash', whom: 'n2', at: ms(50) }] as const;

@@ -3,7 +3,7 @@ import { nodeId } from '../../../engine/index.js';
 import { twoPhaseCommit, type Decision, type TwoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
 import { ScriptedCluster } from '../scripted-cluster.js';
 
-// Mohan, Lindsay, Obermarck 1986: what presumed abort and presumed commit save, and what an inquiry is answered.
+// Mohan, Lindsay, Obermarck 1986: the savings of presumed abort and presumed commit, and how each answers an inquiry.
 
 type Presume = TwoPhaseCommit['options']['presume'];
 
@@ -13,7 +13,7 @@ function cluster(presume: Presume): ScriptedCluster<TwoPhaseCommit> {
   return new ScriptedCluster(twoPhaseCommit, MEMBERS, { options: { presume } });
 }
 
-/** Forced records and messages of one transaction, at the coordinator and at a participant that votes Yes. */
+/** Counts one transaction's forced records and messages, at the coordinator and at a participant that votes Yes. */
 function cost(presume: Presume, decision: Decision): { forced: [number, number]; sent: [number, number] } {
   const c = cluster(presume);
   const forced = new Map<string, number>();
@@ -39,7 +39,7 @@ function cost(presume: Presume, decision: Decision): { forced: [number, number];
 }
 
 describe('records forced and messages sent, at [the coordinator, a Yes voter]', () => {
-  // Commit: two participants get VoteReq and Commit. Abort: n3 votes No, so that Abort goes to n2 alone.
+  // Commit: both participants get VoteReq and Commit. Abort: n3 votes No, so Abort goes only to n2.
   it.each([
     ['nothing', 'commit', { forced: [2, 2], sent: [4, 2] }],
     ['abort', 'commit', { forced: [1, 2], sent: [4, 2] }],
@@ -52,7 +52,7 @@ describe('records forced and messages sent, at [the coordinator, a Yes voter]', 
   });
 });
 
-describe('an inquiry about a transaction that the coordinator does not know', () => {
+describe('an inquiry about a transaction unknown to the coordinator', () => {
   it.each([
     ['nothing', []],
     ['abort', ['Abort']],
@@ -65,8 +65,8 @@ describe('an inquiry about a transaction that the coordinator does not know', ()
   });
 });
 
-describe('what was saved is not missed', () => {
-  it('presumed abort: a coordinator that lost all trace of a transaction has aborted it', () => {
+describe('the skipped records and messages are not needed', () => {
+  it('presumed abort: a transaction that the coordinator has no record of counts as aborted', () => {
     const c = cluster('abort');
     const txn = c.do('n1', (node) => node.request('begin', { no: [] }));
     c.deliver({ to: 'n2' }).deliver({ to: 'n3' }).crash('n1').drop().drop();
@@ -75,27 +75,27 @@ describe('what was saved is not missed', () => {
     for (const id of ['n2', 'n3']) c.do(id, (node) => node.fire('timeout', txn));
     c.deliverAll();
     for (const id of ['n2', 'n3']) expect(c.node(id).volatile.unforced.get(txn)?.state).toBe('abort');
-    // Their lazy records are lost with a crash; the yes record is there, and the inquiry has the same answer.
+    // A crash loses the lazy records. The yes record survives, and a new inquiry gets the same answer.
     c.crash('n2').do('n2', (node) => node.restart());
     c.deliverAll();
     expect(c.node('n2').volatile.unforced.get(txn)?.state).toBe('abort');
     expect(c.violations).toEqual([]);
   });
 
-  it('presumed commit: the collecting record makes a crashed coordinator abort, not presume', () => {
+  it('presumed commit: the collecting record makes a restarted coordinator abort instead of presuming commit', () => {
     const c = cluster('commit');
     const txn = c.do('n1', (node) => node.request('begin', { no: [] }));
     c.deliver({ to: 'n2' }).deliver({ to: 'n3' }).crash('n1').drop().drop();
     c.do('n1', (node) => node.restart());
     c.deliver({ type: 'Abort', to: 'n2' }).drop({ type: 'Abort', to: 'n3' }).deliver({ type: 'Ack' });
-    // n3 has not acknowledged, so the coordinator remembers, and tells it in the end.
+    // n3 has not acknowledged, so the coordinator keeps the record and eventually resends the decision.
     c.do('n1', (node) => node.fire('timeout', txn));
     c.deliverAll();
     for (const id of ['n2', 'n3']) expect(c.node(id).durable.log.get(txn)?.state).toBe('abort');
     expect(c.violations).toEqual([]);
   });
 
-  it('presumed commit: nobody acknowledges a commit, and who missed it hears it by asking', () => {
+  it('presumed commit: commits are not acknowledged, and a node that missed one learns it by asking', () => {
     const c = cluster('commit');
     const txn = c.do('n1', (node) => node.request('begin', { no: [] }));
     c.deliver({ to: 'n2' }).deliver({ to: 'n3' }).deliver({ type: 'Yes' }).deliver({ type: 'Yes' });
@@ -110,7 +110,7 @@ describe('what was saved is not missed', () => {
   });
 
   it.each(['abort', 'commit'] as const)(
-    'presumed %s: with cooperation an acknowledgement is a promise, and forced',
+    'presumed %s: with cooperative termination, a decision is forced before it is acknowledged',
     (presume) => {
       const options = { presume, cooperative: true };
       const c = new ScriptedCluster(twoPhaseCommit, MEMBERS, { options });

@@ -27,11 +27,11 @@ function states(c: Cluster, txn: Transaction): (string | undefined)[] {
   return MEMBERS.map((id) => state(c, id, txn));
 }
 
-function flowing(c: Cluster): string[] {
+function inFlight(c: Cluster): string[] {
   return c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`);
 }
 
-/** Everybody has voted Yes, the coordinator has decided, and its Commits are on their way. */
+/** All nodes have voted Yes, the coordinator has decided, and its Commit messages are in flight. */
 function decided(c: Cluster): Transaction {
   const txn = begin(c);
   for (const to of ['n2', 'n3']) c.deliver({ type: 'VoteReq', to });
@@ -48,29 +48,29 @@ describe('the protocol without failures', () => {
   it('step 1: the coordinator asks all participants to vote, after writing its start record', () => {
     const c = cluster();
     const txn = begin(c);
-    expect(flowing(c)).toEqual(['n1>n2 VoteReq', 'n1>n3 VoteReq']);
+    expect(inFlight(c)).toEqual(['n1>n2 VoteReq', 'n1>n3 VoteReq']);
     expect(c.node('n1').durable.log.get(txn)).toEqual({ state: 'start', coordinator: 'n1' });
     expect(c.node('n1').answerTo(txn)).toBeUndefined();
   });
 
-  it('step 2: a participant votes Yes with a forced yes record, and is uncertain then', () => {
+  it('step 2: a participant forces a yes record, votes Yes and becomes uncertain', () => {
     const c = cluster();
     const txn = begin(c);
     c.deliver({ to: 'n2' });
-    expect(flowing(c)).toContain('n2>n1 Yes');
+    expect(inFlight(c)).toContain('n2>n1 Yes');
     expect(c.node('n2').durable.log.get(txn)).toEqual({ state: 'yes', coordinator: 'n1' });
     expect(c.node('n2').role()).toEqual({ name: 'uncertain' });
   });
 
-  it('step 2: a participant that votes No decides Abort at once', () => {
+  it('step 2: a participant that votes No aborts immediately', () => {
     const c = cluster();
     const txn = begin(c, 'n2');
     c.deliver({ to: 'n2' });
-    expect(flowing(c)).toContain('n2>n1 No');
+    expect(inFlight(c)).toContain('n2>n1 No');
     expect(state(c, 'n2', txn)).toBe('abort');
   });
 
-  it('step 3: with all votes Yes the coordinator commits, and not before', () => {
+  it('step 3: the coordinator commits only when all votes are Yes', () => {
     const c = cluster();
     const txn = begin(c);
     c.deliver({ type: 'VoteReq', to: 'n2' })
@@ -79,15 +79,15 @@ describe('the protocol without failures', () => {
     expect(state(c, 'n1', txn)).toBe('start');
     c.deliver({ type: 'Yes', from: 'n3' });
     expect(c.node('n1').durable.log.get(txn)?.state).toBe('commit');
-    expect(flowing(c)).toEqual(['n1>n2 Commit', 'n1>n3 Commit']);
+    expect(inFlight(c)).toEqual(['n1>n2 Commit', 'n1>n3 Commit']);
     expect(c.node('n1').answerTo(txn)).toEqual({ ref: txn, kind: 'reply', value: 'commit' });
   });
 
-  it('step 3: one No is enough to abort, which those learn who have not voted No', () => {
+  it('step 3: one No aborts the transaction, and Abort goes to all nodes that have not voted No', () => {
     const c = cluster();
     const txn = begin(c, 'n2');
     c.deliver({ to: 'n2' }).deliver({ type: 'No' });
-    expect(flowing(c)).toEqual(['n1>n3 VoteReq', 'n1>n3 Abort']);
+    expect(inFlight(c)).toEqual(['n1>n3 VoteReq', 'n1>n3 Abort']);
     expect(c.node('n1').answerTo(txn)?.value).toBe('abort');
   });
 
@@ -100,10 +100,10 @@ describe('the protocol without failures', () => {
     expect(c.node('n1').volatile.awaited.get(txn)).toEqual([]);
   });
 
-  it('step 3: a coordinator that votes No itself bothers nobody', () => {
+  it('step 3: a coordinator that votes No sends no messages', () => {
     const c = cluster();
     expect(c.node('n1').answerTo(begin(c, 'n1'))?.value).toBe('abort');
-    expect(flowing(c)).toEqual([]);
+    expect(inFlight(c)).toEqual([]);
   });
 
   it('step 4: a participant that has voted Yes follows the decision', () => {
@@ -117,7 +117,7 @@ describe('the protocol without failures', () => {
     }
   });
 
-  it('votes fall by chance where the request does not say who votes No', () => {
+  it('votes are random if the request does not list the No voters', () => {
     const c = cluster({ yesProbability: 0.75 }, { draws: { 'vote-no': [0.74] } });
     const yes = c.do('n1', (node) => node.request('begin', {}));
     c.deliverAll();
@@ -126,7 +126,7 @@ describe('the protocol without failures', () => {
     expect(d.node('n1').answerTo(d.do('n1', (node) => node.request('begin', {})))?.value).toBe('abort');
   });
 
-  it('tells a client the outcome of a transaction while it remembers it', () => {
+  it('reports a transaction’s outcome until it is forgotten', () => {
     const c = cluster();
     const txn = begin(c);
     const ask = (): unknown => c.node('n2').answerTo(c.do('n2', (node) => node.request('outcome', { txn })))?.value;
@@ -137,7 +137,7 @@ describe('the protocol without failures', () => {
     expect(ask()).toBe('commit');
   });
 
-  it('runs transactions side by side', () => {
+  it('runs transactions concurrently', () => {
     const c = cluster();
     const first = begin(c);
     const second = c.do('n2', (node) => node.request('begin', { no: [nodeId('n3')] }));
@@ -147,13 +147,13 @@ describe('the protocol without failures', () => {
     expect(c.violations).toEqual([]);
   });
 
-  it('refuses to be alone', () => {
+  it('rejects a transaction in a single-node cluster', () => {
     const c = new ScriptedCluster(twoPhaseCommit, ['n1']);
     expect(c.node('n1').answerTo(c.do('n1', (node) => node.request('begin', {})))?.kind).toBe('fail');
   });
 });
 
-describe('time-out actions', () => {
+describe('timeout actions', () => {
   it('the coordinator aborts when votes are missing', () => {
     const c = cluster();
     const txn = begin(c);
@@ -165,7 +165,7 @@ describe('time-out actions', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('a vote that comes too late changes nothing', () => {
+  it('a late vote has no effect', () => {
     const c = cluster();
     const txn = begin(c);
     c.deliver({ to: 'n2' }).deliver({ to: 'n3' }).deliver({ from: 'n2' });
@@ -174,18 +174,18 @@ describe('time-out actions', () => {
     expect(states(c, txn)).toEqual(['abort', 'abort', 'abort']);
   });
 
-  it('an uncertain participant asks the coordinator, and is blocked while nobody answers', () => {
+  it('an uncertain participant asks the coordinator, and blocks until it gets an answer', () => {
     const c = cluster();
     const txn = decided(c);
     c.crash('n1').deliver({ to: 'n2' }).drop({ to: 'n3' });
     timeout(c, 'n3', txn);
-    expect(flowing(c)).toContain('n3>n1 DecisionReq');
+    expect(inFlight(c)).toContain('n3>n1 DecisionReq');
     expect(c.node('n3').role()).toEqual({ name: 'uncertain' });
     timeout(c, 'n3', txn);
     timeout(c, 'n3', txn);
     expect(c.node('n3').role()).toEqual({ name: 'blocked' });
     expect(c.node('n3').marked('blocked')).toBe(1);
-    expect(flowing(c)).not.toContain('n3>n2 DecisionReq');
+    expect(inFlight(c)).not.toContain('n3>n2 DecisionReq');
     c.deliverAll();
     expect(state(c, 'n3', txn)).toBe('yes');
     c.do('n1', (node) => node.restart());
@@ -199,7 +199,7 @@ describe('time-out actions', () => {
 describe('the cooperative termination protocol', () => {
   const cooperative = { cooperative: true };
 
-  it('a participant that has decided tells the uncertain one', () => {
+  it('a participant that has decided informs the uncertain one', () => {
     const c = cluster(cooperative);
     const txn = decided(c);
     c.crash('n1').deliver({ type: 'Commit', to: 'n2' }).drop({ to: 'n3' });
@@ -219,8 +219,8 @@ describe('the cooperative termination protocol', () => {
     expect(c.node('n3').durable.log.get(txn)?.state).toBe('abort');
     c.crash('n3').do('n3', (node) => node.restart());
     c.deliver({ type: 'Abort', from: 'n3' }).deliver({ type: 'VoteReq', to: 'n3' });
-    expect(flowing(c)).toContain('n3>n1 No');
-    // An acknowledgement that reaches a coordinator before the No does is no vote.
+    expect(inFlight(c)).toContain('n3>n1 No');
+    // An acknowledgement that overtakes the No must not count as a vote.
     for (const type of ['Flush', 'Flush', 'Flushed', 'Flushed'] as const) c.deliver({ type });
     c.deliver({ type: 'Ack', from: 'n2' });
     expect(state(c, 'n1', txn)).toBe('start');
@@ -231,21 +231,21 @@ describe('the cooperative termination protocol', () => {
     expect(c.violations).toEqual([]);
   });
 
-  it('a participant that has asked acknowledges only when none of its questions can be under way', () => {
+  it('a participant acknowledges only when none of its queries can still be in flight', () => {
     const c = cluster(cooperative);
     const txn = decided(c);
-    timeout(c, 'n3', txn); // Its questions to n1 and n2 are slow.
+    timeout(c, 'n3', txn); // Its queries to n1 and n2 are delayed.
     c.deliver({ type: 'Commit', to: 'n3' });
-    expect(flowing(c)).toContain('n3>n2 Flush');
-    expect(flowing(c)).not.toContain('n3>n1 Ack');
+    expect(inFlight(c)).toContain('n3>n2 Flush');
+    expect(inFlight(c)).not.toContain('n3>n1 Ack');
     c.deliver({ type: 'Flush', to: 'n1' }).deliver({ type: 'Flushed', from: 'n1' });
-    expect(flowing(c)).not.toContain('n3>n1 Ack');
-    // A connection that was lost has taken the question with it.
+    expect(inFlight(c)).not.toContain('n3>n1 Ack');
+    // A connection reset drops the query.
     c.do('n3', (node) => node.step((inside) => twoPhaseCommit.onConnection!.reset!(inside, nodeId('n2'))));
-    expect(flowing(c)).toContain('n3>n1 Ack');
+    expect(inFlight(c)).toContain('n3>n1 Ack');
   });
 
-  it('the acknowledgement of a refusal is no vote, even when it is there before the No', () => {
+  it('an acknowledgement of an abort does not count as a vote, even if it overtakes the No', () => {
     const c = cluster(cooperative);
     const txn = begin(c);
     c.deliver({ to: 'n2' });
@@ -259,7 +259,7 @@ describe('the cooperative termination protocol', () => {
     expect(c.violations).toEqual([]);
   });
 
-  it('participants that are all uncertain cannot help each other: they block', () => {
+  it('participants that are all uncertain block', () => {
     const c = cluster(cooperative);
     const txn = decided(c);
     c.crash('n1').drop({ to: 'n2' }).drop({ to: 'n3' });
@@ -272,13 +272,13 @@ describe('the cooperative termination protocol', () => {
     expect(c.node('n3').role()).toEqual({ name: 'blocked' });
   });
 
-  it('a participant remembers until nobody can ask any more', () => {
+  it('a participant keeps its record until no node can query it', () => {
     const c = cluster(cooperative);
     const txn = decided(c);
     c.deliver({ type: 'Commit', to: 'n2' }).drop({ type: 'Commit', to: 'n3' });
     timeout(c, 'n2', txn);
     c.deliver({ type: 'Ack' }).deliver({ type: 'Ack' });
-    expect(flowing(c)).toEqual([]);
+    expect(inFlight(c)).toEqual([]);
     expect(state(c, 'n2', txn)).toBe('commit');
     timeout(c, 'n1', txn);
     c.deliverAll();
@@ -291,8 +291,8 @@ describe('the cooperative termination protocol', () => {
   });
 });
 
-describe('recovery, by what the DT log holds', () => {
-  it('start alone: the coordinator aborts', () => {
+describe('recovery from the DT log', () => {
+  it('start record only: the coordinator aborts', () => {
     const c = cluster();
     const txn = begin(c);
     c.deliver({ to: 'n2' }).deliver({ to: 'n3' }).crash('n1').drop().drop();
@@ -302,7 +302,7 @@ describe('recovery, by what the DT log holds', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('a decision: the coordinator tells it again, until all have acknowledged', () => {
+  it('decision record: the coordinator resends the decision until all nodes acknowledge it', () => {
     const c = cluster();
     const txn = decided(c);
     c.crash('n1').drop().drop();
@@ -311,23 +311,23 @@ describe('recovery, by what the DT log holds', () => {
     expect(states(c, txn)).toEqual(['commit', 'commit', 'yes']);
     expect(c.node('n1').volatile.awaited.get(txn)).toEqual(['n3']);
     timeout(c, 'n1', txn);
-    expect(flowing(c)).toEqual(['n1>n3 Commit']);
+    expect(inFlight(c)).toEqual(['n1>n3 Commit']);
     c.deliverAll();
     timeout(c, 'n1', txn);
     expect(c.node('n1').durable.log.size).toBe(0);
   });
 
-  it('yes alone: the participant is uncertain and asks at once', () => {
+  it('yes record only: the participant is uncertain and asks immediately', () => {
     const c = cluster();
     const txn = decided(c);
     c.crash('n2').drop({ to: 'n2' });
     c.do('n2', (node) => node.restart());
-    expect(flowing(c)).toContain('n2>n1 DecisionReq');
+    expect(inFlight(c)).toContain('n2>n1 DecisionReq');
     c.deliverAll();
     expect(states(c, txn)).toEqual(['commit', 'commit', 'commit']);
   });
 
-  it('nothing: the participant has not voted, and the coordinator aborts by its time-out', () => {
+  it('no record: the participant has not voted, and the coordinator aborts on its timeout', () => {
     const c = cluster();
     const txn = begin(c);
     c.crash('n2').drop({ to: 'n2' }).deliverAll();
@@ -335,11 +335,11 @@ describe('recovery, by what the DT log holds', () => {
     timeout(c, 'n1', txn);
     c.deliverAll();
     expect(states(c, txn)).toEqual(['abort', undefined, 'abort']);
-    // It acknowledges what it never knew of, so that the coordinator need not wait for it for ever.
+    // The participant acknowledges an unknown transaction, so that the coordinator does not wait for it forever.
     expect(c.node('n1').volatile.awaited.get(txn)).toEqual([]);
   });
 
-  it('forgets what is over: no state is left, and what is asked again is acknowledged again', () => {
+  it('forgets completed transactions, and acknowledges a repeated decision again', () => {
     const c = cluster();
     for (let i = 0; i < 20; i++) {
       const txn = begin(c, ...(i % 2 === 0 ? [] : ['n3']));

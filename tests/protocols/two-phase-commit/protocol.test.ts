@@ -18,35 +18,35 @@ function properties(result: RunResult): string[] {
   return result.violations.map(({ property }) => property);
 }
 
-/** Seeds of 0 … runs − 1 whose run breaks something. */
+/** Returns the runs with a violation among seeds 0 to runs − 1. */
 function failing(runs: number, config: Partial<SimulationConfig> & { options?: Partial<Options> }): RunResult[] {
   return Array.from({ length: runs }, (_, seed) => simulate({ ...config, seed: String(seed) })).filter(
     ({ violations }) => violations.length > 0,
   );
 }
 
-/** The coordinator is gone between the first Commit that arrives and the next: the others have heard nothing. */
+/** The coordinator crashes after the first Commit is delivered and before the others are. */
 const COORDINATOR_CRASH: readonly Fault[] = [
   { do: 'crash', whom: 'n1', when: { delivered: 'Commit' }, for: seconds(2) },
 ];
 
-describe('the coordinator crashes while it tells its decision', () => {
+describe('the coordinator crashes while sending its decision', () => {
   const repaired = { repairedAfterMs: 3000 };
 
-  it('blocks who has not heard, until it is back', () => {
+  it('blocks the uninformed participants until it restarts', () => {
     const result = simulate({ nodes: 4, faults: COORDINATOR_CRASH, options: repaired });
     expect(result.marks.get('blocked')).toBe(2);
     expect(result.marks.get('abort')).toBeUndefined();
     expect(properties(result)).toEqual([]);
   });
 
-  it('does not block them with cooperative termination: one has heard, and tells the others', () => {
+  it('does not block them with cooperative termination, because one participant informs the others', () => {
     const result = simulate({ nodes: 4, faults: COORDINATOR_CRASH, options: { ...repaired, cooperative: true } });
     expect(result.marks.get('blocked')).toBeUndefined();
     expect(properties(result)).toEqual([]);
   });
 
-  it.each(['nothing', 'abort', 'commit'] as const)('presumed %s: leaves nothing behind', (presume) => {
+  it.each(['nothing', 'abort', 'commit'] as const)('presumed %s: leaves no state behind', (presume) => {
     for (const cooperative of [false, true]) {
       const options = { ...repaired, presume, cooperative };
       const simulation = new Simulation(configure({ faults: COORDINATOR_CRASH, options }));
@@ -61,12 +61,12 @@ describe('the coordinator crashes while it tells its decision', () => {
 });
 
 describe('a partition with only uncertain participants on one side', () => {
-  // n1 has just decided and n2 will hear of it; n3 and n4 are cut off from both, together.
+  // n1 has just decided and n2 will receive the decision, while n3 and n4 are partitioned together.
   const faults: Fault[] = [
     { do: 'partition', shape: { isolate: ['n3', 'n4'] }, when: { delivered: 'Yes', nth: 3 }, for: seconds(2) },
   ];
 
-  it('blocks them in spite of cooperation', () => {
+  it('blocks them despite cooperative termination', () => {
     const result = simulate({ nodes: 4, faults, options: { cooperative: true, repairedAfterMs: 2500 } });
     expect(result.marks.get('blocked')).toBe(2);
     expect(result.marks.get('commit')).toBe(4);
@@ -81,7 +81,7 @@ describe('planted bugs', () => {
     expect(properties(simulate(config))).toEqual([]);
   });
 
-  /** n3 is cut off just as it would hear the decision. */
+  /** n3 is partitioned just before it would receive the decision. */
   const cutOff: Fault[] = [{ do: 'partition', shape: { isolate: 'n3' }, when: { sent: 'Commit' }, for: seconds(1) }];
 
   it('presumes-abort-after-yes', () => {
@@ -96,7 +96,7 @@ describe('planted bugs', () => {
   });
 });
 
-describe('the unmutated protocol stays clean under everything that its model allows', () => {
+describe('the correct protocol has no violations under any fault that its model allows', () => {
   const chaos: Fault[] = [
     { do: 'crash', whom: { random: 1 }, at: ms(300), every: ms(430), times: 6, for: ms(250) },
     { do: 'partition', shape: { halves: true }, at: ms(450), every: ms(610), times: 4, for: ms(330) },
@@ -131,20 +131,20 @@ describe('the unmutated protocol stays clean under everything that its model all
     ['forgets-decision', {}],
     ['presumes-abort-after-yes', {}],
     ['forgets-before-acknowledged', { presume: 'abort' }],
-  ] as const)('and %s does not', (bug, options) => {
+  ] as const)('the planted bug %s does have violations', (bug, options) => {
     const config = { nodes: 4, faults: chaos, clients, script: [], options, until: seconds(4), bug } as const;
-    // Each is found by a quarter of the seeds at least: that 40 of them miss it has odds of one to 100,000.
+    // At least a quarter of the seeds find each bug, so the chance that 40 seeds miss it is 1 in 100,000.
     expect(failing(40, config).flatMap(properties)).toContain('AC1 agreement');
   });
 
-  it('nor do presumptions without sessions: an old Prepare that comes after all is over is answered, and then presumed upon', () => {
+  it('presumptions are unsafe without connections: a stale vote request is answered and then resolved by presumption', () => {
     const network = { transport: 'datagram', latency: { uniform: [ms(1), ms(600)] } } as const;
     const config = { nodes: 4, clients, script: [], network, options: { presume: 'commit' } } as const;
     expect(failing(10, config).flatMap(properties)).toContain('AC1 agreement');
     expect(failing(10, { ...config, network: { ...network, transport: 'connection' } })).toEqual([]);
   });
 
-  it('is the same at both speeds, on a disk that loses what was not synced', () => {
+  it('both execution modes give the same run with a disk that loses unsynced writes', () => {
     const disk = { syncLatency: { uniform: [ms(1), ms(5)] } } as const;
     for (let seed = 0; seed < 4; seed++) {
       const config = { seed: String(seed), nodes: 4, faults: chaos, clients, script: [], disk, until: seconds(5) };

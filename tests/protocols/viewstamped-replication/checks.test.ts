@@ -13,8 +13,8 @@ import { notCheckedIn, refusalOf, withOptions } from '../checks-of-scenario.js';
 const named = (name: string): string => `viewstamped-replication/${name}`;
 const STORMS = ['stormy', 'stormy-small', 'stormy-reconfiguration', 'stormy-fast-reads'].map(named);
 
-describe('storms fail without a guarantee', () => {
-  it.each(STORMS)('%s: writes are not acknowledged, while reads are answered', (storm) => {
+describe('storms detect a missing guarantee', () => {
+  it.each(STORMS)('%s: reads succeed but writes are not acknowledged', (storm) => {
     expect(assertFailsWithoutGuarantee(storm, swallowsReplies('write'))).toBe('write succeeds');
   });
 
@@ -29,7 +29,7 @@ describe('storms fail without a guarantee', () => {
   });
 });
 
-/** Replicas take messages of this type from earlier views for messages of their own view. */
+/** Makes replicas treat messages of this type from earlier views as if they were from the current view. */
 function ignoresViewOf(type: 'PrepareOk' | 'DoViewChange'): Sabotage {
   const handler = (replica: Replica, message: { v: number }, from: never): void => {
     const v = Math.max(message.v, replica.volatile.viewNumber);
@@ -75,6 +75,6 @@ it.each([
   ['configuration', '[]'],
   ['configuration', '[n1, n1, n2]'],
   ['electionTimeoutMsMin', '400'],
-])('options.%s=%s is refused', (option, value) => {
+])('options.%s=%s is rejected', (option, value) => {
   expect(refusalOf(named('happy-path'), option, value)).toContain(option);
 });

@@ -42,7 +42,7 @@ export function heartbeat(c: Cluster, id = 'n1'): void {
   c.do(id, (node) => node.fire('heartbeat'));
 }
 
-/** Its time-out has passed. */
+/** Fires the replica's election timeout. */
 export function timeOut(c: Cluster, id: string): void {
   c.now += ms(400);
   c.do(id, (node) => node.fire('election'));
@@ -52,16 +52,16 @@ export function entry(opNumber: number, value: number): Entry {
   return { opNumber, command: { op: 'write', key: 'x', value }, session: null, ref: `r${value}` };
 }
 
-/** Loses everything that is on its way to or from this node. */
+/** Drops all messages in flight to or from these nodes. */
 export function cutOff(c: Cluster, ...ids: string[]): void {
   c.pending = c.pending.filter(({ from, to }) => ids.includes(from) === ids.includes(to));
 }
 
-export function flowing(c: Cluster, type: string): string[] {
+export function inFlight(c: Cluster, type: string): string[] {
   return c.pending.filter(({ message }) => message.type === type).map(({ from, to }) => `${from}>${to}`);
 }
 
-/** Op-numbers and values of the log. */
+/** Returns the op-number and value of each log entry. */
 export function log({ volatile }: Scripted): [number, unknown][] {
   return volatile.log.map(({ opNumber, command }) => [opNumber, command.op === 'write' ? command.value : command.op]);
 }

@@ -16,7 +16,7 @@ import {
 } from '../../../protocols/viewstamped-replication/protocol.js';
 import type { Entry, ViewstampedReplicationVolatile } from '../../../protocols/viewstamped-replication/shape.js';
 
-/** A group of bare states: a test changes them as a (wrong) protocol would. */
+/** Replica states without a protocol. A test modifies them directly, as a buggy protocol might. */
 class States {
   private readonly views = new Map<string, NodeView<ViewstampedReplication>>();
   private readonly memory: unknown;
@@ -43,26 +43,28 @@ function log(values: number[], commitNumber = values.length) {
   return { log: values.map((value, i) => entry(i + 1, value)), commitNumber };
 }
 
-/** In normal status in this view, whose primary is n(view mod 3 + 1). */
+/** A replica with status normal in this view, whose primary is n(view mod 3 + 1). */
 function inView(viewNumber: number) {
   return { viewNumber, lastNormalView: viewNumber, status: 'normal' as const };
 }
 
 describe('each invariant can fail', () => {
-  it('One Primary A View: two of them, where groups differ', () => {
+  it('One Primary A View: two primaries with different configurations', () => {
     const states = new States(onePrimaryAView);
     expect(states.step('n2', inView(1))).toBeNull();
     expect(states.step('n3', { ...inView(1), configuration: ['n1', 'n3', 'n2'].map(nodeId) })).toBe(
-      'n2 and n3 are primary of view 0/1',
+      'n2 and n3 are both primary of view 0/1',
     );
   });
 
-  it('One Primary A View: again after a crash', () => {
+  it('One Primary A View: the same primary after a crash', () => {
     const states = new States(onePrimaryAView);
     expect(states.step('n2', inView(1))).toBeNull();
     expect(states.step('n2', { status: 'recovering', viewNumber: 0 })).toBeNull();
     expect(states.step('n2', inView(4))).toBeNull();
-    expect(states.step('n2', inView(1))).toBe('n2 was primary of view 0/1, has crashed, and is its primary again');
+    expect(states.step('n2', inView(1))).toBe(
+      'n2 crashed as primary of view 0/1 and is now primary of the same view again',
+    );
   });
 
   it('State Machine Safety', () => {
@@ -70,18 +72,18 @@ describe('each invariant can fail', () => {
     expect(states.step('n1', log([1, 2]))).toBeNull();
     expect(states.step('n2', log([1, 3], 1))).toBeNull();
     expect(states.step('n2', { commitNumber: 2 })).toBe(
-      'as operation 2 n1 has committed write x = 2 and n2 write x = 3',
+      'two operations were committed at op-number 2: write x = 2 by n1 and write x = 3 by n2',
     );
   });
 
-  it('State Machine Safety: after a crash everything is looked at again', () => {
+  it('State Machine Safety rechecks all operations after a crash', () => {
     const states = new States(stateMachineSafety);
     expect(states.step('n1', log([1, 2]))).toBeNull();
     expect(states.step('n1', log([]))).toBeNull();
-    expect(states.step('n1', log([3]))).toContain('as operation 1');
+    expect(states.step('n1', log([3]))).toContain('at op-number 1');
   });
 
-  it('State Machine Safety remembers so much and no more', () => {
+  it('State Machine Safety uses bounded memory', () => {
     const memory = stateMachineSafety.memory() as { committed: Map<number, unknown> };
     const values = Array.from({ length: REMEMBERED_OPERATIONS_MAX + 10 }, (_, i) => i);
     const volatile = { ...viewstampedReplication.volatile(), ...log(values) };
@@ -95,21 +97,21 @@ describe('each invariant can fail', () => {
     const states = new States(committedOperationsSurvive);
     expect(states.step('n1', log([1, 2]))).toBeNull();
     expect(states.step('n2', { ...inView(1), ...log([1], 0) })).toBe(
-      'n2 begins view 0/1 without write x = 2, which n1 has committed as operation 2',
+      'n2 started view 0/1 without write x = 2, which n1 committed as operation 2',
     );
   });
 
-  it('Committed Operations Survive: also where another operation stands there', () => {
+  it('Committed Operations Survive: a different operation at the same op-number', () => {
     const states = new States(committedOperationsSurvive);
     expect(states.step('n1', log([1]))).toBeNull();
     expect(states.step('n2', { ...inView(1), ...log([9], 0) })).toContain('without write x = 1');
   });
 
-  it('Committed Operations Survive: what a later view has committed a view need not know that begins after it', () => {
+  it('Committed Operations Survive: a view that starts late need not have a later view’s commits', () => {
     const states = new States(committedOperationsSurvive);
     expect(states.step('n3', { ...inView(2), ...log([1]) })).toBeNull();
     expect(states.step('n2', { ...inView(1), ...log([], 0) })).toBeNull();
-    expect(states.step('n1', { ...inView(3), ...log([], 0) })).toContain('n1 begins view 0/3');
+    expect(states.step('n1', { ...inView(3), ...log([], 0) })).toContain('n1 started view 0/3');
   });
 
   it('One Log A View', () => {
@@ -117,7 +119,7 @@ describe('each invariant can fail', () => {
     expect(states.step('n1', log([1], 0))).toBeNull();
     expect(states.step('n2', log([1], 0))).toBeNull();
     expect(states.step('n3', { ...inView(1), ...log([2], 0) })).toBeNull();
-    expect(states.step('n3', inView(0))).toBe('in view 0/0 operation 1 is write x = 1 at n1 and write x = 2 at n3');
+    expect(states.step('n3', inView(0))).toBe('in view 0/0, operation 1 is write x = 1 on n1 but write x = 2 on n3');
   });
 
   it('Executed Once', () => {
@@ -128,10 +130,10 @@ describe('each invariant can fail', () => {
     });
     expect(new States(executedOnce).step('n1', requests(1, 2, 5))).toBeNull();
     expect(new States(executedOnce).step('n1', requests(1, 1))).toBe(
-      'request 1 (write) of c1 is executed as operation 1 and as operation 2',
+      'request 1 (write) from c1 was executed twice, as operations 1 and 2',
     );
     expect(new States(executedOnce).step('n1', requests(2, 1))).toBe(
-      'request 1 (write) of c1 is executed as operation 2, after its request 2',
+      "request 1 (write) from c1 was executed as operation 2, after the same client's later request 2",
     );
   });
 
@@ -142,21 +144,23 @@ describe('each invariant can fail', () => {
     });
     expect(states.step('n1', checkpoint(3, [1, 2]))).toBeNull();
     expect(states.step('n2', checkpoint(3, [1, 2]))).toBeNull();
-    expect(states.step('n3', checkpoint(3, [1, 3]))).toBe('after operation 3 n1 and n3 hold different values of x');
+    expect(states.step('n3', checkpoint(3, [1, 3]))).toBe(
+      'the checkpoints of n1 and n3 at operation 3 have different values for x',
+    );
   });
 
   it('Contiguous', () => {
-    expect(new States(contiguous).step('n1', { log: [entry(1, 1), entry(3, 3)] })).toContain('and the last one is 3');
+    expect(new States(contiguous).step('n1', { log: [entry(1, 1), entry(3, 3)] })).toContain('but the last one is 3');
     expect(new States(contiguous).step('n1', { commitNumber: 1 })).toBe(
-      'n1 has committed up to 1, and its log ends with 0',
+      'n1 has committed up to operation 1, but its log ends at 0',
     );
     const states = new States(contiguous);
     expect(states.step('n1', { ...inView(4), ...log([1, 2]) })).toBeNull();
-    expect(states.step('n1', { commitNumber: 1 })).toBe('n1 had committed up to 2, and now up to 1');
-    expect(states.step('n1', inView(3))).toBe('n1 goes back from view 0/4 to 0/3');
+    expect(states.step('n1', { commitNumber: 1 })).toBe('the commit-number of n1 decreased from 2 to 1');
+    expect(states.step('n1', inView(3))).toBe('the view of n1 decreased from 0/4 to 0/3');
   });
 
-  it('Contiguous: within a life, and an epoch', () => {
+  it('Contiguous applies within one incarnation and one epoch', () => {
     const states = new States(contiguous);
     expect(states.step('n1', { ...inView(4), ...log([1, 2]) })).toBeNull();
     expect(states.step('n1', { ...inView(0), epochNumber: 1 })).toBeNull();

@@ -4,7 +4,7 @@ import {
   cluster,
   entry,
   FIVE,
-  flowing,
+  inFlight,
   heartbeat,
   log,
   replica,
@@ -32,7 +32,7 @@ function statuses(c: Cluster): string[] {
 }
 
 describe('section 7, reconfiguration', () => {
-  it('who is not of the group waits, and takes part in nothing', () => {
+  it('a node outside the group waits and does not participate', () => {
     const n4 = replica('n4', INITIAL, [], FIVE);
     expect(n4.role()?.name).toBe('waiting');
     n4.deliver('n1', { type: 'Prepare', e: 0, v: 0, m: entry(1, 1), n: 1, k: 0 });
@@ -40,23 +40,23 @@ describe('section 7, reconfiguration', () => {
     expect([n4.takeSent(), log(n4)]).toEqual([[], []]);
   });
 
-  it('7.1: the request is prepared like others, and the last of its epoch', () => {
+  it('7.1: the request is prepared like any other, and is the last in its epoch', () => {
     const c = group();
     reconfigure(c, FIVE);
-    expect(flowing(c, 'Prepare')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Prepare')).toEqual(['n1>n2', 'n1>n3']);
     const late = write(c, 1);
     expect(c.node('n1').answerTo(late)).toMatchObject({ kind: 'redirect', value: null });
     expect(log(c.node('n1'))).toEqual([[1, 'reconfigure']]);
   });
 
-  it('7.1: a group has somebody in it, and nobody twice', () => {
+  it('7.1: a group must be non-empty and free of duplicates', () => {
     const c = group();
     for (const wrong of [[], ['n1', 'n1', 'n2']]) {
       expect(c.node('n1').answerTo(reconfigure(c, wrong))).toMatchObject({ kind: 'fail', value: 'not a group' });
     }
   });
 
-  it('7.1: committed, it begins the next epoch in view 0; old replicas hear COMMIT, all new ones STARTEPOCH', () => {
+  it('7.1: committing it starts the next epoch in view 0; old replicas get COMMIT and new ones STARTEPOCH', () => {
     const c = group();
     write(c, 7);
     c.deliverAll();
@@ -64,11 +64,11 @@ describe('section 7, reconfiguration', () => {
     c.deliver({ type: 'Prepare', to: 'n2' }).deliver({ type: 'PrepareOk', from: 'n2' });
     expect(c.node('n1').answerTo(ref)?.kind).toBe('reply');
     expect(c.node('n1').volatile).toMatchObject({ epochNumber: 1, viewNumber: 0, status: 'normal', epochStart: 2 });
-    expect(flowing(c, 'Commit')).toEqual(['n1>n2', 'n1>n3']);
-    expect(flowing(c, 'StartEpoch')).toEqual(['n1>n2', 'n1>n3', 'n1>n4', 'n1>n5']);
+    expect(inFlight(c, 'Commit')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'StartEpoch')).toEqual(['n1>n2', 'n1>n3', 'n1>n4', 'n1>n5']);
   });
 
-  it('7.1.1: new replicas get what came before by state transfer, and then are in normal status', () => {
+  it('7.1.1: new replicas fetch the earlier state by state transfer and then become normal', () => {
     const c = group();
     write(c, 7);
     c.deliverAll();
@@ -86,7 +86,7 @@ describe('section 7, reconfiguration', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('7.1.2: a replaced replica helps until f′ + 1 are up to date, and shuts down', () => {
+  it('7.1.2: a replaced replica serves state until f′ + 1 new replicas are up to date, and then shuts down', () => {
     const c = group();
     write(c, 7);
     c.deliverAll();
@@ -103,20 +103,20 @@ describe('section 7, reconfiguration', () => {
     expect(c.node('n1').answerTo(ref)).toMatchObject({ kind: 'redirect', value: 'n3' });
   });
 
-  it('7.1.2: it tells of the epoch again and again', () => {
+  it('7.1.2: a replaced replica retransmits STARTEPOCH', () => {
     const c = group();
     reconfigure(c, ['n3', 'n4', 'n5']);
     c.deliver({ type: 'Prepare', to: 'n2' }).deliver({ type: 'PrepareOk', from: 'n2' });
     c.pending = [];
     heartbeat(c);
-    expect(flowing(c, 'StartEpoch')).toEqual(['n1>n3', 'n1>n4', 'n1>n5']);
+    expect(inFlight(c, 'StartEpoch')).toEqual(['n1>n3', 'n1>n4', 'n1>n5']);
     c.do('n1', (node) => node.deliver('n4', { type: 'EpochStarted', e: 1 }));
     c.pending = [];
     heartbeat(c);
-    expect(flowing(c, 'StartEpoch')).toEqual(['n1>n3', 'n1>n5']);
+    expect(inFlight(c, 'StartEpoch')).toEqual(['n1>n3', 'n1>n5']);
   });
 
-  it('all replicas but one replaced: nothing is lost', () => {
+  it('nothing is lost when all replicas but one are replaced', () => {
     const c = group();
     write(c, 7);
     c.deliverAll();
@@ -133,7 +133,7 @@ describe('section 7, reconfiguration', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('7.2: who speaks from an earlier epoch is told of the later one, also a replica that recovers', () => {
+  it('7.2: a sender in an earlier epoch, including a recovering replica, is told about the later epoch', () => {
     const c = group();
     reconfigure(c, ['n3', 'n4', 'n5']);
     for (let i = 0; i < 6; i++) {
@@ -153,14 +153,14 @@ describe('section 7, reconfiguration', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('7.2: messages of another epoch do nothing', () => {
+  it('7.2: messages from another epoch have no effect', () => {
     const n2 = replica('n2');
     n2.deliver('n1', { type: 'Prepare', e: 1, v: 0, m: entry(1, 1), n: 1, k: 1 });
     n2.deliver('n3', { type: 'StartViewChange', e: 1, v: 5 });
     expect([log(n2), n2.volatile.viewNumber, n2.takeSent()]).toEqual([[], 0, []]);
   });
 
-  it('what is told of the old epoch ends with its last request, whatever has been committed since', () => {
+  it('a state transfer for the old epoch ends with its last request, regardless of later commits', () => {
     const n2 = replica('n2');
     const configuration = THREE.map(nodeId);
     const end = { opNumber: 1, command: { op: 'reconfigure' as const, configuration }, session: null, ref: 'r' };
@@ -175,7 +175,7 @@ describe('section 7, reconfiguration', () => {
     ]);
   });
 
-  it('who has the log of the view in which the old epoch ended needs nothing from anybody', () => {
+  it('a replica with the log of the view that ended the old epoch needs no state transfer', () => {
     const configuration = FIVE.map(nodeId);
     const end = { opNumber: 1, command: { op: 'reconfigure' as const, configuration }, session: null, ref: 'r' };
     const told = (v: number) => {
@@ -192,11 +192,11 @@ describe('section 7, reconfiguration', () => {
       return n2.volatile.status;
     };
     expect(told(0)).toBe('normal');
-    // In a later view something else may stand there.
+    // A later view may have a different request at that op-number.
     expect(told(3)).toBe('transitioning');
   });
 
-  it('who has recovered, and may have been of the next epoch before, recovers there as well', () => {
+  it('a recovered replica that may have been in the next epoch also recovers there', () => {
     const configuration = FIVE.map(nodeId);
     const end = { opNumber: 1, command: { op: 'reconfigure' as const, configuration }, session: null, ref: 'r' };
     const checkpoint = { opNumber: 0, machine: { data: new Map(), sessions: new Map() } };
@@ -212,7 +212,7 @@ describe('section 7, reconfiguration', () => {
       n3.deliver('n1', { type: 'Commit', e: 0, v: 0, k: 1, sentAt: 0 });
       return n3;
     };
-    // The primary has got the reconfiguration in its own view: had it been committed, the primary would know.
+    // The primary received the reconfiguration in its own view, so it would know if it had been committed.
     expect(recovered(0).volatile).toMatchObject({ epochNumber: 1, status: 'normal' });
     const n3 = recovered(1);
     expect(n3.volatile).toMatchObject({ epochNumber: 1, status: 'recovering' });

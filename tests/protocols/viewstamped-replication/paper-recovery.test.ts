@@ -6,7 +6,7 @@ import {
   cutOff,
   entry,
   FIVE,
-  flowing,
+  inFlight,
   heartbeat,
   log,
   replica,
@@ -17,9 +17,9 @@ import {
   type Scripted,
 } from './cluster.js';
 
-// Liskov, Cowling, Viewstamped Replication Revisited, 2012, sections 4.3, 5 and 6.3; Michael and others, DISC 2017.
+// Liskov, Cowling, Viewstamped Replication Revisited, 2012, sections 4.3, 5 and 6.3; Michael et al., DISC 2017.
 
-/** What a RECOVERYRESPONSE says; with values from the primary. */
+/** Builds the contents of a RECOVERYRESPONSE. Only the primary passes `values`. */
 function response(v: number, values: number[] | null, crashes: Record<string, number> = {}): Response {
   const crashVector = new Map(Object.entries(crashes).map(([id, count]) => [nodeId(id), count]));
   if (values === null) return { v, state: null, crashVector };
@@ -36,7 +36,7 @@ function emptyCheckpoint(): NonNullable<LogPart['checkpoint']> {
 }
 
 describe('section 4.3, recovery', () => {
-  /** Has crashed, and waits for answers to its RECOVERY. */
+  /** Returns a replica that has crashed and is waiting for responses to its RECOVERY. */
   function recovering(id = 'n3', members = THREE, bugs: Parameters<typeof replica>[2] = []): Scripted {
     const node = replica(id, { crashVectors: false }, bugs, members);
     node.crash().restart();
@@ -46,7 +46,7 @@ describe('section 4.3, recovery', () => {
   const answer = (node: Scripted, from: string, said: Response, x = node.volatile.nonce): void =>
     void node.deliver(from, { type: 'RecoveryResponse', e: 0, x, ...said });
 
-  it('step 1: a replica that has crashed sends RECOVERY with a nonce to all others, and takes part in nothing', () => {
+  it('step 1: a restarted replica broadcasts RECOVERY with a nonce and does not participate otherwise', () => {
     const n3 = recovering();
     expect(n3.role()?.name).toBe('recovering');
     expect(n3.sentOfType('Recovery').map(({ to, message: { x } }) => [to, x])).toEqual([
@@ -61,7 +61,7 @@ describe('section 4.3, recovery', () => {
     expect(n3.takeSent()).toEqual([]);
   });
 
-  it('step 1: the nonce is another one each time', () => {
+  it('step 1: each recovery uses a new nonce', () => {
     const n3 = recovering();
     const before = n3.volatile.nonce;
     n3.now += ms(10);
@@ -69,7 +69,7 @@ describe('section 4.3, recovery', () => {
     expect(n3.volatile.nonce).not.toBe(before);
   });
 
-  it('step 2: answered where the status is normal; the primary sends its log, op-number and commit-number along', () => {
+  it('step 2: only normal replicas respond, and the primary includes its log, op-number and commit-number', () => {
     const c = cluster(THREE, { crashVectors: false });
     write(c, 1);
     c.deliverAll();
@@ -81,7 +81,7 @@ describe('section 4.3, recovery', () => {
     expect(ask('n2')).toEqual([]);
   });
 
-  it('step 3: f + 1 answers to this very RECOVERY, from different replicas', () => {
+  it('step 3: needs f + 1 responses to the current RECOVERY, from different replicas', () => {
     const n5 = recovering('n5', FIVE);
     answer(n5, 'n1', response(0, [1]));
     answer(n5, 'n1', response(0, [1]));
@@ -93,7 +93,7 @@ describe('section 4.3, recovery', () => {
     expect(n5.sentOfType('PrepareOk')).toEqual([{ to: 'n1', message: { type: 'PrepareOk', e: 0, v: 0, n: 1 } }]);
   });
 
-  it('step 3: one of them from the primary of the latest view that they tell of', () => {
+  it('step 3: needs a response from the primary of the latest reported view', () => {
     const n5 = recovering('n5', FIVE);
     answer(n5, 'n1', response(0, [1, 2, 3]));
     answer(n5, 'n3', response(1, null));
@@ -104,7 +104,7 @@ describe('section 4.3, recovery', () => {
     expect(log(n5)).toEqual([[1, 4]]);
   });
 
-  it('a primary that has crashed is not primary of the same view again', () => {
+  it('a primary that has crashed never leads the same view again', () => {
     const c = cluster(THREE);
     write(c, 1);
     c.deliverAll();
@@ -125,7 +125,7 @@ describe('section 4.3, recovery', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('what is lost on the way is asked again', () => {
+  it('lost requests are retransmitted', () => {
     const c = cluster(THREE);
     c.crash('n3');
     c.do('n3', (node) => node.restart());
@@ -137,7 +137,7 @@ describe('section 4.3, recovery', () => {
 });
 
 describe('crash vectors', () => {
-  it('a replica learns from f + 1 others how often it had crashed, and tells with its RECOVERY', () => {
+  it('a replica learns its crash count from f + 1 others and sends it with RECOVERY', () => {
     const n5 = replica('n5', {}, [], FIVE);
     n5.crash().restart();
     expect(n5.sentOfType('Recovery')).toEqual([]);
@@ -167,7 +167,7 @@ describe('crash vectors', () => {
     crashVector: response(0, null, crashes).crashVector,
   });
 
-  it('a DOVIEWCHANGE from before a crash that is known of does not count, whoever knows of it', () => {
+  it('a DOVIEWCHANGE sent before a crash does not count, whichever replica reports the crash', () => {
     for (const order of [
       ['n5', 'n3'],
       ['n3', 'n5'],
@@ -181,14 +181,14 @@ describe('crash vectors', () => {
     }
   });
 
-  it('as published it counts', () => {
+  it('in the published protocol, that DOVIEWCHANGE counts', () => {
     const n2 = replica('n2', { crashVectors: false }, [], FIVE);
     n2.deliver('n5', said({}));
     n2.deliver('n3', said({ n5: 1 }));
     expect(n2.volatile.status).toBe('normal');
   });
 
-  it('nor does a RECOVERYRESPONSE', () => {
+  it('a RECOVERYRESPONSE sent before a crash does not count', () => {
     const n5 = replica('n5', {}, [], FIVE);
     n5.crash().restart();
     const { nonce: x } = n5.volatile;
@@ -204,7 +204,7 @@ describe('crash vectors', () => {
 });
 
 describe('section 5.2, state transfer', () => {
-  /** n1 and n2 have committed so many writes in view 0, of which n3 has heard nothing. */
+  /** n1 and n2 have committed `writes` writes in view 0, and n3 has missed all of them. */
   function withoutN3(writes: number, checkpointAfter = 200): Cluster {
     const c = cluster(THREE, { checkpointAfter });
     for (let value = 1; value <= writes; value++) {
@@ -215,7 +215,7 @@ describe('section 5.2, state transfer', () => {
     return c;
   }
 
-  it('in the same view it asks for what follows its op-number', () => {
+  it('in the same view, a replica requests the entries after its op-number', () => {
     const c = withoutN3(2);
     heartbeat(c);
     c.deliverAll();
@@ -226,14 +226,14 @@ describe('section 5.2, state transfer', () => {
     expect(c.node('n3').volatile.commitNumber).toBe(2);
   });
 
-  it('another replica is asked the next time', () => {
+  it('a retry goes to a different replica', () => {
     const n3 = replica('n3', {}, [], FIVE);
     n3.deliver('n1', { type: 'Commit', e: 0, v: 0, k: 3, sentAt: 0 });
     const asked = [1, 2, 3, 4].map(() => n3.fire('heartbeat').takeSent()[0]?.to);
     expect(asked).toEqual(['n1', 'n2', 'n4', 'n5']);
   });
 
-  it('in a later view it asks for what follows its commit-number, and keeps what it has until the answer comes', () => {
+  it('for a later view, a replica requests the entries after its commit-number and keeps its log until they arrive', () => {
     const n3 = replica('n3');
     n3.deliver('n1', { type: 'Prepare', e: 0, v: 0, m: entry(1, 1), n: 1, k: 0 });
     n3.deliver('n1', { type: 'Prepare', e: 0, v: 0, m: entry(2, 2), n: 2, k: 1 });
@@ -252,14 +252,14 @@ describe('section 5.2, state transfer', () => {
     expect(n3.volatile).toMatchObject({ viewNumber: 1, lastNormalView: 1, commitNumber: 2 });
   });
 
-  it('as published it cuts its log first', () => {
+  it('in the published protocol, it truncates its log first', () => {
     const n3 = replica('n3', { truncatesEarly: true });
     n3.deliver('n1', { type: 'Prepare', e: 0, v: 0, m: entry(1, 1), n: 1, k: 0 });
     n3.deliver('n2', { type: 'Prepare', e: 0, v: 1, m: entry(2, 5), n: 2, k: 0 });
     expect([log(n3), n3.marked('truncated-early')]).toEqual([[], 1]);
   });
 
-  it('answered only where the status is normal, in this view or a later one', () => {
+  it('a replica responds only if it is normal in the requested view or a later one', () => {
     const n2 = replica('n2');
     n2.deliver('n3', { type: 'GetState', e: 0, v: 1, n: 0 });
     expect(n2.takeSent()).toEqual([]);
@@ -271,7 +271,7 @@ describe('section 5.2, state transfer', () => {
     expect(n2.takeSent()).toEqual([]);
   });
 
-  it('an old primary that hears of a later view leads no longer', () => {
+  it('an old primary stops leading when it learns of a later view', () => {
     const n1 = replica('n1');
     n1.deliver('n2', { type: 'Commit', e: 0, v: 1, k: 0, sentAt: 0 });
     n1.takeSent();
@@ -281,7 +281,7 @@ describe('section 5.2, state transfer', () => {
     expect(n1.answerTo(ref)).toEqual({ ref, kind: 'redirect', value: 'n2' });
   });
 
-  it('section 5.1: checkpoints cut the log, and who needs what is cut gets the checkpoint', () => {
+  it('section 5.1: checkpoints compact the log, and a replica that needs compacted entries gets the checkpoint', () => {
     const c = withoutN3(7, 2);
     const { log: kept, checkpoint } = c.node('n1').volatile;
     expect([checkpoint.opNumber, kept[0]?.opNumber]).toEqual([6, 5]);
@@ -294,7 +294,7 @@ describe('section 5.2, state transfer', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('section 5.3: a new primary that lacks what is cut gets the checkpoint with DOVIEWCHANGE', () => {
+  it('section 5.3: a new primary that lacks compacted entries gets the checkpoint with DOVIEWCHANGE', () => {
     const c = withoutN3(7, 2);
     c.crash('n1');
     timeOut(c, 'n3');
@@ -321,16 +321,16 @@ describe('section 6.3.1, fast reads', () => {
     return c.node(id).answerTo(ref)?.kind;
   };
 
-  it('a primary with f leases answers alone, without one it asks the others', () => {
+  it('a primary serves reads locally with f leases, and through the log otherwise', () => {
     expect(read(leased())).toBe('reply');
     expect(read(cluster(THREE, { fastReads: true }))).toBeUndefined();
     const c = leased();
     c.now += ms(100);
     expect(read(c)).toBeUndefined();
-    expect(flowing(c, 'Prepare')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Prepare')).toEqual(['n1>n2', 'n1>n3']);
   });
 
-  it('a lease counts from when the heartbeat was sent, and shorter by what clocks may be off', () => {
+  it('a lease starts when the heartbeat was sent, and is shortened to allow for clock drift', () => {
     const c = cluster(THREE, { fastReads: true, leaseMs: 100, leaseDriftMax: 0.2 });
     heartbeat(c);
     c.now += ms(30);
@@ -341,25 +341,25 @@ describe('section 6.3.1, fast reads', () => {
     expect(read(c)).toBeUndefined();
   });
 
-  it('who has granted one sends no DOVIEWCHANGE until it is over', () => {
+  it('a replica that has granted a lease sends no DOVIEWCHANGE until it expires', () => {
     const c = leased();
     c.do('n3', (node) => node.deliver('n2', { type: 'StartViewChange', e: 0, v: 1 }));
-    expect(flowing(c, 'DoViewChange')).toEqual([]);
+    expect(inFlight(c, 'DoViewChange')).toEqual([]);
     c.now += ms(100);
     c.do('n3', (node) => node.fire('lease'));
-    expect(flowing(c, 'DoViewChange')).toEqual(['n3>n2']);
+    expect(inFlight(c, 'DoViewChange')).toEqual(['n3>n2']);
   });
 
-  it('nor does who has crashed and may have granted one', () => {
+  it('a restarted replica also waits, because it may have granted a lease', () => {
     const c = leased();
     c.crash('n3');
     c.do('n3', (node) => node.restart());
     c.deliverAll();
     c.do('n3', (node) => node.deliver('n2', { type: 'StartViewChange', e: 0, v: 1 }));
-    expect([flowing(c, 'DoViewChange'), c.node('n3').marked('waits-for-lease')]).toEqual([[], 1]);
+    expect([inFlight(c, 'DoViewChange'), c.node('n3').marked('waits-for-lease')]).toEqual([[], 1]);
   });
 
-  it('a new primary waits until it has executed what earlier views may have committed', () => {
+  it('a new primary first executes everything that earlier views may have committed', () => {
     const n1 = replica('n1', { fastReads: true });
     n1.volatile.leases.set(nodeId('n2'), 1);
     n1.volatile.viewStart = 1;

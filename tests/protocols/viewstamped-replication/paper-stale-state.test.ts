@@ -34,7 +34,7 @@ function recovering(id: string): Scripted {
   return replica(id, { crashVectors: false }).crash().restart();
 }
 
-/** RECOVERYRESPONSE in view 0. The primary passes its log, all of which it had when the view began. */
+/** RECOVERYRESPONSE in view 0. For the primary, pass its log, all of which it had at the start of the view. */
 function respond(node: Scripted, from: string, entries?: Entry[]): Scripted {
   const { epochNumber: e, nonce: x, epochStart: k } = node.volatile;
   const state = entries ? { log: logFrom(0, ...entries), n: entries.length, k, viewStart: entries.length } : null;
@@ -42,7 +42,7 @@ function respond(node: Scripted, from: string, entries?: Entry[]): Scripted {
 }
 
 describe('recovery', () => {
-  it('does not number an incarnation by the crash vectors that were sent to an earlier one', () => {
+  it('ignores crash vectors sent to an earlier incarnation', () => {
     const n3 = replica('n3').crash().restart();
     const earlier = n3.volatile.nonce;
     n3.now += ms(10);
@@ -69,7 +69,7 @@ describe('recovery', () => {
     expect(n3.volatile).toMatchObject({ epochNumber: 1, status: 'recovering' });
   });
 
-  it('is repeated in the next epoch if the log also has the reconfiguration that began this one', () => {
+  it('is repeated in the next epoch if the log also has the reconfiguration that started this one', () => {
     const n3 = startEpoch(recovering('n3'), THREE);
     respond(respond(n3, 'n2'), 'n1', [reconfiguration(1, THREE), reconfiguration(2, THREE)]);
     n3.deliver('n1', { type: 'Commit', e: 1, v: 0, k: 2, sentAt: 0 });
@@ -119,7 +119,7 @@ describe('a new epoch', () => {
     expect(n3.volatile).toMatchObject({ commitNumber: 1, status: 'transitioning' });
   });
 
-  /** n3 has prepared a write at op-number 1, where view 1 has committed the reconfiguration. */
+  /** n3 has prepared a write at op-number 1, but view 1 has committed the reconfiguration there. */
   const withReplacedEntry = () => startEpoch(prepare(replica('n3'), entry(1, 1)), THREE, { v: 1 });
 
   it('a replica does not send its uncommitted entries as the log of the previous epoch', () => {
@@ -127,7 +127,7 @@ describe('a new epoch', () => {
     expect(n3.sentOfType('NewState')).toEqual([]);
   });
 
-  it('a replica does not execute them when yet another epoch begins', () => {
+  it('a replica does not execute its uncommitted entries when a further epoch starts', () => {
     const n3 = startEpoch(withReplacedEntry(), THREE, { e: 2, n: 2 });
     expect(n3.volatile).toMatchObject({ epochNumber: 2, commitNumber: 0 });
   });
@@ -139,7 +139,7 @@ describe('a new epoch', () => {
 });
 
 describe('a new view', () => {
-  it('DOVIEWCHANGE needs f STARTVIEWCHANGE messages of this view', () => {
+  it('DOVIEWCHANGE needs f STARTVIEWCHANGE messages for this view', () => {
     const n5 = replica('n5', {}, [], FIVE);
     const start = (from: string, v: number) => n5.deliver(from, { type: 'StartViewChange', e: 0, v });
     start('n1', 1);
@@ -148,7 +148,7 @@ describe('a new view', () => {
     expect(start('n3', 2).sentOfType('DoViewChange')).toMatchObject([{ to: 'n3', message: { v: 2 } }]);
   });
 
-  it('its primary reads alone only with a lease of this view', () => {
+  it('its primary serves local reads only with a lease from this view', () => {
     const n2 = replica('n2', { fastReads: true });
     const report = { vNormal: 0, n: 0, k: 0, log: logFrom(0), crashVector: new Map() };
     n2.deliver('n3', { type: 'DoViewChange', e: 0, v: 1, ...report });
@@ -163,7 +163,7 @@ describe('a new view', () => {
     expect(log(n3.deliver('n2', startView))).toEqual([[1, 1]]);
   });
 
-  it('a PREPARE that came out of order in the previous view is not appended', () => {
+  it('a PREPARE that arrived out of order in the previous view is not appended', () => {
     const n3 = prepare(replica('n3'), entry(2, 2));
     n3.deliver('n2', { type: 'NewState', e: 0, v: 1, log: logFrom(0), n: 0, k: 0 });
     expect(log(prepare(n3, entry(1, 3), { v: 1 }))).toEqual([[1, 3]]);

@@ -7,7 +7,7 @@ import {
   cutOff,
   entry,
   FIVE,
-  flowing,
+  inFlight,
   heartbeat,
   log,
   replica,
@@ -20,7 +20,7 @@ import {
 // Liskov, Cowling, Viewstamped Replication Revisited, 2012, sections 4.1 and 4.2.
 
 describe('section 4, primaries', () => {
-  it('are chosen round-robin, beginning with replica 1 in view 0', () => {
+  it('are chosen round-robin, starting with replica 1 in view 0', () => {
     const c = cluster();
     expect(THREE.map((id) => c.node(id).role())).toEqual([
       { name: 'leader', term: 0 },
@@ -35,7 +35,7 @@ describe('section 4, primaries', () => {
 });
 
 describe('section 4.1, normal operation', () => {
-  it('step 3: the primary gives the request the next op-number, enters it into its log and sends PREPARE', () => {
+  it('step 3: the primary assigns the next op-number, appends the request and sends PREPARE', () => {
     const n1 = replica('n1');
     n1.request('write', { key: 'x', value: 7 });
     n1.request('write', { key: 'x', value: 8 });
@@ -52,7 +52,7 @@ describe('section 4.1, normal operation', () => {
     ]);
   });
 
-  it('step 4: a backup waits until it has all earlier requests, and answers PREPAREOK for all of them', () => {
+  it('step 4: a backup waits until it has all earlier requests, and sends one PREPAREOK for all of them', () => {
     const n2 = replica('n2');
     n2.deliver('n1', { type: 'Prepare', e: 0, v: 0, m: entry(2, 8), n: 2, k: 0 });
     expect([log(n2), n2.takeSent()]).toEqual([[], []]);
@@ -64,14 +64,14 @@ describe('section 4.1, normal operation', () => {
     expect(n2.takeSent()).toEqual([{ to: 'n1', message: { type: 'PrepareOk', e: 0, v: 0, n: 2 } }]);
   });
 
-  it('step 4: what does not come by itself is asked for', () => {
+  it('step 4: a backup requests entries that do not arrive', () => {
     const n2 = replica('n2');
     n2.deliver('n1', { type: 'Prepare', e: 0, v: 0, m: entry(2, 8), n: 2, k: 0 });
     n2.fire('heartbeat');
     expect(n2.takeSent()).toEqual([{ to: 'n1', message: { type: 'GetState', e: 0, v: 0, n: 0 } }]);
   });
 
-  it('step 5: with PREPAREOK from f different backups it is committed, executed and answered, and all before it', () => {
+  it('step 5: PREPAREOK from f different backups commits and executes the request and all earlier ones', () => {
     const n1 = replica('n1', {}, [], FIVE);
     const refs = [1, 2].map((value) => n1.request('write', { key: 'x', value }));
     n1.deliver('n2', { type: 'PrepareOk', e: 0, v: 0, n: 2 });
@@ -82,14 +82,14 @@ describe('section 4.1, normal operation', () => {
     expect(refs.map((ref) => n1.answerTo(ref)?.kind)).toEqual(['reply', 'reply']);
   });
 
-  it('step 5: PREPAREOK of another view does not count', () => {
+  it('step 5: a PREPAREOK from another view does not count', () => {
     const n1 = replica('n1');
     n1.request('write', { key: 'x', value: 1 });
     n1.deliver('n2', { type: 'PrepareOk', e: 0, v: 3, n: 1 });
     expect(n1.volatile.commitNumber).toBe(0);
   });
 
-  it('steps 6 and 7: backups learn of the commit from the next PREPARE or from COMMIT, and execute', () => {
+  it('steps 6 and 7: backups learn of the commit from the next PREPARE or COMMIT, and execute the request', () => {
     const c = cluster();
     write(c, 1);
     c.deliverAll();
@@ -104,25 +104,25 @@ describe('section 4.1, normal operation', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('a primary that gets no PREPAREOK sends PREPARE again', () => {
+  it('a primary retransmits PREPARE if it gets no PREPAREOK', () => {
     const c = cluster();
     write(c, 1);
     c.pending = [];
     heartbeat(c);
-    expect(flowing(c, 'Prepare')).toEqual([]);
+    expect(inFlight(c, 'Prepare')).toEqual([]);
     heartbeat(c);
-    expect(flowing(c, 'Prepare')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Prepare')).toEqual(['n1>n2', 'n1>n3']);
     c.deliverAll();
     expect(c.node('n1').volatile.commitNumber).toBe(1);
   });
 
-  it('backups send clients to the primary', () => {
+  it('backups redirect clients to the primary', () => {
     const n2 = replica('n2');
     const ref = n2.request('read', { key: 'x' });
     expect(n2.answerTo(ref)).toEqual({ ref, kind: 'redirect', value: 'n1' });
   });
 
-  it('more than so many requests at once are refused', () => {
+  it('requests beyond windowMax are rejected', () => {
     const n1 = replica('n1', { windowMax: 1 });
     n1.request('write', { key: 'x', value: 1 });
     expect(n1.answerTo(n1.request('write', { key: 'x', value: 2 }))).toMatchObject({ kind: 'fail' });
@@ -134,7 +134,7 @@ describe('section 4.1, the client-table', () => {
   const append = (c: Cluster, sequence: number, id = 'n1') =>
     c.do(id, (node) => node.request('append', { key: 'l', value: sequence }, session(sequence)));
 
-  it('a repeated request that is under way is done once, and whoever asked last is answered', () => {
+  it('a retry of a pending request is executed once, and the latest attempt gets the reply', () => {
     const c = cluster();
     const [first, second] = [append(c, 1), append(c, 1)];
     expect(log(c.node('n1'))).toHaveLength(1);
@@ -143,7 +143,7 @@ describe('section 4.1, the client-table', () => {
     expect(c.node('n1').answerTo(first)).toBeUndefined();
   });
 
-  it('for one that is done the result is sent again; one that is older than the latest is dropped', () => {
+  it('a retry of an executed request gets the stored result, and an older request is dropped', () => {
     const c = cluster();
     append(c, 1);
     c.deliverAll();
@@ -155,7 +155,7 @@ describe('section 4.1, the client-table', () => {
     expect(c.node('n1').volatile.machine.data.get('l')).toEqual([1, 2]);
   });
 
-  it('backups keep it too, so that a new primary knows what is done and what is in its log', () => {
+  it('backups also maintain it, so a new primary knows which requests are executed or pending', () => {
     const c = cluster();
     append(c, 1);
     c.deliverAll();
@@ -177,25 +177,25 @@ describe('section 4.1, the client-table', () => {
 });
 
 describe('section 4.2, view changes', () => {
-  it('step 1: a replica that hears no primary advances its view-number and tells all others', () => {
+  it('step 1: a replica that times out on the primary advances its view-number and notifies the others', () => {
     const c = cluster();
     timeOut(c, 'n3');
     expect(c.node('n3').volatile).toMatchObject({ viewNumber: 1, status: 'view-change', lastNormalView: 0 });
-    expect(flowing(c, 'StartViewChange')).toEqual(['n3>n1', 'n3>n2']);
+    expect(inFlight(c, 'StartViewChange')).toEqual(['n3>n1', 'n3>n2']);
   });
 
-  it('step 1: so does one that receives STARTVIEWCHANGE or DOVIEWCHANGE of a larger view', () => {
+  it('step 1: a replica also advances on STARTVIEWCHANGE or DOVIEWCHANGE for a later view', () => {
     const c = cluster(FIVE);
     timeOut(c, 'n3');
     c.deliver({ type: 'StartViewChange', to: 'n4' });
     expect(c.node('n4').volatile).toMatchObject({ viewNumber: 1, status: 'view-change' });
-    expect(flowing(c, 'StartViewChange').filter((link) => link.startsWith('n4'))).toHaveLength(4);
+    expect(inFlight(c, 'StartViewChange').filter((link) => link.startsWith('n4'))).toHaveLength(4);
     const n5 = replica('n5', {}, [], FIVE);
     n5.deliver('n3', { type: 'DoViewChange', e: 0, v: 4, ...report(0, []) });
     expect(n5.volatile).toMatchObject({ viewNumber: 4, status: 'view-change' });
   });
 
-  it('step 1: a primary that is alive is not suspected', () => {
+  it('step 1: a live primary is not suspected', () => {
     const c = cluster();
     c.now += ms(200);
     heartbeat(c);
@@ -204,7 +204,7 @@ describe('section 4.2, view changes', () => {
     expect(c.node('n2').volatile).toMatchObject({ viewNumber: 0, status: 'normal' });
   });
 
-  it('step 2: upon STARTVIEWCHANGE from f others, not before and not twice, DOVIEWCHANGE goes to the new primary', () => {
+  it('step 2: after STARTVIEWCHANGE from f others, a replica sends DOVIEWCHANGE to the new primary exactly once', () => {
     const n3 = replica('n3', {}, [], FIVE);
     for (const from of ['n4', 'n4']) n3.deliver(from, { type: 'StartViewChange', e: 0, v: 1 });
     expect(n3.sentOfType('DoViewChange')).toEqual([]);
@@ -221,7 +221,7 @@ describe('section 4.2, view changes', () => {
     return { vNormal, n: entries.length, k, log: { after: 0, entries, checkpoint }, crashVector: new Map() };
   }
 
-  it('step 3: with f + 1, the log of the largest v′ counts, then the longest, whatever order they come in', () => {
+  it('step 3: of f + 1 logs, the one with the largest v′ wins, then the longest, in any order of arrival', () => {
     const told: [string, Report][] = [
       ['n3', report(0, [1, 2, 3])],
       ['n4', report(2, [1, 4], 1)],
@@ -232,7 +232,7 @@ describe('section 4.2, view changes', () => {
       [2, 1, 0],
       [1, 2, 0],
     ]) {
-      // n2 is primary of view 7, and still in view 0. Of six replicas four are needed.
+      // n2 is the primary of view 7 but is still in view 0. A quorum is four of six replicas.
       const n2 = replica('n2', {}, [], ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']);
       for (const i of order) {
         expect(n2.sentOfType('StartView')).toEqual([]);
@@ -251,13 +251,13 @@ describe('section 4.2, view changes', () => {
     }
   });
 
-  it('step 3: one that says it twice counts once', () => {
+  it('step 3: a duplicated DOVIEWCHANGE counts once', () => {
     const n2 = replica('n2', {}, [], FIVE);
     for (const from of ['n3', 'n3', 'n3']) n2.deliver(from, { type: 'DoViewChange', e: 0, v: 1, ...report(0, []) });
     expect(n2.volatile.status).toBe('view-change');
   });
 
-  it('steps 4 and 5: the others take the log over, answer PREPAREOK for what is not committed, and it is', () => {
+  it('steps 4 and 5: backups adopt the log and send PREPAREOK for uncommitted requests, which then commit', () => {
     const c = cluster();
     write(c, 1);
     c.deliver({ type: 'Prepare', to: 'n2' });
@@ -269,13 +269,13 @@ describe('section 4.2, view changes', () => {
       .deliver({ type: 'DoViewChange' })
       .deliver({ type: 'StartView', to: 'n3' });
     expect(log(c.node('n3'))).toEqual([[1, 1]]);
-    expect(flowing(c, 'PrepareOk')).toEqual(['n3>n2']);
+    expect(inFlight(c, 'PrepareOk')).toEqual(['n3>n2']);
     c.deliver({ type: 'PrepareOk' });
     expect(c.node('n2').volatile.commitNumber).toBe(1);
     expect(c.end()).toEqual([]);
   });
 
-  it('what never got to f + 1 may be replaced: another request gets its op-number', () => {
+  it('a request that never reached f + 1 replicas may be replaced by another with the same op-number', () => {
     const c = cluster();
     write(c, 1);
     cutOff(c, 'n1');
@@ -289,14 +289,14 @@ describe('section 4.2, view changes', () => {
     cutOff(c, 'n1');
     c.deliverAll();
     expect(c.node('n2').volatile.commitNumber).toBe(1);
-    // n1 hears of view 1, and gives up what it had.
+    // n1 learns of view 1 and drops its uncommitted request.
     heartbeat(c, 'n2');
     c.deliverAll();
     expect(THREE.map((id) => log(c.node(id)))).toEqual(THREE.map(() => [[1, 2]]));
     expect(c.end()).toEqual([]);
   });
 
-  it('messages of older views are ignored', () => {
+  it('messages from older views are ignored', () => {
     const c = cluster();
     timeOut(c, 'n2');
     c.deliverAll();
@@ -307,7 +307,7 @@ describe('section 4.2, view changes', () => {
     expect([log(n3), n3.sent, n3.volatile.viewNumber]).toEqual([[], [], 1]);
   });
 
-  it('one that comes to nothing is followed by the next, with the next primary', () => {
+  it('a failed view change is followed by another, with the next primary', () => {
     const c = cluster(FIVE);
     c.crash('n1');
     c.crash('n2');
@@ -324,7 +324,7 @@ describe('section 4.2, view changes', () => {
   });
 });
 
-describe('what a fault-free request costs', () => {
+describe('cost of a fault-free request', () => {
   const REQUESTS = 10;
 
   function run(nodes: number): RunResult {
@@ -346,7 +346,7 @@ describe('what a fault-free request costs', () => {
     }).run();
   }
 
-  it.each([3, 5, 7])('%i nodes: n − 1 PREPARE and n − 1 PREPAREOK a request, and COMMIT when it is quiet', (n) => {
+  it.each([3, 5, 7])('%i nodes: n − 1 PREPARE and n − 1 PREPAREOK per request, and COMMIT when idle', (n) => {
     const counts: Record<string, number> = {};
     for (const { kind, name, node } of run(n).trace!.events()) {
       if (kind === 'send' && node!.startsWith('n') && !name!.startsWith('reply'))
@@ -358,7 +358,7 @@ describe('what a fault-free request costs', () => {
     expect(Math.abs(counts['Commit']! / (n - 1) - heartbeats)).toBeLessThanOrEqual(1);
   });
 
-  it('two message delays from PREPARE to the commit; four from client to client', () => {
+  it('two message delays from PREPARE to commit, and four from request to reply', () => {
     const { history } = run(5);
     const times = history.filter(({ type }) => type === 'ok').map(({ time, index }) => time - history[index - 1]!.time);
     expect(times).toEqual(Array.from({ length: REQUESTS }, () => ms(40)));
@@ -377,7 +377,7 @@ describe('what a fault-free request costs', () => {
     expect(counts).toEqual({ StartViewChange: 4 * 4, DoViewChange: 3, StartView: 4 });
   });
 
-  it('three message delays from the time-out to the new primary, and one more to its backups', () => {
+  it('three message delays from the timeout to the new primary, and one more to its backups', () => {
     const result = new Simulation({
       protocol: viewstampedReplication,
       nodes: 5,

@@ -10,7 +10,7 @@ import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } 
 
 function named(name: string): Scenario {
   const found = scenarioNamed(`viewstamped-replication/${name}`);
-  if (found.kind !== 'scenario') throw new Error(`${name} is no scenario`);
+  if (found.kind !== 'scenario') throw new Error(`${name} is not a scenario`);
   return found;
 }
 
@@ -19,17 +19,17 @@ const SEEDS = ['1', '2', '3', '4', '5'];
 describe.each(Object.entries(viewstampedReplication.bugs))('%s', (bug, { property, scenario }) => {
   const name = scenario.replace('viewstamped-replication/', '');
 
-  it(`breaks ${property} in its scenario, whatever the seed`, () => {
+  it(`violates ${property} in its scenario with every seed`, () => {
     const broken = SEEDS.map((seed) => runScenario(named(name), { seed, bug, evidence: false }));
     expect(broken.map(({ violations }) => violations[0]?.property)).toEqual(SEEDS.map(() => property));
   });
 
-  it('and the correct protocol does not', () => {
+  it('passes the same scenario without the bug', () => {
     for (const seed of SEEDS) expect(runScenario(named(name), { seed }).verdict).toBe('ok');
   });
 });
 
-describe('what was published beside what is repaired', () => {
+describe('published and repaired variants', () => {
   it.each([
     ['published-state-transfer', 'repaired-state-transfer'],
     ['published-recovery', 'repaired-recovery'],
@@ -47,14 +47,14 @@ describe('what was published beside what is repaired', () => {
     }
   });
 
-  it('the three view changes happen, and the stale message is refused', () => {
+  it('the three view changes happen, and the stale message is rejected', () => {
     expect(runScenario(named('repaired-state-transfer'), { seed: '1' }).result.marks.get('started-view')).toBe(3);
     const { marks } = runScenario(named('repaired-recovery'), { seed: '1' }).result;
     expect([marks.get('recovered'), marks.get('refused-stale-message')]).toEqual([2, 1]);
   });
 });
 
-describe('what scenarios are there to show', () => {
+describe('the scenarios match their descriptions', () => {
   it.each([
     ['happy-path', 'started-view-change', 0, 0],
     ['primary-crash', 'recovered', 1, 1],
@@ -76,28 +76,28 @@ describe('what scenarios are there to show', () => {
     }
   });
 
-  it('what the administrator asks for is no operation on data, and is left out where the history is judged', () => {
+  it('administrative requests are not data operations, and are excluded from the checked history', () => {
     const { check: _, ...unjudged } = named('reconfiguration');
     const { result } = runScenario(unjudged, { seed: '1' });
     expect(result.history.some(({ f }) => f === 'reconfigure')).toBe(true);
     expect(runScenario(named('reconfiguration'), { seed: '1' }).consistency?.verdict).toBe('ok');
   });
 
-  it('a request that was repeated while it was under way stands once in the list', () => {
+  it('a request that was retried while pending appears once in the list', () => {
     const { history, marks } = runScenario(named('bug-done-twice'), { seed: '1' }).result;
     expect(history.find(({ type, f }) => type === 'ok' && f === 'read')?.value).toEqual([1]);
     expect(marks.get('request-under-way')).toBeGreaterThan(0);
   });
 });
 
-describe('whatever goes wrong', () => {
+describe('under random faults', () => {
   it.each([
     ['stormy', 40, ['recovered', 'refused-nonce', 'refused-stale-message', 'request-under-way', 'started-view']],
     ['stormy-reconfiguration', 20, ['entered-epoch', 'up-to-date', 'recovered', 'installed-checkpoint']],
     ['changing-groups', 15, ['entered-epoch', 'up-to-date', 'shut-down', 'installed-checkpoint']],
     ['partitions', 15, ['heard-of-later-view', 'caught-up']],
     ['fast-reads', 15, ['fast-read', 'waits-for-lease']],
-  ])('%s: swarms of faults find nothing', (name, seeds, reached) => {
+  ])('%s: swarm testing finds no violation', (name, seeds, reached) => {
     const scenario = { ...named(name), until: seconds(2) };
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= seeds; seed++) {
@@ -108,7 +108,7 @@ describe('whatever goes wrong', () => {
     for (const mark of reached) expect(marks.get(mark) ?? 0, mark).toBeGreaterThan(0);
   });
 
-  it('an epoch that began at one replica, which then crashed, goes on with those that have prepared its beginning', () => {
+  it('an epoch started by one replica that then crashed is continued by the replicas that prepared it', () => {
     expect(fuzzSeed(named('stormy-reconfiguration'), '75', { settings: {}, both: false }).verdict).toBe('ok');
   });
 
@@ -133,9 +133,10 @@ describe('laws', () => {
     until: ms(1000),
   });
 
-  it('one digest at both speeds', () => assertSameAtBothSpeeds(short('stormy'), ['1', '2']));
-  it('one digest at both speeds, with leases', () => assertSameAtBothSpeeds(short('fast-reads'), ['1']));
-  it('one digest at both speeds, with epochs', () => assertSameAtBothSpeeds(short('stormy-reconfiguration'), ['1']));
-  it('the choices are the run', () => assertReplaysIdentically(short('stormy')));
-  it('nothing of the machine is needed', () => assertRunsPoisoned(short('stormy')));
+  it('both execution modes give the same digest', () => assertSameAtBothSpeeds(short('stormy'), ['1', '2']));
+  it('both execution modes give the same digest with leases', () => assertSameAtBothSpeeds(short('fast-reads'), ['1']));
+  it('both execution modes give the same digest with epochs', () =>
+    assertSameAtBothSpeeds(short('stormy-reconfiguration'), ['1']));
+  it('a run replays from its recorded choices', () => assertReplaysIdentically(short('stormy')));
+  it('a run does not use the host’s clock or randomness', () => assertRunsPoisoned(short('stormy')));
 });

@@ -12,8 +12,8 @@ import { notCheckedIn, refusalOf, withOptions } from '../checks-of-scenario.js';
 
 const STORMS = ['zab/stormy', 'zab/zookeeper/stormy', 'zab/stormy-local', 'zab/stormy-small'];
 
-describe('storms fail without a guarantee', () => {
-  it.each(STORMS)('%s: writes are not acknowledged, while reads are answered', (storm) => {
+describe('storms detect a missing guarantee', () => {
+  it.each(STORMS)('%s: reads succeed but writes are not acknowledged', (storm) => {
     expect(assertFailsWithoutGuarantee(storm, swallowsReplies('write'))).toBe('write succeeds');
   });
 
@@ -61,7 +61,7 @@ describe('invariants without input', () => {
     expect(notCheckedIn('zab/stormy')).toEqual([]);
   });
 
-  it('one epoch exercises only the invariants about one epoch', () => {
+  it('a single epoch exercises only the single-epoch invariants', () => {
     expect(notCheckedIn('zab/bug-missed-proposal')).toEqual([
       'Promises Rise',
       'Global Primary Order',
@@ -81,6 +81,6 @@ it.each([
   ['snapshotAfter', '0'],
   ['outstandingMax', '1.5'],
   ['tickMs', '0'],
-])('options.%s=%s is refused', (option, value) => {
+])('options.%s=%s is rejected', (option, value) => {
   expect(refusalOf('zab/happy-path', option, value)).toContain(option);
 });

@@ -34,7 +34,7 @@ export function notification(of: Vote, electionEpoch = 1, state: ServerState = '
   return { type: 'Notification', vote: of, electionEpoch, state };
 }
 
-/** The disk does what it was last asked for, until nothing is left: of one node. */
+/** Completes a node's pending disk syncs, including any that they trigger. */
 export function syncNode(node: ZabScripted): ZabScripted {
   for (let token = node.syncs.shift(); token !== undefined; token = node.syncs.shift()) {
     const answered = token;
@@ -43,7 +43,7 @@ export function syncNode(node: ZabScripted): ZabScripted {
   return node;
 }
 
-/** The same of a node in a cluster. */
+/** Like `syncNode`, for a node in a cluster. */
 export function sync(c: ZabCluster, id: string): void {
   if (c.node(id).up) c.do(id, syncNode);
 }
@@ -51,7 +51,7 @@ export function sync(c: ZabCluster, id: string): void {
 /** Delivers and syncs until nothing is left to do. */
 export function settle(c: ZabCluster): ZabCluster {
   for (let rounds = 0; ; rounds++) {
-    if (rounds === 1000) throw new Error('it goes on and on');
+    if (rounds === 1000) throw new Error('the cluster did not settle');
     for (const id of c.nodes.keys()) sync(c, id);
     if (c.pending.length === 0 && [...c.nodes.values()].every(({ syncs, up }) => !up || syncs.length === 0)) return c;
     if (c.pending.length > 0) c.deliver();
@@ -66,14 +66,14 @@ export function cluster(
   return new ScriptedCluster(zab, members, { options, bugs });
 }
 
-/** Everybody waits for a better vote, and there is none. */
+/** Fires the finalize timer of every node that is waiting for a better vote. */
 export function finalize(c: ZabCluster): void {
   c.deliverAll();
   c.now += ms(20);
   for (const [id, node] of c.nodes) if (node.up && node.hasTimer('finalize')) c.do(id, (n) => n.fire('finalize'));
 }
 
-/** The node of the highest name leads an established epoch, and all follow it. */
+/** Returns a cluster in which the highest node leads an established epoch and all others follow it. */
 export function established(...args: Parameters<typeof cluster>): ZabCluster {
   const c = cluster(...args);
   finalize(c);
@@ -84,12 +84,12 @@ export function write(c: ZabCluster, value: number, id = 'n3'): string {
   return c.do(id, (node) => node.request('write', { key: 'x', value }));
 }
 
-/** `n3>n1`, of all messages of a type on their way. */
-export function flowing(c: ZabCluster, type: string): string[] {
+/** Lists the pending messages of a type, in the form `n3>n1`. */
+export function inFlight(c: ZabCluster, type: string): string[] {
   return c.pending.filter(({ message }) => message.type === type).map(({ from, to }) => `${from}>${to}`);
 }
 
-/** n1, which has started and been elected by these: it leads an epoch that is still to be chosen. */
+/** Returns n1 as a prospective leader, elected by `voters`, that has not chosen its epoch yet. */
 export function prospective(script: Omit<Script<Zab>, 'id'> = {}, voters: readonly string[] = ['n2']): ZabScripted {
   const node = new ScriptedNode(zab, { id: 'n1', ...script }).start();
   for (const voter of voters) node.deliver(voter, notification(node.volatile.vote!));
@@ -97,14 +97,14 @@ export function prospective(script: Omit<Script<Zab>, 'id'> = {}, voters: readon
   return node;
 }
 
-/** n1, which follows n3 in discovery. */
+/** Returns n1 as a follower of n3 in the discovery phase. */
 export function follower(script: Omit<Script<Zab>, 'id'> = {}): ZabScripted {
   const node = new ScriptedNode(zab, { id: 'n1', ...script }).start();
   const best = vote('n3', 9, z(9, 0));
   return node.deliver('n3', notification(best)).fire('finalize');
 }
 
-/** n1, which has promised this epoch to n3, and is being synchronised. */
+/** Returns n1 in the synchronization phase, having promised `epoch` to n3. */
 export function promised(epoch: number, script: Omit<Script<Zab>, 'id'> = {}): ZabScripted {
   const node = follower(script);
   node.deliver('n3', { type: 'NEWEPOCH', epoch, session: node.volatile.session });

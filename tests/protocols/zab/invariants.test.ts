@@ -18,7 +18,7 @@ import { REMEMBERED_MAX } from '../../../protocols/zab/observations.js';
 import { zab, type Zab } from '../../../protocols/zab/protocol.js';
 import type { ZabDurable, ZabVolatile } from '../../../protocols/zab/shape.js';
 
-/** A cluster of bare states: a test changes them as a (wrong) protocol would. */
+/** Node states without a protocol. A test modifies them directly, as a buggy protocol might. */
 class States {
   private readonly views = new Map<string, NodeView<Zab>>();
   readonly memory: unknown;
@@ -44,12 +44,12 @@ class States {
     return this.invariant.afterStep(this.memory, view, world as World<Zab>) ?? null;
   }
 
-  /** Has all of these in its history, and has delivered so many. */
+  /** Gives the node this history and number of delivered transactions. */
   delivers(id: string, txns: Txn[], delivered = txns.length): string | null {
     return this.step(id, { history: historyOf(...txns) }, { delivered });
   }
 
-  /** Leads this epoch, and has broadcast the last `counter` of these. */
+  /** Makes the node the leader of this epoch, having broadcast the last `counter` of these transactions. */
   broadcasts(id: string, epoch: number, txns: Txn[], counter: number, delivered = 0): string | null {
     const leads = { state: 'leading', phase: 'broadcast', epoch, counter, delivered } as const;
     return this.step(id, { history: historyOf(...txns) }, leads);
@@ -72,64 +72,64 @@ describe('each invariant can fail', () => {
     const states = new States(integrity);
     expect(states.broadcasts('n1', 1, [a, b], 2)).toBeNull();
     expect(states.delivers('n2', [a])).toBeNull();
-    expect(states.delivers('n2', [a, txn(1, 2, 'other')])).toBe(
-      'n2 delivers 1.2 (other), which no primary has broadcast',
-    );
-    expect(states.delivers('n3', [a, b, c])).toContain('n3 delivers 1.3');
+    expect(states.delivers('n2', [a, txn(1, 2, 'other')])).toBe('n2 delivered 1.2 (other), which no primary broadcast');
+    expect(states.delivers('n3', [a, b, c])).toContain('n3 delivered 1.3');
   });
 
   it('Local Primary Order', () => {
     const states = new States(localPrimaryOrder);
     expect(states.broadcasts('n1', 1, [a, b, c], 3)).toBeNull();
     expect(states.delivers('n2', [a, b, c])).toBeNull();
-    expect(states.delivers('n3', [a, c])).toBe('n3 delivers 1.3 (r1.3) after 1.1, without 1.2 between them');
+    expect(states.delivers('n3', [a, c])).toBe('n3 delivered 1.3 (r1.3) directly after 1.1, skipping 1.2');
   });
 
   it('Global Primary Order', () => {
     const states = new States(globalPrimaryOrder);
     expect(states.delivers('n1', [a, d])).toBeNull();
-    expect(states.delivers('n2', [d, a])).toBe('n2 delivers 1.1 (r1.1) after 2.1');
+    expect(states.delivers('n2', [d, a])).toBe('n2 delivered 1.1 (r1.1) after 2.1, which is from a later epoch');
   });
 
   it('Total Order', () => {
     const states = new States(totalOrder);
     expect(states.delivers('n1', [a, b, c])).toBeNull();
     expect(states.delivers('n2', [a, b])).toBeNull();
-    expect(states.delivers('n3', [a, c])).toBe('n3 delivers 1.3 (r1.3) as number 2, and another did as number 3');
+    expect(states.delivers('n3', [a, c])).toBe(
+      'n3 delivered 1.3 (r1.3) at position 2, but it was previously delivered at position 3',
+    );
     const reversed = new States(totalOrder);
     expect(reversed.delivers('n1', [a, c])).toBeNull();
-    expect(reversed.delivers('n2', [a, b, c])).toContain('n2 delivers 1.3 (r1.3) as number 3');
+    expect(reversed.delivers('n2', [a, b, c])).toContain('n2 delivered 1.3 (r1.3) at position 3');
   });
 
   it('Agreement', () => {
     const states = new States(agreement);
     expect(states.delivers('n1', [a, b])).toBeNull();
     expect(states.delivers('n2', [a])).toBeNull();
-    expect(states.delivers('n2', [a, d])).toBe('as number 2 n1 has delivered 1.2 (r1.2) and n2 delivers 2.1 (r2.1)');
+    expect(states.delivers('n2', [a, d])).toBe('at position 2, n1 delivered 1.2 (r1.2) but n2 delivered 2.1 (r2.1)');
   });
 
-  it('Agreement: after a restart everything is looked at again', () => {
+  it('Agreement rechecks all deliveries after a restart', () => {
     const states = new States(agreement);
     expect(states.delivers('n1', [a])).toBeNull();
     expect(states.delivers('n1', [a], 0)).toBeNull();
-    expect(states.delivers('n1', [d])).toContain('as number 1');
+    expect(states.delivers('n1', [d])).toContain('at position 1');
   });
 
-  it('Primary Integrity: what was delivered before the primary broadcast', () => {
+  it('Primary Integrity: a delivery before the primary’s first broadcast', () => {
     const states = new States(primaryIntegrity);
     expect(states.delivers('n1', [a, b])).toBeNull();
     expect(states.broadcasts('n2', 2, [a, d], 1, 1)).toBe(
-      'n2 broadcasts in epoch 2 with 1 delivered; of epoch 1 number 2 is',
+      'n2 broadcast in epoch 2 having delivered only 1 transactions, but a transaction from epoch 1 was already delivered at position 2',
     );
     expect(new States(primaryIntegrity).broadcasts('n2', 2, [a, d], 1, 1)).toBeNull();
   });
 
-  it('Primary Integrity: what is delivered after it', () => {
+  it('Primary Integrity: a delivery after the primary’s first broadcast', () => {
     const states = new States(primaryIntegrity);
     expect(states.delivers('n1', [a])).toBeNull();
     expect(states.broadcasts('n2', 2, [a, d], 1, 1)).toBeNull();
     expect(states.delivers('n1', [a, b])).toBe(
-      'n1 delivers 1.2 (r1.2), which n2 had not when it first broadcast in epoch 2',
+      'n1 delivered 1.2 (r1.2), which n2 had not delivered when it first broadcast in epoch 2',
     );
   });
 
@@ -146,17 +146,19 @@ describe('each invariant can fail', () => {
     const to = (epoch: number, leader: string) => ({ promise: { epoch, to: nodeId(leader) } });
     expect(states.step('n1', {}, to(1, 'n2'))).toBeNull();
     expect(states.step('n1', {}, { promise: null })).toBeNull();
-    expect(states.step('n1', {}, to(1, 'n3'))).toBe('n1 has promised epoch 1 to n2, and now promises 1 to n3');
+    expect(states.step('n1', {}, to(1, 'n3'))).toBe('n1 promised epoch 1 to n2 and then epoch 1 to n3');
     expect(states.step('n1', {}, to(2, 'n3'))).toBeNull();
   });
 
-  it('Epochs Rise, within a life', () => {
+  it('Epochs Rise, within one incarnation', () => {
     const states = new States(epochsRise);
     const life = { session: 3 };
     expect(states.step('n1', { acceptedEpoch: 4, currentEpoch: 3 }, life)).toBeNull();
-    expect(states.step('n1', { acceptedEpoch: 3 }, life)).toBe('n1 goes back from accepted epoch 4 to 3');
-    expect(states.step('n1', { currentEpoch: 2 }, life)).toBe('n1 goes back from epoch 3 to 2');
-    expect(states.step('n1', { currentEpoch: 5 }, life)).toBe('n1 is in epoch 5 and has accepted only 3');
+    expect(states.step('n1', { acceptedEpoch: 3 }, life)).toBe('the acceptedEpoch of n1 decreased from 4 to 3');
+    expect(states.step('n1', { currentEpoch: 2 }, life)).toBe('the currentEpoch of n1 decreased from 3 to 2');
+    expect(states.step('n1', { currentEpoch: 5 }, life)).toBe(
+      'n1 has currentEpoch 5, which exceeds its acceptedEpoch 3',
+    );
     expect(states.step('n1', { acceptedEpoch: 0, currentEpoch: 0 }, { session: 1 })).toBeNull();
   });
 
@@ -171,11 +173,13 @@ describe('each invariant can fail', () => {
     });
     expect(states.step('n1', snapshot(3, 1))).toBeNull();
     expect(states.step('n2', snapshot(3, 1))).toBeNull();
-    expect(states.step('n3', snapshot(3, 2))).toBe('after number 3 n1 and n3 hold different values of x');
+    expect(states.step('n3', snapshot(3, 2))).toBe(
+      'the snapshots of n1 and n3 at position 3 have different values for x',
+    );
   });
 });
 
-it('what came within a snapshot is not looked at again', () => {
+it('transactions that arrived in a snapshot are not rechecked', () => {
   const behind = { snapshot: { zxid: b.zxid, index: 2, machine: zab.volatile().machine }, first: 3, txns: [d] };
   for (const invariant of [integrity, localPrimaryOrder, globalPrimaryOrder, totalOrder, agreement]) {
     const states = new States(invariant);
@@ -185,7 +189,7 @@ it('what came within a snapshot is not looked at again', () => {
   }
 });
 
-it('memories stay bounded', () => {
+it('memory use stays bounded', () => {
   const many = Array.from({ length: REMEMBERED_MAX + 10 }, (_, i) => txn(1, i + 1));
   for (const invariant of zabInvariants) {
     const states = new States(invariant);

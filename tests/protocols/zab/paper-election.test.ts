@@ -12,8 +12,8 @@ function looking(id = 'n2') {
   return node;
 }
 
-describe('a node that looks for a leader', () => {
-  it('votes for itself at first, with what its disk says, and tells all', () => {
+describe('a looking node', () => {
+  it('first votes for itself, using its durable state, and notifies all nodes', () => {
     const node = new ScriptedNode(zab, {
       id: 'n2',
       durable: { acceptedEpoch: 4, currentEpoch: 3, history: historyOf(txn(3, 7)) },
@@ -26,10 +26,10 @@ describe('a node that looks for a leader', () => {
   });
 
   it.each([
-    ['the higher epoch, whatever the zxid', vote('n1', 2, z(1, 1)), vote('n3', 1, z(1, 9)), 'n1'],
+    ['the higher epoch, regardless of zxid', vote('n1', 2, z(1, 1)), vote('n3', 1, z(1, 9)), 'n1'],
     ['then the higher zxid', vote('n1', 1, z(1, 3)), vote('n3', 1, z(1, 2)), 'n1'],
     ['then the higher server', vote('n1', 1, z(1, 2)), vote('n3', 1, z(1, 2)), 'n3'],
-  ])('takes over the better vote: %s', (_, a, b, best) => {
+  ])('adopts the better vote: %s', (_, a, b, best) => {
     for (const [first, second] of [
       [a, b],
       [b, a],
@@ -41,14 +41,14 @@ describe('a node that looks for a leader', () => {
     }
   });
 
-  it('a worse vote is counted, and answered by nothing new', () => {
+  it('counts a worse vote without sending a new one', () => {
     const node = looking();
     node.deliver('n1', notification(vote('n1')));
     expect(node.takeSent()).toEqual([]);
     expect(node.volatile.recvset.size).toBe(2);
   });
 
-  it('joins a later round and forgets the votes of its own; who is behind is told', () => {
+  it('joins a later round and discards its collected votes, and notifies a node in an earlier round', () => {
     const node = looking();
     node.deliver('n1', notification(vote('n1')));
     node.deliver('n3', notification(vote('n1'), 5));
@@ -60,7 +60,7 @@ describe('a node that looks for a leader', () => {
     expect(node.volatile.vote?.leader).toBe('n2');
   });
 
-  it('with a quorum waits a little for a better vote, which begins the wait anew', () => {
+  it('waits briefly for a better vote once it has a quorum, and restarts the wait if one arrives', () => {
     const node = looking();
     node.deliver('n1', notification(vote('n2')));
     expect(node.hasTimer('finalize')).toBe(true);
@@ -70,7 +70,7 @@ describe('a node that looks for a leader', () => {
     expect([node.volatile.state, node.volatile.leader]).toEqual(['following', 'n3']);
   });
 
-  it('says its vote again, more and more seldom', () => {
+  it('resends its vote with exponential backoff', () => {
     const node = looking();
     const waits = [1, 2, 3, 4, 5].map(() => {
       const { after } = node.timers.get('notification')!;
@@ -81,7 +81,7 @@ describe('a node that looks for a leader', () => {
     expect(node.sentOfType('Notification')).toHaveLength(10);
   });
 
-  it('joins a leader that a quorum follows and that says so itself, whatever their round', () => {
+  it('joins a leader that a quorum follows and that claims to lead, in any round', () => {
     const settled = (state: 'following' | 'leading') => notification(vote('n3', 1, z(1, 1)), 8, state);
     const five = { id: 'n1', members: ['n1', 'n2', 'n3', 'n4', 'n5'] };
     const node = new ScriptedNode(zab, five).start();
@@ -96,7 +96,7 @@ describe('a node that looks for a leader', () => {
 });
 
 describe('a node that has a leader', () => {
-  it('tells whom it follows, or that it leads', () => {
+  it('reports its leader, or that it is the leader', () => {
     const c = established();
     for (const [id, state] of [
       ['n2', 'following'],
@@ -108,7 +108,7 @@ describe('a node that has a leader', () => {
     }
   });
 
-  it('a leader that looks for another one is left; one that makes up its mind is waited for', () => {
+  it('abandons a leader that votes for another node, but waits for one that is still deciding', () => {
     const node = follower();
     node.deliver('n3', notification(vote('n3', 9, z(9, 0))));
     expect(node.volatile.state).toBe('following');
@@ -116,7 +116,7 @@ describe('a node that has a leader', () => {
     expect(node.volatile.state).toBe('looking');
   });
 
-  it('follows no longer when it has heard nothing for syncLimit ticks', () => {
+  it('stops following after syncLimit ticks of silence', () => {
     const node = established().node('n1');
     node.now += ms(250);
     node.fire('tick');
@@ -126,7 +126,7 @@ describe('a node that has a leader', () => {
     expect(node.volatile.state).toBe('looking');
   });
 
-  it('leads no longer when it has heard no quorum for syncLimit ticks', () => {
+  it('stops leading after syncLimit ticks without a quorum', () => {
     const node = established().node('n3');
     node.now += ms(250);
     node.fire('tick');
@@ -139,7 +139,7 @@ describe('a node that has a leader', () => {
     expect([node.volatile.state, node.marked('lost-quorum')]).toEqual(['looking', 1]);
   });
 
-  it('of a reset connection learns that its leader, or a follower, is gone', () => {
+  it('detects the loss of its leader or a follower from a connection reset', () => {
     const c = established();
     c.do('n1', (node) => node.step((api) => zab.onConnection?.reset?.(api, c.node('n3').id)));
     expect(c.node('n1').volatile.state).toBe('looking');
@@ -148,7 +148,7 @@ describe('a node that has a leader', () => {
   });
 });
 
-it('all elect the same, and of equals the highest', () => {
+it('all nodes elect the same leader, breaking ties by the highest ID', () => {
   const c = cluster({}, ['n1', 'n2', 'n3', 'n4', 'n5']);
   finalize(c);
   expect([...c.nodes.values()].map(({ volatile }) => volatile.leader)).toEqual(['n5', 'n5', 'n5', 'n5', 'n5']);

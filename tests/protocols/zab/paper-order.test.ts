@@ -2,23 +2,24 @@ import { describe, expect, it } from 'vitest';
 import { ms, nodeId } from '../../../engine/index.js';
 import { zab } from '../../../protocols/zab/protocol.js';
 import { runScenario, scenarioNamed, type Scenario } from '../../../scenarios/index.js';
-import { established, flowing, settle, sync, write, zxidsOf, type ZabCluster } from './cluster.js';
+import { established, inFlight, settle, sync, write, zxidsOf, type ZabCluster } from './cluster.js';
 
-// Zab, DSN 2011: an epoch has one leader; of two that are established at once, only the newer one's quorum can answer.
+// Zab, DSN 2011: an epoch has one leader. If two leaders are established at the same time, only the newer one has a
+// quorum.
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const OLD = ['n1', 'n5'];
 const NEW = ['n2', 'n3', 'n4'];
 const across = (from: string, to: string): boolean => OLD.includes(from) !== OLD.includes(to);
 
-/** n2, n3 and n4 are told that they are cut off from n1 and n5, who hear nothing of it. */
+/** Tells n2, n3 and n4 that they are partitioned from n1 and n5, which do not notice. */
 function cutOff(c: ZabCluster): void {
   for (const id of NEW) {
     for (const peer of OLD) c.do(id, (node) => node.step((api) => zab.onConnection?.reset?.(api, nodeId(peer))));
   }
 }
 
-/** Delivers on either side, and loses what would have to go across. */
+/** Delivers messages within each side of the partition and drops the rest. */
 function settleApart(c: ZabCluster): void {
   for (;;) {
     for (const id of c.nodes.keys()) sync(c, id);
@@ -31,7 +32,7 @@ function settleApart(c: ZabCluster): void {
   }
 }
 
-/** n5 leads epoch 1 and has been cut off with n1; n4 leads epoch 2. */
+/** n5 leads epoch 1 and is partitioned together with n1, while n4 leads epoch 2. */
 function twoLeaders(): ZabCluster {
   const c = established({}, five);
   write(c, 0, 'n5');
@@ -45,13 +46,13 @@ function twoLeaders(): ZabCluster {
 }
 
 describe('two established leaders', () => {
-  it('each leads its epoch, and believes in it', () => {
+  it('each believes that it leads its own epoch', () => {
     const c = twoLeaders();
     expect(c.node('n5').role()).toEqual({ name: 'leader', term: 1 });
     expect(c.node('n4').role()).toEqual({ name: 'leader', term: 2 });
   });
 
-  it('ℓ.3.2: what the old one proposes has two acknowledgements of five, and is never committed', () => {
+  it('ℓ.3.2: the old leader’s proposal gets two of five acknowledgements and never commits', () => {
     const c = twoLeaders();
     const old = write(c, 1, 'n5');
     const recent = write(c, 2, 'n4');
@@ -64,22 +65,23 @@ describe('two established leaders', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('f.1.2: who has promised epoch 2 hears nothing of epoch 1 any more', () => {
+  it('f.1.2: a node that has promised epoch 2 ignores epoch 1', () => {
     const c = twoLeaders();
     write(c, 1, 'n5');
-    expect(flowing(c, 'PROPOSE')).toEqual(['n5>n1', 'n5>n2', 'n5>n3', 'n5>n4']);
+    expect(inFlight(c, 'PROPOSE')).toEqual(['n5>n1', 'n5>n2', 'n5>n3', 'n5>n4']);
     settle(c);
     for (const id of NEW) expect(zxidsOf(c.node(id).durable.history)).toEqual(['1.1']);
     expect(c.node('n5').volatile.delivered).toBe(1);
     expect(c.end()).toEqual([]);
   });
 
-  it('back again, the old one’s own are cut, and it follows', () => {
+  it('after the partition heals, the old leader drops its uncommitted transactions and follows', () => {
     const c = twoLeaders();
     write(c, 1, 'n5');
     write(c, 2, 'n4');
     settleApart(c);
-    // It counts its followers, finds one too few, and looks for a leader; n1 does so when it hears no more of it.
+    // The old leader finds that it lacks a quorum and starts an election. n1 does the same when it stops hearing from
+    // it.
     c.now += ms(1000);
     c.do('n5', (node) => node.fire('tick'));
     c.do('n1', (node) => node.step((api) => zab.onConnection?.reset?.(api, nodeId('n5'))));
@@ -94,14 +96,14 @@ describe('two established leaders', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('zab/two-leaders: for a while both are established', () => {
+  it('zab/two-leaders: both leaders are established for a while', () => {
     for (const seed of ['1', '2', '3']) {
       const { result } = runScenario(scenarioNamed('zab/two-leaders') as Scenario, { seed, trace: 'events' });
       const marks = [...result.trace!.events()].filter(({ kind }) => kind === 'mark');
       const last = (name: string, node: string): number =>
         marks.filter((mark) => mark.name === name && mark.node === node).at(-1)!.time;
       expect(last('became-leader', 'n4')).toBeLessThan(last('lost-quorum', 'n5'));
-      // It has proposed in vain meanwhile.
+      // The old leader has made proposals in the meantime, without success.
       expect(last('broadcast', 'n5')).toBeGreaterThan(last('became-leader', 'n4'));
     }
   });

@@ -26,7 +26,7 @@ function loseLeader(node: ZabScripted): ZabScripted {
   return node.step((api) => zab.onConnection!.reset!(api, node.volatile.leader!));
 }
 
-/** The node and these voters elect n2, or the node itself. */
+/** Has the node and `voters` elect either n2 or the node itself. */
 function elect(node: ZabScripted, leader: 'n2' | 'itself', voters = ['n2']): ZabScripted {
   const choice = leader === 'itself' ? node.volatile.vote! : vote(leader, 9, z(9, 0));
   for (const voter of voters) node.deliver(voter, notification(choice, node.volatile.logicalclock));
@@ -34,7 +34,7 @@ function elect(node: ZabScripted, leader: 'n2' | 'itself', voters = ['n2']): Zab
   return node;
 }
 
-/** The leader hears from no follower, and starts another election. */
+/** Makes the leader time out on its followers and start another election. */
 function giveUp(node: ZabScripted): ZabScripted {
   node.now += ms(1_000);
   return node.fire('tick');
@@ -53,7 +53,7 @@ function connect(node: ZabScripted, ...followers: string[]): ZabScripted {
   return syncNode(node);
 }
 
-describe('a sync that ends after the leader is lost', () => {
+describe('a sync that completes after the leader is lost', () => {
   it('does not send the promise for n3 to n2, which may have chosen the same epoch', () => {
     const node = elect(loseLeader(offerEpoch(follower(), 'n3', 5)), 'n2');
     syncNode(offerEpoch(node, 'n2', 5));

@@ -5,7 +5,7 @@ import type { History } from '../../../protocols/zab/history.js';
 import { emptyKeyValueMachine } from '../../../protocols/parts/key-value.js';
 import {
   established,
-  flowing,
+  inFlight,
   follower,
   historyOf,
   prospective,
@@ -24,8 +24,8 @@ import {
 
 const machine = emptyKeyValueMachine();
 
-describe('how a follower is brought up to date', () => {
-  /** 1.1 and 1.2 are cut off; 1.3 is kept behind the snapshot, which is of 1.4. */
+describe('follower synchronization', () => {
+  /** The snapshot is at 1.4. Transactions 1.1 and 1.2 are compacted, and 1.3 is kept behind the snapshot. */
   const compacted: History = {
     snapshot: { zxid: z(1, 4), index: 4, machine },
     first: 3,
@@ -44,30 +44,40 @@ describe('how a follower is brought up to date', () => {
   const newLeader = { type: 'NEWLEADER', epoch: 4, history: null };
 
   it.each([
-    ['who has everything gets nothing', z(3, 1), whole, []],
-    ['DIFF: what it lacks', z(1, 1), whole, [{ type: 'DIFF', txns: [txn(1, 2), txn(3, 1)] }]],
-    ['DIFF: all, to one that has nothing', z(0, 0), whole, [{ type: 'DIFF', txns: whole.txns }]],
-    ['TRUNC: too much at the end', z(3, 4), whole, [{ type: 'TRUNC', zxid: z(3, 1) }]],
-    ['SNAP: too much at the end of an epoch that others followed', z(1, 5), whole, [{ type: 'SNAP', history: whole }]],
+    ['an up-to-date follower gets nothing', z(3, 1), whole, []],
+    ['DIFF: the missing transactions', z(1, 1), whole, [{ type: 'DIFF', txns: [txn(1, 2), txn(3, 1)] }]],
+    ['DIFF: the whole history, for an empty follower', z(0, 0), whole, [{ type: 'DIFF', txns: whole.txns }]],
+    ['TRUNC: extra transactions at the end', z(3, 4), whole, [{ type: 'TRUNC', zxid: z(3, 1) }]],
     [
-      'DIFF: what it lacks is kept behind the snapshot',
+      'SNAP: extra transactions in an epoch that has been superseded',
+      z(1, 5),
+      whole,
+      [{ type: 'SNAP', history: whole }],
+    ],
+    [
+      'DIFF: the missing transactions are kept behind the snapshot',
       z(1, 3),
       compacted,
       [{ type: 'DIFF', txns: compacted.txns.slice(1) }],
     ],
     [
-      'DIFF from behind the snapshot, which covers the rest',
+      'DIFF: the follower is exactly at the snapshot',
       z(1, 4),
       compacted,
       [{ type: 'DIFF', txns: [txn(3, 1), txn(3, 2)] }],
     ],
-    ['SNAP: what it lacks is cut off', z(1, 1), compacted, [{ type: 'SNAP', history: compacted }]],
-    ['SNAP: nobody knows whether it has what is cut off', z(0, 7), compacted, [{ type: 'SNAP', history: compacted }]],
+    ['SNAP: the missing transactions are compacted', z(1, 1), compacted, [{ type: 'SNAP', history: compacted }]],
+    [
+      'SNAP: it is unknown whether the follower has the compacted transactions',
+      z(0, 7),
+      compacted,
+      [{ type: 'SNAP', history: compacted }],
+    ],
   ])('%s', (_, lastZxid, history, expected) => {
     expect(sentTo(lastZxid, history)).toEqual([...expected, newLeader]);
   });
 
-  it('a follower does as it is told, and acknowledges all of it at once', () => {
+  it('a follower applies the messages and acknowledges them with one ACK-LD', () => {
     const durable = { history: historyOf(txn(1, 1), txn(1, 2), txn(1, 3)) };
     const node = promised(4, { durable, options: { synchronization: 'zookeeper' } });
     node.deliver('n3', { type: 'TRUNC', zxid: z(1, 2) });
@@ -77,7 +87,7 @@ describe('how a follower is brought up to date', () => {
     expect(syncNode(node).sentOfType('ACK-LD')[0]?.message.zxid).toEqual(z(3, 2));
   });
 
-  it('a snapshot brings its state with it', () => {
+  it('a snapshot restores the state machine', () => {
     const node = promised(4, { options: { synchronization: 'zookeeper' } });
     node.deliver('n3', { type: 'SNAP', history: compacted });
     expect(node.volatile.delivered).toBe(4);
@@ -87,7 +97,7 @@ describe('how a follower is brought up to date', () => {
   it.each([
     [[], z(1, 2)],
     [['keeps-uncommitted'], z(0, 0)],
-  ] as const)('ACK-E tells the end of the log, not of what is applied (%j)', (bugs, lastZxid) => {
+  ] as const)('ACK-E reports the end of the log, not the last applied transaction (%j)', (bugs, lastZxid) => {
     const durable = { history: historyOf(txn(1, 1), txn(1, 2)) };
     const node = follower({ durable, options: { synchronization: 'zookeeper' }, bugs: [...bugs] });
     node.deliver('n3', { type: 'NEWEPOCH', epoch: 4, session: node.volatile.session });
@@ -105,7 +115,7 @@ describe('compaction', () => {
     return c;
   }
 
-  it('a snapshot takes the place of what is delivered, but for the last few', () => {
+  it('a snapshot replaces all but the last few delivered transactions', () => {
     for (const { durable, volatile } of compacted().nodes.values()) {
       expect(volatile.delivered).toBe(5);
       expect(durable.history.snapshot).toMatchObject({ index: 4, zxid: z(1, 4) });
@@ -113,7 +123,7 @@ describe('compaction', () => {
     }
   });
 
-  it('a restart begins with the snapshot, and knows no more to be committed', () => {
+  it('a restart restores the snapshot and treats nothing after it as committed', () => {
     const c = compacted();
     c.crash('n1');
     c.do('n1', (node) => node.restart());
@@ -124,7 +134,7 @@ describe('compaction', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('does not go on with a damaged disk, nor with one that refuses', () => {
+  it('a node halts if its disk is damaged or fails a write', () => {
     const node = established()
       .node('n1')
       .crash()
@@ -139,7 +149,7 @@ describe('compaction', () => {
 describe('clients', () => {
   const read = (c: ZabCluster, id: string) => c.do(id, (node) => node.request('read', { key: 'x' }));
 
-  it('reads are broadcast like writes, unless the scenario says otherwise', () => {
+  it('reads are broadcast like writes by default', () => {
     const c = established();
     write(c, 5);
     const ref = read(c, 'n3');
@@ -149,7 +159,7 @@ describe('clients', () => {
     expect(c.node('n3').volatile.delivered).toBe(2);
   });
 
-  it('local reads answer at once, with what the node has', () => {
+  it('local reads are served immediately from the node’s own state', () => {
     const c = established({ reads: 'local' });
     const written = write(c, 5);
     sync(c, 'n3');
@@ -160,12 +170,12 @@ describe('clients', () => {
     expect(c.node('n1').answerTo(read(c, 'n1'))?.value).toBeNull();
   });
 
-  it('a sync is answered behind all that was proposed before', () => {
+  it('a sync is answered after all earlier proposals commit', () => {
     const c = established({ reads: 'sync' });
     write(c, 5);
     const refs = ['n1', 'n3'].map((id) => [id, read(c, id)] as const);
     c.deliver({ type: 'SYNC' });
-    expect(flowing(c, 'SYNC')).toEqual([]);
+    expect(inFlight(c, 'SYNC')).toEqual([]);
     settle(c);
     expect(refs.map(([id, ref]) => c.node(id).answerTo(ref)?.value)).toEqual([5, 5]);
     const idle = read(c, 'n1');
@@ -173,7 +183,7 @@ describe('clients', () => {
     expect(c.node('n1').answerTo(idle)?.value).toBe(5);
   });
 
-  it('a sync is not answered when the connection that it came on is gone', () => {
+  it('a sync is not answered if its connection has been lost', () => {
     const c = established({ reads: 'sync' });
     write(c, 5);
     read(c, 'n1');
@@ -183,7 +193,7 @@ describe('clients', () => {
     c.deliver({ type: 'PROPOSE', to: 'n2' });
     for (const id of ['n2', 'n3']) sync(c, id);
     c.deliver({ type: 'ACK' });
-    expect(flowing(c, 'SYNC')).toEqual(['n3>n2']);
+    expect(inFlight(c, 'SYNC')).toEqual(['n3>n2']);
   });
 
   it('a retried command takes effect once', () => {
@@ -195,7 +205,7 @@ describe('clients', () => {
     expect(c.node('n3').volatile.machine.data.get('l')).toEqual([4]);
   });
 
-  it('a leader with too much under way refuses', () => {
+  it('a leader with too many outstanding proposals rejects requests', () => {
     const c = established({ outstandingMax: 1 });
     write(c, 1);
     expect(c.node('n3').answerTo(write(c, 2))).toMatchObject({ kind: 'fail', value: 'overloaded' });

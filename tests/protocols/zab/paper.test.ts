@@ -4,7 +4,7 @@ import { zab, type ZabBug } from '../../../protocols/zab/protocol.js';
 import { ScriptedNode } from '../scripted-cluster.js';
 import {
   established,
-  flowing,
+  inFlight,
   follower,
   historyOf,
   notification,
@@ -20,17 +20,17 @@ import {
   zxidsOf,
 } from './cluster.js';
 
-// Junqueira, Reed, Serafini, Zab: High-performance broadcast for primary-backup systems, DSN 2011, by its steps.
+// Junqueira, Reed, Serafini, Zab: High-performance broadcast for primary-backup systems, DSN 2011, step by step.
 
 describe('phase 1, discovery', () => {
-  it('f.1.1: a follower says which epoch it has accepted last', () => {
+  it('f.1.1: a follower reports its last accepted epoch', () => {
     const node = follower({ durable: { acceptedEpoch: 4 } });
     expect(node.sentOfType('CEPOCH')).toEqual([
       { to: 'n3', message: { type: 'CEPOCH', acceptedEpoch: 4, session: node.volatile.session } },
     ]);
   });
 
-  it('ℓ.1.1: with CEPOCH from a quorum, itself included, an epoch above them all', () => {
+  it('ℓ.1.1: after CEPOCH from a quorum including itself, the leader picks a higher epoch', () => {
     const five = { members: ['n1', 'n2', 'n3', 'n4', 'n5'], durable: { acceptedEpoch: 2 } };
     const node = prospective(five, ['n2', 'n3']);
     node.deliver('n2', { type: 'CEPOCH', acceptedEpoch: 6, session: 3 });
@@ -43,14 +43,14 @@ describe('phase 1, discovery', () => {
     expect(node.durable.acceptedEpoch).toBe(7);
   });
 
-  it('a CEPOCH that comes before its leader knows that it leads is not lost', () => {
+  it('a CEPOCH that arrives before the leader has finished the election is kept', () => {
     const node = new ScriptedNode(zab, { id: 'n1' }).start();
     node.deliver('n2', { type: 'CEPOCH', acceptedEpoch: 0, session: 2 });
     node.deliver('n2', notification(vote('n1'), 1, 'following')).fire('finalize');
     expect(node.sentOfType('NEWEPOCH').map(({ to }) => to)).toEqual(['n2']);
   });
 
-  it('f.1.2: if f.p < e′, f.p ← e′ and ACK-E, but only when that is on the disk', () => {
+  it('f.1.2: if f.p < e′, sets f.p ← e′ and sends ACK-E once that is on disk', () => {
     const node = follower({ durable: { acceptedEpoch: 1, currentEpoch: 1, history: historyOf(txn(1, 1)) } });
     node.takeSent();
     node.deliver('n3', { type: 'NEWEPOCH', epoch: 2, session: node.volatile.session });
@@ -74,7 +74,7 @@ describe('phase 1, discovery', () => {
     [4, [], 'following', false],
     [4, ['accepts-epoch-again'], 'following', true],
     [3, [], 'looking', undefined],
-  ])('f.1.2: epoch %i after 4 (%j): %s, and a promise: %s', (epoch, bugs, state, promise) => {
+  ])('f.1.2: epoch %i after epoch 4 (%j): state %s, promise %s', (epoch, bugs, state, promise) => {
     const node = follower({ durable: { acceptedEpoch: 4 }, bugs });
     node.deliver('n3', { type: 'NEWEPOCH', epoch, session: node.volatile.session });
     syncNode(node);
@@ -83,17 +83,17 @@ describe('phase 1, discovery', () => {
     expect(node.durable.acceptedEpoch).toBe(4);
   });
 
-  it('a NEWEPOCH for an earlier connection is passed over', () => {
+  it('a NEWEPOCH for an earlier connection is ignored', () => {
     const node = follower();
     node.deliver('n3', { type: 'NEWEPOCH', epoch: 1, session: node.volatile.session - 1 });
     expect([node.volatile.phase, node.durable.acceptedEpoch]).toEqual(['discovery', 0]);
   });
 
   it.each([
-    ['f.a counts first', 2, z(2, 1), z(2, 1), true],
+    ['f.a is compared first', 2, z(2, 1), z(2, 1), true],
     ['then the zxid', 1, z(1, 3), z(1, 3), true],
-    ['equal: its own', 1, z(1, 2), z(1, 2), false],
-    ['older: its own', 1, z(1, 1), z(1, 2), false],
+    ['equal histories: the leader’s own', 1, z(1, 2), z(1, 2), false],
+    ['an older history: the leader’s own', 1, z(1, 1), z(1, 2), false],
   ])('ℓ.1.2: the most recent history of a quorum becomes I_e′: %s', (_, currentEpoch, lastZxid, last, theirs) => {
     for (const synchronization of ['paper', 'zookeeper'] as const) {
       const durable = { acceptedEpoch: 1, currentEpoch: 1, history: historyOf(txn(1, 1), txn(1, 2)) };
@@ -102,13 +102,13 @@ describe('phase 1, discovery', () => {
       syncNode(node);
       const history = synchronization === 'paper' ? historyOf({ ...txn(1, 1), zxid: lastZxid }) : null;
       node.deliver('n2', { type: 'ACK-E', currentEpoch, lastZxid, history, promise: true });
-      // ZooKeeper's leader must have it itself, and gives up otherwise.
+      // ZooKeeper's leader must already have the most recent history, and gives up otherwise.
       if (theirs && synchronization === 'zookeeper') expect(node.marked('not-most-recent')).toBe(1);
       else expect(zxidsOf(node.durable.history).at(-1)).toBe(`${last.epoch}.${last.counter}`);
     }
   });
 
-  it('ℓ.1.2: who makes no promise is not counted', () => {
+  it('ℓ.1.2: an ACK-E without a promise is not counted', () => {
     const node = prospective();
     node.deliver('n2', { type: 'CEPOCH', acceptedEpoch: 0, session: 1 });
     syncNode(node);
@@ -118,7 +118,7 @@ describe('phase 1, discovery', () => {
 });
 
 describe('phase 2, synchronization', () => {
-  it('f.2.1: first the history, then the epoch, then ACK-LD, each when the one before is on the disk', () => {
+  it('f.2.1: writes the history, then the epoch, then sends ACK-LD, with a sync between the steps', () => {
     const node = promised(1);
     node.deliver('n3', { type: 'NEWLEADER', epoch: 1, history: historyOf(txn(0, 1), txn(0, 2)) });
     expect([zxidsOf(node.durable.history), node.durable.currentEpoch]).toEqual([['0.1', '0.2'], 0]);
@@ -129,7 +129,7 @@ describe('phase 2, synchronization', () => {
     expect(syncNode(node).takeSent()).toEqual([{ to: 'n3', message: { type: 'ACK-LD', epoch: 1, zxid: z(0, 2) } }]);
   });
 
-  it('with acknowledges-unsynced ACK-LD leaves at once; with updates-epoch-first the epoch is there before the history', () => {
+  it('acknowledges-unsynced sends ACK-LD immediately, and updates-epoch-first writes the epoch before the history', () => {
     const history = historyOf(txn(0, 1));
     const hasty = promised(1, { bugs: ['acknowledges-unsynced'] });
     hasty.deliver('n3', { type: 'NEWLEADER', epoch: 1, history });
@@ -141,20 +141,20 @@ describe('phase 2, synchronization', () => {
     for (const node of [hasty, reversed]) expect(zxidsOf(syncNode(node).durable.history)).toEqual(['0.1']);
   });
 
-  it('f.2.1: a new iteration if f.p ≠ e′', () => {
+  it('f.2.1: starts a new iteration if f.p ≠ e′', () => {
     const node = promised(2);
     node.deliver('n3', { type: 'NEWLEADER', epoch: 1, history: historyOf() });
     expect(node.volatile.state).toBe('looking');
   });
 
-  it('a crash between history and epoch does no harm: the old epoch goes with the new history', () => {
+  it('a crash between the two writes is harmless: it leaves the old epoch with the new history', () => {
     const node = promised(1);
     node.deliver('n3', { type: 'NEWLEADER', epoch: 1, history: historyOf(txn(0, 1)) });
     node.crash().restart();
     expect(node.volatile.vote).toEqual(vote('n1', 0, z(0, 1)));
   });
 
-  it('ℓ.2.2 and f.2.2: with ACK-LD from a quorum all of I_e′ is committed, and everybody delivers it', () => {
+  it('ℓ.2.2 and f.2.2: ACK-LD from a quorum commits all of I_e′, and every node delivers it', () => {
     const history = historyOf(txn(1, 1), txn(1, 2));
     const durable = { acceptedEpoch: 1, currentEpoch: 1, history };
     const node = prospective({ durable });
@@ -173,25 +173,25 @@ describe('phase 2, synchronization', () => {
 });
 
 describe('phase 3, broadcast', () => {
-  it('ℓ.3.1: proposes to all, in order, and has it committed by a quorum that has it on the disk', () => {
+  it('ℓ.3.1: proposals go to all followers in order, and commit once a quorum has them on disk', () => {
     const c = established();
     const refs = [write(c, 1), write(c, 2)];
-    expect(flowing(c, 'PROPOSE')).toEqual(['n3>n1', 'n3>n2', 'n3>n1', 'n3>n2']);
+    expect(inFlight(c, 'PROPOSE')).toEqual(['n3>n1', 'n3>n2', 'n3>n1', 'n3>n2']);
     c.deliver({ to: 'n1' }).deliver({ to: 'n1' });
-    expect(flowing(c, 'ACK')).toEqual([]);
+    expect(inFlight(c, 'ACK')).toEqual([]);
     sync(c, 'n1');
     c.deliver({ type: 'ACK' });
-    // Its own acknowledgement waits for its own disk.
+    // The leader's own acknowledgement waits for its own sync.
     expect(c.node('n3').answerTo(refs[0]!)).toBeUndefined();
     sync(c, 'n3');
     expect(refs.map((ref) => c.node('n3').answerTo(ref)?.kind)).toEqual(['reply', undefined]);
-    expect(flowing(c, 'COMMIT')).toEqual(['n3>n1', 'n3>n2']);
+    expect(inFlight(c, 'COMMIT')).toEqual(['n3>n1', 'n3>n2']);
     settle(c);
     expect(c.node('n1').volatile.machine.data.get('x')).toBe(2);
     expect(c.end()).toEqual([]);
   });
 
-  it('a follower delivers on COMMIT, after all that comes before', () => {
+  it('a follower delivers on COMMIT, after all earlier transactions', () => {
     const c = established();
     write(c, 1);
     write(c, 2);
@@ -202,7 +202,7 @@ describe('phase 3, broadcast', () => {
   it.each<[ZabBug[], string | undefined]>([
     [[], undefined],
     [['counts-acks-not-ackers'], 'reply'],
-  ])('ℓ.3.2: followers are counted, and not messages (%j)', (bugs, answer) => {
+  ])('ℓ.3.2: the leader counts followers, not messages (%j)', (bugs, answer) => {
     const c = established({}, ['n1', 'n2', 'n3', 'n4', 'n5'], bugs);
     const ref = write(c, 1, 'n5');
     sync(c, 'n5');
@@ -210,7 +210,7 @@ describe('phase 3, broadcast', () => {
     expect(c.node('n5').answerTo(ref)?.kind).toBe(answer);
   });
 
-  /** n1 restarts, and has got as far as NEWLEADER. */
+  /** n1 has restarted and has just received NEWLEADER. */
   function late(bugs: ZabBug[] = []) {
     const c = established({}, undefined, bugs);
     c.crash('n1');
@@ -230,26 +230,26 @@ describe('phase 3, broadcast', () => {
     return c;
   }
 
-  it('ℓ.3.3: a late follower is given all that was proposed, and is proposed to from then on', () => {
+  it('ℓ.3.3: a late follower receives all earlier proposals, and every new one from then on', () => {
     const c = late();
     write(c, 1);
-    expect(flowing(c, 'NEWLEADER')).toEqual(['n3>n1']);
-    expect(flowing(c, 'PROPOSE')).toEqual(['n3>n2', 'n3>n1']);
+    expect(inFlight(c, 'NEWLEADER')).toEqual(['n3>n1']);
+    expect(inFlight(c, 'PROPOSE')).toEqual(['n3>n2', 'n3>n1']);
     settle(c);
     expect(c.node('n1').volatile.delivered).toBe(1);
   });
 
-  it('what a late follower misses with proposes-to-acknowledged, an invariant sees', () => {
+  it('an invariant detects the proposal that a late follower misses with proposes-to-acknowledged', () => {
     const c = late(['proposes-to-acknowledged']);
     write(c, 1);
-    expect(flowing(c, 'PROPOSE')).toEqual(['n3>n2']);
+    expect(inFlight(c, 'PROPOSE')).toEqual(['n3>n2']);
     settle(c);
     write(c, 2);
     settle(c);
-    expect(c.violations.join()).toContain('Local Primary Order: n1 delivers 1.2');
+    expect(c.violations.join()).toContain('Local Primary Order: n1 delivered 1.2');
   });
 
-  it('ℓ.3.4: COMMIT-LD tells a late follower what is committed, and not what it was given', () => {
+  it('ℓ.3.4: COMMIT-LD covers only the committed part of a late follower’s history', () => {
     const node = promised(1);
     node.deliver('n3', { type: 'NEWLEADER', epoch: 1, history: historyOf(txn(0, 1), txn(0, 2)) });
     syncNode(node).deliver('n3', { type: 'COMMIT-LD', zxid: z(0, 1) });
@@ -260,7 +260,7 @@ describe('phase 3, broadcast', () => {
     expect(greedy.volatile.delivered).toBe(2);
   });
 
-  it('ℓ.3.4: its ACK-LD acknowledges all that it was given', () => {
+  it('ℓ.3.4: a late follower’s ACK-LD acknowledges its whole history', () => {
     const c = established({}, ['n1', 'n2', 'n3', 'n4', 'n5']);
     const ref = write(c, 1, 'n5');
     sync(c, 'n5');
@@ -270,7 +270,7 @@ describe('phase 3, broadcast', () => {
     expect(c.node('n5').answerTo(ref)?.kind).toBe('reply');
   });
 
-  it('nobody but an established leader takes requests', () => {
+  it('only an established leader accepts requests', () => {
     const c = established();
     const ref = write(c, 1, 'n1');
     expect(c.node('n1').answerTo(ref)).toMatchObject({ kind: 'redirect', value: 'n3' });
@@ -282,7 +282,7 @@ describe('phase 3, broadcast', () => {
   });
 });
 
-describe('what a fault-free transaction costs', () => {
+describe('cost of a fault-free transaction', () => {
   const WRITES = 10;
 
   function run(nodes: number): RunResult {
@@ -306,7 +306,7 @@ describe('what a fault-free transaction costs', () => {
 
   const PHASES = ['CEPOCH', 'NEWEPOCH', 'ACK-E', 'NEWLEADER', 'ACK-LD', 'COMMIT-LD', 'PROPOSE', 'ACK', 'COMMIT'];
 
-  it.each([3, 5, 7])('%i nodes: 3 (n − 1) messages each, and 6 (n − 1) once to establish the epoch', (n) => {
+  it.each([3, 5, 7])('%i nodes: 3 (n − 1) messages per transaction, and 6 (n − 1) to establish the epoch', (n) => {
     const counts: Record<string, number> = {};
     for (const { kind, name } of run(n).trace!.events()) {
       if (kind === 'send' && PHASES.includes(name!)) counts[name!] = (counts[name!] ?? 0) + 1;
@@ -316,7 +316,7 @@ describe('what a fault-free transaction costs', () => {
     expect(counts).toEqual({ ...once, ...each });
   });
 
-  it('two message delays to the commit at the leader, three at a follower; four from client to client', () => {
+  it('two message delays to commit at the leader, three at a follower, and four from request to reply', () => {
     const { history, trace } = run(5);
     const sent = (type: string) => [...trace!.events()].filter(({ kind, name }) => kind === 'send' && name === type);
     const heard = [...trace!.events()].filter(({ kind, name }) => kind === 'deliver' && name === 'COMMIT');

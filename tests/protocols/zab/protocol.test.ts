@@ -5,15 +5,15 @@ import type { Zab } from '../../../protocols/zab/protocol.js';
 import { runScenario, scenarioNamed, simulationConfig, withSettings, type Scenario } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 
-// Every planted bug in its scenario, with and without: tests/scenarios/catalogue-bugs.test.ts.
+// tests/scenarios/catalogue-bugs.test.ts runs each planted bug's scenario with and without the bug.
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);
-  if (found.kind !== 'scenario') throw new Error(`${name} is no scenario`);
+  if (found.kind !== 'scenario') throw new Error(`${name} is not a scenario`);
   return found;
 }
 
-describe('what scenarios are there to show', () => {
+describe('the scenarios match their descriptions', () => {
   it.each([
     ['zab/happy-path', 'became-leader', 1, 1],
     ['zab/leader-crash', 'became-leader', 3, 5],
@@ -31,14 +31,14 @@ describe('what scenarios are there to show', () => {
     }
   });
 
-  it('nodes with damaged disks halt, and say why', () => {
+  it('nodes with damaged disks halt and report the reason', () => {
     const config = simulationConfig(named('zab/damaged-disk'), { seed: '1', trace: 'events' });
     const halts = [...new Simulation(config).run().trace!.events()].filter(({ kind }) => kind === 'halt');
     expect(halts.map(({ node }) => node)).toEqual(['n2', 'n5']);
     expect(halts[0]?.why).toContain('the disk is damaged');
   });
 
-  it('leaders last where connections lose every fifth message, as long as it is soon sent again', () => {
+  it('leaders survive 20% message loss if retransmission is fast', () => {
     const lossy = withSettings(named('zab/late-followers'), { 'network.loss': '0.2' });
     const slow = withSettings(lossy, { 'network.retransmit': '200ms' });
     const verdicts = (scenario: Scenario) =>
@@ -55,7 +55,7 @@ describe('what scenarios are there to show', () => {
   });
 });
 
-describe('whatever goes wrong', () => {
+describe('under random faults', () => {
   it.each([
     ['zab/stormy', 25, ['installed-snapshot']],
     ['zab/zookeeper/stormy', 25, ['sent-diff', 'sent-trunc', 'sent-snap', 'truncated']],
@@ -63,7 +63,7 @@ describe('whatever goes wrong', () => {
     ['zab/late-followers', 10, ['sent-diff', 'sent-snap']],
     ['zab/stormy-sync', 10, []],
     ['zab/damaged-disk', 10, []],
-  ])('%s: swarms of faults find nothing', (name, seeds, special) => {
+  ])('%s: swarm testing finds no violation', (name, seeds, special) => {
     const scenario = { ...named(name), until: seconds(2.5) };
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= seeds; seed++) {
@@ -99,13 +99,16 @@ describe('laws', () => {
     assertRunsPoisoned(short);
   });
 
-  it('one digest at both speeds, without disks', () => {
+  it('both execution modes give the same digest without disks', () => {
     const { disk: _, ...dry } = simulationConfig(named('zab/stormy'), { seed: '1', trace: 'events' });
     assertSameAtBothSpeeds({ ...dry, until: ms(1500) }, ['1']);
   });
 
-  it.each(['updates-epoch-first', 'acknowledges-unsynced'])('one digest at both speeds with %s', (bug) => {
-    const config = simulationConfig(named('zab/leader-crash'), { seed: '1', trace: 'events', bug });
-    assertSameAtBothSpeeds({ ...config, until: ms(1500), continueAfterViolation: true }, ['1']);
-  });
+  it.each(['updates-epoch-first', 'acknowledges-unsynced'])(
+    'both execution modes give the same digest with %s',
+    (bug) => {
+      const config = simulationConfig(named('zab/leader-crash'), { seed: '1', trace: 'events', bug });
+      assertSameAtBothSpeeds({ ...config, until: ms(1500), continueAfterViolation: true }, ['1']);
+    },
+  );
 });

@@ -8,7 +8,7 @@ const scripts = readdirSync(new URL('.', import.meta.url), { recursive: true, en
   .map((file) => file.replaceAll('\\', '/'))
   .sort();
 
-describe('every script is answered as it is written (npx splitbrain script -u tests/scripts/*/*.txt writes the answers)', () => {
+describe('every script produces its recorded output (update with: npx splitbrain script -u tests/scenarios/scripts/*/*.txt)', () => {
   it.each(scripts)('%s', (file) => {
     const text = textOf(file);
     const { text: answered, undecided } = runScript(text, { file });
@@ -17,7 +17,7 @@ describe('every script is answered as it is written (npx splitbrain script -u te
   });
 });
 
-it('has what it is about in its first line, and a source', () => {
+it('starts with a description and a source', () => {
   const bare = scripts.filter((file) => !/^# \S[^]*\n# Source: .+\.\n/.test(textOf(file)));
   expect(scripts.length).toBeGreaterThan(40);
   expect(bare).toEqual([]);
@@ -29,10 +29,18 @@ it.each([
     'ccf/former-candidate-double-vote.txt',
     'One Vote Per Term: n1 voted for n1 and then for n3',
   ],
-  ['skips-log-check', 'ccf/soft-rollback.txt', 'Leader Completeness: n2 leads term 3 without entry 2'],
-  ['commits-old-term-entries', 'ccf/fancy-election-2.txt', 'Leader Completeness: n4 leads term 4 without entry 2'],
+  [
+    'skips-log-check',
+    'ccf/soft-rollback.txt',
+    'Leader Completeness: n2 is the leader of term 3 but is missing entry 2',
+  ],
+  [
+    'commits-old-term-entries',
+    'ccf/fancy-election-2.txt',
+    'Leader Completeness: n4 is the leader of term 4 but is missing entry 2',
+  ],
   ['commits-past-new-entries', 'ccf/suffix-collision-1.txt', 'State Machine Safety: at index 3'],
-])('the planted bug %s shows in %s', (bug, file, broken) => {
+])('the planted bug %s is detected by %s', (bug, file, broken) => {
   const text = textOf(file).replace('protocol: raft', `protocol: raft\nbug: ${bug}`);
   const { text: answered, difference } = runScript(text, { file });
   expect(difference).not.toBeNull();

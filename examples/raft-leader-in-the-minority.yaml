@@ -6,8 +6,8 @@
 
 name: my/leader-in-the-minority
 protocol: raft
-summary: The leader and one follower are cut off from the other three, then its clock jumps.
-teaches: Two nodes may both think that they lead; only one of them has a majority.
+summary: The leader and one follower are partitioned from the other three nodes, then the new leader's clock jumps.
+teaches: Two nodes can both believe that they are the leader, but only one of them has a majority.
 
 nodes: 5
 options:
@@ -38,7 +38,7 @@ faults:
       isolate: [leader, { random: 1, of: { not: leader } }]
     at: 2s
     for: 1500ms
-  # Half a second after the next election, wherever that is.
+  # Half a second after the next election, on whichever node wins it.
   - do: clock
     target: subject
     jump: -2s
@@ -50,5 +50,5 @@ progress: 1500ms
 until: 8s
 swarm:
   families: [crash, pause, partition, link]
-  # A crash may lose or tear what is not synced.
+  # A crash can lose or tear unsynced writes.
   disk: true

@@ -1,15 +1,15 @@
-// Elections of Raft without messages of leaders: a request for a vote and its answer are one step.
+// Raft elections without AppendEntries. A vote request and its reply form a single step.
 module raft_election {
   pure val NODES = Set("n1", "n2", "n3")
 
   var term: str -> int
   var role: str -> str
-  // In this term; "" for nobody.
+  // The vote in the current term; "" if there is none.
   var vote: str -> str
   var votes: str -> Set[str]
-  // Of the last entry in the log: a leader begins its term with an entry.
+  // The term of the last log entry. A leader appends an entry at the start of its term.
   var lastLogTerm: str -> int
-  // Requests that have not arrived: (candidate, voter).
+  // Vote requests in flight: (candidate, voter).
   var asked: Set[(str, str)]
 
   action init = all {
@@ -43,7 +43,7 @@ module raft_election {
     val counted = if (grants) votes.get(candidate).union(Set(voter)) else votes.get(candidate)
     val wins = counted.size() >= 2
     if (theirs > ours) all {
-      // The answer names the later term, and the candidate follows.
+      // The reply carries the higher term, so the candidate becomes a follower.
       term' = term.set(candidate, theirs),
       role' = role.set(candidate, "follower"),
       vote' = vote.set(candidate, ""),
@@ -68,6 +68,6 @@ module raft_election {
   val oneLeaderATerm = NODES.forall(a => NODES.forall(b =>
     (role.get(a) == "leader" and role.get(b) == "leader" and term.get(a) == term.get(b)) implies a == b))
 
-  // Not so: its counterexample is a run in which a second leader is elected.
+  // Deliberately false: its counterexample is a run in which a second leader is elected.
   val nobodyLeadsLater = NODES.forall(node => role.get(node) == "leader" implies term.get(node) <= 1)
 }

@@ -30,29 +30,25 @@ function problem(text: string): string {
 
 const changed = (from: string, to: string): string => good.replace(from, to);
 
-describe('a scenario in YAML', () => {
-  it('is read', () => expect(problem(good)).toBe('none'));
+describe('a YAML scenario', () => {
+  it('is parsed', () => expect(problem(good)).toBe('none'));
 
   it.each([
     [
       'an unknown protocol',
       changed('raft', 'rft'),
-      'f.yaml:3:11: protocol: there is no protocol "rft"; did you mean raft?',
+      'f.yaml:3:11: protocol: unknown protocol "rft"; did you mean raft?',
     ],
     ['an unknown key', changed('until:', 'untill:'), 'f.yaml:5:1: untill: unknown key "untill"; did you mean until?'],
     [
-      'an unknown key inside',
+      'an unknown nested key',
       changed('loss:', 'los:'),
       'f.yaml:7:3: network.los: unknown key "los"; did you mean loss?',
     ],
-    ['an unknown unit', changed('5s', '5parsec'), 'f.yaml:5:8: until: a duration such as 150ms'],
-    [
-      'a wrong type',
-      changed('nodes: 5', 'nodes: five'),
-      'f.yaml:4:8: nodes: a number or a list was expected, found "five"',
-    ],
-    ['too much', changed('0.01', '1.5'), 'f.yaml:7:9: network.loss: at most 1 was expected, found 1.5'],
-    ['an unknown fault', changed('do: crash', 'do: crahs'), 'f.yaml:11:10: faults.0.do: one of '],
+    ['an unknown unit', changed('5s', '5parsec'), 'f.yaml:5:8: until: expected a duration such as 150ms'],
+    ['a wrong type', changed('nodes: 5', 'nodes: five'), 'f.yaml:4:8: nodes: expected a number or a list, got "five"'],
+    ['a value out of range', changed('0.01', '1.5'), 'f.yaml:7:9: network.loss: expected at most 1, got 1.5'],
+    ['an unknown fault', changed('do: crash', 'do: crahs'), 'f.yaml:11:10: faults.0.do: expected one of '],
     [
       'an unknown distribution',
       changed('uniform', 'unifrom'),
@@ -64,40 +60,44 @@ describe('a scenario in YAML', () => {
       'f.yaml:9:44: clients.operations.0.request: unknown request "reed"',
     ],
     [
-      'an unknown request to leave out',
+      'an unknown request in leaveOut',
       changed('model: kv', 'model: kv, leaveOut: [raed]'),
       'f.yaml:12:58: check.leaveOut.0: unknown request "raed"',
     ],
     ['an unknown model', changed('model: kv', 'model: kw'), "f.yaml:12:43: check.model: unknown model 'kw'"],
     [
-      'a wrong option',
+      'an invalid option value',
       `${good}options: {preVote: yes please}\n`,
-      'f.yaml:13:20: options.preVote: true or false was expected, found "yes please"',
+      'f.yaml:13:20: options.preVote: expected true or false, got "yes please"',
     ],
     [
       'an unknown option',
       `${good}options: {prevote: true}\n`,
       'f.yaml:13:11: options.prevote: unknown option "prevote"',
     ],
-    ['no protocol', changed('protocol: raft\n', ''), 'f.yaml:1:1: protocol is missing'],
-    ['a key twice', `${good}nodes: 3\n`, 'f.yaml:13:1: the key "nodes" is there twice'],
-    ['tabs', changed('  loss', '\tloss'), 'f.yaml:7:1: a tab indents this line'],
-    ['two documents', `${good}---\nname: x\n`, 'f.yaml:13:1: a second document begins here'],
-    ['a list', '- 1\n', 'f.yaml:1:1: a mapping was expected'],
-    ['nothing', '', 'f.yaml:1:1: a mapping was expected (name, protocol, nodes, until, …), found nothing'],
-    ['brackets without end', `${good}options: ${'['.repeat(5_000)}`, 'f.yaml:13:210: brackets nest deeper than 200'],
+    ['no protocol', changed('protocol: raft\n', ''), 'f.yaml:1:1: protocol: required field is missing'],
+    ['a duplicate key', `${good}nodes: 3\n`, 'f.yaml:13:1: duplicate key "nodes"'],
+    ['tabs', changed('  loss', '\tloss'), 'f.yaml:7:1: this line is indented with a tab'],
+    ['two documents', `${good}---\nname: x\n`, 'f.yaml:13:1: expected one YAML document, but a second one starts here'],
+    ['a list', '- 1\n', 'f.yaml:1:1: expected a mapping'],
+    ['nothing', '', 'f.yaml:1:1: expected a mapping (name, protocol, nodes, until, …), got nothing'],
+    [
+      'deeply nested brackets',
+      `${good}options: ${'['.repeat(5_000)}`,
+      'f.yaml:13:210: brackets are nested more than 200 levels deep',
+    ],
     ['itself', `${good}options: &o {preVote: *o}\n`, 'f.yaml:13:'],
     [
-      'a key that would be lost',
+      'a __proto__ key',
       `${good}options: {__proto__: 1}\n`,
-      'f.yaml:13:22: options.__proto__: a key named "__proto__" cannot be used',
+      'f.yaml:13:22: options.__proto__: the key "__proto__" is not allowed',
     ],
-    ['a number that is none', changed('0.01', '.nan'), 'f.yaml:7:9: network.loss: a number was expected, found NaN'],
-  ])('with %s is refused where it stands', (_, text, message) => {
+    ['a NaN', changed('0.01', '.nan'), 'f.yaml:7:9: network.loss: expected a number, got NaN'],
+  ])('with %s is rejected with its position', (_, text, message) => {
     expect(problem(text)).toContain(message);
   });
 
-  it('tells all its problems, from the top down', () => {
+  it('reports all problems in file order', () => {
     const text = changed('nodes: 5', 'nodes: five').replace('0.01', '7').replace('raft', 'raft # x');
     expect(
       problem(text)
@@ -106,12 +106,12 @@ describe('a scenario in YAML', () => {
     ).toEqual(['4', '7']);
   });
 
-  it('does not grow without bounds through aliases', () => {
+  it('limits alias expansion', () => {
     const levels = Array.from({ length: 12 }, (_, i) => `b${i + 1}: &b${i + 1} [${Array(9).fill(`*b${i}`).join()}]`);
-    expect(problem(`b0: &b0 [x]\n${levels.join('\n')}\n`)).toContain('aliases that stand for too much');
+    expect(problem(`b0: &b0 [x]\n${levels.join('\n')}\n`)).toContain('aliases expand to too much data');
   });
 
-  it('never fails but with a place, whatever was done to it', () => {
+  it('fails only with a position, however it is mutated', () => {
     const strange = fc.constantFrom(
       '[',
       '{',
@@ -143,16 +143,16 @@ describe('a scenario in YAML', () => {
     );
   });
 
-  it('cut off in the middle of something is asked whether it was', () => {
+  it('suggests truncation if the file ends in the middle of a value', () => {
     const cut = 'name: mine\nfaults:\n  - { do: crash, whom: n1, at: 5';
     expect(() => readYamlScenario(cut, 'mine.yaml')).toThrow(
-      expect.objectContaining({ hint: 'the file ends there: was it cut off?' }),
+      expect.objectContaining({ hint: 'the error is at the end of the file; is the file truncated?' }),
     );
     expect(() => readYamlScenario(`${cut}\nmore: 1\n`, 'mine.yaml')).toThrow(
       expect.objectContaining({ hint: undefined }),
     );
   });
-  it('cut off anywhere is read or refused with a place', () => {
+  it('is parsed or rejected with a position, wherever it is truncated', () => {
     for (let length = 0; length < good.length; length += 3) {
       expect(problem(good.slice(0, length))).toMatch(/^(none|f\.yaml:\d+:\d+: )/);
     }
@@ -163,17 +163,17 @@ describe('--set', () => {
   const scenario = catalogue.find(({ name }) => name === 'raft/leader-crash') as Scenario;
   it.each([
     ['netwrk.loss', '0.1', /unknown key "netwrk"; did you mean network\?/],
-    ['network.loss', 'much', /network\.loss: a number was expected, found "much"/],
-    ['clients.operations.0.weight', '0', /weight: more than 0 was expected, found 0/],
-    ['faults.9.at', '1s', /there is no place "faults\.9\.at"/],
-    ['name.x', '1', /there is no place "name\.x"/],
-    ['__proto__.x', '1', /there is no place/],
-    ['until', '-1s', /cannot be negative/],
-    ['options.preVote', '1', /options\.preVote: true or false was expected, found 1/],
-  ])('%s=%s is refused', (path, value, message) => {
+    ['network.loss', 'much', /network\.loss: expected a number, got "much"/],
+    ['clients.operations.0.weight', '0', /weight: expected more than 0, got 0/],
+    ['faults.9.at', '1s', /cannot set "faults\.9\.at": expected a list index below 1, got "9"/],
+    ['name.x', '1', /cannot set "name\.x": the parent of "x" is not a mapping or a list/],
+    ['__proto__.x', '1', /cannot set "__proto__\.x": "__proto__" is not a valid key/],
+    ['until', '-1s', /expected a non-negative duration/],
+    ['options.preVote', '1', /options\.preVote: expected true or false, got 1/],
+  ])('%s=%s is rejected', (path, value, message) => {
     expect(() => withSettings(scenario, { [path]: value })).toThrow(message);
   });
-  it('never fails but with a UsageError', () => {
+  it('throws only UsageError', () => {
     const part = fc.oneof(
       fc.constantFrom('network', 'loss', 'faults', '0', 'clients', 'constructor', 'options', 'nodes'),
       fc.string(),
@@ -191,16 +191,16 @@ describe('--set', () => {
   });
 });
 
-describe('the nearest name', () => {
+describe('the hint for an unknown name', () => {
   it.each([
     ['rft', ['raft', 'paxos'], 'did you mean raft?'],
     ['leader-crash', ['raft/leader-crash', 'raft/pre-vote'], 'did you mean raft/leader-crash?'],
-    ['zzzzzzzz', ['raft', 'paxos'], 'known: raft, paxos'],
-    ['x', [], 'there are none'],
+    ['zzzzzzzz', ['raft', 'paxos'], 'available: raft, paxos'],
+    ['x', [], 'none are defined'],
     [
       'zzzzzzzz',
       Array.from({ length: 20 }, (_, i) => `${i % 2 === 0 ? 'raft' : 'paxos'}/${i}`),
-      'known: raft/…, paxos/… (`splitbrain list` shows all 20)',
+      'available: raft/…, paxos/… (`splitbrain list` shows all 20)',
     ],
-  ])('to %s', (name, known, hint) => expect(nearest(name, known)).toBe(hint));
+  ])('such as %s', (name, known, hint) => expect(nearest(name, known)).toBe(hint));
 });

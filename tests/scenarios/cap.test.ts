@@ -33,13 +33,13 @@ describe('the class of a store', () => {
     ['depends on the bound', [seen(some, some, true, { reads: all, writes: all })]],
   ])('%s', (name, observed) => expect(classOf(observed)).toBe(name));
 
-  it('counts who was never asked as not answered', () => {
+  it('treats a store that received no requests as unavailable', () => {
     expect(classOf([seen({ asked: 0, ok: 0, failed: 0 }, all, true)])).toBe('neither');
   });
 });
 
 describe('availability', () => {
-  // Two nodes: clients 1 and 3 ask the first, 2 and 4 the second.
+  // // With two nodes, clients 1 and 3 use the first and clients 2 and 4 the second.
   const line = (
     index: number,
     time: number,
@@ -66,7 +66,7 @@ describe('availability', () => {
   ];
   const period = { from: 0, to: 1_000 };
 
-  it('tells answers in time, errors and silence apart, by the node that was asked', () => {
+  it('distinguishes timely replies, errors and timeouts for each node', () => {
     expect(availability(history, period, 500, 2, [0])).toEqual({
       reads: { asked: 2, ok: 0.5, failed: 0.5 },
       writes: { asked: 0, ok: 0, failed: 0 },
@@ -76,13 +76,13 @@ describe('availability', () => {
     expect(availability(history, { from: 125, to: 1_000 }, 500, 2, [0]).reads).toEqual({ asked: 1, ok: 0, failed: 1 });
   });
 
-  it('counts what was asked on one side about keys that were written on the other', () => {
+  it('counts requests on one side for keys that the other side wrote', () => {
     expect(askedAcross(history, period, 2, [0], [1])).toBe(2);
     expect(askedAcross(history, period, 2, [1], [0])).toBe(0);
   });
 });
 
-describe('what is left after the healing', () => {
+describe('the state after healing', () => {
   const read = (
     index: number,
     after: number,
@@ -98,7 +98,7 @@ describe('what is left after the healing', () => {
     { index: index + 1, time: index, type: 'ok', process: 9, f: 'append', key: 'x', value },
   ];
 
-  it('acknowledged elements that no list holds are lost', () => {
+  it('counts acknowledged elements that are in no list as lost', () => {
     const lists = { add: 'append', read: 'read' } as const;
     const history = [...appended(0, 1), ...appended(2, 2), ...read(4, 10, 1, 'n1', [2])];
     expect(lossesIn(history, lists)).toEqual({ acknowledged: 2, lost: 1 });
@@ -111,7 +111,7 @@ describe('what is left after the healing', () => {
     expect(lossesIn(puts.slice(0, 4), { add: 'put', read: 'get' })).toEqual({ acknowledged: 2, lost: 2 });
   });
 
-  it('the last answer that was not the final one tells how long it took', () => {
+  it('measures convergence up to the last read of a non-final value', () => {
     const reads = [...read(0, 10, 1, 'n1', 7), ...read(2, 20, 2, 'n2', 6), ...read(4, 30, 2, 'n2', 7)];
     expect(convergenceIn(reads, HEAL_AT)).toBe(20);
     expect(convergenceIn(reads.slice(0, 4), HEAL_AT)).toBe(null);
@@ -123,7 +123,7 @@ describe('what is left after the healing', () => {
   });
 });
 
-describe('what is given up when all is well', () => {
+describe('the PACELC class', () => {
   it.each<[ElseClass, number, number, boolean]>([
     ['L', 0, 0.1, true],
     ['C', 2, 0, false],
@@ -132,12 +132,12 @@ describe('what is given up when all is well', () => {
   ])('%s', (name, reads, writes, refuted) => expect(elseClassOf(reads, writes, refuted)).toBe(name));
 });
 
-it('percents are rounded down, and no double makes one less of them', () => {
+it('percentages are rounded down without floating-point errors', () => {
   for (let ok = 0; ok <= 100; ok++) expect(percentAnswered({ asked: 100, ok: ok / 100, failed: 0 })).toBe(ok);
   expect(percentAnswered({ asked: 1_000, ok: 0.999, failed: 0 })).toBe(99);
 });
 
-it('the worst seed counts, of those in which something was asked', () => {
+it('the worst seed that had requests counts', () => {
   const none: Answered = { asked: 0, ok: 0, failed: 0 };
   const one = { reads: all, writes: none };
   const other = { reads: some, writes: all };
@@ -149,7 +149,7 @@ it('the worst seed counts, of those in which something was asked', () => {
 });
 
 describe('cuts', () => {
-  it.each(CUTS)('%s: everybody is on a side, and the leader where it should be', (name) => {
+  it.each(CUTS)('%s: every node is on a side, and the leader is on the intended one', (name) => {
     for (const leader of [-1, 0, 2, 3]) {
       const { sides, nodes, oneWay } = cutOf(name, leader);
       expect(oneWay).toBe(name === 'one-way');
@@ -168,13 +168,13 @@ describe('measured', () => {
     const store = capStores.find(
       (one) => one.protocol.name === name && one.configuration === (configuration ?? one.configuration),
     )!;
-    // One of quorum replication is looked at twice.
+    // // One quorum configuration is used by two tests.
     const report = measured.get(store) ?? measureCap(store, ['1'], () => undefined);
     measured.set(store, report);
     return report;
   };
 
-  it('the control is always there and refuted by every cut, and pays nothing when all is well', () => {
+  it('the control is always available, fails under every partition, and waits for no other node', () => {
     const control = reportOf('control');
     expect([control.class, control.pacelc.class]).toEqual(['AP', 'L']);
     for (const { verdict, evidence, contended } of control.cuts) {
@@ -184,7 +184,7 @@ describe('measured', () => {
     }
   });
 
-  it('ABD is CP, and answers on the larger side alone; a request waits for two round trips', () => {
+  it('ABD is CP, answers only on the majority side, and needs two round trips per request', () => {
     const abd = reportOf('abd');
     expect([abd.class, abd.pacelc.class]).toEqual(['CP', 'C']);
     const [larger, smaller] = abd.cuts[0]!.bySide;
@@ -200,25 +200,25 @@ describe('measured', () => {
     expect(abd.pacelc.readSlope).toBeCloseTo(4, 1);
   });
 
-  it('majorities without write-back answer no more than CP, and are refuted', () => {
+  it('majority quorums without write-back are no more available than CP, and not linearizable', () => {
     expect(reportOf('quorum', 'R and W majorities').class).toBe('neither');
     expect(reportOf('quorum', 'R = 1, W = 1').class).toBe('AP');
   });
 
-  it('siblings lose nothing that was acknowledged on either side; registers say why they are not counted', () => {
+  it('siblings lose no acknowledged write; registers explain why losses are not counted', () => {
     const siblings = reportOf('quorum', 'R = 1, W = 1');
     expect(siblings.losses!.acknowledged).toBeGreaterThan(150);
     expect(siblings.losses!.lost).toBe(0);
     expect(reportOf('abd')).toMatchObject({ losses: null, lossesBy: expect.stringContaining('consensus') as string });
   });
 
-  it('two primaries lose what one of them acknowledged', () => {
+  it('two primaries lose writes that one of them acknowledged', () => {
     const report = reportOf('primary-backup', 'asynchronous, automatic failover');
     expect(report.losses!.lost).toBeGreaterThan(0);
     expect(report.losses!.acknowledged).toBeGreaterThan(report.losses!.lost);
   });
 
-  it('the page shows every cut, and why each was refuted', () => {
+  it('the HTML report shows every partition with its counterexample', () => {
     const page = capPage([reportOf('control')]);
     expect(page.match(/class="cut"/g)).toHaveLength(CUTS.length);
     expect(page.match(/<pre>not linearizable|<pre>✗ not linearizable/g)).toHaveLength(CUTS.length);

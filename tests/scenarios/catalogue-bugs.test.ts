@@ -7,11 +7,11 @@ const bugs = protocols.flatMap((protocol) =>
 );
 
 describe.each(bugs)('$protocol.name with $bug', ({ protocol, bug, property, scenario }) => {
-  it(`breaks ${property} in ${scenario} with every seed`, () => {
+  it(`violates ${property} in ${scenario} with every seed`, () => {
     const shows = named(scenario);
     expect(shows.protocol).toBe(protocol);
     expect(runs(shows, bug).map(({ violations }) => violations[0]?.property)).toEqual(SEEDS.map(() => property));
-    // Without it, with the same seeds, nothing breaks: catalogue.test.ts sees to what a scenario expects.
+    // // catalogue.test.ts checks that the same seeds give the expected outcome without the bug.
     expect(shows.expects ?? 'ok').toBe('ok');
   });
 });

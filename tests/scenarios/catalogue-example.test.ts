@@ -13,7 +13,7 @@ const text = readFileSync(new URL(NAME, root), 'utf8');
 describe(NAME, () => {
   const scenario = readYamlScenario(text, NAME);
 
-  it('runs, and does what it says', () => {
+  it('runs and injects the faults that it describes', () => {
     for (const seed of ['1', '2', '3', '4', '5']) {
       const { verdict, violations, result } = runScenario(scenario, { seed, trace: 'events' });
       expect(verdict, `seed ${seed}: ${JSON.stringify(violations)}`).toBe('ok');
@@ -23,12 +23,12 @@ describe(NAME, () => {
     }
   });
 
-  it('can be fuzzed, with the families that it names', () => {
+  it('can be fuzzed with its fault families', () => {
     const drawn = new Set(Array.from({ length: 30 }, (_, seed) => drawSwarm(scenario, `${seed}`).drawn).flat());
     expect([...drawn].sort()).toEqual(['crash', 'link', 'partition', 'pause']);
   });
 
-  it('tells editors its schema, which is there', () => {
+  it('points editors to an existing JSON Schema', () => {
     const [, path] = /^# yaml-language-server: \$schema=(.*)$/m.exec(text)!;
     const schema = JSON.parse(readFileSync(new URL(path!, new URL(NAME, root)), 'utf8')) as { title: string };
     expect(schema.title).toContain('scenario');
@@ -38,7 +38,7 @@ describe(NAME, () => {
 describe('docs/reference/scenarios.md', () => {
   const docs = readFileSync(new URL('docs/reference/scenarios.md', root), 'utf8');
 
-  it('says something of every field, fault and family', () => {
+  it('mentions every field, fault and fault family', () => {
     const faults = fault.options.map(({ shape }) => [...shape.do.values][0]!);
     for (const word of [...Object.keys(scenarioSchema.shape), ...faults, ...FAULT_FAMILIES]) {
       expect(docs, word).toContain(`\`${word}\``);
@@ -48,13 +48,13 @@ describe('docs/reference/scenarios.md', () => {
 
 const page = (name: string): string => readFileSync(new URL(`docs/reference/${name}`, root), 'utf8');
 
-it('docs/guides/experiments.md has every experiment', () => {
+it('docs/guides/experiments.md lists every experiment', () => {
   const experiments = catalogue.filter(({ kind }) => kind === 'experiment').map(({ name }) => `\`${name}\``);
   expect(experiments.length).toBeGreaterThan(0);
-  expect(experiments.filter((name) => !page('experiments.md').includes(name))).toEqual([]);
+  expect(experiments.filter((name) => !page('../guides/experiments.md').includes(name))).toEqual([]);
 });
 
-it('docs/reference/planted-bugs.md names storms that there are, and bugs of their protocols', () => {
+it('docs/reference/planted-bugs.md lists every bug, and only storms that exist', () => {
   const rows = [...page('planted-bugs.md').matchAll(/^\| ([\w-]+) \| `([^`]+)` \|.*?\| `([^`]+)` \|/gm)];
   const bugs = protocols.flatMap((protocol) => Object.keys(protocol.bugs).map((bug) => `${protocol.name} ${bug}`));
   expect(rows.map(([, protocol, bug]) => `${protocol} ${bug}`).sort()).toEqual(bugs.sort());

@@ -17,14 +17,14 @@ const failing = ({ comparisons }: ExperimentReport): string[] =>
 describe('raft/election-times', () => {
   const FEW = { runs: 100, splitRuns: 400 };
 
-  it('meets the thesis, with fewer crashes and wider intervals', () => {
+  it('matches the thesis with fewer crashes and wider intervals', () => {
     const measured = report('raft/election-times', FEW);
     expect(failing(measured)).toEqual([]);
     expect(measured.comparisons.length).toBe(9);
     expect(measured.runs).toBeGreaterThan(3 * 400 + 6 * 100);
   });
 
-  it('is the same for the same seed, and another for another', () => {
+  it('depends only on the seed', () => {
     const few = { runs: 5, splitRuns: 5 };
     const { digest } = report('raft/election-times', few);
     expect(report('raft/election-times', few).digest).toBe(digest);
@@ -32,7 +32,7 @@ describe('raft/election-times', () => {
   });
 });
 
-describe('a trial of an election', () => {
+describe('an election trial', () => {
   const lan: ElectionTrial = {
     seed: '1',
     timeoutMsMin: 150,
@@ -49,11 +49,11 @@ describe('a trial of an election', () => {
       return electedAt === null ? Infinity : (electedAt - crashedAt) / 1000;
     }).sort((a, b) => a - b);
 
-  it('ends without a leader where time-outs are equal', () => {
+  it('elects no leader if all timeouts are equal', () => {
     expect(electionTrial({ ...lan, timeoutMsMax: 150 })).toMatchObject({ electedAt: null, electedTerm: null });
   });
 
-  it('takes seconds where the request has half of the 15 ms: the asymmetry matters', () => {
+  it('takes seconds if the 15 ms round trip is split evenly', () => {
     expect(downtimesMs({ requestMs: 7.5, replyMs: 7.5 })[20]).toBeGreaterThan(600);
     expect(downtimesMs({})[20]).toBeLessThan(350);
   });
@@ -64,50 +64,50 @@ describe('a trial of an election', () => {
     expect(mean(downtimesMs(wide))).toBeGreaterThan(mean(downtimesMs({ ...wide, shortLogs: [] })) + 5);
   });
 
-  it('needs a leader to begin with', () => {
+  it('throws if the first leader cannot be elected', () => {
     expect(() => electionTrial({ ...lan, shortLogs: ['n3', 'n4', 'n5'] })).toThrow('n1 was not elected in term 1');
   });
 });
 
 describe('two-generals/loss-against-confidence', () => {
-  it('meets p^k and what follows from it', () => {
+  it('matches p^k and the formulas derived from it', () => {
     const measured = report('two-generals/loss-against-confidence', { runs: 200 });
     expect(failing(measured)).toEqual([]);
     expect(measured.runs).toBe(27 * 200);
   });
 
-  it('is the same for the same seed', () => {
+  it('gives the same result for the same seed', () => {
     const digest = (): string => report('two-generals/loss-against-confidence', { runs: 3 }).digest;
     expect(digest()).toBe(digest());
   });
 });
 
 describe('intervals', () => {
-  it("Wilson's, by what is known of it", () => {
+  it('the Wilson interval satisfies its definition', () => {
     const z2 = Z_95 * Z_95;
     expect(wilson(0, 10, Z_95).from).toBe(0);
     expect(wilson(0, 10, Z_95).to).toBeCloseTo(z2 / (10 + z2), 12);
     expect(wilson(10, 10, Z_95).to).toBeCloseTo(1, 12);
-    // Its bounds are the probabilities of which the frequency is just z standard deviations away.
+    // // Its bounds are the probabilities from which the observed frequency is exactly z standard deviations away.
     const { from, to } = wilson(30, 100, Z_95);
     for (const p of [from, to]) expect(Math.abs(0.3 - p) / Math.sqrt((p * (1 - p)) / 100)).toBeCloseTo(Z_95, 9);
   });
 
-  it('of a frequency: exact for few hits, mirrored for few misses', () => {
-    // 1,000 trials at 0.1 %, by Poisson's law: more than 6 have 8e-5, more than 7 have 1e-5; none at all 37 %.
+  it('a frequency interval is exact for few hits, and mirrored for few misses', () => {
+    // // Poisson approximation for 1,000 trials at 0.1%: P(X > 6) = 8e-5, P(X > 7) = 1e-5, and P(X = 0) = 37%.
     expect(frequencyInterval(0.001, 1000)).toEqual({ from: 0, to: 0.007 });
     const { from, to } = frequencyInterval(0.999, 1000);
     expect(from).toBeCloseTo(0.993, 12);
     expect(to).toBe(1);
-    // On either side of where the bell curve takes over.
+    // // Test both sides of the switch to the normal approximation.
     const [exact, bell] = [frequencyInterval(0.1, 1110), frequencyInterval(0.1, 1112)];
     expect(exact.from).toBeCloseTo(bell.from, 2);
     expect(exact.to).toBeCloseTo(bell.to, 2);
   });
 
-  it('of the median, by order statistics', () => {
+  it('the median interval uses order statistics', () => {
     const sorted = Array.from({ length: 100 }, (_, i) => i + 1);
-    // 50 ∓ 9.8: the 40th and the 61st value.
+    // // 50 ± 9.8 gives the 40th and the 61st value.
     expect(medianInterval(sorted, Z_95)).toEqual({ from: 40, to: 61 });
   });
 });

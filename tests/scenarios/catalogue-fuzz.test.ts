@@ -13,7 +13,7 @@ function fuzz(scenario: Scenario, seed: number, bug?: string): ScenarioRun {
   });
 }
 
-/** The first property that breaks, and with which seed, from 1 on. */
+/** Returns the first failing seed, counting from 1, and the property that it violates. */
 function firstFound(scenario: Scenario, bug: string, seedsMax: number): { seed: number; property: string } | null {
   for (let seed = 1; seed <= seedsMax; seed++) {
     const [violation] = fuzz(scenario, seed, bug).violations;
@@ -26,7 +26,7 @@ const targets = catalogue.filter((entry): entry is Scenario => entry.kind === 's
 
 describe('swarms', () => {
   it.each(targets.map((scenario) => [scenario.name, scenario] as const))(
-    'find nothing in the correct %s',
+    'find no violation in the correct %s',
     (_, scenario) => {
       for (let seed = 1; seed <= 3; seed++) {
         const { verdict, violations, undecided } = fuzz(scenario, seed);
@@ -35,7 +35,7 @@ describe('swarms', () => {
     },
   );
 
-  // How many seeds find each: docs/reference/planted-bugs.md.
+  // // docs/reference/planted-bugs.md lists how many seeds find each bug.
   it.each([
     ['counts-votes-not-voters', 60],
     ['clears-vote-on-leader', 60],
@@ -51,7 +51,8 @@ describe('swarms', () => {
     expect(firstFound(named('raft/stormy'), bug, seedsMax)).not.toBeNull();
   });
 
-  // These need few nodes, an even number of them, or options and clocks that the usual storm of the protocol does not have.
+  // // These bugs need few nodes, an even number of nodes, or options and clocks that the protocol's standard storm
+  // lacks.
   it.each([
     ['raft/stormy-small', 'forgets-vote', 15],
     ['split-brain/stormy-small', 'half-is-enough', 5],
@@ -70,7 +71,7 @@ describe('swarms', () => {
   );
 });
 
-it('a clock may change its pace while its node is frozen', () => {
+it('a clock can change its drift while its node is paused', () => {
   const frozen = (driftPpm: number): Scenario['faults'] => [
     { do: 'pause', whom: 'all', at: 1_000_000, for: 1_000_000 },
     { do: 'clock', whom: 'all', driftPpm, at: 1_700_000, for: 600_000 },

@@ -6,17 +6,17 @@ import { isValueList, optionRuleOf } from '../../engine/protocol/valid-options.j
 import { protocols } from '../../scenarios/index.js';
 import { scenarioSchema } from '../../scenarios/schema/schema.js';
 
-/** What a scenario file may say, for editors: the fields of `defineScenario`, and the protocol by its name. */
+/** Builds the JSON Schema of scenario files: the fields of `defineScenario`, with `protocol` as a name. */
 function scenarioFileSchema(): string {
   const { properties, required, ...rest } = z.toJSONSchema(scenarioSchema, { io: 'input' });
   const protocol = {
     type: 'string',
     enum: protocols.map(({ name }) => name),
-    description: 'The protocol that runs, by its name: see `splitbrain list`',
+    description: 'The name of the protocol; see `splitbrain list`',
   };
   const schema = {
     ...rest,
-    title: 'A scenario of splitbrain',
+    title: 'A splitbrain scenario',
     properties: { protocol, ...properties },
     required: ['protocol', ...(required ?? [])],
     allOf: protocols.map(optionsCondition),
@@ -28,7 +28,7 @@ function scenarioFileSchema(): string {
   return `${JSON.stringify(schema, null, 2)}\n`;
 }
 
-/** Editors complete and check the options of the protocol that the file names. */
+/** Lets editors complete and validate the options of the protocol that the file names. */
 function optionsCondition({ name }: AnyProtocol): object {
   const options = { $ref: `#/$defs/${name}-options` };
   return {
@@ -54,11 +54,11 @@ function ruleSchema(rule: OptionRule | undefined): object {
 }
 
 describe('the JSON Schema of scenario files', () => {
-  it('is the one in docs/schema (npx vitest run tests/scenarios/catalogue-schema.test.ts -u writes it)', async () => {
+  it('matches docs/schema (update it with npx vitest run tests/scenarios/catalogue-schema.test.ts -u)', async () => {
     await expect(scenarioFileSchema()).toMatchFileSnapshot('../../docs/schema/scenario.schema.json');
   });
 
-  it('says of each field of a scenario what it is', () => {
+  it('covers every scenario field', () => {
     const schema = JSON.parse(
       readFileSync(new URL('../../docs/schema/scenario.schema.json', import.meta.url), 'utf8'),
     ) as {

@@ -13,7 +13,7 @@ import { named, runs } from './catalogue-runs.js';
 const scenarios = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario');
 const judgedBefore = new Map<string, readonly ScenarioRun[]>();
 
-/** The runs of a scenario as it stands in the catalogue, each made once. */
+/** Returns the memoized runs of a built-in scenario. */
 function runsOf(name: string): readonly ScenarioRun[] {
   const judged = judgedBefore.get(name) ?? runs(named(name));
   judgedBefore.set(name, judged);
@@ -25,15 +25,15 @@ function average(judged: readonly ScenarioRun[], mark: string): number {
 }
 
 describe('the catalogue', () => {
-  it('names everything once, and in the folder of its protocol', () => {
+  it('has unique names, each prefixed with its protocol', () => {
     const names = catalogue.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
-    // What is about all stores is in no one's folder, and outages are together.
+    // // Comparisons across stores and outages have their own prefixes.
     const own = catalogue.filter(({ name }) => !/^(compare|outages)\//.test(name));
     for (const { name, protocol } of own) expect(name.startsWith(`${protocol.name}/`), name).toBe(true);
   });
 
-  it('says what each is for', () => {
+  it('describes the purpose of each scenario', () => {
     for (const { name, summary, teaches } of catalogue) {
       expect(summary.length, name).toBeLessThan(140);
       expect(teaches, name).toBeTruthy();
@@ -41,25 +41,25 @@ describe('the catalogue', () => {
   });
 });
 
-/** Chance alone decides here: see below. */
+/** The outcome of these scenarios depends on the seed; they are tested below. */
 const BY_CHANCE = 'two-generals/lossy-messengers';
 
 describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))('%s', (name, scenario) => {
   if (name !== BY_CHANCE) {
-    it('ends as it says, whatever the seed', () => {
+    it('has its expected outcome with every seed', () => {
       for (const { seed, expected, violations, undecided } of runsOf(name)) {
         expect(expected, `seed ${seed}: ${undecided ?? ''} ${JSON.stringify(violations)}`).toBe(true);
       }
     });
   }
-  it('is the same at both speeds', () => {
+  it('gives the same run in both execution modes', () => {
     const [direct] = runsOf(name);
     const recorded = new Simulation({ ...simulationConfig(scenario, { seed: direct!.seed }), speed: 'recorded' }).run();
     expect(recorded.digest).toBe(direct!.result.digest);
   });
 });
 
-describe('each shows what it is there to show', () => {
+describe('scenarios demonstrate what they describe', () => {
   it.each([
     ['raft/happy-path', 'became-leader', 1, 1],
     ['raft/leader-crash', 'became-leader', 2, 10],
@@ -86,7 +86,7 @@ describe('each shows what it is there to show', () => {
     expect(times).toBeLessThanOrEqual(most);
   });
 
-  it('a deaf leader that does not check its quorum keeps everybody waiting', () => {
+  it('without CheckQuorum, a leader that receives no messages blocks all clients', () => {
     const duringFault = (quorum: boolean): number => {
       const scenario = withSettings(named('raft/deaf-leader'), { 'options.checkQuorum': String(quorum) });
       const { history } = runScenario(scenario, { seed: '1' }).result;
@@ -96,7 +96,7 @@ describe('each shows what it is there to show', () => {
     expect(duringFault(false)).toBe(0);
   });
 
-  it('without pre-vote the flapping link is back', () => {
+  it('without PreVote, a flapping link disrupts the leader again', () => {
     const scenario = withSettings(named('raft/pre-vote'), {
       'options.preVote': 'false',
       'options.checkQuorum': 'false',
@@ -104,12 +104,12 @@ describe('each shows what it is there to show', () => {
     expect(average(runs(scenario), 'became-leader')).toBeGreaterThan(5);
   });
 
-  it('lossy messengers part the generals in about one run of ten', () => {
+  it('with lossy messengers, the generals disagree in about one run in ten', () => {
     const generals = named(BY_CHANCE);
     const parted = Array.from({ length: 1000 }, (_, seed) => runScenario(generals, { seed: String(seed) })).filter(
       ({ verdict, violations }) => verdict === 'violation' && violations[0]?.property === 'coordinated attack',
     );
-    // 0.8³ · 0.2, within four standard deviations.
+    // // The expected rate is 0.8³ · 0.2, within four standard deviations.
     expect(Math.abs(parted.length / 1000 - 0.1024)).toBeLessThan(4 * Math.sqrt((0.1024 * 0.8976) / 1000));
   });
 });

@@ -22,13 +22,13 @@ describe('compare/leader-crash', () => {
   const measured = report(2);
   const [, calm, crash] = measured.tables as [Table, Table, Table];
 
-  it('costs what the papers say, loses nothing where nothing may be lost, and in the control does', () => {
+  it('matches the costs in the papers, and only the control loses writes', () => {
     expect(measured.comparisons.filter(({ holds }) => !holds)).toEqual([]);
     expect(measured.comparisons.length).toBe(4 * 8 + 6 + 5 + 1);
     expect(measured.runs).toBe(8 * 2 + 2 * (8 + 6));
   });
 
-  it('shows every store, and says why where losses cannot be counted', () => {
+  it('lists every store, and explains where losses cannot be counted', () => {
     const lost = column(crash, 'acknowledged appends lost');
     expect([...lost.keys()]).toEqual(comparedStores.map(({ name }) => name));
     expect(lost.get('raft')).toMatch(/^0 of [67]\d\d$/);
@@ -36,28 +36,28 @@ describe('compare/leader-crash', () => {
     expect(lost.get('primary-backup, asynchronous')).toMatch(/^[1-9]\d* of [67]\d\d$/);
   });
 
-  it('has sane figures: no syncs without disks, no pause without a leader', () => {
+  it('gives plausible results: no syncs without disks, and no outage without a leader', () => {
     const syncs = column(calm, 'syncs');
     expect(syncs.get('viewstamped-replication')).toBe('0.0 ± 0.0');
-    // Every node syncs a transaction once; followers that are sent several at once, once for all.
+    // // Every node syncs each transaction once, but a follower syncs a batch of transactions together.
     expect(parseFloat(syncs.get('zab')!)).toBeGreaterThan(4);
     expect(parseFloat(syncs.get('zab')!)).toBeLessThan(5.1);
-    const pause = column(crash, 'no answer at all, ms');
+    const pause = column(crash, 'total outage, ms');
     expect(parseFloat(pause.get('raft')!)).toBeGreaterThan(100);
     expect(parseFloat(pause.get('raft')!)).toBeLessThan(1_000);
     expect(parseFloat(pause.get('abd')!)).toBeLessThan(100);
   });
 
-  it('is the same for the same seed', () => {
+  it('gives the same result for the same seed', () => {
     expect(report(1, '2').digest).toBe(report(1, '2').digest);
   });
 });
 
-describe('what is measured at a crash', () => {
+describe('the crash measurements', () => {
   const course = courseOf(storeNamed('raft'), 'append', 'figures');
   const result = new Simulation(course.config).run();
 
-  it('counts an acknowledged append that nobody finds', () => {
+  it('count an acknowledged append that is missing from the final reads', () => {
     expect(lossesOf(result).lost).toBe(0);
     const last = result.history.findLast(
       ({ type, f, value }) => type === 'ok' && f === 'read' && Array.isArray(value),
@@ -68,18 +68,18 @@ describe('what is measured at a crash', () => {
     expect(lossesOf({ ...result, history }).lost).toBe(1);
   });
 
-  it('refuses to call lost what nobody has looked for', () => {
+  it('throw if a key had no final read', () => {
     const history = result.history.slice(0, -2);
-    expect(() => lossesOf({ ...result, history })).toThrow('was not read');
+    expect(() => lossesOf({ ...result, history })).toThrow('there was no final read');
   });
 
-  it('refuses to measure a crash that did not happen', () => {
+  it('throw if no node crashed', () => {
     const { config, crashAt } = courseOf(storeNamed('raft'), 'write', 'figures');
     const calm = new Simulation({ ...config, faults: [] }).run();
     expect(() => outageOf(calm, crashAt)).toThrow('no leader to crash');
   });
 
-  it('sees a stale read', () => {
+  it('detect a stale read', () => {
     const writes = new Simulation(courseOf(storeNamed('raft'), 'write', 'figures').config).run();
     expect(isLinearizable(writes)).toBe(true);
     const read = writes.history.findLast(({ type, f }) => type === 'ok' && f === 'read')!;

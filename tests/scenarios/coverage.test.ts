@@ -61,11 +61,11 @@ const outcome = (more: object): unknown => {
 describe('an invariant', () => {
   const script = writeThenRead(100);
   const disabled = ['ok', 'Stays Small: options.isStrict is false'];
-  it('is checked where it applies', () => {
+  it('is checked when it applies', () => {
     expect(outcome({})).toEqual(['ok']);
     expect(outcome({ script })).toEqual(['violation']);
   });
-  it('that an option disables is listed, and leaves the verdict alone', () => {
+  it('is listed as not checked if an option disables it, without changing the verdict', () => {
     expect(outcome({ script, options: { isStrict: false } })).toEqual(disabled);
     expect(outcome({ script, nodeOptions: { n1: { isStrict: false } } })).toEqual(disabled);
   });
@@ -73,7 +73,7 @@ describe('an invariant', () => {
     const faults = [{ do: 'upgrade', whom: 'n1', at: 1, options: { isStrict: false } }];
     expect(outcome({ script, faults })).toEqual(disabled);
   });
-  it('without input is listed', () => {
+  it('is listed as not checked if it had no input', () => {
     expect(outcome({ script: [read] })).toEqual(['ok', 'Stays Small: nothing was written']);
   });
 });
@@ -84,24 +84,24 @@ describe('a consistency check', () => {
     ['there are no clients', { script: [] }],
     ['no request is answered', { options: { answers: false } }],
     ['nothing is read', { script: writeThenRead(1).slice(0, 1) }],
-    ['all requests are left out', { check: { ...check, leaveOut: ['read', 'write'] } }],
+    ['all requests are excluded', { check: { ...check, leaveOut: ['read', 'write'] } }],
     ['writes have no arguments', { script: ['write', 'read'].map((request) => ({ at: 0, client: 'c1', request })) }],
   ])('is undecided if %s', (_, more) => {
     const { verdict, undecided } = run({ check, ...more });
     expect([verdict, undecided]).toEqual(['undecided', expect.stringMatching(/^linearizable was not checked: /)]);
   });
-  it('that may lack input is only listed', () => {
+  it('does not make the run undecided with requireInput: false', () => {
     const more = { check: { ...check, requireInput: false }, options: { answers: false } };
     expect(outcome(more)).toEqual(['ok', expect.stringMatching(/^linearizable: /)]);
   });
-  it('refutes a store that answers every read with undefined', () => {
+  it('rejects a store that answers every read with undefined', () => {
     const onRequest = {
       ...cell.onRequest,
       read: (node: Node<Cell>, { ref }: Request<Cell, 'read'>) => node.reply(ref, undefined as never),
     };
     expect(outcome({ check, protocol: { ...cell, onRequest } })).toEqual(['violation']);
   });
-  it('that a measured history disables is only listed', () => {
+  it('is listed as not checked with history: measured', () => {
     expect(outcome({ check, history: 'measured' })).toEqual(['ok', expect.stringMatching(/^linearizable: history is/)]);
   });
 });
@@ -123,7 +123,7 @@ describe('a property', () => {
     [{ property: 'total order', deliver: wrote, message: 'id' }, 'no mark "wrote" has the field "id"'],
     [{ property: 'no lost update', read: 'read' }, 'no update followed a read'],
     [{ property: 'conservation', request: 'audit', total: 1 }, 'no audit returned all balances'],
-  ])('without input is undecided: %j', (property, reason) => {
+  ])('is undecided without input: %j', (property, reason) => {
     expect(outcome({ properties: [property] })).toEqual(['undecided', `${property.property}: ${reason}`]);
   });
 
@@ -132,7 +132,7 @@ describe('a property', () => {
     { property: 'always', holds: { not: { event: 'fail', name: 'read' } } },
     { property: 'leadsTo', when: wrote, then: { event: 'ok' }, within: '100ms' },
     { property: 'total order', deliver: wrote, message: 'value' },
-  ])('that could have failed is checked: %j', (property) => {
+  ])('counts as checked if it could have failed: %j', (property) => {
     expect(outcome({ properties: [property] })).toEqual(['ok']);
   });
 });
@@ -147,7 +147,7 @@ describe('a campaign', () => {
     expect(whyCampaignUndecided(totals(idle, busy))).toBeNull();
     expect(totals(idle, busy)).toEqual(totals(busy, idle));
   });
-  it('is undecided if no seed had any', () => {
+  it('is undecided if no seed had input', () => {
     expect(whyCampaignUndecided(totals(idle, idle))).toMatch(/^linearizable was not checked in any run/);
   });
 });

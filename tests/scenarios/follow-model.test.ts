@@ -10,7 +10,7 @@ const trace = example('.itf.json');
 const mapping = example('.yaml');
 
 describe('the example', () => {
-  it('Raft elects as its model does', () => {
+  it('Raft conforms to its election model', () => {
     expect(followModel(trace, mapping)).toMatchObject({
       steps: 8,
       departure: null,
@@ -19,13 +19,13 @@ describe('the example', () => {
     });
   });
 
-  it('a planted bug departs where it shows', () => {
+  it('a planted bug diverges at the step that exposes it', () => {
     const { departure } = followModel(trace, mapping, { bug: 'skips-log-check' });
     expect(departure).toMatchObject({ step: 7, action: 'requestVote (candidate: n1, voter: n3)' });
     expect(departure!.differences).toContain('role of n1 is leader; in the model: candidate');
   });
 
-  it('so does an action that the protocol does not take, and an invariant that breaks', () => {
+  it('an impossible action and an invariant violation are divergences too', () => {
     const impatient = mapping.replace('{voter}>{candidate} RequestVoteReply', '{voter}>{candidate} AppendEntries');
     expect(followModel(trace, impatient).departure).toMatchObject({
       differences: expect.arrayContaining([expect.stringContaining('no such message is in flight')]) as string[],
@@ -49,18 +49,18 @@ describe('the example', () => {
 });
 
 describe('traces', () => {
-  it('name the action in a text, a record or a tuple', () => {
+  it('can name the action in a string, a record or a tuple', () => {
     const stepOf = (action: unknown) => readModelSteps(JSON.stringify({ states: [{ action }] }), 'x')[0];
     expect(stepOf('stand')).toMatchObject({ action: 'stand', picks: {} });
     expect(stepOf({ tag: 'Stand', value: { node: 'n1' } })).toMatchObject({ action: 'Stand', picks: { node: 'n1' } });
     expect(stepOf({ name: 'Stand', node: 'n1' })).toMatchObject({ action: 'Stand', picks: { node: 'n1' } });
     expect(stepOf({ '#tup': ['Stand', 'n1'] })).toMatchObject({ action: 'Stand', picks: { 1: 'n1' } });
     expect(() => readModelSteps('{"states": [{"x": 1}]}', 'x')).toThrow(
-      'does not say which action was taken: it has x',
+      'does not record which action was taken; its variables are x',
     );
   });
 
-  it('of TLC are read out of all that it prints', () => {
+  it('are extracted from the full output of TLC', () => {
     const printed = [
       'Error: Invariant OneLeader is violated.',
       'State 1: <Initial predicate>',
@@ -89,10 +89,10 @@ describe('traces', () => {
     expect(followModel(printed.replace('n1 :> 1', 'n1 :> 2'), how).departure!.differences).toEqual([
       'currentTerm of n1 is 1; in the model: 2',
     ]);
-    expect(() => readModelSteps(printed.replace('n2 :> 0)', 'n2 0)'), 'x')).toThrow('x:3: :> was expected');
+    expect(() => readModelSteps(printed.replace('n2 :> 0)', 'n2 0)'), 'x')).toThrow('x:3: expected :>');
   });
 
-  it('hold values of all kinds', () => {
+  it('can contain every kind of value', () => {
     const some = { tag: 'Some', value: { '#set': [{ '#bigint': '2' }, { '#tup': ['a', true] }] } };
     expect(readItfValue(some)).toEqual(new Set([2, ['a', true]]));
     expect(
@@ -104,7 +104,7 @@ describe('traces', () => {
     expect(readItfValue({ '#map': [['n1', { x: [] }]] })).toEqual(new Map([['n1', { x: [] }]]));
   });
 
-  it('are compared by what they say', () => {
+  it('are compared structurally', () => {
     const set = (...items: never[]) => new Set(items) as never;
     expect(isAsInModel(set('a' as never, 'b' as never), ['b', 'a'])).toBe(true);
     expect(isAsInModel(set('a' as never), ['b', 'a'])).toBe(false);
@@ -113,11 +113,17 @@ describe('traces', () => {
   });
 });
 
-it('a mapping that does not fit is refused with its place', () => {
+it('an invalid mapping is rejected with its position', () => {
   const refusal = (from: string, to: string) => () =>
     followModel(trace, mapping.replace(from, to), { mappingFile: 'm.yaml' });
-  expect(refusal('stand:', 'stood:')).toThrow('m.yaml does not say how stand is done (it knows stood, requestVote)');
-  expect(refusal('{voter}>{candidate}', '{votr}>{candidate}')).toThrow(/m.yaml:9:1: requestVote has no votr/);
-  expect(refusal('deliver {candidate}', 'delivr {candidate}')).toThrow(/m.yaml:8:1: there is no action delivr/);
-  expect(refusal('term: currentTerm', 'trem: currentTerm')).toThrow('the model has no variable trem');
+  expect(refusal('stand:', 'stood:')).toThrow(
+    'm.yaml has no mapping for the action stand (mapped actions: stood, requestVote)',
+  );
+  expect(refusal('{voter}>{candidate}', '{votr}>{candidate}')).toThrow(
+    /m.yaml:9:1: requestVote has no argument or variable votr/,
+  );
+  expect(refusal('deliver {candidate}', 'delivr {candidate}')).toThrow(/m.yaml:8:1: unknown action delivr/);
+  expect(refusal('term: currentTerm', 'trem: currentTerm')).toThrow(
+    'refers to the variable trem, which the model does not have',
+  );
 });

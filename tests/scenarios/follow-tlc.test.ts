@@ -4,7 +4,7 @@ import { readModelSteps } from '../../scenarios/model-trace/model-steps.js';
 
 const AT = 'line 9, col 3 to line 10, col 40 of module M';
 
-/** An error trace of TLC, from pairs of an action and the variables after it. */
+/** Builds a TLC error trace from pairs of an action and the resulting variables. */
 function tlc(initial: string, ...steps: readonly (readonly [action: string, variables: string])[]): string {
   const states = [
     ['Initial predicate', initial],
@@ -22,7 +22,7 @@ const NUMBERED = tlc('term = <<0, 0, 0>>', ['Stand(2)', 'term = <<0, 1, 0>>']);
 const AGREES = { departure: null, undecided: null };
 
 describe('numbered servers', () => {
-  it('are the nodes in order, also where TLC prints a function as a sequence', () => {
+  it('map to the nodes in order, even where TLC prints a function as a sequence', () => {
     expect(follow(NUMBERED)).toEqual({ ...AGREES, steps: 1, checked: ['term'], notChecked: [] });
     expect(follow(NUMBERED.replace('0, 1, 0', '9, 1, 5')).departure!.differences).toEqual([
       'currentTerm of n1 is 0; in the model: 9',
@@ -30,7 +30,7 @@ describe('numbered servers', () => {
     ]);
   });
 
-  it('are translated within values, but numbers that are compared with numbers are not', () => {
+  it('are translated inside values, except when compared with numbers', () => {
     const state = (term: string, vote: string, votes: string): string =>
       `term = <<${term}>>\n/\\ vote = <<${vote}>>\n/\\ votes = <<${votes}>>`;
     const trace = tlc(state('0, 0, 0', '0, 0, 0', '{}, {}, {}'), [
@@ -44,7 +44,7 @@ describe('numbered servers', () => {
 
   it('need names if they start at 0', () => {
     const trace = tlc('term = (0 :> 0 @@ 1 :> 0 @@ 2 :> 0)', ['Stand(1)', 'term = (0 :> 0 @@ 1 :> 1 @@ 2 :> 0)']);
-    expect(follow(trace)).toMatchObject({ departure: null, undecided: 'nothing was compared with term' });
+    expect(follow(trace)).toMatchObject({ departure: null, undecided: 'these variables were never compared: term' });
     expect(follow(trace, 'state: { term: currentTerm }\nnames: { 0: n1, 1: n2, 2: n3 }')).toMatchObject(AGREES);
   });
 });
@@ -59,7 +59,7 @@ describe('a variable that was never compared makes the verdict undecided', () =>
     ['the trace is a list of actions', 'Stand(n1)', 'the trace has no variables'],
   ])('%s', (_, trace, reason) => {
     expect(follow(trace)).toMatchObject({
-      ...{ departure: null, undecided: 'nothing was compared with term', checked: [] },
+      ...{ departure: null, undecided: 'these variables were never compared: term', checked: [] },
       notChecked: [{ check: 'term', reason: expect.stringContaining(reason) as string }],
     });
   });
@@ -67,7 +67,7 @@ describe('a variable that was never compared makes the verdict undecided', () =>
   it('even if another variable agrees', () => {
     const trace = always('index = <<0, 0, 0>>\n/\\ term = 9');
     const followed = follow(trace, 'state: { index: commitIndex, term: currentTerm }');
-    expect(followed).toMatchObject({ undecided: 'nothing was compared with term', checked: ['index'] });
+    expect(followed).toMatchObject({ undecided: 'these variables were never compared: term', checked: ['index'] });
   });
 
   it('the field is misspelled, and the model has only empty values', () => {
@@ -85,7 +85,9 @@ describe('a variable that was never compared makes the verdict undecided', () =>
   it('the mapping names no variable, or the trace has no steps', () => {
     expect(follow(NUMBERED, '').undecided).toBe('no variable was compared: mapping has no state section');
     expect(follow('# nothing\n', '').undecided).toBe('trace has no steps');
-    expect(followModel('Stand(n1)', 'protocol: raft\nactions: { Stand: null }').undecided).toContain('maps no action');
+    expect(followModel('Stand(n1)', 'protocol: raft\nactions: { Stand: null }').undecided).toContain(
+      'does not map any action',
+    );
   });
 });
 
@@ -116,40 +118,38 @@ describe('the output of TLC', () => {
     ['indented, without blank lines', `${states.join('\n')}\n2 states generated.`.replaceAll(/^/gm, '    ')],
     ['with a single variable', NUMBERED.replaceAll('/\\ ', '')],
     ['that ends in stuttering', tool + message('2218:4', '3: Stuttering')],
-  ])('is read %s', (_, text) => expect(readModelSteps(text, 'x')).toEqual(readModelSteps(NUMBERED, 'x')));
+  ])('is parsed %s', (_, text) => expect(readModelSteps(text, 'x')).toEqual(readModelSteps(NUMBERED, 'x')));
 
-  it('keeps the variables that -difftrace leaves out', () => {
+  it('keeps the variables that -difftrace omits', () => {
     const trace = tlc('term = <<0, 0, 0>>\n/\\ index = <<0, 0, 0>>', ['Stand(1)', 'term = <<1, 0, 0>>']);
     expect(follow(trace, 'state: { term: currentTerm, index: commitIndex }')).toMatchObject(AGREES);
   });
 
-  it('has escapes in strings, and model values that start with a digit', () => {
+  it('can contain string escapes, and model values that start with a digit', () => {
     const trace = tlc('x = 2PC\n/\\ y = "a\\"b"');
     expect(readModelSteps(trace, 'x')[0]!.state).toEqual({ x: '2PC', y: 'a"b' });
   });
 
-  it('may name the action in a variable', () => {
+  it('can name the action in a variable', () => {
     const trace = tlc('term = <<0>>\n/\\ last = <<"Init">>', ['Next', 'term = <<1>>\n/\\ last = <<"Stand", 1>>']);
     expect(follow(trace, 'state: { term: currentTerm }\naction: last')).toMatchObject({ ...AGREES, notChecked: [] });
   });
 
-  it('may be an initial state alone', () => {
+  it('can consist of only an initial state', () => {
     const trace = 'Error: Invariant Inv is violated by the initial state:\nterm = <<3, 0, 0>>\n';
     expect(follow(trace).departure).toMatchObject({ step: 0 });
   });
 
-  it('is followed up to a loop or a second trace, which are listed', () => {
+  it('is replayed up to a loop or a second trace, which are listed as not checked', () => {
     const followed = follow(tool + message('2122:4', `1: Back to state: <Reset ${AT}>`) + tool);
     const notChecked = [{ check: 'the step back to an earlier state' }, { check: '1 of 2 error traces' }];
     expect(followed).toMatchObject({ ...AGREES, steps: 1, notChecked });
   });
 
   it.each([
-    [message('2193:0', 'Model checking completed.'), 'x is output of TLC, but has no error trace'],
-    [tool.replace('0, 1, 0', '0, 1 0'), 'x:7: , was expected'],
-    [tlc('x = SUBSET {1}\n/\\ y = 1'), 'x:2: the end of the value was expected'],
-    ['Stand(n1 n2)', 'x:1: , was expected in the arguments of Stand(n1 n2)'],
-  ])('is refused with the line of the problem: %#', (text, why) =>
-    expect(() => readModelSteps(text, 'x')).toThrow(why),
-  );
+    [message('2193:0', 'Model checking completed.'), 'x is TLC output, but it contains no error trace'],
+    [tool.replace('0, 1, 0', '0, 1 0'), 'x:7: expected ,'],
+    [tlc('x = SUBSET {1}\n/\\ y = 1'), 'x:2: expected the end of the value'],
+    ['Stand(n1 n2)', 'x:1: expected , in the arguments of Stand(n1 n2)'],
+  ])('is rejected with the line of the error: %#', (text, why) => expect(() => readModelSteps(text, 'x')).toThrow(why));
 });

@@ -15,18 +15,18 @@ const storms = catalogue.filter(
   (entry): entry is Scenario => entry.kind === 'scenario' && /^[^/]+\/(.+\/)?stormy$/.test(entry.name),
 );
 
-describe('every protocol can be taken back in time', () => {
+describe('every protocol can be rewound', () => {
   it.each(storms.map((storm) => [storm.name, storm] as const))('%s', (_, storm) => {
     const config = simulationConfig(storm, { seed: '7' });
-    // Long enough for a few faults; the whole storm says no more.
+    // // This is long enough for a few faults; running the whole storm would add nothing.
     assertTravelsInTime({ ...config, until: Math.min(config.until, seconds(3)) }, 6);
   });
 });
 
-describe('a scenario that was changed by hand', () => {
+describe('a run with manual interventions', () => {
   const scenario = scenarioNamed('raft/leader-crash') as Scenario;
 
-  it('is judged, and its repro gives the same run again', () => {
+  it('is checked, and its repro reproduces it', () => {
     const { simulation, finish } = openRun(scenario, { seed: '42' });
     simulation.runUntil((run) => run.world.nodes.some(({ id }) => run.role(id)?.name === 'leader'));
     const leader = simulation.world.nodes.find(({ id }) => simulation.role(id)?.name === 'leader')!.id;
@@ -46,7 +46,7 @@ describe('a scenario that was changed by hand', () => {
     expect(runScenario(scenario, { seed, ...(interventions && { interventions }) }).result.digest).toBe(repro.digest);
   });
 
-  it('has properties judged as a run that was watched', () => {
+  it('has its properties checked like a normal run', () => {
     const judged = catalogue.filter(
       (entry): entry is Scenario => entry.kind === 'scenario' && entry.properties !== undefined,
     );
@@ -59,12 +59,12 @@ describe('a scenario that was changed by hand', () => {
   });
 
   it.each([
-    [{ do: 'lose', message: 'Ping', afterEvent: 3 }, 'a message is named by its link, type and number'],
+    [{ do: 'lose', message: 'Ping', afterEvent: 3 }, 'expected a message ID (link, type and number)'],
     [{ do: 'heal' }, 'one of afterEvent and afterTime'],
     [{ do: 'heal', afterEvent: 1, afterTime: '2s' }, 'one of afterEvent and afterTime'],
     [{ do: 'crash', whom: 'n1', at: '1s', afterEvent: 1 }, 'unknown key "at"'],
-    [{ do: 'request', client: 'me', request: 'read', afterEvent: 1 }, 'a client is named c1, c2'],
-  ])('is refused where a repro says %j', (intervention, message) => {
+    [{ do: 'request', client: 'me', request: 'read', afterEvent: 1 }, 'expected a client name such as c1 or c2'],
+  ])('is rejected if its repro contains %j', (intervention, message) => {
     const repro = {
       format: 'splitbrain-repro',
       version: 1,

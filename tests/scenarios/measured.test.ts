@@ -3,12 +3,12 @@ import { writtenOut } from '../../search/shrink/explicit-plan.js';
 import { runScenario, scenarioNamed, summaryOf, withSettings, type Scenario } from '../../scenarios/index.js';
 import { notCheckedIn } from '../../scenarios/check/coverage.js';
 
-describe('a scenario whose history is only measured', () => {
+describe('a scenario with history: measured', () => {
   const usual = scenarioNamed('raft/leader-crash') as Scenario;
   const measured = withSettings(usual, { history: 'measured' });
   const run = runScenario(measured, { seed: '42' });
 
-  it('is the same run, judged by invariants alone, and says so', () => {
+  it('gives the same run, checks only invariants, and lists the other checks as not checked', () => {
     expect(run.result.digest).toBe('b64e692bedb6bfb9');
     expect([run.verdict, run.judgement, run.progress]).toEqual(['ok', null, null]);
     const disabled = notCheckedIn(run.coverage).filter(({ reason }) => reason.startsWith('history is "measured"'));
@@ -20,14 +20,14 @@ describe('a scenario whose history is only measured', () => {
     ]);
   });
 
-  it('has the figures of its clients', () => {
+  it('still reports client statistics', () => {
     const { phases: _, latency, ...counts } = summaryOf(runScenario(usual, { seed: '42', trace: 'events' }));
     const summary = summaryOf(run);
     expect(summary).toMatchObject({ ...counts, latency: { max: latency!.max } });
     expect(summary.latency!.p99 / latency!.p99).toBeCloseTo(1, 2);
   });
 
-  it('can be written out with its operations, as shrinking needs it', () => {
+  it('can be converted to an explicit plan for shrinking', () => {
     const repro = { scenario: usual.name, seed: '42' } as unknown as Parameters<typeof writtenOut>[1];
     expect(writtenOut(measured, repro).plan.script).toEqual(writtenOut(usual, repro).plan.script);
   });

@@ -8,16 +8,16 @@ const REPAIRED = '-repaired';
 const outages = outageScenarios.map(({ name }) => name).filter((name) => !name.endsWith(REPAIRED));
 const manual = readFileSync(new URL('../../docs/guides/outages.md', import.meta.url), 'utf8');
 
-/** What a repair must leave as it was. */
+/** Returns the parts of a scenario that a repair must not change. */
 function world({ nodes, network, faults, until, published }: Scenario): unknown {
   return { nodes, network, faults, until, published };
 }
 
-// catalogue.test.ts sees to it that each of these scenarios ends as it says.
+// // catalogue.test.ts checks that each of these scenarios has its expected outcome.
 describe.each(outages)('%s', (name) => {
   const outage = named(name);
 
-  it('breaks something, which the same world with the repair does not', () => {
+  it('expects a violation, and its repaired variant with the same faults does not', () => {
     const repaired = named(name + REPAIRED);
     expect(outage.expects).toHaveProperty('violation');
     expect([repaired.expects, repaired.bug]).toEqual([undefined, undefined]);
@@ -38,7 +38,7 @@ describe.each(outages)('%s', (name) => {
     }
   });
 
-  it('is in the manual with its source and with what was assumed', () => {
+  it('is in the guide with its source and assumptions', () => {
     const { url, assumed } = outage.published!;
     const row = manual.split('\n').find((line) => line.startsWith(`| \`${name}\` |`));
     expect(row).toContain(`](${url})`);
@@ -50,7 +50,7 @@ it('there are at least eight outages', () => {
   expect(outages.length).toBeGreaterThanOrEqual(8);
 });
 
-describe('what was published', () => {
+describe('the published field', () => {
   const { published, ...others } = named('outages/etcd-2014').input;
 
   it('has no effect on the run', () => {
@@ -61,7 +61,7 @@ describe('what was published', () => {
     expect(digests[0]).toBe(digests[1]);
   });
 
-  it('has an address that a page can link to', () => {
+  it('requires an HTTP or HTTPS URL', () => {
     const url = (address: string) => () => withSettings(named('outages/etcd-2014'), { 'published.url': address });
     expect(url('https://example.com/report')).not.toThrow();
     expect(url('javascript:alert(1)')).toThrow(/published\.url/);
@@ -72,7 +72,7 @@ describe('what was published', () => {
 describe('the planted bug of a scenario', () => {
   const zookeeper = named('outages/zookeeper-2845');
 
-  it('is on unless a setting or another bug takes its place', () => {
+  it('is enabled unless a setting or another bug overrides it', () => {
     const bug = (settings: Record<string, string>, asked?: string) => {
       const run = runScenario(withSettings(zookeeper, settings), { seed: '1', ...(asked && { bug: asked }) });
       return [run.bug, run.verdict];
@@ -82,9 +82,9 @@ describe('the planted bug of a scenario', () => {
     expect(bug({}, 'counts-acks-not-ackers')[0]).toBe('counts-acks-not-ackers');
   });
 
-  it('is one that the protocol has', () => {
+  it('must exist in the protocol', () => {
     expect(() => withSettings(zookeeper, { bug: 'keeps-uncommited' })).toThrow(
-      'unknown planted bug "keeps-uncommited" (zab knows:',
+      'unknown planted bug "keeps-uncommited" (zab has:',
     );
   });
 });

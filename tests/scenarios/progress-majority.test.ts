@@ -18,9 +18,9 @@ const run = (more: object): ScenarioRun =>
     { seed: '1' },
   );
 
-describe('a compare-and-set that is correctly refused', () => {
+describe('a correctly rejected compare-and-set', () => {
   const script = [{ at: '1s', client: 'c1', request: 'cas', args: { key: 'x', from: 1, to: 2 } }];
-  it('is progress', () => {
+  it('counts as progress', () => {
     const { verdict, progress, result } = run({ script });
     expect(result.history.at(-1)).toMatchObject({ type: 'fail', error: 'mismatch' });
     expect([verdict, progress]).toEqual(['ok', { unjudged: null, broken: null }]);
@@ -30,7 +30,7 @@ describe('a compare-and-set that is correctly refused', () => {
     expect(summaryOf(run({ script, history }))).toMatchObject({ operations: 1, ok: 0, failed: 1, served: 1 });
   });
 
-  it('is not confused with a request that the protocol refuses', () => {
+  it('is distinct from a request that the protocol rejects', () => {
     const overloaded = defineProtocol<{ requests: { write: { args: object; result: null } } }>({
       name: 'overloaded',
       onRequest: { write: (node, { ref }) => node.fail(ref, 'overloaded') },
@@ -47,7 +47,7 @@ describe('without a reachable majority', () => {
     ['stopped', { do: 'stop', whom: ['n1', 'n2'] }],
     ['partitioned', { do: 'partition', shape: { groups: [['n1'], ['n2'], ['n3']] } }],
     ['behind links that lose everything', { do: 'link', rule: { loss: 1 } }],
-    ['cut off from the clients', { do: 'link', from: 'clients', rule: { hold: true } }],
+    ['partitioned from the clients', { do: 'link', from: 'clients', rule: { hold: true } }],
   ])('progress is not checked: %s', (_, fault) => {
     const { verdict, undecided } = run({ clients, faults: [{ ...fault, at: 0 }] });
     expect(verdict).toBe('undecided');
@@ -69,7 +69,7 @@ describe('without a reachable majority', () => {
     expect(waived.map(({ check }) => check)).toContain('progress');
   });
 
-  it('nodes that halt themselves are no excuse', () => {
+  it('progress is still required if the nodes halted themselves', () => {
     const quitter = defineProtocol<{ requests: { write: { args: object; result: null } } }>({
       name: 'quitter',
       onRequest: { write: (node) => node.halt('gives up') },

@@ -7,7 +7,7 @@ interface Moody {
   options: { answersUntilMs: number };
   requests: { ask: { args: object; result: null }; tell: { args: object; result: null } };
 }
-/** Answers at once, and from some time on nobody. Never listens. */
+/** Replies immediately until a given time, and then stops replying. */
 const moody = defineProtocol<Moody>({
   name: 'moody',
   source: 'a test',
@@ -31,7 +31,7 @@ const run = (more: object): ScenarioRun =>
   );
 const pause = (more: object): object => ({ faults: [{ do: 'pause', whom: 'n1', at: '1s', ...more }] });
 
-describe('progress that is broken', () => {
+describe('a progress violation', () => {
   it.each([
     ['without faults', {}, 'between 0 µs, when the run began, and 1 s'],
     [
@@ -40,29 +40,29 @@ describe('progress that is broken', () => {
       'between 1.5 s, when the last fault ended, and 2.5 s',
     ],
     [
-      'when a fault stays',
+      'when a fault never ends',
       pause({}),
-      'between 1 s and 2 s, while no fault began or ended; without a "for" to end it: fault 1 (pause)',
+      'between 1 s and 2 s, while no fault started or ended; still active because "for" is not set: fault 1 (pause)',
     ],
-    ['when a fault outlasts the run', pause({ for: '1h' }), 'between 1 s and 2 s, while no fault began or ended'],
+    ['when a fault outlasts the run', pause({ for: '1h' }), 'between 1 s and 2 s, while no fault started or ended'],
     [
-      'when clients begin late',
+      'when clients start late',
       { clients: { ...clients, start: '2s', think: 0 } },
-      'between 2 s, when a client asked, and 3 s',
+      'between 2 s, when a client sent a request, and 3 s',
     ],
-  ])('%s says so', (_, more, message) => {
+  ])('is described %s', (_, more, message) => {
     const { violations } = run(more);
     expect(violations.map((one) => one.message)).toEqual([`no operation succeeded ${message}`]);
   });
 });
 
-it('progress of some requests alone is told, with the property that asks for the others', () => {
+it('a note suggests a property if only some request types make progress', () => {
   const both = { ...clients, count: 4, operations: [{ request: 'ask' }, { request: 'tell' }] };
   const served = run({ clients: both, options: { answersUntilMs: 9_000 } });
   expect([served.verdict, planNotes(served)]).toEqual([
     'ok',
     [
-      'no tell was answered after the last fault, and progress asks for any request; for this one, add the property ' +
+      'no tell was answered after the last fault, but any request satisfies progress; to require this one, add the property ' +
         '{ property: eventually, holds: { event: ok, name: tell }, within: 1s }',
     ],
   ]);
@@ -70,36 +70,32 @@ it('progress of some requests alone is told, with the property that asks for the
   expect(run({ clients: both, options: { answersUntilMs: 9_000 }, properties: [asked] }).verdict).toBe('violation');
 });
 
-describe('progress that nobody can judge', () => {
+describe('the progress check', () => {
   const served = { options: { answersUntilMs: 500 } };
   it.each([
-    ['as the run ends', pause({ at: '3003ms' }), 'it had until 4.003 s, and the run ended at 4 s'],
+    ['because the run ends', pause({ at: '3003ms' }), 'the deadline was 4.003 s, but the run ended at 4 s'],
+    ['because clients are waiting for lost requests', pause({ at: '3500ms' }), 'no client sent a request after 3.5 s'],
     [
-      'as clients wait for what a fault may have lost',
-      pause({ at: '3500ms' }),
-      'no client asked for anything after 3.5 s',
-    ],
-    [
-      'as clients stop',
+      'because clients stop',
       { ...pause({ at: '2s' }), clients: { ...clients, stop: '2500ms' } },
-      'it had until 3 s, and clients stopped at 2.5 s',
+      'the deadline was 3 s, but clients stopped at 2.5 s',
     ],
     [
-      'as no client asks any more',
+      'because clients send no more requests',
       { ...served, ...pause({}), clients: { ...clients, operationsMax: 3 } },
-      'no client asked for anything after 1 s',
+      'no client sent a request after 1 s',
     ],
-    ['as no client ever asks', { clients: undefined }, 'no client asked for anything after 0 µs'],
-  ])('%s is undecided, with the reason', (_, more, why) => {
+    ['because there are no clients', { clients: undefined }, 'no client sent a request after 0 µs'],
+  ])('is undecided %s', (_, more, why) => {
     const judged = run(more);
     expect([judged.verdict, judged.progress]).toEqual(['undecided', { unjudged: why }]);
     expect(judged.undecided).toBe(`progress was not checked: ${why}`);
   });
-  it('is only listed if the faults last until the run ends', () => {
+  it('does not make the run undecided if the faults last until the end', () => {
     const { verdict, coverage } = run(pause({ for: '3s' }));
     expect([verdict, coverage[0]?.reason]).toEqual(['ok', 'the faults last until the run ends']);
   });
-  it('is not listed as judged', () => {
+  it('is not listed as checked if it was skipped', () => {
     const afterwards = (more: object): unknown =>
       run({ ...more, options: { answersUntilMs: 9_000 } }).online?.afterwards;
     expect(afterwards({})).toEqual(['progress']);
@@ -107,41 +103,45 @@ describe('progress that nobody can judge', () => {
   });
 });
 
-describe('a part of the plan that comes after the end', () => {
+describe('notes about the plan', () => {
   const late: Fault = { do: 'pause', whom: 'n1', at: 10_000_000 };
   const calm = { options: { answersUntilMs: 9_000 }, progress: undefined };
   it.each([
-    ['a fault', { faults: [late] }, 'fault 1 (pause) never strikes: it is due at 10 s, and the run ends at 4 s'],
     [
-      'operations of the script',
+      'a late fault',
+      { faults: [late] },
+      'fault 1 (pause) is never injected: it is due at 10 s, but the run ends at 4 s',
+    ],
+    [
+      'late scripted operations',
       { script: ['5s', '6s'].map((at) => ({ at, client: 'c1', request: 'ask' })) },
-      'c1 never asks for its ask at 5 s, as the run ends at 4 s, nor later operations of the script (2)',
+      'c1 never sends its ask: it is due at 5 s, but the run ends at 4 s (2 scripted operations are too late in total)',
     ],
     [
-      'the start of clients',
+      'clients that start after the end',
       { clients: { ...clients, start: '5s' } },
-      'clients never ask: they begin at 5 s, and the run ends at 4 s',
+      'clients send no requests: they start at 5 s, but the run ends at 4 s',
     ],
     [
-      'the start of clients, after their stop',
+      'clients that stop before they start',
       { clients: { ...clients, start: '2s', stop: '1s' } },
-      'clients never ask: they stop at 1 s, and begin at 2 s',
+      'clients send no requests: they stop at 1 s, before they start at 2 s',
     ],
     [
-      'an end that has no unit',
+      'an end time without a unit',
       { until: 3, faults: [late] },
-      'nothing happened, as the run ended after 3 µs (a number without a unit is microseconds); was 3s meant?',
+      'nothing happened because the run ended after 3 µs (a number without a unit means microseconds); did you mean 3s?',
     ],
     [
-      'a fault whose time has no unit',
+      'a fault time without a unit',
       { faults: [{ do: 'pause', whom: 'n1', at: 2, for: '1s' }] },
-      'faults.0.at is 2 us, as it has no unit; was 2s meant?',
+      'faults.0.at has no unit, so it means 2 us; did you mean 2s?',
     ],
-  ])('%s is told', (_, more, note) => expect(planNotes(run({ ...calm, ...more }))).toEqual([note]));
-  it('is told of the first faults, and counted of the others', () => {
+  ])('report %s', (_, more, note) => expect(planNotes(run({ ...calm, ...more }))).toEqual([note]));
+  it('list the first late faults and count the rest', () => {
     const notes = planNotes(run({ ...calm, faults: Array.from({ length: 9 }, () => late) }));
-    expect([notes.length, notes.at(-1)]).toEqual([4, 'as late, and never to strike: 6 more']);
+    expect([notes.length, notes.at(-1)]).toEqual([4, 'also due after the end of the run: 6 more']);
   });
-  it('is none where all of it happens', () =>
+  it('are empty if the whole plan is executed', () =>
     expect(planNotes(run({ ...calm, faults: [{ ...late, at: '4s' }] }))).toEqual([]));
 });

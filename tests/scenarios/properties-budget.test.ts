@@ -8,7 +8,7 @@ vi.mock('../../checkers/budget.js', async (original) => ({
 }));
 
 it.each([[[]], [[{ do: 'crash', whom: 'n1', at: 1_000_000 } as const]]])(
-  'a property whose budget ended leaves the run undecided, also where faults were added: %j',
+  'a property that exhausts its budget leaves the run undecided, even with added faults: %j',
   (faults) => {
     const scenario = scenarioNamed('bully/returning-coordinator');
     if (scenario.kind !== 'scenario') throw new Error('an experiment');

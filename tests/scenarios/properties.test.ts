@@ -17,13 +17,13 @@ function named(name: string): Scenario {
   return found;
 }
 
-/** Without invariants, so that none ends the run before a property is broken. */
+/** Removes the invariants, so that none of them ends the run before a property is violated. */
 function changed(name: string, change: Partial<ScenarioInput>): Scenario {
   const { input, protocol } = named(name);
   return defineScenario({ ...input, ...change, protocol: { ...protocol, invariants: [] } });
 }
 
-/** What a scenario lets happen. */
+/** Returns the nodes, network, script and faults of a scenario. */
 function courseOf(name: string): Partial<ScenarioInput> {
   const { nodes, nodeOptions, network, script, faults } = named(name).input;
   return {
@@ -37,14 +37,14 @@ function courseOf(name: string): Partial<ScenarioInput> {
 
 const SEEDS = ['1', '2', '3'];
 
-it('faults that are added so late that a property has no time leave the verdict to the others', () => {
+it('if added faults leave a property no time, the other checks determine the verdict', () => {
   const faults = [{ do: 'crash', whom: 'leader', at: 9_900_000 }] as const;
   const run = runScenario(named('raft/leader-crash'), { seed: '1', faults });
   expect(run.properties.map(({ verdict }) => verdict)).toContain('undecided');
   expect(run.verdict).toBe('ok');
 });
 
-describe('properties of the catalogue', () => {
+describe('the properties of built-in scenarios', () => {
   const planted: readonly [string, string, Partial<ScenarioInput>, string?][] = [
     [
       'raft/leader-crash',
@@ -65,7 +65,7 @@ describe('properties of the catalogue', () => {
       },
       'forgets-vote',
     ],
-    // All wait equally long, so that they stand together again and again.
+    // // With equal timeouts, all nodes become candidates together again and again.
     [
       'raft/stormy',
       'short elections',
@@ -144,7 +144,7 @@ describe('properties of the catalogue', () => {
   });
 });
 
-/** Marks what it is asked to mark. */
+/** Emits whichever mark a client requests. */
 interface Marker {
   options: object;
   durable: object;
@@ -177,7 +177,7 @@ const marker = defineProtocol<Marker>({
   },
 });
 
-/** What the nodes mark, one event every 100 ms: node, name, detail. */
+/** Runs a sequence of marks (node, name, detail), one every 100 ms, and checks a property. */
 type Note = readonly [node: string, name: string, detail?: Record<string, number | string>];
 
 function judged(notes: readonly Note[], property: Properties[number], more: Partial<ScenarioInput> = {}) {
@@ -203,7 +203,7 @@ function judged(notes: readonly Note[], property: Properties[number], more: Part
   return { verdict: run.properties[0]!.verdict, says: run.properties[0]!.says };
 }
 
-describe('each property that a scenario may name', () => {
+describe('each kind of property', () => {
   const deliver = { mark: 'deliver' };
   const both = { broadcast: { mark: 'send' }, deliver, message: 'm' } as const;
   const sent: Note = ['n1', 'send', { m: 'x' }];
@@ -334,18 +334,18 @@ describe('each property that a scenario may name', () => {
     expect(found.says).toMatch(/\w+ \w+/);
   });
 
-  it('conservation: what a request reads of all accounts', () => {
+  it('conservation checks the balances that a request reads', () => {
     const audit = { script: [{ at: '100ms', client: 'c1', request: 'audit', args: {} }] };
     expect(judged([], { property: 'conservation', request: 'audit', total: 100 }, audit).verdict).toBe('ok');
     expect(judged([], { property: 'conservation', request: 'audit', total: 90 }, audit).verdict).toBe('violation');
   });
 
-  it('is undecided where the run ends before the time is up, and says so', () => {
+  it('is undecided, with a reason, if the run ends before the deadline', () => {
     const late: Properties[number] = { property: 'eventually', holds: { mark: 'ready' }, within: '3s' };
     expect(judged([], late)).toEqual({ verdict: 'undecided', says: 'the trace ends at 2.000 s, before 3.000 s' });
   });
 
-  it('who crashes is inside no more', () => {
+  it('a crashed node leaves the critical section', () => {
     const lock: Properties[number] = { property: 'mutual exclusion', enter: { mark: 'in' }, leave: { mark: 'out' } };
     const notes: readonly Note[] = [
       ['n1', 'in'],

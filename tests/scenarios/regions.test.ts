@@ -5,7 +5,7 @@ import { latencyBetween } from '../../scenarios/schema/regions.js';
 const scenario = (network: string) =>
   readYamlScenario(`name: x\nprotocol: raft\nsummary: x\nnodes: 3\nuntil: 2s\nnetwork: ${network}\n`, 'x.yaml');
 
-it('messages take as long as between the regions of their ends', () => {
+it("a message's latency depends on the regions of its sender and receiver", () => {
   expect(latencyBetween('eu-west-1', 'us-east-1')).toEqual({ uniform: [40_000, 44_000] });
   expect(latencyBetween('Virginia', 'dublin')).toEqual(latencyBetween('eu-west-1', 'us-east-1'));
   const { result } = runScenario(scenario('{ regions: { n1: dublin, n2: virginia, n3: dublin } }'), {
@@ -22,10 +22,10 @@ it('messages take as long as between the regions of their ends', () => {
   expect(took('n1', 'n2').length + took('n2', 'n1').length).toBeGreaterThan(2);
 });
 
-it('links of the scenario come after them, and unknown regions are refused', () => {
+it("the scenario's links override regions, and unknown regions are rejected", () => {
   const { network } = scenario('{ regions: { n1: dublin, n2: tokyo }, links: [{ from: n1, to: n2, latency: 1ms }] }');
   expect(network?.links?.at(-1)).toMatchObject({ from: 'n1', latency: { constant: 1_000 } });
   expect(() => scenario('{ regions: { n1: eu-west-9 } }')).toThrow(
-    /^x\.yaml:6:\d+: network\.regions\.n1: a region or a city was expected .*found "eu-west-9"/,
+    /^x\.yaml:6:\d+: network\.regions\.n1: expected a region or city .*got "eu-west-9"/,
   );
 });

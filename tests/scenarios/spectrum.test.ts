@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { scenarioNamed } from '../../scenarios/index.js';
 
-it('docs/reference/checkers-consistency.md shows what compare/spectrum finds', () => {
+it('docs/reference/checkers-consistency.md matches the output of compare/spectrum', () => {
   const docs = readFileSync(new URL('../../docs/reference/checkers-consistency.md', import.meta.url), 'utf8');
   const [, shown = ''] = /## Eight stores[^]*?```text\n([^]*?)```/.exec(docs) ?? [];
   const words = (line: string): string => line.trim().split(/ {2,}/).join(' | ');

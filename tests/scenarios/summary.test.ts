@@ -26,8 +26,8 @@ function fault(time: number, name: 'begin' | 'end'): TraceEvent {
 const silences = (steps: readonly Step[], faults: readonly TraceEvent[], until: number): number[] =>
   summarize(history(steps), faults, until).phases.map(({ longestSilence }) => longestSilence);
 
-describe('the longest time without an answer', () => {
-  it('runs from the last answer to the next one, while somebody waits', () => {
+describe('the longest silence', () => {
+  it('is the time between two replies while a client is waiting', () => {
     expect(
       silences(
         [
@@ -41,7 +41,7 @@ describe('the longest time without an answer', () => {
       ),
     ).toEqual([70]);
   });
-  it('does not count time in which nobody asks', () => {
+  it('excludes time without pending requests', () => {
     expect(
       silences(
         [
@@ -55,7 +55,7 @@ describe('the longest time without an answer', () => {
       ),
     ).toEqual([10]);
   });
-  it('is not ended by a failure, nor by another who begins to wait', () => {
+  it('is not ended by a failed request or by a new request', () => {
     const steps: Step[] = [
       [0, 0, 'invoke'],
       [20, 1, 'invoke'],
@@ -64,7 +64,7 @@ describe('the longest time without an answer', () => {
     ];
     expect(silences(steps, [], 100)).toEqual([50]);
   });
-  it('is cut at the edges of a phase', () => {
+  it('is truncated at the boundaries of a phase', () => {
     const steps: Step[] = [
       [0, 0, 'invoke'],
       [10, 0, 'ok'],
@@ -73,10 +73,10 @@ describe('the longest time without an answer', () => {
     ];
     expect(silences(steps, [fault(20, 'begin'), fault(60, 'end')], 100)).toEqual([10, 40, 10]);
   });
-  it('goes on to the end for what is never answered', () => {
+  it('lasts until the end if a request is never answered', () => {
     expect(silences([[40, 0, 'invoke']], [], 100)).toEqual([60]);
   });
-  it('tells a leader crash that retries hide', () => {
+  it('reveals a leader crash that retries hide', () => {
     const steps: Step[] = [
       [0, 0, 'invoke'],
       [5, 0, 'ok'],
@@ -90,7 +90,7 @@ describe('the longest time without an answer', () => {
   });
 });
 
-it('counts clients that only the script names', () => {
+it('includes clients that appear only in the script', () => {
   const scenario = defineScenario({
     protocol: protocolNamed('raft'),
     name: 'scripted',

@@ -16,28 +16,28 @@ function spentIn(name: string, settings: Readonly<Record<string, string>> = {}) 
   return { spent, meanUs: us / spent.requests };
 }
 
-describe('where requests spend their time', () => {
+describe('the latency breakdown', () => {
   it.each([
     'caching/happy-path',
     'raft/happy-path',
     'quorum/happy-path',
     'message-queue/happy-path',
     'zab/leader-crash',
-  ])('the parts add up to the latency: %s', (name) => {
+  ])('adds up to the total latency: %s', (name) => {
     const { spent, meanUs } = spentIn(name);
     expect(spent.requests).toBeGreaterThan(20);
     expect(spent.parts.reduce((sum, { usual }) => sum + usual, 0)).toBeCloseTo(meanUs, 5);
     for (const { usual, slowest } of spent.parts) expect(Math.min(usual, slowest)).toBeGreaterThanOrEqual(0);
   });
 
-  it('with one thread, calls wait at the store for those before them', () => {
+  it('shows calls queueing at a store with one thread', () => {
     const settings = { 'options.reads': 'uncached', 'options.storeMs': '8', 'options.storeTimes': 'constant' };
     const partOf = (threads: number, what: string): number =>
       spentIn('caching/happy-path', { ...settings, 'options.threads': String(threads) }).spent.parts.find(
         (part) => part.what === what,
       )?.usual ?? 0;
     expect(partOf(1, 'served at store')).toBeCloseTo(8_000, -2);
-    expect(partOf(1, 'Call waits at store')).toBeGreaterThan(4_000);
-    expect(partOf(20, 'Call waits at store')).toBe(0);
+    expect(partOf(1, 'Call queued at store')).toBeGreaterThan(4_000);
+    expect(partOf(20, 'Call queued at store')).toBe(0);
   });
 });

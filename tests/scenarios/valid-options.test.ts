@@ -19,27 +19,27 @@ const define = (more: object) => () =>
 
 describe('a scenario', () => {
   it.each([
-    [{ options: { acks: 'ALL' } }, 'options.acks: leader or all was expected, found "ALL"; did you mean all?'],
-    [{ options: { minMs: 0 } }, 'options.minMs: a whole number from 1 was expected, found 0'],
-    [{ options: { minMs: 1.5 } }, 'options.minMs: a whole number from 1 was expected, found 1.5'],
-    [{ options: { maxMs: 100 } }, 'options.maxMs: a number above 0 and below 100 was expected, found 100'],
-    [{ options: { peers: 'n1' } }, 'options.peers: a list of names was expected, found "n1"'],
+    [{ options: { acks: 'ALL' } }, 'options.acks: expected leader or all, got "ALL"; did you mean all?'],
+    [{ options: { minMs: 0 } }, 'options.minMs: expected a whole number from 1, got 0'],
+    [{ options: { minMs: 1.5 } }, 'options.minMs: expected a whole number from 1, got 1.5'],
+    [{ options: { maxMs: 100 } }, 'options.maxMs: expected a number above 0 and below 100, got 100'],
+    [{ options: { peers: 'n1' } }, 'options.peers: expected a list of names, got "n1"'],
     [{ options: { minMs: 20 } }, 'options: minMs (20) is above maxMs (10)'],
     [{ options: { minMs: 5 }, nodeOptions: { n1: { maxMs: 2 } } }, 'nodeOptions.n1: minMs (5) is above maxMs (2)'],
-    [{ swarm: { options: { acks: ['all', 'one'] } } }, 'swarm.options.acks: leader or all was expected'],
-    [{ faults: [{ do: 'upgrade', whom: 'n1', at: 1, options: { acks: 1 } }] }, 'options.acks: leader or all was'],
-  ])('refuses %j', (more, message) => expect(define(more)).toThrow(message));
+    [{ swarm: { options: { acks: ['all', 'one'] } } }, 'swarm.options.acks: expected leader or all'],
+    [{ faults: [{ do: 'upgrade', whom: 'n1', at: 1, options: { acks: 1 } }] }, 'options.acks: expected leader or all'],
+  ])('rejects %j', (more, message) => expect(define(more)).toThrow(message));
 
-  it('accepts the bounds, and a conflict that another option resolves', () => {
+  it('accepts boundary values, and a conflict that another option resolves', () => {
     expect(define({ options: { minMs: 1 } })).not.toThrow();
     expect(define({ options: { maxMs: 50 }, nodeOptions: { n1: { minMs: 50 } } })).not.toThrow();
   });
 });
 
-it('a simulation without a scenario refuses invalid options too', () => {
+it('a simulation without a scenario also rejects invalid options', () => {
   const start = (options: Record<string, unknown>) => () =>
     new Simulation({ protocol: tuned, nodes: 1, seed: '1', until: 1, options });
-  expect(start({ acks: 'ALL' })).toThrow('option acks of tuned is "ALL" (leader or all was expected)');
+  expect(start({ acks: 'ALL' })).toThrow('expected option acks of tuned is "ALL" (leader or all)');
   expect(start({ minMs: 20 })).toThrow('minMs (20) is above maxMs (10)');
 });
 

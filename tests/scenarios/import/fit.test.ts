@@ -7,8 +7,8 @@ import { readRecord } from '../../../scenarios/import/read-record.js';
 const SOME = [3, 10, 40, 41, 90, 200, 800, 900, 2_000, 7_000, 20_000];
 const laws = FITS.map((lawOf): [string, FittedDistribution] => [lawOf(SOME).name, lawOf(SOME)]);
 
-describe('the laws of failures', () => {
-  it.each(laws)('%s: shares and densities belong together, and so do quantiles', (_, law) => {
+describe('failure distributions', () => {
+  it.each(laws)('%s: the distribution function, density and quantiles are consistent', (_, law) => {
     for (const time of [1, 30, 500, 9_000]) {
       const step = time / 1_000;
       const slope = (law.below(time + step) - law.below(time - step)) / (2 * step);
@@ -17,15 +17,15 @@ describe('the laws of failures', () => {
     }
   });
 
-  // Standard normal: 97.5 % lie below 1.959964 deviations. Gamma of shape 1 is exponential.
-  it('agree with tables', () => {
+  // // 97.5% of a standard normal distribution is below 1.959964. A gamma distribution with shape 1 is exponential.
+  it('match published tables', () => {
     const [, , normal] = laws.map(([, law]) => law);
     const { median, sigma } = normal!.parameters;
     expect(normal!.below(median! * Math.exp(1.959964 * sigma!))).toBeCloseTo(0.975, 6);
     expect(normal!.below(median! * Math.exp(-1.959964 * sigma!))).toBeCloseTo(0.025, 6);
   });
 
-  it.each(laws)('%s: what was drawn from it is recognised, and its parameters found again', (name, law) => {
+  it.each(laws)('%s: fitting a sample recovers the distribution and its parameters', (name, law) => {
     const fitted = fitDistribution(Float64Array.from(drawTimes(law, 800, 'a')))!;
     expect(fitted.law.name).toBe(name);
     expect(fitted.p).toBeGreaterThan(0.05);
@@ -33,13 +33,13 @@ describe('the laws of failures', () => {
       expect([parameter, Math.abs(fitted.law.parameters[parameter]! / value - 1) < 0.15]).toEqual([parameter, true]);
   });
 
-  it('do not describe everything, and say so', () => {
+  it('report a poor fit', () => {
     const two = [...drawTimes(laws[0]![1], 300, 'b'), ...Array.from({ length: 300 }, (_, i) => 1_000_000 + i)];
     expect(fitDistribution(Float64Array.from(two))!.p).toBeLessThan(0.05);
     expect(fitDistribution(Float64Array.of(1, 2, 3))).toBeNull();
   });
 
-  it('make records that have them again', () => {
+  it('generate traces that fit the same distributions', () => {
     const [up, down] = [laws[1]![1], laws[2]![1]];
     const { outages, nodes } = readRecord([...generateRecord({ up, down }, 20, 100_000, 'c')].join('\n'), 'made');
     expect(nodes).toHaveLength(20);

@@ -3,17 +3,17 @@ import { describe, expect, it } from 'vitest';
 import { ascending } from '../../../scenarios/import/ascending.js';
 import { readRecord, RecordReader, type ReadOptions } from '../../../scenarios/import/read-record.js';
 
-/** Node, beginning and end of each outage. */
+/** Returns the node, start and end of each outage. */
 function outagesIn(text: string, options: ReadOptions = {}) {
   const record = readRecord(text, 'faulty.txt', options);
   const outages = [...record.outages].map(({ node, from, to }) => [node, from, to]);
   return { format: record.format, outages, to: record.to, remarks: record.remarks, zones: [...record.zones] };
 }
 
-describe('sessions of nodes (.avt)', () => {
+describe('node sessions (.avt)', () => {
   const avt = '# id, sessions, begin, end, …\na 2 0 50 70 100\nb 1  10  100\nc 0\nb 1 0 5\n';
 
-  it('say the same as the changes (.evt) that they stand for', () => {
+  it('give the same outages as the equivalent state changes (.evt)', () => {
     const evt = '0 a up\n10 b up by hand\n50 a down\n70 a up\n100 a down\n100 b down';
     const found = outagesIn(avt);
     expect(found).toMatchObject({
@@ -26,20 +26,20 @@ describe('sessions of nodes (.avt)', () => {
     });
     expect(outagesIn(evt)).toMatchObject({ format: 'changes', outages: found.outages });
     expect(found.remarks).toEqual([
-      'one node, first in line 4: was never up, and is left out',
-      'one node, first in line 5: has a line already, which counts',
+      '1 node (at line 4): never up; omitted',
+      '1 node (at line 5): listed more than once; the first line is used',
     ]);
   });
 
   it.each([
-    ['a 2 0 50 70 100\nb 2 0 5', 'faulty.txt:2: 2 sessions with a beginning and an end were expected, found 2 times'],
-    ['a 2 0 50 40 100', 'faulty.txt:1: the times of a go back from 50 to 40'],
-  ])('name the place of a mistake: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
+    ['a 2 0 50 70 100\nb 2 0 5', 'faulty.txt:2: expected a start and an end time for each of 2 sessions, got 2 times'],
+    ['a 2 0 50 40 100', 'faulty.txt:1: the times for a must not decrease, but 40 follows 50'],
+  ])('report the position of an error: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
 });
 
-// The two examples of SimGrid's own manual and platforms.
-describe('a profile of SimGrid', () => {
-  it('begins again, as far as one asks for', () => {
+// // The two examples come from SimGrid's manual and sample platforms.
+describe('a SimGrid profile', () => {
+  it('repeats up to the requested length', () => {
     const loop = '1 0\n2 1\nLOOPAFTER 8\n';
     expect(outagesIn(loop)).toMatchObject({ format: 'profile', outages: [['faulty', 1, 2]], to: 10 });
     expect(outagesIn(loop, { untilSeconds: 25 }).outages.map(([, from]) => from)).toEqual([1, 11, 21]);
@@ -51,7 +51,7 @@ describe('a profile of SimGrid', () => {
     ]);
   });
 
-  it('is of one host: several make a record', () => {
+  it('describes one host, and several combine into one trace', () => {
     const reader = new RecordReader('hosts/a.profile');
     reader.take('1 0\n2 1\n9 1');
     reader.nextFile('b.profile');
@@ -62,24 +62,24 @@ describe('a profile of SimGrid', () => {
       [1, 4],
     ]);
     reader.nextFile('c.profile');
-    expect(() => reader.take('1 0\n2 1\nSTOCHASTIC\n'.padEnd(60, '\n'))).toThrow('c.profile:3: this profile draws');
+    expect(() => reader.take('1 0\n2 1\nSTOCHASTIC\n'.padEnd(60, '\n'))).toThrow('c.profile:3: stochastic profiles');
   });
 
   it.each([
-    ['5 0\n9 1\nPERIODICITY 6', 'faulty.txt:3: a profile of 9 s cannot begin again after 6 s'],
-    ['5 0\n9 1\n7 0', 'faulty.txt:3: the times of a profile go up, and here they go back from 9 to 7'],
-    ['5 0\n9 1\nSTOCHASTIC', 'faulty.txt:3: this profile draws its times by chance, and only fixed ones are read'],
-  ])('names the place of a mistake: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
+    ['5 0\n9 1\nPERIODICITY 6', 'faulty.txt:3: a profile that lasts 9 s cannot repeat every 6 s'],
+    ['5 0\n9 1\n7 0', 'faulty.txt:3: the times in a profile must not decrease, but 7 follows 9'],
+    ['5 0\n9 1\nSTOCHASTIC', 'faulty.txt:3: stochastic profiles are not supported; only fixed times can be read'],
+  ])('reports the position of an error: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
 });
 
-describe('a log of disks', () => {
+describe('a disk failure log', () => {
   const log = [
     ',Timestamp,Server,Rack id,Enclosure,Slot,Action,Unique enclosure',
     '0,2021-05-04T00:00:00,4,2,1,2,cycle,3',
     '1,2021-05-04T00:10:00,17,6,1,59,replacement,3',
   ].join('\n');
 
-  it('has a node for each place, and a zone for each rack', () => {
+  it('has a node for each disk location and a zone for each rack', () => {
     const begin = Date.UTC(2021, 4, 4) / 1_000;
     expect(outagesIn(log, { lastsSeconds: 60, zone: ['rack'] })).toEqual({
       format: 'disks',
@@ -88,20 +88,20 @@ describe('a log of disks', () => {
         ['6-3-59', begin + 600, begin + 660],
       ],
       to: begin + 660,
-      remarks: ['2 outages, first in line 2: has no end in the record, and lasts 60 s (--lasts)'],
+      remarks: ['2 outages (first at line 2): no end time; assumed to last 60 s (see --lasts)'],
       zones: [
         ['2-3-2', '2'],
         ['6-3-59', '6'],
       ],
     });
-    expect(() => outagesIn(log, { zone: ['row'] })).toThrow('faulty.txt:1: there is no column "row"');
+    expect(() => outagesIn(log, { zone: ['row'] })).toThrow('faulty.txt:1: unknown column "row"');
   });
 });
 
-describe('the text of a record', () => {
+describe('the input of a failure trace', () => {
   const table = 'start_time;end_time;service\r\n0,5;10;"web\r\nserver"\r\n20;30;"a ""b"""\r\n#REF!;1;x';
 
-  it('may come in pieces of any size, and with any ends of lines', () => {
+  it('can come in chunks of any size, with any line endings', () => {
     const whole = table.replace('#REF!', '0');
     const expected = outagesIn(whole.replaceAll('\r\n', '\n'));
     expect(expected.outages.map(([node]) => node)).toEqual(['x', 'web\nserver', 'a "b"']);
@@ -120,43 +120,40 @@ describe('the text of a record', () => {
   });
 
   it.each([
-    [table, 'faulty.txt:5: a time was expected in column 1, found "#REF!"'],
-    ['start_time,end_time,node\n0,1,a\n0,5,1,b', 'faulty.txt:3: 3 columns were expected, found 4'],
-    [
-      'start_time,end_time,status\n0,1,75',
-      'faulty.txt:2: the share that was down was expected in column 3, from 0 to 1',
-    ],
-    ['start_time,end_time,node\n0,1,"a\n2,3,b', 'faulty.txt:2: a quotation mark has no second one'],
-  ])('is refused where it cannot be meant: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
+    [table, 'faulty.txt:5: expected a time in column 1, got "#REF!"'],
+    ['start_time,end_time,node\n0,1,a\n0,5,1,b', 'faulty.txt:3: expected 3 columns, got 4'],
+    ['start_time,end_time,status\n0,1,75', 'faulty.txt:2: expected the fraction that was down (0 to 1) in column 3'],
+    ['start_time,end_time,node\n0,1,"a\n2,3,b', 'faulty.txt:2: unterminated quoted cell'],
+  ])('is rejected if it is malformed: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
 
-  it('has times in the unit that one names, and dates in the order', () => {
+  it('uses the given time unit and date order', () => {
     const times = (text: string, options: ReadOptions) => outagesIn(`start_time,end_time\n${text}`, options).outages[0];
     expect(times('60000,90000', { unit: 'ms' })).toEqual(['all', 60, 90]);
     expect(times('1,1.5', { unit: 'h' })).toEqual(['all', 3_600, 5_400]);
     const [, from] = times('02/01/2024 00:00,03/01/2024', { dayFirst: true })!;
     expect(from).toBe(Date.UTC(2024, 0, 2) / 1_000);
     expect(outagesIn('start_time,end_time\n01/02/2024,01/03/2024').remarks).toEqual([
-      'the month comes first in dates, as far as one can tell (faulty.txt:2); else: --day-first',
+      'dates are ambiguous and were read with the month first (faulty.txt:2); if the day comes first, pass --day-first',
     ]);
   });
 });
 
-describe('the clocks of a time zone', () => {
-  /** How long outages lasted that began and ended at these times, in minutes. */
+describe('time zones', () => {
+  /** Returns the length in minutes of outages with these start and end times. */
   const minutes = (rows: string, timeZone: string) =>
     outagesIn(`start_time,end_time,node\n${rows}`, { timeZone }).outages.map(
       ([, from, to]) => (Number(to) - Number(from)) / 60,
     );
 
-  it('were changed within some outages', () => {
+  it('correct outages that span a daylight saving change', () => {
     const spring = '4/6/2003 1:30,4/6/2003 3:30,a\n4/7/2003 1:30,4/7/2003 3:30,b';
     expect(minutes(spring, 'America/Denver')).toEqual([60, 120]);
     const autumn = '10/26/2003 1:50,10/26/2003 1:10,a\n10/26/2003 0:30,10/26/2003 3:30,b';
     expect(minutes(autumn, 'America/Denver').sort((a, b) => a - b)).toEqual([20, 240]);
-    expect(() => minutes(spring, 'Middle/Earth')).toThrow('there is no time zone "Middle/Earth"');
+    expect(() => minutes(spring, 'Middle/Earth')).toThrow('unknown time zone "Middle/Earth"');
   });
 
-  it('do not matter to dates that tell how far they are ahead', () => {
+  it('do not affect dates that have a UTC offset', () => {
     const [[, from]] = outagesIn('start_time,end_time\n2024-07-01T12:00+02:00,2024-07-01T12:00', {
       timeZone: 'Europe/Berlin',
     }).outages as [[string, number, number]];
@@ -164,7 +161,7 @@ describe('the clocks of a time zone', () => {
   });
 });
 
-it('numbers are put in order by their digits as by comparison', () => {
+it('the radix sort agrees with a comparison sort', () => {
   const numbers = fc.array(fc.oneof(fc.double({ noNaN: true, min: 0 }), fc.integer({ min: -5, max: 1_000 })));
   fc.assert(
     fc.property(numbers, (given) => {

@@ -6,7 +6,7 @@ import { clientScript } from '../../../scenarios/import/jepsen/client-script.js'
 import { nemesisFaults } from '../../../scenarios/import/jepsen/nemesis-faults.js';
 import { reliveHistory } from '../../../scenarios/import/jepsen/history-scenario.js';
 
-/** A second apart. */
+/** Builds a history whose events are one second apart. */
 function historyOf(...events: (readonly [process: number | 'nemesis', f: string, value: Value, type?: string])[]) {
   return events.map(
     ([process, f, value, type = process === 'nemesis' ? 'info' : 'invoke'], index): HistoryEvent =>
@@ -21,7 +21,7 @@ describe('partitions', () => {
   const shapeOf = (value: Value) =>
     nemesisFaults(historyOf(did('start-partition', value))).strikes.map(({ deed }) => 'shape' in deed && deed.shape);
 
-  it('halves become groups, however the nemesis wrote them down', () => {
+  it('halves become groups in every notation that a nemesis uses', () => {
     const halves = { n1: set('n3'), n2: set('n3'), n3: set('n1', 'n2') };
     const groups = [{ groups: [['n1', 'n2'], ['n3']] }];
     expect(shapeOf(['isolated', halves])).toEqual(groups);
@@ -41,7 +41,7 @@ describe('partitions', () => {
     ]);
   });
 
-  it('rings and links that are cut one way stay what they are', () => {
+  it('rings and one-way partitions are preserved', () => {
     expect(shapeOf({ n1: set('n2') })).toEqual([{ from: ['n2'], to: 'n1' }]);
     const ring = {
       n1: set('n3', 'n4'),
@@ -62,7 +62,7 @@ describe('other faults', () => {
       deed,
     ]);
 
-  it('last from what the nemesis did to what ended it, not from what it was asked for', () => {
+  it("start at the nemesis's result, not its request, and last until they are undone", () => {
     const killed = [
       did('kill', 'one'),
       did('kill', { n2: 'killed' }),
@@ -81,13 +81,13 @@ describe('other faults', () => {
     expect(strikesOf(...old)).toEqual([[1, 3, { do: 'crash', whom: 'n1' }]]);
   });
 
-  it('a clock that is reset goes back by all that it was put forward', () => {
+  it('a clock reset undoes all earlier jumps', () => {
     const jump = (ms: number) => ({ do: 'clock', whom: 'n1', jump: `${ms} ms` });
     const clocks = [did('bump-clock', { n1: 250 }), did('bump-clock', { n1: -50 }), did('reset-clock', ['n1'])];
     expect(strikesOf(...clocks).map(([, , deed]) => deed)).toEqual([jump(250), jump(-50), jump(-200)]);
   });
 
-  it('a strobe goes forth and back for as long as it lasted', () => {
+  it('a strobe alternates jumps for its duration', () => {
     const history = historyOf(
       did('check-clock-offsets', null),
       did('strobe-clock', { n1: { delta: 20, period: 100, duration: 1 } }),
@@ -99,20 +99,20 @@ describe('other faults', () => {
     ]);
   });
 
-  it('what has no counterpart is told with its place', () => {
+  it('an event without an equivalent fault is reported with its index', () => {
     const { strikes, untold } = nemesisFaults(
       historyOf(did('bitflip', { n1: { file: '/x' } }), did('start-packet', ['one', {}])),
     );
     expect(strikes).toEqual([]);
     expect(untold).toEqual([
-      { at: 0, why: 'bitflip has no counterpart' },
-      { at: 1, why: 'start-packet has no counterpart' },
+      { at: 0, why: 'bitflip has no equivalent fault' },
+      { at: 1, why: 'start-packet has no equivalent fault' },
     ]);
   });
 });
 
 describe('clients', () => {
-  it('ask for what the store has, and one that does not know its outcome goes on under another number', () => {
+  it('send the requests that the store supports, and continue under a new process after an unknown outcome', () => {
     const { asked, untold } = clientScript(
       historyOf(
         [0, 'write', 3],
@@ -130,10 +130,10 @@ describe('clients', () => {
       ['c1', 'cas', { key: 'x', from: 3, to: 4 }],
       ['c2', 'append', { key: '7', value: 1 }],
     ]);
-    expect(untold).toEqual([{ at: 5, why: 'raft has no add' }]);
+    expect(untold).toEqual([{ at: 5, why: 'raft has no add request' }]);
   });
 
-  it('a store with transactions gets them whole', () => {
+  it('a transactional store receives whole transactions', () => {
     const steps = [
       ['r', 'x', null],
       ['append', 'x', 1],
@@ -143,16 +143,16 @@ describe('clients', () => {
       args: steps,
     });
     expect(clientScript(historyOf([0, 'txn', steps]), raft).untold).toEqual([
-      { at: 0, why: 'raft has no transactions' },
+      { at: 0, why: 'raft does not support transactions' },
     ]);
     const alone = historyOf([0, 'write', 3], [0, 'read', null], [0, 'txn', [['read', 'x', null]]], [0, 'cas', [3, 4]]);
     const { asked, untold } = clientScript(alone, transactions);
     expect(asked.map(({ args }) => args)).toEqual([[['w', 'x', 3]], [['r', 'x', null]], [['r', 'x', null]]]);
-    expect(untold).toEqual([{ at: 3, why: 'transactions has no cas' }]);
+    expect(untold).toEqual([{ at: 3, why: 'transactions has no cas request' }]);
   });
 });
 
-it('a window, faster, with other names', () => {
+it('a history can be replayed for a window, faster, and with renamed nodes', () => {
   const history = historyOf(
     did('kill', { web1: 'killed' }),
     [0, 'read', null],
@@ -163,5 +163,5 @@ it('a window, faster, with other names', () => {
   const { faults, script } = reliveHistory(history, wish);
   expect(faults).toEqual([{ do: 'crash', whom: 'n2', at: '0 ms' }]);
   expect(script).toEqual([{ at: '50 ms', client: 'c1', request: 'read', args: { key: 'x' } }]);
-  expect(() => reliveHistory(history, { ...wish, nodes: ['db'] })).toThrow('--nodes leaves out web1');
+  expect(() => reliveHistory(history, { ...wish, nodes: ['db'] })).toThrow('--nodes must include web1');
 });

@@ -3,8 +3,8 @@ import { isLatencyMatrix, linksAt, readLatencies, summariseLatencies } from '../
 
 const LINES = ['from,a,b,c', 'a,0,10,50', 'b,10,0,15', 'c,40,15,0'];
 
-describe('a matrix of latencies', () => {
-  it('is recognised and summed up; where the way by a third place is shorter, it says so', () => {
+describe('a latency matrix', () => {
+  it('is detected and summarized, including pairs that are faster through a third site', () => {
     expect(isLatencyMatrix(LINES)).toBe(true);
     expect(isLatencyMatrix(['a,b', '1,0'])).toBe(false);
     expect(summariseLatencies(readLatencies(LINES, 'x.csv'))).toEqual({
@@ -13,7 +13,7 @@ describe('a matrix of latencies', () => {
     });
   });
 
-  it('becomes links, which keep what was measured', () => {
+  it('becomes links with the measured latencies', () => {
     expect(linksAt(readLatencies(LINES, 'x.csv'), ['c', 'a'])).toEqual([
       { from: 'n1', to: 'n2', latency: { uniform: [40_000, 44_000] } },
       { from: 'n2', to: 'n1', latency: { uniform: [50_000, 55_000] } },
@@ -21,10 +21,10 @@ describe('a matrix of latencies', () => {
   });
 
   it.each([
-    [LINES.slice(0, 3), 'x.csv:3: 3 rows were expected, found 2'],
-    [[...LINES.slice(0, 3), 'd,1,2,0'], 'x.csv:4: the row of c was expected, found "d"'],
-    [[...LINES.slice(0, 3), 'c,1,far,0'], 'x.csv:4: milliseconds were expected, found "far"'],
-  ])('names the place of a mistake', (lines, message) => {
+    [LINES.slice(0, 3), 'x.csv:3: expected 3 rows, got 2'],
+    [[...LINES.slice(0, 3), 'd,1,2,0'], 'x.csv:4: expected the row for c, got "d"'],
+    [[...LINES.slice(0, 3), 'c,1,far,0'], 'x.csv:4: expected a latency in milliseconds, got "far"'],
+  ])('reports the position of an error', (lines, message) => {
     expect(() => readLatencies(lines, 'x.csv')).toThrow(message);
   });
 });

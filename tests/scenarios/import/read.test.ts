@@ -5,14 +5,14 @@ import { UsageError } from '../../../engine/index.js';
 import { dateIn, serialDate } from '../../../scenarios/import/cells.js';
 import { readRecord, type ReadOptions } from '../../../scenarios/import/read-record.js';
 
-/** With the outages as objects. */
+/** Parses a trace and converts its outages to objects. */
 function read(text: string, options: ReadOptions = {}) {
   const record = readRecord(text, 'x.csv', options);
   return { ...record, outages: [...record.outages] };
 }
 
-describe('a record of failures', () => {
-  it('is recognised by what it holds', () => {
+describe('a failure trace', () => {
+  it('has its format detected from its contents', () => {
     expect(read('10 a down\n30 a up\n40 b down\n50 a down')).toMatchObject({
       format: 'changes',
       nodes: ['a', 'b'],
@@ -41,34 +41,34 @@ describe('a record of failures', () => {
     ['semicolons and decimal commas', 'start_time;end_time;status;service\n0,0;40,5;0,5;web'],
     ['a title and an empty line above', 'Outages of 2020\n\nstart_time,end_time,status,service\n0.0,40.5,0.5,web'],
     [
-      'headings in capitals, quotes and Windows',
+      'capitalized headings, quotes and CRLF',
       '"Start Time","End Time","Status","Service"\r\n"0.0","40.5","0.5","web"\r\n',
     ],
     ['rows of empty cells at the end', 'start_time,end_time,status,service\n0.0,40.5,0.5,web\n,,,\n,,,'],
-  ])('reads the same with %s', (_, text) => {
+  ])('gives the same result with %s', (_, text) => {
     expect(read(text).outages).toMatchObject([{ node: 'web', from: 0, to: 40.5, share: 0.5 }]);
   });
 
-  it('joins outages of one node that overlap, and says so', () => {
+  it('merges overlapping outages of one node, with a remark', () => {
     const { outages, remarks } = read('start_time,end_time,node\n0,10,a\n5,20,a\n15,18,b');
     expect(outages).toMatchObject([
       { node: 'a', from: 0, to: 20 },
       { node: 'b', from: 15, to: 18 },
     ]);
-    expect(remarks).toEqual(['one outage, first in line 3: overlaps another one of the same node, and is one with it']);
+    expect(remarks).toEqual(['1 outage (at line 3): merged with an overlapping outage of the same node']);
   });
 
   it.each([
-    ['a b c\n1 2 3', 'x.csv: this is no record of failures that splitbrain knows'],
-    ['10 a down\n20 a sideways', 'x.csv:2: a time, a node, and up or down were expected, found "20 a sideways"'],
-    ['a,b\n1,0\n1', 'x.csv:3: 2 samples were expected, found 1'],
-    ['start_time,end_time\n90000,10', 'x.csv:2: the outage of all ends 89990 s before it begins'],
-    ['start_time,end_time\nsoon,10', 'x.csv:2: a time was expected in column 1, found "soon"'],
-  ])('names the place of a mistake: %j', (text, message) => {
+    ['a b c\n1 2 3', 'x.csv: unrecognized failure trace format'],
+    ['10 a down\n20 a sideways', 'x.csv:2: expected a time, a node, and up or down, got "20 a sideways"'],
+    ['a,b\n1,0\n1', 'x.csv:3: expected 2 samples, got 1'],
+    ['start_time,end_time\n90000,10', 'x.csv:2: the outage of all ends 89990 s before it starts'],
+    ['start_time,end_time\nsoon,10', 'x.csv:2: expected a time in column 1, got "soon"'],
+  ])('reports the position of an error: %j', (text, message) => {
     expect(() => read(text)).toThrow(message);
   });
 
-  it('knows dates as people write them', () => {
+  it('accepts common date formats', () => {
     const time = Date.UTC(2003, 8, 26, 16, 40) / 1_000;
     for (const cell of ['9/26/2003 16:40', '2003-09-26T16:40:00Z', '26.09.2003 16:40', '9/26/03 4:40 PM'])
       expect([cell, Math.abs(dateIn(cell)! - time) < 1]).toEqual([cell, true]);
@@ -77,7 +77,7 @@ describe('a record of failures', () => {
     for (const cell of ['26/9/2003 16:40', '2003-02-29', 'soon', '']) expect(dateIn(cell)).toBeNull();
   });
 
-  it('agrees with the calendar of the platform', () => {
+  it('parses dates like the Date class', () => {
     fc.assert(
       fc.property(fc.date({ min: new Date(0), max: new Date('2399-12-31'), noInvalidDate: true }), (date) => {
         const text = date.toISOString().slice(0, 19);
@@ -87,7 +87,7 @@ describe('a record of failures', () => {
     );
   });
 
-  it('is read, or refused in a sentence, whatever it holds', () => {
+  it('is parsed or rejected with a usage error, whatever it contains', () => {
     const part = fc.constantFrom(
       'start_time,end_time\n',
       '1,0\n',

@@ -19,8 +19,8 @@ const record = readRecord(
 );
 const wish: Relive = { count: 2, from: 0, length: 1_000, speed: 100, means: 'crash' };
 
-describe('a record', () => {
-  it('is summed up', () => {
+describe('a failure trace', () => {
+  it('is summarized', () => {
     expect(summariseRecord(record)).toMatchObject({
       ...{ nodes: 2, outages: 3, seconds: 1_000, downAtOnce: 2 },
       availability: 1 - 220 / 2_000,
@@ -31,7 +31,7 @@ describe('a record', () => {
     expect(pictureOf(record, [0], 5)).toEqual([[0.5, 0, 0, 0, 0.5]]);
   });
 
-  it('happens again, faster, from the nodes that failed most on', () => {
+  it('is replayed faster, starting with the nodes that failed most', () => {
     const { faults, until, nodes } = relive(record, wish);
     expect(nodes).toEqual([
       ['n1', 'a'],
@@ -45,7 +45,7 @@ describe('a record', () => {
     ]);
   });
 
-  it('keeps the order of its nodes if none is left out', () => {
+  it('keeps the order of its nodes if all are used', () => {
     const calm = readRecord('0,a,up\n0,b,up\n0,c,up\n10,c,down\n20,c,up\n90,a,up', 'x.csv');
     const order = (count: number): readonly string[] => relive(calm, { count }).nodes.map(([, name]) => name);
     expect([order(2), order(3)]).toEqual([
@@ -54,19 +54,19 @@ describe('a record', () => {
     ]);
   });
 
-  it('happens again in part: what began before is under way, and what is too short is counted', () => {
+  it('is replayed for a window: outages in progress are truncated, and short ones are counted', () => {
     const part = relive(record, { ...wish, nodes: ['b', 'a'], from: 120, length: 100, means: 'partition' });
     expect(part.faults).toEqual([
       { do: 'partition', shape: { isolate: 'n2' }, at: '0 ms', for: '800 ms' },
       { do: 'partition', shape: { isolate: 'n1' }, at: '0 ms', for: '100 ms' },
     ]);
-    expect(part.remarks).toEqual(['2 outages are cut where the window begins or ends']);
+    expect(part.remarks).toEqual(['2 outages truncated at the start or end of the window']);
     const fast = relive(record, { ...wish, speed: 50_000 });
-    expect(fast.remarks).toEqual(['1 outage is too short at this speed, and left out']);
-    expect(() => relive(record, { ...wish, nodes: ['c'] })).toThrow('the record has no node "c"');
+    expect(fast.remarks).toEqual(['1 outage omitted: too short at this speed']);
+    expect(() => relive(record, { ...wish, nodes: ['c'] })).toThrow('the failure trace has no node "c"');
   });
 
-  it('of a service that was down in part loses that part of its messages', () => {
+  it('turns a partial outage into proportional message loss', () => {
     const partly = readRecord('start_time,end_time,status,service\n0,10,0.25,web', 'x.csv');
     const [fault] = relive(partly, { ...wish, length: 10, speed: 1 }).faults;
     expect(fault).toMatchObject({ do: 'link', from: 'n1', rule: { loss: 0.25 } });
@@ -78,14 +78,14 @@ describe('a record', () => {
     ['wipe', { do: 'crash', disk: 'wiped', whom: 'n1' }],
     ['slow', { do: 'slow', whom: 'n1', processing: '100 ms' }],
     ['zone', { do: 'partition', shape: { isolate: ['n1', 'n3'] } }],
-  ] as const)('means %s if one says so', (means, fault) => {
+  ] as const)('turns outages into %s on request', (means, fault) => {
     const text = 'start_time,end_time,node,rack\n0,10,a,1\n20,21,b,2\n30,31,c,1';
     const racks = readRecord(text, 'x.csv', { zone: ['rack'] });
     expect(relive(racks, { nodes: ['a', 'b', 'c'], means }).faults[0]).toMatchObject(fault);
     expect(relive(racks, { nodes: ['a', 'c'], means: 'zone' }).remarks).toEqual([
-      '1 outage is of other nodes, and left out',
-      'all nodes are in one zone: to cut it off parts none of them',
+      '1 outage omitted: on other nodes',
+      'all nodes are in one zone, so isolating it does not separate any of them',
     ]);
-    expect(() => relive(record, { ...wish, means: 'zone' })).toThrow('the record was read without zones');
+    expect(() => relive(record, { ...wish, means: 'zone' })).toThrow('the failure trace has no zones');
   });
 });

@@ -26,13 +26,13 @@ show n1.role log.*.term
     n3 log.*.term: []
 `;
 
-it('finds every answer as it is written', () => {
+it('passes if every action gives its expected output', () => {
   const { text, difference, steps } = runScript(ELECTION);
   expect(text).toBe(ELECTION);
   expect([difference, steps]).toEqual([null, 5]);
 });
 
-it('names the first action with another answer, and gives the text with the right ones', () => {
+it('reports the first mismatch, and returns the script with the actual output', () => {
   const { text, difference } = runScript(ELECTION.replace('(term: 1, to: n1)', '(term: 2)').replace('[1]', '[2]'));
   expect(text).toBe(ELECTION);
   expect(difference).toMatchObject({ line: 11, action: 'deliver n1>n2' });
@@ -40,33 +40,33 @@ it('names the first action with another answer, and gives the text with the righ
   expect(difference!.came[2]).toBe('      n2 vote-granted (term: 1, to: n1)');
 });
 
-it('writes answers below actions that have none, and keeps comments', () => {
+it('adds output below actions that have none, and keeps comments', () => {
   const bare = ELECTION.split('\n').filter((line) => !line.startsWith(' '));
   expect(runScript(bare.join('\n')).text).toBe(ELECTION);
 });
 
 it.each([
   ['', 'the script has no actions', []],
-  ['wait 5ms\nquietly tick 1ms', 'the script expects no answer', []],
-  ['deliver n1>n2', 'no action with an expected answer', ['it matched no message']],
-  ['resume n1', 'the script expects no answer', []],
-  ['show n1.log.lenght', 'no action with an expected answer', ['no node has this field']],
-])('is undecided when its answers are as written but show nothing: %j', (actions, why, reasons) => {
+  ['wait 5ms\nquietly tick 1ms', 'the script has no expected output', []],
+  ['deliver n1>n2', 'none of the actions with expected output', ['it matched no message']],
+  ['resume n1', 'the script has no expected output', []],
+  ['show n1.log.lenght', 'none of the actions with expected output', ['no node has this field']],
+])('is undecided if its output matches but tests nothing: %j', (actions, why, reasons) => {
   const { difference, undecided, notChecked } = runScript(runScript(`protocol: raft\n\n${actions}\n`).text);
   expect([difference, undecided]).toEqual([null, expect.stringContaining(why)]);
   expect(notChecked.map(({ reason }) => reason)).toEqual(reasons);
 });
 
-it('only lists an action that matched nothing if others were compared', () => {
+it('lists an action that matched nothing, but passes if others were compared', () => {
   expect(runScript(ELECTION)).toMatchObject({
     undecided: null,
     notChecked: [{ check: 'line 18, lose RequestVote', reason: 'it matched no message' }],
   });
   const { notChecked } = runScript('protocol: raft\n\njudge\nshow role\n');
-  expect(notChecked).toContainEqual({ check: 'line 4, show role', reason: 'the run had ended before it' });
+  expect(notChecked).toContainEqual({ check: 'line 4, show role', reason: 'the run had already ended' });
 });
 
-it('is undecided if a property had no input, even when the script expects that, or was never checked', () => {
+it('is undecided if a property had no input (even if that output is expected) or was never checked', () => {
   const property = 'properties: [{ property: one leader a term, leads: { mark: became-leader }, term: term }]';
   const { text } = runScript(`protocol: raft\n${property}\n\ntick n1 until candidate\njudge\n`);
   expect(runScript(text)).toMatchObject({
@@ -86,29 +86,29 @@ const refused = (line: string): string => {
 };
 
 it.each([
-  ['delivre all', 'x.txt:2:1: there is no action delivre; did you mean deliver?'],
-  ['deliver', 'x.txt:2:8: messages such as n1>n2, or all, was expected at the end of the line'],
-  ['deliver n1>n9', 'x.txt:2:9: there is no node n9; did you mean n1?'],
+  ['delivre all', 'x.txt:2:1: unknown action delivre; did you mean deliver?'],
+  ['deliver', 'x.txt:2:8: expected a message selector such as n1>n2 or all, but the line ends here'],
+  ['deliver n1>n9', 'x.txt:2:9: unknown node n9; did you mean n1?'],
   [
     'deliver n1>n2 RequestVot',
-    'x.txt:2:15: there is no message RequestVot; did you mean one of RequestVote, RequestVoteReply?',
+    'x.txt:2:15: unknown message RequestVot; did you mean one of RequestVote, RequestVoteReply?',
   ],
-  ['deliver n1>n2 RequestVote#x', 'x.txt:2:15: a number from 1 was expected after the #, found x'],
-  ['tick n1 10', 'x.txt:2:9: a time such as 100ms was expected (units: us, µs, ms, s, m, min, h, d), found 10'],
-  ['tick n1 until canidate', 'x.txt:2:15: there is no role or timer canidate; did you mean candidate?'],
-  ['ask n1 wriet key: x', 'x.txt:2:8: there is no request wriet; did you mean write?'],
-  ['ask n1 write kee: x, value: 1', 'x.txt:2:1: unknown argument "kee" (write knows: key, value); did you mean key?'],
+  ['deliver n1>n2 RequestVote#x', 'x.txt:2:15: expected a positive integer after #, got x'],
+  ['tick n1 10', 'x.txt:2:9: expected a duration such as 100ms (units: us, µs, ms, s, m, min, h, d), got 10'],
+  ['tick n1 until canidate', 'x.txt:2:15: unknown role or timer canidate; did you mean candidate?'],
+  ['ask n1 wriet key: x', 'x.txt:2:8: unknown request wriet; did you mean write?'],
+  ['ask n1 write kee: x, value: 1', 'x.txt:2:1: unknown argument "kee" (write has: key, value); did you mean key?'],
   ['ask n1 write {key: x', 'x.txt:2:'],
-  ['show n1.comitIndex', 'x.txt:2:6: there is no field comitIndex; did you mean commitIndex?'],
-  ['cut n1 | n2 3', 'x.txt:2:13: there is no node 3;'],
-  ['crash n1 now', 'x.txt:2:10: there is no node now;'],
-  ['judge all', 'x.txt:2:7: the end of the line was expected, found all'],
+  ['show n1.comitIndex', 'x.txt:2:6: unknown field comitIndex; did you mean commitIndex?'],
+  ['cut n1 | n2 3', 'x.txt:2:13: unknown node 3;'],
+  ['crash n1 now', 'x.txt:2:10: unknown node now;'],
+  ['judge all', 'x.txt:2:7: expected the end of the line, got all'],
   ['options: { preVot: true }', 'x.txt:2:12: options.preVot: unknown option "preVot"'],
-  ['until: 5s', 'x.txt:2:1: a script has no until: nothing happens in it but its actions'],
+  ['until: 5s', 'x.txt:2:1: until is not allowed in a script, where only actions cause events'],
   ['bug: reads-locall', 'x.txt:2:1: raft has no planted bug reads-locall; did you mean reads-local?'],
-])('says where and what is wrong: %s', (line, message) => expect(refused(line)).toContain(message));
+])('reports the position and cause of an error: %s', (line, message) => expect(refused(line)).toContain(message));
 
-it('knows a comment from a text with #', () => {
+it('distinguishes a comment from a # inside a string', () => {
   const { text } = runScript('protocol: raft\n\nask n1 write key: "a #b", value: 1 # a "comment"\n');
   expect(text).toContain('c1 asks n1: write (key: "a #b", value: 1)');
 });

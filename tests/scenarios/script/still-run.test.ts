@@ -11,14 +11,14 @@ beforeEach(() => {
 });
 const names = (): string[] => run.messages().map(({ name }) => name);
 
-it('does nothing by itself', () => {
+it('does nothing on its own', () => {
   run.news();
   run.wait(ms(1_000));
   expect(run.news()).toEqual([]);
   expect(names()).toEqual([]);
 });
 
-it('delivers, loses and doubles the messages that are asked for', () => {
+it('delivers, drops and duplicates the selected messages', () => {
   expect(run.tickUntil('n1', 'candidate')).toBe(true);
   expect(names()).toEqual(['n1>n2 RequestVote#1', 'n1>n3 RequestVote#1']);
   expect(run.double({ to: 'n2' })).toBe(1);
@@ -28,7 +28,7 @@ it('delivers, loses and doubles the messages that are asked for', () => {
   expect(run.deliver({ from: 'n3' })).toBe(0);
 });
 
-it('lets some nodes talk until they are silent', () => {
+it('settles messages among a subset of the nodes', () => {
   run.tickUntil('n1', 'candidate');
   expect(run.settle(['n1', 'n2'])).toBe(true);
   expect(run.simulation.role('n1')).toEqual({ name: 'leader', term: 1 });
@@ -36,7 +36,7 @@ it('lets some nodes talk until they are silent', () => {
   expect(names()).toEqual(['n1>n3 RequestVote#1', 'n1>n3 AppendEntries#1']);
 });
 
-it('lets the clock of one node go on up to a timer', () => {
+it("advances one node's clock until a timer fires", () => {
   const [election] = run.timers('n2');
   expect(run.tickUntil('n2', 'election')).toBe(true);
   expect(run.simulation.clock('n2')?.monotonic).toBe(election!.in);
@@ -44,7 +44,7 @@ it('lets the clock of one node go on up to a timer', () => {
   expect(run.tickUntil('n3', 'heartbeat')).toBe(false);
 });
 
-it('has clients that ask what they are told to, and are answered at once', () => {
+it('sends client requests and delivers the replies immediately', () => {
   run.tickUntil('n1', 'candidate');
   run.settle();
   expect(run.ask('n1', 'write', { key: 'x', value: 1 })).toBe('c1');
@@ -54,7 +54,7 @@ it('has clients that ask what they are told to, and are answered at once', () =>
   expect(run.judge()).toEqual(['ok']);
 });
 
-it('drives any protocol', () => {
+it('works with any protocol', () => {
   run = new StillRun({ ...scenario, protocol: twoPhaseCommit }, { seed: '1' });
   run.ask('n1', Object.keys(twoPhaseCommit.onRequest)[0]!);
   expect(run.messages().length).toBeGreaterThan(0);

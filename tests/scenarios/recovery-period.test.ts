@@ -9,7 +9,7 @@ import {
 } from '../../scenarios/index.js';
 import { named } from './catalogue-runs.js';
 
-/** Progress is judged from the moment on at which the system is left in peace. */
+/** Progress is checked from the start of the recovery period. */
 
 const deaf: ScenarioInput['network'] = { loss: 0.99 };
 
@@ -27,8 +27,8 @@ function store(network: ScenarioInput['network'] = {}): Scenario {
   });
 }
 
-describe('a system is given time', () => {
-  it('from the start on, where nothing was added: what its own network loses is no excuse', () => {
+describe('the recovery period', () => {
+  it("starts at time 0 without additions, despite the scenario's own message loss", () => {
     const { violations } = runScenario(store(deaf), { seed: '1' });
     expect(violations.map(({ property }) => property)).toEqual(['eventually']);
     const { properties: _, ...silent } = store(deaf).input;
@@ -36,12 +36,12 @@ describe('a system is given time', () => {
     expect(run.violations.map(({ property }) => property)).toEqual(['progress']);
   });
 
-  it('not at all, where a network was added that loses more to the end', () => {
+  it('never starts if added message loss lasts until the end', () => {
     expect(runScenario(store(), { seed: '1', network: { loss: 0.99 } }).verdict).toBe('ok');
     expect(runScenario(store(deaf), { seed: '1', network: { loss: 0.99 } }).verdict).toBe('violation');
   });
 
-  it('from the last request of an administrator on', () => {
+  it('starts at the last administrative request', () => {
     const cut = { do: 'partition', shape: { chain: true }, at: 0 } as const;
     const last = { at: 3_500_000, client: 'c3', request: 'read', args: { key: 'x' } };
     const lost = { do: 'link', rule: { loss: 0.99 }, at: 0 } as const;
@@ -51,11 +51,11 @@ describe('a system is given time', () => {
     expect(properties([last])).toEqual([]);
   });
 
-  it('which is enough for zab/late-followers, where a swarm loses 17 % of all messages', () => {
+  it('prevents a false alarm in zab/late-followers, where a swarm loses 17% of messages', () => {
     expect(fuzzSeed(named('zab/late-followers'), '500012', { settings: {} })).toMatchObject({ verdict: 'ok' });
   });
 
-  it('and a system that stands still for ever is found by swarms all the same', () => {
+  it('does not stop swarms from finding a system that stalls forever', () => {
     const found = ['1', '2', '3', '4', '5', '6'].map(
       (seed) => fuzzSeed(named('raft/stormy'), seed, { settings: {}, bug: 'keeps-old-vote' }).property,
     );

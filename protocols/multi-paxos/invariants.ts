@@ -1,4 +1,5 @@
 import { invariant, type Invariant, type NodeView } from '../../engine/index.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { compareBallots, showBallot, type Ballot } from '../parts/ballot.js';
 import { differingKey, type KeyValueDatum } from '../parts/key-value.js';
 import { sameValue, showValue } from '../parts/values.js';
@@ -10,13 +11,6 @@ type View = NodeView<MultiPaxos>;
 
 /** The number of recent slots that an invariant remembers. Older slots have long been compacted into snapshots. */
 export const REMEMBERED_SLOTS_MAX = 20_000;
-
-/** Evicts the first entry inserted, which is approximately the oldest slot. */
-function forgetOldest<K, V>(memory: Map<K, V>): void {
-  if (memory.size <= REMEMBERED_SLOTS_MAX) return;
-  const oldest = memory.keys().next().value;
-  if (oldest !== undefined) memory.delete(oldest);
-}
 
 // -- Agreement --
 
@@ -47,7 +41,7 @@ export const agreement: Invariant<MultiPaxos> = invariant({
       const known = learned.get(slot);
       if (known === undefined) {
         learned.set(slot, { entry: copyOfEntry(entry), at: id });
-        forgetOldest(learned);
+        forgetOldest(learned, REMEMBERED_SLOTS_MAX);
       } else if (!sameEntry(known.entry, entry)) {
         const [first, second] = showDistinctly(known.entry, entry);
         return `two commands were learned for slot ${slot}: ${first} by ${known.at} and ${second} by ${id}`;
@@ -150,7 +144,7 @@ export const oneValuePerBallot: Invariant<MultiPaxos> = invariant({
     const known = voted.get(key);
     if (known === undefined) {
       voted.set(key, { entry: copyOfEntry(vote.entry), at: id });
-      forgetOldest(voted);
+      forgetOldest(voted, REMEMBERED_SLOTS_MAX);
     } else if (!sameEntry(known.entry, vote.entry)) {
       return (
         `two commands for slot ${vote.slot} in ballot ${showBallot(vote.bal)}: ${known.at} voted for ${showEntry(known.entry)}` +

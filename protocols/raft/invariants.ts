@@ -1,4 +1,5 @@
 import { invariant, type Invariant, type NodeView, type World } from '../../engine/index.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { copyOfEntry, sameEntry, showEntry } from './entry.js';
 import {
   appliesWhatIsCommitted,
@@ -24,13 +25,6 @@ type View = NodeView<Raft>;
  */
 export const REMEMBERED_ENTRIES_MAX = 20_000;
 
-/** Evicts the first key inserted, which is approximately the lowest. */
-function forgetOldest<V>(memory: Map<number, V>): void {
-  if (memory.size <= REMEMBERED_ENTRIES_MAX) return;
-  const oldest = memory.keys().next().value;
-  if (oldest !== undefined) memory.delete(oldest);
-}
-
 // -- Election Safety --
 
 export const electionSafety: Invariant<Raft> = invariant({
@@ -46,7 +40,7 @@ export const electionSafety: Invariant<Raft> = invariant({
     if (leader === node.id) return;
     if (leader !== undefined) return `${leader} and ${node.id} are both leaders of term ${term}`;
     leaders.set(term, node.id);
-    forgetOldest(leaders);
+    forgetOldest(leaders, REMEMBERED_ENTRIES_MAX);
     return;
   },
 });
@@ -235,7 +229,7 @@ function compareWithFirstSeen(seen: LogMatchingMemory['seen'], node: View, index
   if (atIndex === undefined) {
     atIndex = [];
     seen.set(index, atIndex);
-    forgetOldest(seen);
+    forgetOldest(seen, REMEMBERED_ENTRIES_MAX);
   }
   const first = ofTerm(atIndex, entry.term);
   if (first === undefined) {
@@ -409,7 +403,7 @@ function compareApplied(applied: AppliedMemory['applied'], node: View, index: nu
   const known = applied.get(index);
   if (known === undefined) {
     applied.set(index, { entry: copyOfEntry(entry), at: node.id });
-    forgetOldest(applied);
+    forgetOldest(applied, REMEMBERED_ENTRIES_MAX);
     return null;
   }
   if (sameEntry(known.entry, entry)) return null;

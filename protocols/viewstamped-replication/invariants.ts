@@ -1,4 +1,5 @@
 import { invariant, type DeepReadonly, type Invariant, type NodeView } from '../../engine/index.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { differingKey, type KeyValueDatum } from '../parts/key-value.js';
 import { showValue } from '../parts/values.js';
 import { isPrimary } from './group.js';
@@ -12,13 +13,6 @@ type Command = DeepReadonly<Entry>['command'];
  * The number of recent operations that an invariant remembers. Older ones have long been compacted into checkpoints.
  */
 export const REMEMBERED_OPERATIONS_MAX = 20_000;
-
-/** Evicts the first entry inserted, which is approximately the oldest operation. */
-function forgetOldest<K, V>(memory: Map<K, V>, max = REMEMBERED_OPERATIONS_MAX): void {
-  if (memory.size <= max) return;
-  const oldest = memory.keys().next().value;
-  if (oldest !== undefined) memory.delete(oldest);
-}
 
 /**
  * A replica's epoch and view at the last check. They are kept as numbers to avoid building a string after every step.
@@ -102,7 +96,7 @@ export const onePrimaryAView: Invariant<ViewstampedReplication> = invariant({
     const leading = views.get(view);
     if (leading === undefined) {
       views.set(view, { id, over: false });
-      forgetOldest(views);
+      forgetOldest(views, REMEMBERED_OPERATIONS_MAX);
       return null;
     }
     if (leading.id !== id) return `${leading.id} and ${id} are both primary of view ${view}`;
@@ -148,7 +142,7 @@ export const stateMachineSafety: Invariant<ViewstampedReplication> = invariant({
       memory.compared ||= known !== undefined;
       if (known === undefined) {
         committed.set(entry.opNumber, note(entry, node.id));
-        forgetOldest(committed);
+        forgetOldest(committed, REMEMBERED_OPERATIONS_MAX);
       } else if (!isSame(known, entry)) {
         return `two operations were committed at op-number ${entry.opNumber}: ${showEntry(known)} by ${known.at} and ${showEntry(entry)} by ${node.id}`;
       }
@@ -204,7 +198,7 @@ export const committedOperationsSurvive: Invariant<ViewstampedReplication> = inv
       if (committed.has(entry.opNumber)) continue;
       const { opNumber, ref, command } = entry;
       committed.set(opNumber, { opNumber, ref, command, at: node.id, epochNumber, viewNumber });
-      forgetOldest(committed);
+      forgetOldest(committed, REMEMBERED_OPERATIONS_MAX);
     }
     return null;
   },
@@ -265,7 +259,7 @@ export const oneLogAView: Invariant<ViewstampedReplication> = invariant({
     const known = operations.get(entry.opNumber);
     if (known === undefined) {
       operations.set(entry.opNumber, note(entry, id));
-      forgetOldest(operations);
+      forgetOldest(operations, REMEMBERED_OPERATIONS_MAX);
       return null;
     }
     memory.compared = true;

@@ -1,9 +1,9 @@
 import { invariant, type Invariant } from '../../engine/index.js';
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { differingKey, type KeyValueData } from '../parts/key-value.js';
 import { lastZxid, zxidAt } from './history.js';
 import {
   EPOCHS_MAX,
-  forgetOldest,
   newlyBroadcast,
   newlyDelivered,
   NOTHING_NEW,
@@ -208,7 +208,7 @@ export const primaryIntegrity: Invariant<Zab> = invariant({
       forgetOldest(ready, EPOCHS_MAX);
       for (const [earlier, place] of last) {
         if (earlier < epoch && place > delivered) {
-          return `${view.id} broadcast in epoch ${epoch} having delivered only ${delivered} transactions, but a transaction from epoch ${earlier} was already delivered at position ${place}`;
+          return `${view.id} broadcast in epoch ${epoch} having delivered only up to position ${delivered}, but a transaction from epoch ${earlier} was already delivered at position ${place}`;
         }
       }
     }

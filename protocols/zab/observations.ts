@@ -14,13 +14,6 @@ export type Seen = DeepReadonly<Txn>;
 export const REMEMBERED_MAX = 20_000;
 export const EPOCHS_MAX = 200;
 
-/** Evicts the first entry inserted, which is approximately the oldest. */
-export function forgetOldest<K, V>(memory: Map<K, V>, most: number): void {
-  if (memory.size <= most) return;
-  const oldest = memory.keys().next().value;
-  if (oldest !== undefined) memory.delete(oldest);
-}
-
 /** Packs a zxid into one number, as ZooKeeper does, for use as a Map key. */
 export function packed({ epoch, counter }: Zxid): number {
   return epoch * 0x1_0000_0000 + counter;

@@ -11,7 +11,7 @@ describe('option values', () => {
     ['raft', { readMode: 'readindex' }, 'one of readIndex, lease, local'],
     ['raft', { voters: ['n1', 'n1'] }, 'a list of distinct node names'],
     ['raft', { electionTimeoutMsMin: 400 }, 'electionTimeoutMsMin (400) must not exceed electionTimeoutMsMax (300)'],
-    ['multi-paxos', { q1: 1.5 }, 'a whole number from 1, or null'],
+    ['multi-paxos', { q1: 1.5 }, 'an integer of at least 1, or null'],
     ['multi-paxos', { configuration: [] }, 'a non-empty list of distinct node names, or null'],
     ['paxos', { cure: 'backoff' }, 'one of none, back-off, distinguished'],
     ['abd', { writer: 1 }, 'a node name, or null'],
@@ -19,7 +19,7 @@ describe('option values', () => {
     ['primary-backup', { witnesses: ['n1'] }, 'the primary n1 must not be one of the witnesses'],
     ['transactions', { balances: { a: '5' } }, 'a map from account names to numbers'],
     ['two-phase-commit', { yesProbability: 90 }, 'a number from 0 to 1'],
-    ['three-phase-commit', { repairedAfterMs: '8s' }, 'a number from 0, or null'],
+    ['three-phase-commit', { repairedAfterMs: '8s' }, 'a non-negative number, or null'],
     ['flood-max', { identities: ['a'] }, 'a list of numbers'],
   ])('%s rejects %j', (protocol, options, message) => {
     expect(start(protocol, options)).toThrow(message);

@@ -106,17 +106,19 @@ describe('each invariant can fail', () => {
   it('the maximum leads', () => {
     const c = ring([3, 1, 2]).deliverAll();
     c.do('n2', (node) => node.deliver('n1', { type: 'Elected', number: 2 }));
-    expect(c.violations).toEqual(['the maximum leads: n2 takes 2 for the leader, but n1 has 3']);
+    expect(c.violations).toEqual([
+      'the maximum leads: n2 considers identity 2 the leader, but n1 has the larger identity 3',
+    ]);
   });
 
   it('one leader', () => {
     const c = ring([3, 1, 3]).deliverAll();
-    expect(c.violations[0]).toMatch(/^one leader: n[13] takes itself for the leader, and so does n[13]$/);
+    expect(c.violations[0]).toMatch(/^one leader: n[13] and n[13] both consider themselves the leader$/);
   });
 
   it('everybody learns', () => {
     const c = ring([3, 1, 2]).drop({ from: 'n1' });
     c.deliverAll();
-    expect(c.end()).toEqual(['everybody learns: n1, n2, n3 never learned who leads']);
+    expect(c.end()).toEqual(['everybody learns: n1, n2, n3 never learned who the leader is']);
   });
 });

@@ -117,12 +117,12 @@ describe('planted bugs', () => {
     const c = ring([3, 1, 2], { bugs: ['relays-smaller'] });
     for (let r = 0; r < 3; r++) round(c);
     expect(statuses(c)).toEqual(['leader', 'leader', 'leader']);
-    expect(c.violations[0]).toMatch(/^the maximum leads: n2 \(1\) takes itself for the leader/);
+    expect(c.violations[0]).toMatch(/^the maximum leads: n2 \(identity 1\) considers itself the leader/);
   });
 
   it('halts-before-relaying', () => {
     const c = ring([3, 1, 2], { bugs: ['halts-before-relaying'] });
     for (let r = 0; r < 8; r++) round(c);
-    expect(c.end()).toEqual(['everybody learns: n3 never learned who leads']);
+    expect(c.end()).toEqual(['everybody learns: n3 never learned who the leader is']);
   });
 });

@@ -35,7 +35,7 @@ describe('the properties of atomic commitment', () => {
 
   it('AC1: a participant does the opposite of what it is told', () => {
     const result = run({ Commit: (node, { txn }, from) => Abort(node, { type: 'Abort', txn }, from) }, []);
-    expect(said(result, 'AC1 agreement')).toMatch(/^n[23] decides abort on c1#\S+, on which n1 has decided commit$/);
+    expect(said(result, 'AC1 agreement')).toMatch(/^n[23] decided to abort c1#\S+, but n1 decided to commit it$/);
   });
 
   it('AC2: a participant follows a new decision after it has already decided', () => {
@@ -48,14 +48,14 @@ describe('the properties of atomic commitment', () => {
       Abort: (node, { txn }, from) => void node.durable.log.set(txn, { state: 'abort', coordinator: from }),
     };
     const result = run(turnaround, [], { continueAfterViolation: true });
-    expect(said(result, 'AC2 no reversal')).toMatch(/^n2 decides abort on c1#\S+ after it had decided commit$/);
+    expect(said(result, 'AC2 no reversal')).toMatch(/^n2 decided to abort c1#\S+ after it had decided to commit it$/);
   });
 
   it('AC3: the coordinator counts a No as a Yes', () => {
     const result = run({ No: (node, { txn }, from) => Yes(node, { type: 'Yes', txn }, from) }, ['n2'], {
       continueAfterViolation: true,
     });
-    expect(said(result, 'AC3 unanimity')).toMatch(/^n1 commits c1#\S+ without a Yes of n2$/);
+    expect(said(result, 'AC3 unanimity')).toMatch(/^n1 committed c1#\S+ without a Yes vote from n2$/);
   });
 
   describe('AC4', () => {
@@ -65,7 +65,7 @@ describe('the properties of atomic commitment', () => {
 
     it('the coordinator counts a Yes as a No', () => {
       const result = run(mutation, []);
-      expect(said(result, 'AC4 non-triviality')).toMatch(/^n1 has aborted c1#\S+, for which all have voted Yes/);
+      expect(said(result, 'AC4 non-triviality')).toMatch(/^n1 aborted c1#\S+, although every node voted Yes/);
       expect(said(run(mutation, ['n2']), 'AC4 non-triviality')).toBeUndefined();
     });
 
@@ -91,7 +91,7 @@ describe('the properties of atomic commitment', () => {
 
     it('a participant never receives the decision', () => {
       const message = said(run(deaf, [], { options: { repairedAfterMs: 0 } }), 'AC5 termination');
-      expect(message).toMatch(/^n[23] has not decided on c1#\S+, though nothing has failed for 2\.9\d+ s$/);
+      expect(message).toMatch(/^n[23] has not decided c1#\S+, although there have been no failures for 2\.9\d+ s$/);
     });
 
     it('does not apply if failures are not repaired, or were repaired too recently', () => {

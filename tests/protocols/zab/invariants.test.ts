@@ -119,7 +119,7 @@ describe('each invariant can fail', () => {
     const states = new States(primaryIntegrity);
     expect(states.delivers('n1', [a, b])).toBeNull();
     expect(states.broadcasts('n2', 2, [a, d], 1, 1)).toBe(
-      'n2 broadcast in epoch 2 having delivered only 1 transactions, but a transaction from epoch 1 was already delivered at position 2',
+      'n2 broadcast in epoch 2 having delivered only up to position 1, but a transaction from epoch 1 was already delivered at position 2',
     );
     expect(new States(primaryIntegrity).broadcasts('n2', 2, [a, d], 1, 1)).toBeNull();
   });

@@ -1,4 +1,8 @@
-/* What programs import as `splitbrain/checkers`: the room, and pictures of its verdicts. */
+/*
+ * `splitbrain/checkers`: check histories against consistency models and isolation levels, and draw the results.
+ *
+ * @module splitbrain/checkers
+ */
 
 export * from '../checkers/index.js';
 export { evidenceSvg } from '../report/html/evidence-svg.js';

@@ -18,7 +18,7 @@ export interface Bounds {
   readonly max?: number;
 }
 
-/** What `runs` draws, in place of the scenario's own. */
+/** Arbitraries that replace the defaults of {@link runs}. */
 export interface RunParts {
   /** Default: `clusters(scenario)`. */
   readonly nodes?: fc.Arbitrary<number | string[]>;
@@ -29,27 +29,31 @@ export interface RunParts {
 }
 
 const US_PER_MS = 1_000;
-/** Faults begin in this part of the run; the rest is left for the system to recover. */
+/** Faults start within this fraction of the run. The rest is left for the system to recover. */
 const STRIKING = 0.6;
 const LONGEST_OUTAGE = 0.2;
-/** Fewer have no majority without one of them. */
+/** The smallest cluster that still has a majority when one node is down. */
 const NODES_FEW = 3;
-/** With more keys, a few operations would rarely touch the same one. */
+/** With more keys, a short workload would rarely touch the same key twice. */
 const KEYS_FEW = 2;
 
-/** How many nodes there are: up to as many as in the scenario, whose options may be made for so many. */
+/**
+ * Generates cluster sizes, by default from 3 up to the scenario's own size, for which its options may be tuned. If the
+ * scenario refers to nodes by name, its cluster is kept unchanged.
+ */
 export function clusters(scenario: Scenario, { min, max }: Bounds = {}): fc.Arbitrary<number | string[]> {
   const { nodes, input } = scenario;
   const { faults: _, script, ...world } = input;
-  // What a scenario names must be there, be it in the options of its protocol.
+  // Every node that the scenario names must exist, including nodes named in the protocol's options.
   if (typeof nodes !== 'number') return fc.constant([...nodes]);
   if (/"n\d+"/.test(JSON.stringify(hasWorkload(scenario) ? world : { ...world, script }))) return fc.constant(nodes);
   return fc.integer({ min: min ?? Math.min(NODES_FEW, nodes), max: max ?? nodes });
 }
 
 /**
- * Operations of the kinds that the scenario's own clients do, with arguments filled in as `run` and `fuzz` do. An operation with `then`
- * counts as one and adds all of its requests. A scenario that has only a `script` gives subsets of that script.
+ * Generates scripts of 0 to 20 operations (by default) of the kinds that the scenario's clients perform. Arguments are
+ * filled in as in `run` and `fuzz`. An operation with `then` counts as one, and adds all of its requests. For a
+ * scenario that has only a `script`, it generates subsets of that script.
  */
 export function workloads(scenario: Scenario, { min = 0, max = 20 }: Bounds = {}): fc.Arbitrary<Operation[]> {
   const { clients, until, protocol, input } = scenario;
@@ -61,7 +65,7 @@ export function workloads(scenario: Scenario, { min = 0, max = 20 }: Bounds = {}
     });
   }
   const kinds = clients!.operations.filter(({ weight = 1 }) => weight > 0);
-  // Groups of nodes have keys of their own, which only the engine can name.
+  // Each group of nodes has its own keys, and only the engine knows their names.
   const keys = scenario.groupSize === undefined ? Math.min(clients!.keys ?? 1, KEYS_FEW) : 1;
   const operation = fc
     .record({
@@ -71,7 +75,7 @@ export function workloads(scenario: Scenario, { min = 0, max = 20 }: Bounds = {}
       key: fc.integer({ min: 0, max: keys - 1 }),
     })
     .map(({ at, client, kind, key }) =>
-      // A client makes requests with the same time one after the other.
+      // A client issues requests that have the same time in sequence.
       [kind, ...(kind.then ?? [])].map(
         ({ request, args = usualArguments(request, kindsOf(protocol, request)), keep }) => {
           // In a script, `$key` is always the first key.
@@ -93,7 +97,10 @@ function hasWorkload({ clients }: Scenario): boolean {
   return clients !== undefined && clients.operations.length > 0;
 }
 
-/** Faults of the families that the scenario's `swarm` allows. All end by themselves. */
+/**
+ * Generates lists of 0 to 6 faults (by default) from the families that the scenario's `swarm` allows. Every fault has a
+ * limited duration.
+ */
 export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}): fc.Arbitrary<Fault[]> {
   const { until, protocol, swarm } = scenario;
   const families = swarmFamilies(swarm ?? {});
@@ -109,10 +116,20 @@ export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}
 }
 
 /**
- * Runs of a scenario, each with a cluster, operations and faults of its own. `expectHolds` of `splitbrain/testing` takes them.
+ * Generates runs of a scenario, each with its own cluster, operations and faults. Pass them to `expectHolds` from
+ * `splitbrain/testing`.
  *
  * @example
- * fc.assert(fc.property(runs(scenario), (run) => expectHolds(scenario, run)));
+ * ```ts
+ * import fc from 'fast-check';
+ * import { runs } from 'splitbrain/fast-check';
+ * import { scenarioNamed, type Scenario } from 'splitbrain/scenarios';
+ * import { expectHolds } from 'splitbrain/testing';
+ *
+ * const scenario = scenarioNamed('abd/happy-path') as Scenario;
+ * const property = fc.property(runs(scenario), (run) => expectHolds(scenario, run));
+ * fc.assert(property, { numRuns: 5, seed: 1 });
+ * ```
  */
 export function runs(scenario: Scenario, parts: RunParts = {}): fc.Arbitrary<OneRun> {
   const { nodes = clusters(scenario), script = workloads(scenario), faults = faultPlans(scenario) } = parts;
@@ -120,7 +137,7 @@ export function runs(scenario: Scenario, parts: RunParts = {}): fc.Arbitrary<One
   const own = Object.fromEntries(
     Object.entries(input).filter(([field]) => field in planSchema.shape),
   ) as unknown as Plan;
-  // Clients do what the script says, and nothing else.
+  // Disable the scenario's own workload, so that clients only follow the script.
   const clients = own.clients && { clients: { ...own.clients, count: 0, operations: [] } };
   const mayDouble = swarm?.duplicates !== false && swarmFamilies(swarm ?? {}).includes('link');
   const doubled = fc.integer({ min: 0, max: mayDouble ? 20 : 0 });
@@ -132,13 +149,13 @@ export function runs(scenario: Scenario, parts: RunParts = {}): fc.Arbitrary<One
     });
 }
 
-/** Hundredths of a run are exact enough, as chance decides how long messages take, and there are few to try. */
+/** Times in steps of 1% of the run. Message latencies are random anyway, and coarse steps shrink quickly. */
 function moments(until: Micros, part: number): fc.Arbitrary<string> {
   const hundredth = until / 100 / US_PER_MS;
   return fc.integer({ min: 0, max: 100 * part }).map((count) => `${Math.round(count * hundredth)}ms`);
 }
 
-/** Of all scales: an outage of a few milliseconds shows what one of a second hides. */
+/** Durations of every magnitude: an outage of a few milliseconds exposes bugs that a one-second outage hides. */
 function spans(longest: Micros): fc.Arbitrary<string> {
   const round = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000];
   return fc.constantFrom(...round.filter((ms) => ms === 1 || ms * US_PER_MS <= longest)).map((ms) => `${ms}ms`);

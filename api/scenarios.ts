@@ -1,4 +1,8 @@
-/* What programs import as `splitbrain/scenarios`: the room, and the page of `measureCap`. */
+/*
+ * `splitbrain/scenarios`: define and run scenarios, and look up the ones in the catalogue.
+ *
+ * @module splitbrain/scenarios
+ */
 
 export * from '../scenarios/index.js';
 export { capPage } from '../report/html/cap-page.js';

@@ -5,15 +5,12 @@ import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 
 export type { SeedOptions } from './test-support/seed-test.js';
 
-/** No time-out: how many seeds there are says how long it takes, and what it has found it must be able to tell. */
+/** Disables vitest's timeout. The number of seeds already bounds the test, and a timeout could hide a failure. */
 const NEVER = 0;
 
 /**
- * A test that runs a scenario over seeds, as `expectNoFailure` of `splitbrain/testing` does. Seeds that have failed are kept beside the test
- * file, `store.test.ts` in `store.test.seeds`, and run first from then on.
- *
- * @example
- * testScenario(scenario);
+ * Declares a vitest test that runs a scenario with many seeds, like `expectNoFailure` from `splitbrain/testing`.
+ * Failing seeds are saved next to the test file (`store.test.seeds` for `store.test.ts`) and run first from then on.
  */
 export function testScenario(scenario: Scenario, options: SeedOptions = {}): void {
   const callers = callersOf(testScenario);

@@ -1,20 +1,20 @@
 import { firstThatNames, isBugScenario, NO_BUG } from '../report/planted-bug.js';
 import type { Settings } from '../scenarios/index.js';
 
-/** What `--bug` says in the help of every command that has it. */
-export const BUG_HELP = `switch on a planted bug; ${NO_BUG} runs a scenario without its own`;
+/** The help text of `--bug`, shared by all commands that accept it. */
+export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario's default bug`;
 
 interface BugFlags {
   readonly bug?: string;
   readonly set?: Settings;
-  /** Told to the user, where a bug was switched on that was not asked for. */
+  /** A note for the user, set if a bug was enabled by default. */
   readonly bugNote?: string;
 }
 
 /**
- * The options of a command with the bug that its scenario is run with: the one that was asked for; else, in a scenario
- * `…/bug-…`, the first planted bug of its protocol that names the scenario. Other scenarios that show bugs teach something
- * without them as well, and are run as they are.
+ * Resolves which planted bug to run a scenario with. An explicit `bug` wins. Otherwise a scenario named `…/bug-…` gets
+ * the first planted bug that refers to it. Other scenarios that can show a bug are also useful without it, so they run
+ * unchanged.
  */
 export async function withPlantedBug<Flags extends BugFlags>(target: string, flags: Flags): Promise<Flags> {
   const { bug: asked, ...others } = flags;
@@ -25,11 +25,14 @@ export async function withPlantedBug<Flags extends BugFlags>(target: string, fla
   if (asked !== undefined || !isBugScenario(target)) return flags;
   const bug = await bugShownBy(target);
   if (bug === undefined) return flags;
-  const bugNote = `this scenario shows the planted bug ${bug}; --bug ${NO_BUG} runs it without`;
+  const bugNote = `this scenario enables the planted bug ${bug}; use --bug ${NO_BUG} to run without it`;
   return { ...flags, bug, bugNote };
 }
 
-/** Does the scenario itself have a `bug`? That one is switched off by a setting, so that traces and repros know of it. */
+/**
+ * True if the scenario has its own `bug` field. Such a bug is disabled by a setting, so that traces and repros record
+ * it.
+ */
 async function saysItsBug(target: string): Promise<boolean> {
   if (isBugScenario(target)) return false;
   if (target === '-') return true;

@@ -13,16 +13,16 @@ import type { Terminal } from '../report/text/terminal.js';
 
 export { Pool, terminalOf };
 
-/** Ctrl-C twice within this time ends at once. */
+/** A second Ctrl-C within this time exits immediately. */
 const SECOND_INTERRUPT_MS = 3_000;
-/** Ctrl-C, `kill`, and a terminal that is closed. */
+/** Sent by Ctrl-C, by `kill`, and when the terminal is closed. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * The `splitbrain` command.
+ * Runs the `splitbrain` command.
  *
- * @returns the exit status: 0 all that was expected holds, 1 a violation, 2 wrong use or invalid input, 3 undecided, 70 a bug
- * of ours, 130 interrupted.
+ * @returns the exit status: 0 success, 1 violation, 2 invalid usage or input, 3 undecided, 70 internal error, 130
+ *   interrupted
  */
 export async function main(argv: readonly string[]): Promise<number> {
   const terminal = terminalOf(process);
@@ -32,7 +32,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   const end = (): void => {
     terminal.settle();
     ended = true;
-    // Behind what the command itself tidies up once its threads are gone.
+    // Exit on the next tick, after the command has cleaned up its temporary files.
     const status = argv[0] === 'open' ? EXIT.ok : EXIT.interrupted;
     const exit = (): void => void (pool.ending > 0 ? exitWithThreads(status) : process.exit(status));
     void pool.close().then(() => setImmediate(exit));
@@ -42,7 +42,8 @@ export async function main(argv: readonly string[]): Promise<number> {
     const again = interruptedAt > 0 && now - interruptedAt < SECOND_INTERRUPT_MS;
     interruptedAt = now;
     pool.stop();
-    // A campaign and the check of a history end in good order, and say what they found; anything else, and a second Ctrl-C, ends at once.
+    // Searches and history checks shut down gracefully and report what they have found. Other commands, and a second
+    // Ctrl-C, exit immediately.
     const inOrder =
       argv[0] === 'check'
         ? pool.busy > 0
@@ -54,7 +55,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   try {
     status = await execute(argv, { terminal, pool, interrupted: () => interruptedAt > 0 });
   } catch (error) {
-    // On the way out already: whatever the end of the workers made of it is no news.
+    // Errors caused by terminating the workers during shutdown are not worth reporting.
     if (ended) status = argv[0] === 'open' ? EXIT.ok : EXIT.interrupted;
     else status = report(error, terminal);
   }
@@ -65,7 +66,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   return status;
 }
 
-/** One command in a context that may outlive it. What it throws is for `report`. */
+/** Runs one command. The context can be reused afterwards. Pass any error to `report`. */
 export async function execute(argv: readonly string[], context: CommandContext): Promise<ExitCode> {
   let code: ExitCode = EXIT.ok;
   const done = (status: ExitCode): void => {
@@ -76,7 +77,11 @@ export async function execute(argv: readonly string[], context: CommandContext):
   return code;
 }
 
-/** Builds the parser of the command line. @param verb the first word; if it names a command, only that one is loaded */
+/**
+ * Builds the command-line parser.
+ *
+ * @param verb the first argument; if it names a command, only that command is loaded
+ */
 export async function makeProgram(
   context: CommandContext,
   done: (code: ExitCode) => void,
@@ -85,7 +90,7 @@ export async function makeProgram(
   const { terminal } = context;
   const program = new Command('splitbrain')
     .description(
-      'Runs a whole distributed system inside one process, deterministically, breaks it on purpose, and says what went wrong.',
+      'Deterministic simulation testing for distributed systems: runs a whole cluster in one process, injects faults, and explains any failure.',
     )
     .version(VERSION, '-V, --version')
     .configureHelp({ showGlobalOptions: false, helpWidth: Math.min(terminal.columns, 110) })
@@ -98,21 +103,21 @@ export async function makeProgram(
     })
     .addHelpText(
       'after',
-      '\nFor a first look:\n  splitbrain run raft/leader-crash --seed 42\n  splitbrain run raft/bug-stale-read\n  splitbrain fuzz raft/leader-crash --bug counts-votes-not-voters',
+      '\nGetting started:\n  splitbrain run raft/leader-crash --seed 42\n  splitbrain run raft/bug-stale-read\n  splitbrain fuzz raft/leader-crash --bug counts-votes-not-voters\n  splitbrain explain',
     );
   for (const add of await commandsFor(verb)) add(program, context, done);
   for (const command of program.commands) command.exitOverride().copyInheritedSettings(program);
   return program;
 }
 
-/** commander names an option with all its forms, and tells the value twice. */
+/** Shortens commander's error messages, which list every form of an option and repeat its value. */
 function inOurWords(text: string): string {
   return text
     .replace(/^error: /, '')
     .replace(/^option '[^']*(--[\w-]+)[^']*' argument '[^]*?' is invalid\. ([^]*?)\.?(?=\n*$)/, '$1: $2');
 }
 
-/** One clear message, and a stack only for a bug of ours. */
+/** Prints an error and returns the exit status. Only internal errors get a stack trace. */
 export function report(error: unknown, terminal: Terminal): ExitCode {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
   if (error instanceof StrayHandler) {
@@ -126,6 +131,6 @@ export function report(error: unknown, terminal: Terminal): ExitCode {
     return EXIT.usage;
   }
   const stack = withSourcePlaces((error as Error).stack ?? String(error));
-  terminal.err(`splitbrain: a bug of ours, please report it:\n${stack}`);
+  terminal.err(`splitbrain: internal error, please report it:\n${stack}`);
   return EXIT.internal;
 }

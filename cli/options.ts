@@ -5,38 +5,37 @@ import { parseDuration, US_PER_MS } from '../engine/time.js';
 import type { GivenValue } from '../node/pool/jobs.js';
 import type { Settings } from '../scenarios/index.js';
 
-/** What `history-file.ts` writes, by the ending of the file's name. */
-export const HISTORY_ENDINGS = 'JSON lines; .edn as Jepsen; .txt, .log as the logs of kv and etcd that Porcupine reads';
+/** Help text for the formats that `writeHistoryFile` selects by file extension. */
+export const HISTORY_ENDINGS = "JSON lines, or by extension .edn (Jepsen), .txt or .log (Porcupine's kv and etcd logs)";
 
 const SEED_MAX = 200;
 
-/** Seeds are texts: any number, name or phrase, but not nothing, and nothing that a terminal cannot show. */
 export function seedOption(text: string): string {
   if (text === '') throw new InvalidArgumentError('an empty seed (a number or a text was expected).');
   if (text.length > SEED_MAX)
     throw new InvalidArgumentError(`a seed of ${text.length} characters (at most ${SEED_MAX} were expected).`);
   if (/[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/u.test(text))
     throw new InvalidArgumentError(`the seed ${JSON.stringify(text)} holds control characters.`);
-  // The same text may be written in several ways in Unicode; they must not be several seeds.
+  // Normalise, so that different Unicode encodings of the same text give the same seed.
   return text.normalize('NFC');
 }
 
 export function countOption(text: string): number {
   const value = Number(text);
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < 1) {
-    throw new InvalidArgumentError(`${JSON.stringify(text)} (a whole number from 1 was expected).`);
+    throw new InvalidArgumentError(`expected a positive integer, got ${JSON.stringify(text)}`);
   }
   return value;
 }
 
 const THOUSANDS: Readonly<Record<string, number>> = { '': 1, k: 1e3, M: 1e6, G: 1e9 };
 
-/** A whole number, which may end in k, M or G. */
+/** Parses an integer with an optional suffix k, M or G. */
 export function stepsOption(text: string): number {
   const [, digits = '', unit = ''] = /^(\d{1,12})([kMG]?)$/.exec(text) ?? [];
   const steps = digits === '' ? NaN : Number(digits) * (THOUSANDS[unit] as number);
   if (Number.isSafeInteger(steps)) return steps;
-  throw new InvalidArgumentError(`${JSON.stringify(text)} (a whole number such as 20000000 or 20M was expected).`);
+  throw new InvalidArgumentError(`expected an integer such as 20000000 or 20M, got ${JSON.stringify(text)}`);
 }
 
 const BYTES: Readonly<Record<string, number>> = { KB: 1_024, MB: 1_048_576, GB: 1_073_741_824 };
@@ -44,14 +43,14 @@ const BYTES: Readonly<Record<string, number>> = { KB: 1_024, MB: 1_048_576, GB: 
 export function memoryOption(text: string): number {
   const [, digits = '', unit = ''] = /^(\d{1,6})(KB|MB|GB)$/.exec(text) ?? [];
   if (digits !== '') return Number(digits) * (BYTES[unit] as number);
-  throw new InvalidArgumentError(`${JSON.stringify(text)} (a size such as 512MB or 2GB was expected).`);
+  throw new InvalidArgumentError(`expected a size such as 512MB or 2GB, got ${JSON.stringify(text)}`);
 }
 
 export function valueOption(text: string): GivenValue {
   return { value: valueOf(text) };
 }
 
-/** JSON, integers of any size, `nil` as Clojure writes null; anything else is a text. */
+/** Parses JSON, an integer of any size, or Clojure's `nil`. Anything else is taken as a string. */
 function valueOf(text: string): Value {
   if (text === 'nil') return null;
   if (/^-?\d{1,1000}$/.test(text)) return Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text);
@@ -66,10 +65,10 @@ function valueOf(text: string): Value {
 const SEEDS_MAX = 1_000_000;
 
 export function seedsOption(text: string): number {
-  return countUpTo(SEEDS_MAX, text, '; fuzz takes more');
+  return countUpTo(SEEDS_MAX, text, '; use fuzz for more');
 }
 
-/** Each is a run of every cut of every store, whose history is kept. */
+/** Each seed runs every partition of every store, and the histories are kept in memory. */
 const CAP_SEEDS_MAX = 10_000;
 
 export function capSeedsOption(text: string): number {
@@ -85,33 +84,33 @@ export function workersOption(text: string): number {
 
 function countUpTo(max: number, text: string, rest = ''): number {
   const value = countOption(text);
-  if (value > max) throw new InvalidArgumentError(`${JSON.stringify(text)} (at most ${max} were expected${rest}).`);
+  if (value > max) throw new InvalidArgumentError(`expected at most ${max}, got ${JSON.stringify(text)}${rest}`);
   return value;
 }
 
 export function portOption(text: string): number {
   const value = Number(text);
   if (!/^\d+$/.test(text) || value > 65_535)
-    throw new InvalidArgumentError(`${JSON.stringify(text)} (a port from 0 to 65535 was expected).`);
+    throw new InvalidArgumentError(`expected a port from 0 to 65535, got ${JSON.stringify(text)}`);
   return value;
 }
 
 /** Longer ones do not fit a timer of Node. */
 const TIMER_MS_MAX = 2_147_483_647;
 
-/** A span of real time, in milliseconds. */
+/** Parses a wall-clock duration into milliseconds. */
 export function timeOption(text: string): number {
   const us = parseDuration(text);
   if (us === undefined || us <= 0 || us / US_PER_MS > TIMER_MS_MAX)
-    throw new InvalidArgumentError(`${JSON.stringify(text)} (a time such as 30s or 5m was expected).`);
+    throw new InvalidArgumentError(`expected a duration such as 30s or 5m, got ${JSON.stringify(text)}`);
   return us / US_PER_MS;
 }
 
-/** A time in the run, in microseconds. */
+/** Parses a virtual time into microseconds. */
 export function instantOption(text: string): number {
   const us = parseDuration(text);
   if (us === undefined || us < 0)
-    throw new InvalidArgumentError(`${JSON.stringify(text)} (a time of the run such as 1.9s was expected).`);
+    throw new InvalidArgumentError(`expected a time such as 1.9s, got ${JSON.stringify(text)}`);
   return us;
 }
 
@@ -120,15 +119,15 @@ export function shardOption(text: string): { readonly shard: number; readonly of
   const shard = Number(match?.[1]);
   const of = Number(match?.[2]);
   if (match === null || of < 1 || shard < 1 || shard > of) {
-    throw new InvalidArgumentError(`${JSON.stringify(text)} (i/n with 1 ≤ i ≤ n was expected, e.g. 2/4).`);
+    throw new InvalidArgumentError(`expected i/n with 1 ≤ i ≤ n, such as 2/4, got ${JSON.stringify(text)}`);
   }
   return { shard: shard - 1, of };
 }
 
-/** `--set key=value`, as often as needed. */
+/** Parses one `--set key=value` and adds it to the earlier ones. */
 export function settingOption(text: string, before: Settings = {}): Settings {
   const at = text.indexOf('=');
   if (at < 1 || text.startsWith('.') || /\.[.=]/.test(text.slice(0, at + 1)))
-    throw new InvalidArgumentError(`${JSON.stringify(text)} (key=value was expected, e.g. network.loss=0.1).`);
+    throw new InvalidArgumentError(`expected key=value, such as network.loss=0.1, got ${JSON.stringify(text)}`);
   return { ...before, [text.slice(0, at)]: text.slice(at + 1) };
 }

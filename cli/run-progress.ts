@@ -2,12 +2,15 @@ import { formatLongDuration, US_PER_SECOND, type Micros } from '../engine/time.j
 import { grouped } from '../report/text/layout.js';
 import type { Terminal } from '../report/text/terminal.js';
 
-/** A bar that comes and goes at once only flickers. */
+/** Runs shorter than this show no progress line, which would only flicker. */
 const QUIET_MS = 500;
-/** How often a program that reads stderr is told. */
+/** The interval between JSON progress lines. */
 const LINE_EVERY_MS = 10_000;
 
-/** How far a run is: a line that moves on a terminal; with `--json`, a line of JSON on stderr every ten seconds. */
+/**
+ * Shows the progress of a run: as a status line on a terminal and, with `--json`, as a JSON line on stderr every ten
+ * seconds.
+ */
 export class RunProgress {
   private readonly begun = performance.now();
   private lineAt = this.begun + LINE_EVERY_MS;
@@ -18,7 +21,7 @@ export class RunProgress {
     private readonly json: boolean,
   ) {}
 
-  /** @param done from 0 to 1; null if it is unknown */
+  /** @param done the fraction completed, from 0 to 1; null if unknown */
   look(done: number | null, steps: number, time?: Micros): void {
     const now = performance.now();
     const seconds = (now - this.begun) / 1_000;
@@ -39,7 +42,7 @@ export class RunProgress {
     const soFar = steps === 0 ? 'starting' : `${grouped(steps)} steps`;
     const parts = [
       done === null ? soFar : `${Math.round(done * 100)} %`,
-      ...(time === undefined ? [] : [`${formatLongDuration(time)}, ${grouped(Math.round(perSecond!))} s a second`]),
+      ...(time === undefined ? [] : [`${formatLongDuration(time)}, ${grouped(Math.round(perSecond!))}× real time`]),
       `${seconds.toFixed(0)} s${left === null ? '' : `, ${roughly(left)} left`}`,
     ];
     this.terminal.progress([this.target, ...parts].join('   '));

@@ -2,7 +2,7 @@ import { styleText } from 'node:util';
 import { legible } from '../checkers/report/legible.js';
 import type { Terminal } from '../report/text/terminal.js';
 
-/** What is written to: the process itself, unless a test looks on. */
+/** The streams and environment behind a terminal: `process`, or a fake in tests. */
 export interface Outlet {
   readonly stdout: OutletStream;
   readonly stderr: OutletStream;
@@ -44,7 +44,7 @@ export function terminalOf({ stdout, stderr, env }: Outlet): Terminal {
   };
 }
 
-/** Where nobody says how wide it is: a file, a pipe. */
+/** The width to use when the output is a file or a pipe. */
 const COLUMNS_ELSEWHERE = 120;
 
 function columnsFrom(text: string | undefined): number | undefined {
@@ -53,7 +53,7 @@ function columnsFrom(text: string | undefined): number | undefined {
 }
 
 const ESCAPE = '\u001b';
-// Line ends, and what `paint` and the drawings of the checkers write.
+// The control sequences to preserve: newlines, and the colours used by `paint` and by the checkers' diagrams.
 const LINE_ENDS = /\n/g;
 const LINE_ENDS_AND_COLOURS = new RegExp(String.raw`\n|${ESCAPE}\[(?:0|1|2|22|3[1-6]|39)m`, 'g');
 

@@ -15,14 +15,14 @@ const seen = new WeakMap<Scenario, { readonly runs: number; readonly totals: rea
  */
 export function expectCoverage(scenario: Scenario, run: ScenarioRun): void {
   const before = seen.get(scenario) ?? { runs: 0, totals: [] };
-  // Generated runs are too short for a demand of progress.
+  // Generated runs are too short to require progress.
   const coverage = run.coverage.filter(({ check }) => check !== 'progress');
   const now = { runs: before.runs + 1, totals: addedTotals(before.totals, totalsOfRun(coverage)) };
   seen.set(scenario, now);
   if (now.runs >= RUNS_WITHOUT_INPUT_MAX) expectChecked(scenario, now.runs, now.totals);
 }
 
-/** @throws ScenarioFailure if a check that the scenario asks for compared nothing in any of these runs. */
+/** @throws ScenarioFailure if a check that the scenario requires had no input in any of these runs */
 export function expectChecked({ name }: Scenario, runs: number, totals: readonly CheckTotal[]): void {
   const reason = whyCampaignUndecided(totals);
   if (reason !== null) throw new ScenarioFailure(`? ${name}   ${runs} runs   undecided: ${reason}`);

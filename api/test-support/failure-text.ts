@@ -6,15 +6,15 @@ import type { Terminal } from '../../report/text/terminal.js';
 import { runRepro, type Repro } from '../../search/index.js';
 import type { Scenario } from '../../scenarios/index.js';
 
-/** What stands below a failure. */
+/** The hints printed below a failure. */
 export interface Advice {
   readonly reproduce: string;
   readonly look: string;
-  /** The file of a page that shows the run. */
+  /** The HTML file to write the visualizer to. */
   readonly page?: string;
 }
 
-/** The run of a repro as the command shows it, with more lines below. */
+/** Runs a repro and formats the result as the command would, followed by the lines from `more`. */
 export function failureText(
   scenario: Scenario,
   repro: Repro,
@@ -29,10 +29,10 @@ export function failureText(
   });
 }
 
-/** A usual terminal: test runners do not tell how wide theirs is. */
+/** The default output width. Test runners do not expose the width of their terminal. */
 const COLUMNS = '100';
 
-/** What the command would print, without colours. */
+/** Renders lines as the command would print them, without colours. */
 function printed(lines: (terminal: Terminal) => readonly string[]): string {
   let text = '';
   const terminal = terminalOf({

@@ -12,22 +12,24 @@ import { addedTotals, type CheckTotal } from '../../search/fuzz/check-tally.js';
 import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
 import type { Scenario } from '../../scenarios/index.js';
 
-/** A seed that does not hold, and the smallest run that fails for the same cause. */
+/** A failing or undecided seed, with its minimized counterexample. */
 export interface FoundFailure {
   readonly outcome: SeedOutcome;
-  /** Null if nothing smaller was found. */
+  /** Null if the run could not be shrunk. */
   readonly small: ShrinkState | null;
 }
 
 const SHRINK_RUNS = 5_000;
-/** Of processor time, so that a busy machine finds the same. A person waits for it, beside the search. */
+/**
+ * The limit on shrinking, since someone is waiting for the test. It is CPU time, so load does not change the result.
+ */
 const SHRINK_MS = 10_000;
 
 /**
- * Runs seeds one after the other, up to the first that fails, in this thread. It never gives the thread away, so that no time-out of a test
- * runner can strike between a failure and its report.
+ * Runs seeds in this thread until one fails. It never yields to the event loop, so a test runner's timeout cannot fire
+ * between a failure and its report.
  *
- * @returns the first failure; without one, a seed that could not be judged; if all hold, the coverage of the checks
+ * @returns the first failure; otherwise the first undecided seed; otherwise the coverage of the checks
  */
 export async function findFailure(
   scenario: Scenario,

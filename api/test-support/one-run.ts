@@ -5,10 +5,10 @@ import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { parseWith } from '../../scenarios/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema, type ReproInput } from '../../scenarios/schema/repro-schema.js';
 
-/** One run of a scenario, written as in a repro: its seed, and where it has one its plan and the choices that chance does not make. */
+/** One run of a scenario, in the format of a repro: a seed and, optionally, an explicit plan and overridden choices. */
 export type OneRun = Omit<ReproInput, 'format' | 'version' | 'scenario' | 'file' | 'settings' | 'digest'>;
 
-/** @throws UsageError for a run that makes no sense */
+/** @throws UsageError if the run does not match the repro schema */
 export function reproOfRun(scenario: Scenario, run: OneRun): Repro {
   const parsed = parseWith(reproSchema, {
     format: REPRO_FORMAT,
@@ -22,8 +22,8 @@ export function reproOfRun(scenario: Scenario, run: OneRun): Repro {
 }
 
 /**
- * Is this run undecided, or is something broken in it? What should have happened and did not counts only if it is the property that the run names. In a run with
- * a few operations, or with faults that last for ever, clients wait in vain although the protocol is right.
+ * True if the run is undecided or has a violation. A liveness violation counts only if the run names that property:
+ * with few operations, or with permanent faults, clients can wait in vain even though the protocol is correct.
  */
 export function fails(run: ScenarioRun, repro: Repro): boolean {
   if (run.verdict === 'undecided') return true;

@@ -1,11 +1,11 @@
 import { UsageError } from '../../engine/index.js';
 
-/** A test has found a failure. The message is the screen that the command shows of one. */
+/** Thrown when a test finds a failure. The message is the report that the command would print for it. */
 export class ScenarioFailure extends Error {
   override readonly name = 'ScenarioFailure';
 }
 
-/** The lines of a stack from the caller of one of our functions on, without those of Node and of packages such as the test runner. */
+/** Returns the stack above `called`, without the frames of Node and of packages such as the test runner. */
 export function callersOf(called: (...args: never[]) => unknown): string {
   const holder: { stack?: string } = {};
   Error.captureStackTrace(holder, called);
@@ -13,7 +13,7 @@ export function callersOf(called: (...args: never[]) => unknown): string {
   return frames.filter((frame) => !/node:|node_modules|\(<anonymous>\)$/.test(frame)).join('\n');
 }
 
-/** The same error, for which a test runner shows the line of the test, and nothing of ours. */
+/** Replaces the error's stack with `callers`, so that the test runner points at the test rather than at splitbrain. */
 export function blamedOn(callers: string, error: unknown): unknown {
   if (error instanceof ScenarioFailure || error instanceof UsageError)
     error.stack = [`${error.name}: ${error.message}`, callers].join('\n').trimEnd();

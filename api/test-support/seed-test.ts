@@ -14,19 +14,19 @@ import { findFailure, type FoundFailure } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { SeedsFile } from './seeds-file.js';
 
-/** How a test runs a scenario over seeds. */
+/** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
-  /** How many seeds, or exactly which. Default: 100. */
+  /** The number of seeds, or a list of seeds. Default: 100. */
   readonly seeds?: number | readonly string[];
-  /** The first seed. After `7` comes `8`; after `storm-1`, for `storm`, comes `storm-2`. Default: `1`. */
+  /** The first seed. A number counts up (`7`, `8`, …); `storm` gives `storm-1`, `storm-2`, …. Default: `1`. */
   readonly first?: string;
-  /** The planted bug of the protocol that is switched on. */
+  /** A planted bug to enable. */
   readonly bug?: string;
-  /** A file of seeds that have failed. They run before all others, and a new one is added. */
+  /** A file of seeds that failed before. They run first, and any newly failing seed is added. */
   readonly seedsFile?: string;
-  /** Are new seeds added to the file? Default: not where `CI` is set. */
+  /** Whether to add failing seeds to `seedsFile`. Default: true, unless the environment variable `CI` is set. */
   readonly keepSeeds?: boolean;
-  /** Where a page of the failure goes, to look at in a browser. */
+  /** An HTML file to write, which shows the failure in the visualizer. */
   readonly page?: string;
 }
 
@@ -35,7 +35,7 @@ const SEEDS = 100;
 /**
  * Runs seeds until one fails.
  *
- * @param call the function of ours that the user called, with its first argument: `testScenario(scenario`
+ * @param call the start of the user's call, for the "reproduce" hint: `testScenario(scenario`
  * @throws ScenarioFailure
  */
 export async function testSeeds(scenario: Scenario, options: SeedOptions, call: string): Promise<void> {
@@ -61,19 +61,21 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
 
 function seedsOf({ seeds = SEEDS, first = '1' }: SeedOptions, file: SeedsFile | null): readonly string[] {
   const chosen = typeof seeds === 'number' ? seedsFrom(first, seeds) : seeds;
-  if (chosen.length === 0) throw new UsageError('seeds', 'a test without seeds tests nothing');
+  if (chosen.length === 0) throw new UsageError('seeds', 'a test needs at least one seed');
   return typeof seeds === 'number' && file !== null ? [...new Set([...file.seeds(), ...chosen])] : chosen;
 }
 
-/** As vitest and jest see it. */
+/** Detects CI the same way as vitest and jest. */
 function isCi(): boolean {
   return !['', '0', 'false'].includes(process.env['CI'] ?? '');
 }
 
-/** The failure is told in any case. */
+/**
+ * Adds the seed to the file and describes the outcome. A write error must not hide the failure, so it is not thrown.
+ */
 function keptIn(file: SeedsFile, path: string, seed: string, why: string): string | null {
   try {
-    return file.add(seed, why) ? `seed ${seed} in ${shown(path)}: from now on it runs first` : null;
+    return file.add(seed, why) ? `seed ${seed} in ${shown(path)}; it will run first from now on` : null;
   } catch (error) {
     if (error instanceof UsageError) return `nothing: ${error.message}`;
     throw error;

@@ -7,17 +7,17 @@ const HEAD = `# Seeds that have failed. The tests of the file beside this one ru
 # A line may go once it is of no use. After a merge, keep the lines of both sides.
 `;
 const SEED_MAX = 200;
-/** What git writes into a file that two people have changed: both sides count. */
+/** A git conflict marker. Markers are skipped, so the seeds from both sides count. */
 const MERGE_MARK = /^(<{7}|\|{7}|={7}|>{7})( |$)/;
 
 /**
- * Seeds that have failed, one a line, with what broke as a comment. They belong to no scenario in particular: a seed costs one run, so that
- * all tests of a file run all of them, and a scenario may get another name.
+ * A file of seeds that have failed, one per line, each with the violated property as a comment. Seeds are not tied to a
+ * scenario: each costs only one run, so every test in a file runs all of them, and scenarios can be renamed.
  */
 export class SeedsFile {
   constructor(private readonly path: string) {}
 
-  /** @throws UsageError if the file cannot be read, or has a line that is no seed */
+  /** @throws UsageError if the file cannot be read, or a line is not a valid seed */
   seeds(): string[] {
     if (!existsSync(this.path)) return [];
     const seeds = readText(this.path)
@@ -27,16 +27,16 @@ export class SeedsFile {
   }
 
   /**
-   * Adds a seed. All other lines stay as they are: comments, and what another process has added meanwhile.
+   * Adds a seed. All other lines are preserved, including comments and seeds that another process has added meanwhile.
    *
-   * @returns whether it was not there yet
+   * @returns true if the seed was new
    * @throws UsageError if the file cannot be written
    */
   add(seed: string, why: string): boolean {
     if (this.seeds().includes(seed)) return false;
     const before = existsSync(this.path) ? readFileSync(this.path, 'utf8') : HEAD;
     const lines = before.trimEnd().split('\n');
-    // In the order of seeds. At the end, any two branches that add one would be in conflict.
+    // Insert in sorted order. If seeds were appended, any two branches that add one would conflict.
     const at = lines.findIndex((line, i) => isBefore(seed, this.seedIn(line.trimEnd(), i + 1)));
     const added = `${written(seed)}  # ${legible(why)}`;
     writeWhole(this.path, [`${lines.toSpliced(at < 0 ? lines.length : at, 0, added).join('\n')}\n`]);
@@ -51,7 +51,7 @@ export class SeedsFile {
     if (seed !== null && seed !== '' && seed.length <= SEED_MAX) return seed;
     throw new UsageError(
       'seeds-file',
-      `${shown(this.path)}:${number}: a seed was expected, found ${legible(text.slice(0, 80))}`,
+      `${shown(this.path)}:${number}: expected a seed, got ${legible(text.slice(0, 80))}`,
     );
   }
 }
@@ -64,7 +64,7 @@ function unquoted(text: string): string | null {
   }
 }
 
-/** Only what could be read as something else is quoted. */
+/** Quotes a seed only if it would otherwise be misread. */
 function written(seed: string): string {
   return /^[^\s"#<|=>][^\s#]*$/.test(seed) && legible(seed) === seed ? seed : JSON.stringify(seed);
 }

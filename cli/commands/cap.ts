@@ -24,15 +24,15 @@ const CONTROL = 'control';
 export function addCap(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('cap')
-    .summary('measure what stores do when the network is cut')
+    .summary('classify stores by their behaviour during a partition')
     .description(
-      'Cuts the network of every store in five ways, probes every node on both sides, judges what clients saw, and derives what the store is: AP, CP or less. docs/guides/cap.md says how.',
+      'Partitions each store in five ways, sends requests to every node on both sides, checks the histories, and classifies the store as AP, CP or neither. See docs/guides/cap.md for the method.',
     )
-    .argument('[store...]', 'only these protocols, such as raft or quorum (default: all)')
-    .option('-s, --seed <seed>', 'the first seed', seedOption, '1')
-    .option('-n, --seeds <n>', 'seeds a cut', capSeedsOption, SEEDS)
-    .option('--html <file>', 'write a page with a picture of each cut')
-    .option('--json', 'print one JSON value')
+    .argument('[store...]', 'protocols to measure, such as raft or quorum (default: all)')
+    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
+    .option('-n, --seeds <n>', 'seeds per partition', capSeedsOption, SEEDS)
+    .option('--html <file>', 'write an HTML report with a diagram of each partition')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       '\nExamples:\n  splitbrain cap\n  splitbrain cap abd --seeds 10\n  splitbrain cap --html cap.html',
@@ -58,12 +58,12 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
     });
 }
 
-/** Indices into `stores`, the control always last: what it lets pass nobody can be judged by. */
+/** Returns indices into `stores`. The control always comes last: it shows that the test can detect a violation. */
 function chosenStores(names: readonly string[], stores: readonly CapStore[]): number[] {
   const known = [...new Set(stores.map(({ protocol }) => protocol.name))];
   for (const name of names) {
     if (!known.includes(name))
-      throw new UsageError('unknown-store', `there is no store ${JSON.stringify(name)}`, nearest(name, known));
+      throw new UsageError('unknown-store', `unknown store ${JSON.stringify(name)}`, nearest(name, known));
   }
   const wanted = (name: string): boolean => names.length === 0 || names.includes(name) || name === CONTROL;
   return stores.flatMap(({ protocol }, i) => (wanted(protocol.name) ? [i] : []));
@@ -119,7 +119,7 @@ function rowOf({
   };
 }
 
-/** What is given up in a partition, in Abadi's letters; a dash where neither is kept, or nobody can tell. */
+/** The first half of Abadi's PACELC label: what a store keeps in a partition. `–` means neither, `?` means unknown. */
 const PARTITIONED: Readonly<Record<CapReport['class'], string>> = {
   AP: 'PA',
   CP: 'PC',

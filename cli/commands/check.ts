@@ -10,56 +10,56 @@ import { HISTORY_ENDINGS, memoryOption, stepsOption, timeOption, valueOption } f
 import { widthOf } from '../../report/text/layout.js';
 import { standardInput } from '../../node/files/text-pieces.js';
 
-const PAIRS = '  values were taken for pairs [key value], as in independent tests; if they are not: --no-independent';
+const PAIRS = '  values were read as [key value] pairs, as in independent tests; use --no-independent if they are not';
 
 export function addCheck(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('check')
-    .summary('judge a history, of ours or from elsewhere')
+    .summary('check a history for consistency')
     .description(
-      'Judges a history: one of ours, or as Jepsen, Elle, Porcupine, PolySI and AWDIT have them, also as a gzip file.',
+      'Checks a history against a consistency model. Reads histories from splitbrain, Jepsen, Elle, Porcupine, PolySI and AWDIT, optionally gzipped.',
     )
-    .argument('<history>', 'a file, - for standard input, or the folder of a test of Jepsen or Maelstrom')
+    .argument('<history>', 'a file, a Jepsen or Maelstrom test folder, or - for standard input')
     .option(
       '-m, --model <name>',
-      'the model of the operations (see `splitbrain list`); transactions and store folders need none',
+      'data model (see `splitbrain list`); not needed for transactions or Jepsen test folders',
     )
     .option(
       '-c, --consistency <level>',
-      'the level to check, or all (default: linearizable; transactions: strict-serializable)',
+      'level to check, or "all" (default: linearizable; for transactions, strict-serializable)',
     )
     .option('-f, --format <name>', `auto, ${Object.keys(historyFormats).join(', ')}`, 'auto')
-    .option('--independent', 'values are pairs of a key and a value (else recognised by the reads)')
-    .option('--no-independent', 'values of two elements are just that')
+    .option('--independent', 'treat values as [key value] pairs (default: detected from the reads)')
+    .option('--no-independent', 'treat two-element values as plain values')
     .option(
       '--staleness <bound>',
-      'how far behind bounded-staleness lets reads be: 3 (versions) or 200ms',
+      'for bounded-staleness: how far reads may lag, e.g. 3 (versions) or 200ms',
       stalenessOption,
     )
-    .option('--settle <time>', 'eventual: how long after the last write all must agree', settleOption)
+    .option('--settle <time>', 'for eventual: how soon after the last write all reads must agree', settleOption)
     .option(
       '--initial <value>',
-      'the initial value of registers, keys and counters: JSON, or a text (default: empty, or 0 for all keys)',
+      'initial value of registers, keys and counters, as JSON or a string (default: empty, or 0 for all keys)',
       valueOption,
     )
     .option(
       '--nil <meaning>',
-      'a read that was answered with null: absent (it found nothing; default) or unknown (it tells nothing)',
+      'meaning of a read that returns null: absent (no value; the default) or unknown (no information)',
       nilOption,
     )
-    .option('--steps <n>', 'give up after so many steps, e.g. 500M (default: 100M; of each level)', stepsOption)
-    .option('--memory <size>', 'give up rather than take more, e.g. 2GB (default: 512MB)', memoryOption)
-    .option('--time <time>', 'give up after this long, e.g. 30s', timeOption)
-    .option('--explain', 'show also why a verdict is ok: an order in which everything can have happened')
-    .option('--every-key', 'linearizable: judge hard keys to the end also when another one is violated')
+    .option('--steps <n>', 'search step limit per level, e.g. 500M (default: 100M)', stepsOption)
+    .option('--memory <size>', 'memory limit, e.g. 2GB (default: 512MB)', memoryOption)
+    .option('--time <time>', 'time limit, e.g. 30s', timeOption)
+    .option('--explain', 'if the result is ok, print a valid order of the operations')
+    .option('--every-key', 'for linearizable: finish checking expensive keys even if another key has a violation')
     .option(
       '--certify',
-      'have the verdict confirmed by a second, separate checker: linearizable or not, or that a level of transactions holds',
+      'confirm the result with an independent checker (any linearizability result, or a passing isolation level)',
     )
-    .option('--history <file>', `write the history anew: ${HISTORY_ENDINGS}`)
-    .option('--html <file>', 'write a page that shows the whole history and the findings')
-    .option('--svg <file>', 'write a picture of the findings')
-    .option('--json', 'print one JSON value')
+    .option('--history <file>', `convert the history: ${HISTORY_ENDINGS}`)
+    .option('--html <file>', 'write an HTML report with the whole history and its violations')
+    .option('--svg <file>', 'write a diagram of the violations')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -72,7 +72,7 @@ Examples:
     .action(async (file: string, flags: CheckFlags) => done(await check(file, flags, context)));
 }
 
-/** In a thread of its own, so that Ctrl-C is heard. */
+/** Runs the check in a worker thread, so that the main thread can handle Ctrl-C. */
 async function check(file: string, flags: CheckFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal, pool } = context;
   const job = {
@@ -88,7 +88,7 @@ async function check(file: string, flags: CheckFlags, context: CommandContext): 
     return null;
   });
   if (checked === null) {
-    terminal.err('splitbrain: interrupted before anything was known');
+    terminal.err('splitbrain: interrupted before the check had a result');
     return EXIT.interrupted;
   }
   const { verdict, text, takenForPairs } = checked;
@@ -103,7 +103,7 @@ function stalenessOption(text: string): StalenessBound {
   const us = parseDuration(text);
   if (us === undefined || us < 0) {
     throw new InvalidArgumentError(
-      `${JSON.stringify(text)} (a number of versions or a time such as 200ms was expected).`,
+      `expected a number of versions or a duration such as 200ms, got ${JSON.stringify(text)}`,
     );
   }
   return { us };
@@ -112,11 +112,11 @@ function stalenessOption(text: string): StalenessBound {
 function settleOption(text: string): Micros {
   const us = parseDuration(text);
   if (us === undefined || us < 0)
-    throw new InvalidArgumentError(`${JSON.stringify(text)} (a time such as 500ms or 2s was expected).`);
+    throw new InvalidArgumentError(`expected a duration such as 500ms or 2s, got ${JSON.stringify(text)}`);
   return us;
 }
 
 function nilOption(text: string): 'absent' | 'unknown' {
   if (text === 'absent' || text === 'unknown') return text;
-  throw new InvalidArgumentError(`${JSON.stringify(text)} (absent or unknown was expected).`);
+  throw new InvalidArgumentError(`expected absent or unknown, got ${JSON.stringify(text)}`);
 }

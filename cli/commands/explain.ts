@@ -24,18 +24,18 @@ interface ExplainFlags {
 export function addExplain(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('explain')
-    .summary('say why a run fails')
+    .summary('explain why a run fails')
     .description(
-      'Tells what a failure needs, the event at which it became likely, what led to it, and where a planted bug struck. A repro that was not shrunk is shrunk first; ' +
-        'of its own faults, the sets are told that suffice.',
+      'Shows which faults and operations a failure needs, the event that made it likely, the messages that led to it, and where a planted bug took effect. ' +
+        'A repro that has not been minimized is shrunk first, and the subsets of its faults that are enough to cause the failure are listed.',
     )
-    .argument('[repro]', 'a repro that `fuzz` or `shrink` wrote')
+    .argument('[repro]', 'a repro file (default: the latest failure)')
     .option('-w, --workers <n>', 'threads', workersOption, availableParallelism())
-    .option('--html <file>', 'write it as one page, with the repro to copy')
+    .option('--html <file>', 'write the explanation as an HTML page that includes the repro')
     .addOption(
-      new Option('--mermaid', 'print a sequence diagram for an issue, in the language of Mermaid').conflicts('json'),
+      new Option('--mermaid', 'print a Mermaid sequence diagram, e.g. for a bug report').conflicts('json'),
     )
-    .option('--json', 'print one JSON value')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -75,13 +75,13 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   return interrupted() ? EXIT.interrupted : EXIT.ok;
 }
 
-/** Of the faults that a seed has drawn, sets that suffice. */
+/** Finds subsets of a run's faults that are each enough to cause its failure. */
 async function setsOf(found: Repro, workers: number, context: CommandContext): Promise<Explanation['sufficient']> {
   const { terminal } = context;
-  terminal.progress('explaining   which faults suffice');
+  terminal.progress('explaining   finding sufficient faults');
   const host = reproHost(workers, context);
   const { plan } = await host.writeOut(found);
-  // The plan has all that a swarm added.
+  // The explicit plan already includes everything that the swarm added.
   const written: Repro = { ...found, plan, faults: [], script: [], network: {}, disk: {} };
   const [before, outcome] = await host.run([found, written]);
   const same = outcome !== undefined && outcome.cause !== null && outcome.cause === before?.cause;

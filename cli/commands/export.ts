@@ -7,16 +7,16 @@ import { instantOption } from '../options.js';
 export function addExport(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('export')
-    .summary('write a trace or a repro for other programs')
-    .description('Writes a run, or a stretch of it, in the form of another program: all that the menu of the page has.')
-    .argument('<file>', 'a trace that `run --trace` wrote, or a repro')
+    .summary('convert a trace or a repro for other tools')
+    .description("Writes a run, or a time range of it, in another format. The formats are the same as in the visualizer's export menu.")
+    .argument('<file>', 'a trace (from `run --trace`) or a repro')
     .requiredOption(
       '--to <form>',
-      'svg or png (a picture), html (the page), mermaid, perfetto, shiviz, itf, etcd-trace, repro, or test (for vitest)',
+      'svg, png, html (the visualizer), mermaid, perfetto, shiviz, itf, etcd-trace, repro or test (for vitest)',
     )
-    .option('--from <time>', 'from this time of the run on, e.g. 1.9s', instantOption)
-    .option('--until <time>', 'up to this time', instantOption)
-    .option('-o, --out <file>', 'default: standard output')
+    .option('--from <time>', 'start of the range in virtual time, e.g. 1.9s', instantOption)
+    .option('--until <time>', 'end of the range', instantOption)
+    .option('-o, --out <file>', 'output file (default: standard output)')
     .addHelpText(
       'after',
       `

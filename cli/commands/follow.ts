@@ -16,17 +16,17 @@ interface FollowFlags {
 export function addFollow(program: Command, { terminal, pool }: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('follow')
-    .summary('drive a protocol through the steps of its model')
+    .summary('check a protocol against a TLA+ or Quint trace')
     .description(
-      'Does what a model of TLA+ or Quint did, step by step, and says where the protocol first does something else.',
+      'Drives a protocol through the steps of a TLA+ or Quint trace, and reports the first step at which it diverges from the model.',
     )
     .argument(
       '<trace>',
-      'a trace of Apalache or Quint (ITF), the output of TLC (also with -tool), or a list with one action per line',
+      'an ITF trace from Apalache or Quint, TLC output (with or without -tool), or a list with one action per line',
     )
-    .requiredOption('--map <file>', 'how each action is done, and where the variables are kept (.yaml)')
-    .option('--bug <name>', 'switch on a planted bug')
-    .option('--json', 'print one JSON value')
+    .requiredOption('--map <file>', "YAML file that maps the model's actions and variables to the protocol")
+    .option('--bug <name>', 'enable a planted bug')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -45,7 +45,7 @@ function screen(report: FollowReport, terminal: Terminal): string {
   const { paint } = terminal;
   const name = paint('bold', trace);
   if (departure === null) {
-    const result = checked.length > 0 ? 'as in the model' : 'all possible; the trace has no variables to compare';
+    const result = checked.length > 0 ? 'matching the model' : 'all executed; the trace has no variables to compare';
     const heading =
       undecided === null
         ? `${paint('green', '✓')} ${name}   ${counted(steps, 'step')}, ${result}`
@@ -59,7 +59,7 @@ function screen(report: FollowReport, terminal: Terminal): string {
   const under = (title: string, lines: readonly string[]): string[] =>
     lines.map((line, i) => `  ${(i === 0 ? title : '').padEnd(9)}${line}`);
   return [
-    `${paint('red', '✗')} ${name}   departs from the model at step ${step} of ${steps}: ${action}`,
+    `${paint('red', '✗')} ${name}   diverges from the model at step ${step} of ${steps}: ${action}`,
     ...under('did', did),
     ...under('but', differences),
   ].join('\n');

@@ -47,24 +47,24 @@ const RUNS = 1_000;
 export function addFuzz(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('fuzz')
-    .summary('look for a seed that breaks a scenario')
+    .summary('search for a failure by injecting random faults')
     .description(
-      'Runs seeds on all cores. Each seed draws faults of its own (a swarm: whole families on or off). Stops at the first failure.',
+      'Runs a scenario with many seeds on all cores. Each seed enables a random subset of the fault families (a swarm) and injects its own faults. Stops at the first failure, then shrinks and explains it.',
     )
-    .argument('<scenario>', 'a name or a file')
-    .option('-n, --runs <n>', `how many seeds (default: ${RUNS}, or as many as --time allows)`, countOption)
-    .option('-t, --time <time>', 'for this long, e.g. 30s or 5m', timeOption)
+    .argument('<scenario>', 'a scenario name or file')
+    .option('-n, --runs <n>', `number of seeds (default: ${FUZZ_RUNS}, or unlimited with --time)`, countOption)
+    .option('-t, --time <time>', 'time limit, e.g. 30s or 5m', timeOption)
     .option('-w, --workers <n>', 'threads', workersOption, availableParallelism())
-    .option('-s, --seed <seed>', 'the first seed', seedOption, '1')
-    .option('--set <key=value>', 'change the scenario; may be given again', settingOption)
+    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
+    .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
-    .option('--shard <i/n>', 'only every n-th seed, from the i-th on: one of n machines', shardOption)
-    .option('-o, --out <dir>', 'where repros, and the state of the campaign, go', '.splitbrain')
-    .option('--resume', 'go on with the campaign that the same command began and did not end')
-    .option('-k, --keep-going', 'go on after failures, and put those with the same cause together')
-    .option('--no-shrink', 'leave failures as large as they were found')
-    .option('--yaml', 'write repros in YAML, with comments')
-    .option('--json', 'print one JSON value')
+    .option('--shard <i/n>', 'run only shard i of n, to split a campaign across machines', shardOption)
+    .option('-o, --out <dir>', 'folder for repros and the campaign state', '.splitbrain')
+    .option('--resume', 'continue an interrupted campaign that has the same options')
+    .option('-k, --keep-going', 'continue after failures, and group them by cause')
+    .option('--no-shrink', 'do not shrink failures')
+    .option('--yaml', 'write repros as commented YAML')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -78,7 +78,7 @@ Examples:
       if (target === '-')
         throw new UsageError(
           'option',
-          'fuzz writes repros that name their scenario (a name or a file was expected, found -)',
+          'fuzz cannot read its scenario from standard input, because repros must refer to it: pass a name or a file',
         );
       done(await fuzz(target, await withPlantedBug(target, flags), context));
     });
@@ -97,7 +97,7 @@ async function fuzz(target: string, flags: FuzzFlags, context: CommandContext): 
     runs: flags.runs ?? (flags.time === undefined ? RUNS : Infinity),
     timeMs: flags.time ?? Infinity,
   };
-  // In the middle of a batch, too: seeds may take long.
+  // Seeds can be slow, so the deadline also cancels batches that are in progress.
   let isLate = false;
   const end = (): void => {
     isLate = true;
@@ -150,7 +150,7 @@ async function print(
 ): Promise<void> {
   const { terminal, pool } = context;
   const [first] = report.failures;
-  // Without a digest there was no run that came to its end.
+  // A failure without a digest comes from a run that never finished, so it cannot be replayed.
   if (first?.digest === null || (first?.unwritten !== undefined && first.small === undefined)) {
     const { seed, property, message, reproduce } = first;
     const violations = [{ property: property!, message: message ?? '' }];
@@ -169,5 +169,5 @@ async function print(
     if (small !== undefined && !context.interrupted()) terminal.out(await whyItFails(file, workers, context));
   }
   terminal.out(fuzzScreen(report, terminal, 1));
-  if (report.interrupted) terminal.out(label('go on', 'the same command with --resume', terminal));
+  if (report.interrupted) terminal.out(label('resume', 'repeat the command with --resume', terminal));
 }

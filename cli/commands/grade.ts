@@ -21,22 +21,22 @@ interface GradeFlags {
 export function addGrade(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('grade')
-    .summary("judge a class's protocols")
+    .summary("grade students' solutions to an exercise")
     .description(
-      'Runs the protocol of each student with the same seeds, tells which goals of the exercise it reaches, and explains a failure. ' +
-        'Each file has a process of its own, and cannot stop the others.',
+      "Runs each student's protocol with the same seeds, reports which goals of the exercise it meets, and explains one failure. " +
+        'Each submission runs in its own process, so it cannot affect the others.',
     )
-    .argument('<folder>', 'anna.ts, ben.ts, … or anna/protocol.ts, …; or the file of one student')
+    .argument('<folder>', 'a folder with anna.ts, ben.ts, … or anna/protocol.ts, …; or a single submission')
     .option(
       '-e, --exercise <name>',
-      'a shipped exercise, or a file that exports one (default: the only one that ships)',
+      'a built-in exercise, or a file that exports one (default: the only built-in exercise)',
     )
-    .option('-n, --seeds <n>', 'how many seeds for each goal', seedsOption, GOAL_SEEDS)
-    .option('-s, --seed <seed>', 'the first seed', seedOption, '1')
-    .option('-w, --workers <n>', 'students at a time', workersOption, availableParallelism())
-    .option('-o, --out <dir>', 'where scenarios, failures and a feedback for each student go', '.splitbrain/grade')
-    .option('--csv <file>', 'write a table for a spreadsheet')
-    .option('--json', 'print one JSON value')
+    .option('-n, --seeds <n>', 'seeds per goal', seedsOption, GOAL_SEEDS)
+    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
+    .option('-w, --workers <n>', 'number of submissions to grade in parallel', workersOption, availableParallelism())
+    .option('-o, --out <dir>', "folder for each student's scenarios, repro and feedback", '.splitbrain/grade')
+    .option('--csv <file>', 'write the results as CSV')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       '\nExamples:\n  splitbrain grade class\n  splitbrain grade class --exercise election --csv grades.csv',
@@ -72,7 +72,7 @@ async function grade(folder: string, flags: GradeFlags, context: CommandContext)
   return report.students.every(({ passed }) => passed) ? EXIT.ok : EXIT.violation;
 }
 
-/** The options that decide how a file is judged, where they are not the usual ones. */
+/** Returns the non-default flags that a student must pass to be graded the same way. */
 function typedBy({ exercise, seeds, seed }: GradeFlags): string {
   const options = [
     ...(exercise === undefined ? [] : ['--exercise', shellWord(exercise)]),

@@ -14,7 +14,7 @@ interface HistoryFlags {
   readonly speed?: number;
 }
 
-/** Operations of Jepsen, as EDN, JSON or in a log. */
+/** Matches the start of a Jepsen history in EDN, JSON or log format. */
 const BEGINNING =
   /^\s*\[?\s*(\{\s*:|#jepsen|\{.*"(process|type)":)|\bjepsen\.util|^(\d+|:nemesis)\s+:(invoke|ok|fail|info)\b/;
 
@@ -22,13 +22,13 @@ export function isHistory(beginning: readonly string[], { as }: HistoryFlags): b
   return as === 'history' || (as === undefined && beginning.slice(0, 2).some((line) => BEGINNING.test(line)));
 }
 
-/** Without a wish, a history takes no longer than this, in microseconds. */
+/** Unless a speed is given, a history is sped up to fit into this much virtual time. */
 const RUN_US = 60 * US_PER_SECOND;
-/** So that the last operations can be answered. */
+/** Extra time at the end, so that the last operations can complete. */
 const GRACE_US = US_PER_SECOND;
-/** Between the events of a history without times. */
+/** The spacing of events in a history that has no timestamps. */
 const APART_US = 10_000;
-/** A first event after an hour: no test waits for so long. */
+/** No test waits an hour for its first event, so a later first timestamp must be an absolute time. */
 const LATE_US = 3_600 * US_PER_SECOND;
 const UNTOLD_MAX = 5;
 
@@ -43,7 +43,7 @@ interface HistoryImport {
   }>;
 }
 
-/** What a history has, and the changes of a scenario in which its faults and operations happen again. */
+/** Imports a Jepsen history. The resulting scenario replays its faults and operations. */
 export async function historyImport(
   text: AsyncIterable<string>,
   file: string,
@@ -55,7 +55,7 @@ export async function historyImport(
   const history = withTimes(read.history);
   const scenario = scenarioNamed(flags.scenario);
   if (scenario.kind === 'experiment')
-    throw new UsageError('option', `${flags.scenario} is an experiment: it has faults of its own`);
+    throw new UsageError('option', `${flags.scenario} is an experiment, so its faults cannot be replaced`);
   const whole = history.at(-1)!.time;
   const from = flags.from ?? 0;
   if (from > whole) throw new UsageError('option', 'the history ends before --from');
@@ -74,7 +74,7 @@ export async function historyImport(
     summary: { format: read.format, events: history.length, faults: faults.length, operations: script.length, untold },
     screen: [
       `${shown(file)}   ${read.format}`,
-      `  operations   ${script.length} of ${clients} clients, over ${formatDuration(length)}`,
+      `  operations   ${script.length} from ${clients} clients, over ${formatDuration(length)}`,
       `  faults       ${kindsOf(faults)}`,
       ...untoldLines(untold),
     ].join('\n'),
@@ -82,10 +82,10 @@ export async function historyImport(
       Promise.resolve({
         comment: nodes.filter(([ours, its]) => ours !== its).map(([ours, its]) => `${ours} is ${its}`),
         changes: {
-          summary: `What ${shown(file)} tells happens again.`,
+          summary: `Replays the faults and operations in ${shown(file)}.`,
           nodes: named?.length ?? Math.max(Number(flags.nodes), nodes.length),
           until: `${until / 1_000} ms`,
-          // How clients ask stays; what they ask for is in the script alone.
+          // Keep the client settings, but take all operations from the script.
           ...(asks && { clients: { ...asks, operationsMax: 0 } }),
           script,
           faults,
@@ -96,7 +96,10 @@ export async function historyImport(
   };
 }
 
-/** Jepsen counts from the beginning of a test, others from 1970. Where nothing but the order is known, each event has its place as its time. */
+/**
+ * Normalises timestamps. Jepsen counts from the start of the test, other tools from 1970, and histories that record
+ * only an order use the index as the time.
+ */
 function withTimes(history: History): History {
   const [first] = history as readonly [History[number]];
   if (history.at(-1)!.time <= history.length)
@@ -111,7 +114,7 @@ function kindsOf(faults: RelivedHistory['faults']): string {
 }
 
 function untoldLines(untold: readonly { readonly line: number; readonly why: string }[]): string[] {
-  const shownOnes = untold.slice(0, UNTOLD_MAX).map(({ line, why }) => `  left out     line ${line}: ${why}`);
+  const shownOnes = untold.slice(0, UNTOLD_MAX).map(({ line, why }) => `  skipped      line ${line}: ${why}`);
   const more = untold.length - shownOnes.length;
   return more === 0 ? shownOnes : [...shownOnes, `               and ${more} more`];
 }

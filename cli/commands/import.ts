@@ -38,41 +38,41 @@ interface ImportFlags {
 export function addImport(program: Command, { terminal }: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('import')
-    .summary('let real failures happen again')
+    .summary('turn a real failure log into a scenario')
     .description(
-      'Reads a record of what really failed, sums it up, and with --out writes a scenario in which a part of it happens again.',
+      'Reads a log of real failures and summarises it. With --out, also writes a scenario that replays part of the log.',
     )
     .argument(
       '<record...>',
-      'failures of Los Alamos or of the Failure Trace Archive, samples of availability, a list of outages, a history of Jepsen, …',
+      'Los Alamos or Failure Trace Archive data, availability samples, an outage list, a latency matrix, a Jepsen history, …',
     )
-    .option('--as <format>', 'lanl, fta, avt, changes, outages, disks, profile, matrix or history; default: what fits')
-    .option('--every <time>', 'between two samples of a matrix; default: 10min', instantOption)
-    .option('--unit <unit>', 'of times that are numbers: ms, s, min, h, or days as spreadsheets count them; default: s')
-    .option('--day-first', 'dates with slashes begin with the day; default: with the month')
-    .option('--time-zone <name>', 'of the clocks that showed the dates: Europe/Berlin')
-    .option('--lasts <time>', 'how long a failure lasts that has no end in the record; default: 1h', instantOption)
-    .option('--zone <columns>', 'which columns tell where a node is: rack; or rack,enclosure')
+    .option('--as <format>', 'lanl, fta, avt, changes, outages, disks, profile, matrix or history (default: detected)')
+    .option('--every <time>', 'sampling interval of an availability matrix (default: 10min)', instantOption)
+    .option('--unit <unit>', 'unit of numeric times: ms, s, min, h, or days for spreadsheet dates (default: s)')
+    .option('--day-first', 'read dates with slashes as day/month (default: month/day)')
+    .option('--time-zone <name>', 'time zone of the dates, e.g. Europe/Berlin')
+    .option('--lasts <time>', 'duration of failures that have no end time (default: 1h)', instantOption)
+    .option('--zone <columns>', "columns that give a node's location, e.g. rack or rack,enclosure")
     .option('-o, --out <file>', 'write a scenario (.yaml)')
-    .option('--scenario <name>', 'the scenario of the catalogue whose faults are replaced', 'raft/happy-path')
+    .option('--scenario <name>', 'catalogue scenario whose faults are replaced', 'raft/happy-path')
     .option(
       '--nodes <nodes>',
-      'how many: those that failed most; or their names in the record, n1 first: web1,web7',
+      'a number, to take the nodes that failed most often; or their names, starting with n1: web1,web7',
       '5',
     )
-    .option('--from <time>', 'leave out what was before, e.g. 30d', instantOption)
-    .option('--for <time>', 'and take so much of the record, e.g. 7d', instantOption)
-    .option('--speed <times>', 'so many seconds of the record in one of the run; default: all in a minute', countOption)
+    .option('--from <time>', 'skip this much of the log, e.g. 30d', instantOption)
+    .option('--for <time>', 'use only this much of the log, e.g. 7d', instantOption)
+    .option('--speed <times>', 'seconds of the log per simulated second (default: fit into one minute)', countOption)
     .option(
       '--means <fault>',
-      'what an outage does to a node: crash, wipe (its disk, too), pause, slow, partition; or zone: cuts off its zone',
+      'fault to inject for an outage: crash, wipe (also erases the disk), pause, slow, partition, or zone (isolates the zone)',
       'crash',
     )
-    .option('--partial <fault>', 'what it means to be down in part: loss of that share of messages, or slow', 'loss')
-    .option('--slowness <time>', 'what a slow node takes for each message', instantOption, US_PER_SECOND / 10)
-    .option('--round-trip', 'a matrix of latencies has the way there and back')
-    .option('--generate <nodes>', 'with --out: a record of so many nodes that fail by the same laws', countOption)
-    .option('--json', 'the summary as JSON')
+    .option('--partial <fault>', 'fault to inject for a partial outage: loss (drops that fraction of messages) or slow', 'loss')
+    .option('--slowness <time>', 'delay per message at a slow node', instantOption, US_PER_SECOND / 10)
+    .option('--round-trip', 'the latency matrix holds round-trip times')
+    .option('--generate <nodes>', 'with --out: write a synthetic log for this many nodes, using the fitted distributions', countOption)
+    .option('--json', 'print the summary as JSON')
     .addHelpText(
       'after',
       `
@@ -97,13 +97,13 @@ async function importFiles(files: readonly string[], flags: ImportFlags, termina
   const { historyImport, isHistory } = await import('./history-import.js');
   const ofOneFile = isHistory(beginning, flags) ? historyImport : isMatrix ? latenciesOf : null;
   if (ofOneFile !== null && files.length > 1)
-    throw new UsageError('record', 'only records of failures are read from several files');
+    throw new UsageError('record', 'only failure logs can be split across several files; pass a single history or latency matrix');
   const whole = wholeText(begun, text);
   const imported: Imported =
     ofOneFile === null ? await failuresOf(whole, files, flags, terminal) : await ofOneFile(whole, files[0]!, flags);
   terminal.out(flags.json === true ? JSON.stringify(imported.summary, null, 2) : imported.screen);
   if (flags.out !== undefined && flags.generate !== undefined) {
-    if (imported.generate === undefined) throw new UsageError('option', 'latencies have no laws to generate from');
+    if (imported.generate === undefined) throw new UsageError('option', '--generate needs a failure log to fit distributions to');
     writeWhole(flags.out, withLineEnds(await imported.generate(flags.generate)));
     if (flags.json !== true) terminal.out(`  wrote        ${flags.out}`);
   } else if (flags.out !== undefined) {
@@ -120,7 +120,7 @@ async function importFiles(files: readonly string[], flags: ImportFlags, termina
   }
 }
 
-/** Enough to recognise what a file holds. */
+/** The number of lines needed to detect a file's format. */
 const BEGINNING_LINES = 20;
 
 function linesAtMost(lines: Iterable<string>, most: number): string[] {
@@ -132,7 +132,7 @@ function linesAtMost(lines: Iterable<string>, most: number): string[] {
   return taken;
 }
 
-/** The first pieces of a text: as many as those lines need. */
+/** Reads just enough chunks to detect the format. */
 async function beginningOf(text: AsyncGenerator<string, void>): Promise<string[]> {
   const begun: string[] = [];
   while (linesAtMost(linesOf(begun), BEGINNING_LINES + 1).length <= BEGINNING_LINES) {
@@ -148,21 +148,21 @@ async function* wholeText(begun: readonly string[], rest: AsyncIterable<string>)
   yield* rest;
 }
 
-/** What a file holds, and how a scenario changes in which it happens again. */
+/** The result of reading a log, a history or a latency matrix. */
 interface Imported {
   readonly summary: object;
   readonly screen: string;
   again(): Promise<Again>;
-  /** Another record, of so many nodes. */
+  /** Generates a synthetic log for this many nodes. */
   generate?(nodes: number): Promise<Iterable<string>>;
 }
 
 interface Again {
-  /** Above the scenario. */
+  /** Comment lines for the top of the scenario file. */
   readonly comment: readonly string[];
   readonly changes: Partial<ScenarioInput>;
   readonly says: string;
-  /** What it leaves out or changes. */
+  /** Anything in the input that the scenario omits or alters. */
   readonly notes: readonly string[];
 }
 
@@ -185,13 +185,13 @@ async function failuresOf(
       const { generateRecord } = await import('../../scenarios/import/generate.js');
       const [up, down] = [summary.upSeconds?.law, summary.downSeconds?.law];
       if (!up || !down)
-        throw new UsageError('record', 'there are too few outages to fit laws (at least ten were expected)');
+        throw new UsageError('record', 'too few outages to fit distributions: at least 10 are needed');
       const seconds = flags.for === undefined ? record.to - record.from : flags.for / US_PER_SECOND;
       return generateRecord({ up, down }, nodes, seconds, '1');
     },
     async again() {
       const { faults, until, nodes, remarks } = await reliveRecord(record, flags);
-      const summary = `What ${name} records happens again.`;
+      const summary = `Replays the failures in ${name}.`;
       return {
         comment: nodes.map(([simulated, recorded]) => {
           const zone = record.zones.get(recorded);
@@ -227,7 +227,7 @@ async function latenciesOf(
       Promise.resolve({
         comment: chosen.map((place, index) => `n${index + 1} is in ${place}`),
         changes: {
-          summary: `Nodes as far apart as ${shown(file)} has it.`,
+          summary: `Nodes with the latencies in ${shown(file)}.`,
           nodes: chosen.length,
           network: { links: linksAt(latencies, chosen) },
         },
@@ -277,16 +277,16 @@ async function reliveRecord(record: FailureRecord, flags: ImportFlags): Promise<
 
 function oneOf<T extends string>(known: readonly T[], given: string, option: string): T {
   if (known.includes(given as T)) return given as T;
-  throw new UsageError('option', `${option} is ${JSON.stringify(given)} (${known.join(', ')} was expected)`);
+  throw new UsageError('option', `${option}: expected one of ${known.join(', ')}, got ${JSON.stringify(given)}`);
 }
 
-/** Each group of nodes needs a client of its own. */
+/** Each group of nodes needs its own client. */
 function clientForEachGroup({ groupSize, clients }: Partial<ScenarioInput>, nodes: unknown): Partial<ScenarioInput> {
   if (groupSize === undefined || clients === undefined || typeof nodes !== 'number') return {};
   return { clients: { ...clients, count: Math.max(clients.count, Math.ceil(nodes / groupSize)) } };
 }
 
-/** A scenario of the catalogue with these changes, as a file of its own. */
+/** Returns a catalogue scenario with these changes applied, as standalone YAML. */
 async function scenarioText(
   name: string,
   comment: readonly string[],
@@ -296,7 +296,7 @@ async function scenarioText(
   const { stringify } = await import('yaml');
   const scenario = scenarioNamed(name);
   if (scenario.kind === 'experiment')
-    throw new UsageError('option', `${name} is an experiment: it has faults of its own`);
+    throw new UsageError('option', `${name} is an experiment, so its faults cannot be replaced`);
   const { faults: _, expects: __, name: ___, teaches: ____, published: _____, ...given } = scenario.input;
   const input = { ...given, ...clientForEachGroup(given, changes.nodes) };
   const text = { name: 'imported', protocol: scenario.protocol.name, ...input, ...changes };

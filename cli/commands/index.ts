@@ -4,7 +4,7 @@ import type { ExitCode } from '../exit.js';
 
 type AddCommand = (program: Command, context: CommandContext, done: (code: ExitCode) => void) => void;
 
-/** In the order of `--help`. */
+/** The commands, in the order that `--help` lists them. */
 const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   list: async () => (await import('./list.js')).addList,
   run: async () => (await import('./run.js')).addRun,
@@ -28,7 +28,10 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   new: async () => (await import('./new.js')).addNew,
 };
 
-/** Loads the command of this name. For any other word it loads all: `--help` lists them, and a misspelt name is compared with them. */
+/**
+ * Loads only the named command. For any other word it loads them all, to list them in `--help` or to suggest a
+ * spelling.
+ */
 export function commandsFor(verb: string): Promise<AddCommand[]> {
   const needed = Object.hasOwn(COMMANDS, verb) ? [COMMANDS[verb]!] : Object.values(COMMANDS);
   return Promise.all(needed.map((load) => load()));

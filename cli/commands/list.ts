@@ -14,10 +14,10 @@ import { listScreen } from '../../report/text/list-screen.js';
 export function addList(program: Command, { terminal }: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('list')
-    .summary('scenarios, protocols with their options and planted bugs, models, formats')
-    .description('Lists all there is to run and to check with.')
-    .argument('[text...]', 'only entries with this text in their name or summary; bug: all planted bugs')
-    .option('--json', 'print one JSON value')
+    .summary('list scenarios, protocols, planted bugs, models and formats')
+    .description('Lists the scenarios, the protocols with their options and planted bugs, and the models, consistency levels and history formats.')
+    .argument('[text...]', 'search names and summaries for this text; "bug" lists all planted bugs')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -36,13 +36,18 @@ Examples:
     });
 }
 
-/** @param judgeFound is there a model or a level of this name? Otherwise a text that nothing else has is an error. */
+/**
+ * Lists the catalogue entries that match `text`.
+ *
+ * @param judgeFound true if a model or a consistency level matches
+ * @throws UsageError if nothing matches at all
+ */
 async function listingOf(text: string | undefined, judgeFound: boolean): Promise<Listing> {
   const { catalogue, protocols } = await import('../../scenarios/index.js');
   const { CONSISTENCY, MODELS } = await import('./checker-names.js');
   const search = text === undefined ? undefined : new Search(text);
   const bugNames = protocols.flatMap(({ bugs }) => Object.keys(bugs));
-  // A name asks for what has that name. Any other text may also stand in what there is to say of something.
+  // The name of a protocol, scenario or bug matches only names. Any other text also matches descriptions.
   const isName =
     text === 'bug' || text?.includes('/') || [...protocols.map(({ name }) => name), ...bugNames].includes(text ?? '');
   const wanted = (name: string, ...texts: (string | undefined)[]): boolean =>
@@ -54,7 +59,7 @@ async function listingOf(text: string | undefined, judgeFound: boolean): Promise
       protocol: entry.protocol.name,
       summary: entry.summary,
       kind: entry.kind,
-      expects: entry.kind === 'experiment' ? 'figures within their tolerance' : (entry.expects ?? 'ok'),
+      expects: entry.kind === 'experiment' ? 'metrics within tolerance' : (entry.expects ?? 'ok'),
     })),
     protocols: protocols.flatMap((protocol) => {
       const { name, source, summary } = protocol;
@@ -80,8 +85,8 @@ async function listingOf(text: string | undefined, judgeFound: boolean): Promise
   };
   if (judgeFound || listing.scenarios.length + listing.protocols.length > 0) return listing;
   const near = nearest(text ?? '', [...catalogue.map(({ name }) => name), ...bugNames]);
-  const hint = near.startsWith('did you mean') ? near : '`splitbrain list` has all there is';
-  throw new UsageError('nothing', `nothing has ${JSON.stringify(text)} in its name or its summary`, hint);
+  const hint = near.startsWith('did you mean') ? near : 'run `splitbrain list` to see everything';
+  throw new UsageError('nothing', `no name or summary matches ${JSON.stringify(text)}`, hint);
 }
 
 function optionsOf(protocol: AnyProtocol): Listing['protocols'][number]['options'] {
@@ -91,7 +96,7 @@ function optionsOf(protocol: AnyProtocol): Listing['protocols'][number]['options
   });
 }
 
-/** Models and levels, of which a listing always has all. */
+/** Returns the models and consistency levels that match `text`. A `Listing` always contains all of them. */
 async function judgesFound(text: string | undefined): Promise<Listing['models']> {
   const { CONSISTENCY, MODELS } = await import('./checker-names.js');
   const search = text === undefined ? undefined : new Search(text);

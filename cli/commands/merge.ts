@@ -27,13 +27,13 @@ interface ShardFile extends KeptCampaign {
 export function addMerge(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('merge')
-    .summary('put the shards of a campaign together')
+    .summary('combine the shards of a campaign')
     .description(
-      'Adds up campaigns that `fuzz --shard i/n` ran on several machines, as if one had run all their seeds, and writes the repros of all failures.',
+      'Combines the results of `fuzz --shard i/n` from several machines, as if one machine had run all the seeds, and writes a repro for each failure.',
     )
-    .argument('<files...>', 'the .campaign file of each, from its folder --out')
-    .option('-o, --out <dir>', 'where repros go', '.splitbrain')
-    .option('--json', 'print one JSON value')
+    .argument('<files...>', "the .campaign file from each shard's --out folder")
+    .option('-o, --out <dir>', 'folder for repros', '.splitbrain')
+    .option('--json', 'print the result as JSON')
     .addHelpText('after', '\nExample:\n  splitbrain merge machine-*/*.campaign')
     .action(async (files: readonly string[], flags: MergeFlags) => done(await merge(files, flags, context)));
 }
@@ -79,7 +79,7 @@ async function merge(files: readonly string[], flags: MergeFlags, { terminal }: 
   return report.verdict === 'undecided' || report.interrupted || report.missing.length > 0 ? EXIT.undecided : EXIT.ok;
 }
 
-/** @throws UsageError for campaigns that are no shards of one, and for a shard that is there twice */
+/** @throws UsageError if the files belong to different campaigns, or a shard appears twice */
 function checkTogether(shards: readonly ShardFile[]): void {
   const [first] = shards as [ShardFile];
   const seen = new Map<number, string>();
@@ -91,11 +91,11 @@ function checkTogether(shards: readonly ShardFile[]): void {
     if (place.of !== first.place.of)
       throw new UsageError(
         'merge',
-        `cannot merge ${file} with ${first.file}: it is shard ${shardText(place)}, not one of ${first.place.of}`,
+        `cannot merge ${file} with ${first.file}: it is shard ${shardText(place)}, but the campaign has ${first.place.of} shards`,
       );
     const twin = seen.get(place.shard);
     if (twin !== undefined)
-      throw new UsageError('merge', `shard ${shardText(place)} is there twice: ${twin} and ${file}`, 'name each once');
+      throw new UsageError('merge', `shard ${shardText(place)} appears twice: ${twin} and ${file}`, 'pass each shard only once');
     seen.set(place.shard, file);
   }
 }

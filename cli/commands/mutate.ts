@@ -16,7 +16,7 @@ interface MutateFlags {
   readonly json?: boolean;
 }
 
-/** A file, or one of its lines. */
+/** A file, or one line in it. */
 interface Place {
   readonly file: string;
   readonly line: number | null;
@@ -27,16 +27,16 @@ const SEEDS = 6;
 export function addMutate(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('mutate')
-    .summary('find protocol code that no scenario tests')
+    .summary('find untested protocol code with mutation testing')
     .description(
-      'Alters the code of a protocol, one place at a time, and fuzzes each mutant. A mutant that no run minds shows a line that nothing tests.',
+      "Makes one small change at a time to a protocol's code, and fuzzes each mutant. A mutant that survives points to a line that no scenario tests.",
     )
-    .argument('<protocol...>', 'a protocol of the catalogue (in a checkout), or files that export scenarios')
-    .option('--only <file[:line]>', 'only this file, or line; may be given again', placeOption)
-    .option('--kinds <names>', `only some alterations: ${Object.keys(KINDS).join(',')}`, kindsOption)
-    .option('-n, --seeds <n>', 'how many seeds of each scenario a survivor has seen', countOption, SEEDS)
+    .argument('<protocol...>', 'files that export scenarios, or a catalogue protocol (needs a checkout of splitbrain)')
+    .option('--only <file[:line]>', 'mutate only this file or line (repeatable)', placeOption)
+    .option('--kinds <names>', `apply only these kinds of mutation: ${Object.keys(KINDS).join(',')}`, kindsOption)
+    .option('-n, --seeds <n>', 'seeds per scenario that a mutant must survive', countOption, SEEDS)
     .option('-w, --workers <n>', 'threads', workersOption, availableParallelism())
-    .option('--json', 'print one JSON value')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -58,7 +58,7 @@ async function mutate(targets: readonly string[], flags: MutateFlags, context: C
   const list = await pool.run({ kind: 'mutants', targets });
   const explanations = Explanations.of(list.mutants);
   const chosen = list.mutants.flatMap((mutant, i) => (isChosen(mutant, flags) ? [i] : []));
-  if (chosen.length === 0) throw new UsageError('mutate', 'there is nothing to alter', 'see --only and --kinds');
+  if (chosen.length === 0) throw new UsageError('mutate', 'no code to mutate', 'check --only and --kinds');
   const { workers, seeds } = flags;
   const progress = (tried: number, killed: number): void =>
     terminal.progress(`${targets.join(' ')}   ${tried} of ${chosen.length} mutants   ${killed} killed`);
@@ -71,7 +71,7 @@ async function mutate(targets: readonly string[], flags: MutateFlags, context: C
   if (found instanceof NotClean) {
     const { scenario, seed } = found.killer;
     terminal.err(`${terminal.paint('red', '✗')} ${found.message}`);
-    terminal.err(`  Mutants tell nothing before it passes: splitbrain fuzz ${scenario} --seed ${seed}`);
+    terminal.err(`  Fix this failure before testing mutants: splitbrain fuzz ${scenario} --seed ${seed}`);
     return EXIT.violation;
   }
   const mutants = found.fates.map(({ mutant, fate, by }) => {
@@ -106,14 +106,14 @@ function isChosen({ file, line, kind }: Mutant, { only, kinds }: MutateFlags): b
   return isPlace && (kinds?.includes(kind) ?? true);
 }
 
-/** `election.ts` stands for `protocols/raft/election.ts`. */
+/** Matches a path suffix, so that `election.ts` selects `protocols/raft/election.ts`. */
 function isEndOf(file: string, asked: string): boolean {
   return file === asked || file.endsWith(`/${asked}`);
 }
 
 function placeOption(text: string, before: readonly Place[] = []): readonly Place[] {
   const [, file = '', line] = /^(.+?)(?::(\d+))?(?::\d+)?$/.exec(text) ?? [];
-  if (file === '') throw new InvalidArgumentError(`${JSON.stringify(text)} (a file, or file:line, was expected).`);
+  if (file === '') throw new InvalidArgumentError(`expected file or file:line, got ${JSON.stringify(text)}`);
   return [...before, { file: shown(file), line: line === undefined ? null : Number(line) }];
 }
 
@@ -121,5 +121,5 @@ function kindsOption(text: string): readonly Kind[] {
   const kinds = text.split(',');
   const unknown = kinds.find((kind) => !Object.hasOwn(KINDS, kind));
   if (unknown === undefined) return kinds as Kind[];
-  throw new InvalidArgumentError(`${JSON.stringify(unknown)} (some of ${Object.keys(KINDS).join(',')} were expected).`);
+  throw new InvalidArgumentError(`expected one or more of ${Object.keys(KINDS).join(',')}, got ${JSON.stringify(unknown)}`);
 }

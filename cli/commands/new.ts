@@ -13,10 +13,10 @@ const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 export function addNew(program: Command, { terminal }: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('new')
-    .summary('a protocol to start from, with its scenario and test; or a lesson, or an exercise')
-    .description('Makes a folder with a small protocol that works, a scenario that tries to break it, and a test.')
-    .argument('<name>', 'lower-case words with -, e.g. my-protocol; the folder is made where you are')
-    .argument('[what]', 'after `lesson`: the name of a lesson to start; after `exercise`: a shipped exercise')
+    .summary('create a protocol, a lesson or an exercise from a template')
+    .description('Creates a folder with a small working protocol, a scenario that injects faults into it, and a test.')
+    .argument('<name>', 'name of the new folder, in lower case with hyphens (e.g. my-protocol); or `lesson` or `exercise`')
+    .argument('[what]', 'after `lesson`: the name of the new lesson; after `exercise`: a built-in exercise')
     .addHelpText(
       'after',
       `
@@ -34,9 +34,9 @@ Example:
         terminal.out(`wrote ${join(name, file)}`);
       }
       terminal.out(
-        `\nNow:\n  npx splitbrain run ${name}/scenario.ts\n  npx splitbrain fuzz ${name}/scenario.ts --runs 200`,
+        `\nNext:\n  npx splitbrain run ${name}/scenario.ts\n  npx splitbrain fuzz ${name}/scenario.ts --runs 200`,
       );
-      terminal.out(`then keep the value in volatile state instead of durable (${name}/protocol.ts), and fuzz again.`);
+      terminal.out(`To see a failure, move the value from durable to volatile state in ${name}/protocol.ts and fuzz again.`);
       done(EXIT.ok);
     });
 
@@ -44,7 +44,7 @@ Example:
     const file = `${name}.md`;
     checkName(name, file, 'a lesson');
     writeWhole(file, [lessonToStart(name)]);
-    terminal.out(`wrote ${file}\n\nNow:\n  npx splitbrain open ${file}\nEdit the file, and load the page again.`);
+    terminal.out(`wrote ${file}\n\nNext:\n  npx splitbrain open ${file}\nEdit the file and reload the page to see your changes.`);
     done(EXIT.ok);
   }
 
@@ -55,7 +55,7 @@ Example:
     checkFree(file);
     writeWhole(file, [`/*\n${task}\n*/\n\n${start}`]);
     terminal.out(
-      `wrote ${file}\n\nWrite the protocol, and see which goals it reaches:\n  npx splitbrain grade ${file}`,
+      `wrote ${file}\n\nImplement the protocol, then see which goals it meets:\n  npx splitbrain grade ${file}`,
     );
     done(EXIT.ok);
   }
@@ -65,8 +65,8 @@ function checkName(name: string, file: string, what: string): void {
   if (!NAME.test(name)) {
     throw new UsageError(
       'name',
-      `${JSON.stringify(name)} is no name for ${what}`,
-      'lower-case words with - between them were expected, e.g. my-protocol',
+      `${JSON.stringify(name)} is not a valid name for ${what}`,
+      'use lower-case words separated by hyphens, e.g. my-protocol',
     );
   }
   checkFree(file);
@@ -74,5 +74,5 @@ function checkName(name: string, file: string, what: string): void {
 
 function checkFree(file: string): void {
   if (existsSync(file))
-    throw new UsageError('exists', `there is a file or folder ${file} already`, 'choose another name, or remove it');
+    throw new UsageError('exists', `${file} already exists`, 'choose another name, or remove it');
 }

@@ -26,15 +26,15 @@ const TRACES = new Set(['.jsonl', '.json', '.trace']);
 export function addOpen(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('open')
-    .summary('look at a run in the browser')
+    .summary('open a run in the visualizer')
     .description(
-      'Serves the page of a run, on this machine only, until Ctrl-C. Without a run: the page with the whole catalogue.',
+      'Serves the visualizer on localhost until you press Ctrl-C. Without an argument, it shows the scenario catalogue.',
     )
     .argument('[run]', 'a scenario (a name or a file), a trace (.jsonl), a repro (.json) or a lesson (.md)')
-    .option('-s, --seed <seed>', 'seed of a scenario', seedOption, '1')
-    .option('--set <key=value>', 'change the scenario', settingOption)
+    .option('-s, --seed <seed>', 'seed, if the argument is a scenario', seedOption, '1')
+    .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
-    .option('-p, --port <port>', 'port; 0 takes a free one', portOption, 0)
+    .option('-p, --port <port>', 'port to listen on; 0 picks a free one', portOption, 0)
     .addHelpText(
       'after',
       `
@@ -47,7 +47,7 @@ Examples:
       const { terminal } = context;
       const page = await pageFor(target, flags, context);
       const server = createServer((request, response) => {
-        // Whoever comes by another name than this machine's own may be a page elsewhere that was sent here.
+        // Guard against DNS rebinding: a request for any other host name may come from a remote page.
         const host = (request.headers.host ?? '').replace(/:\d+$/, '');
         if (host !== '127.0.0.1' && host !== 'localhost') return response.writeHead(403).end();
         if (request.url !== '/') return response.writeHead(404).end();
@@ -61,7 +61,7 @@ Examples:
           .listen(flags.port, '127.0.0.1', resolve);
       });
       const { port } = server.address() as AddressInfo;
-      terminal.out(`${target ?? 'the catalogue'} is at http://127.0.0.1:${port}/   (Ctrl-C ends it)`);
+      terminal.out(`${target ?? 'the catalogue'} is at http://127.0.0.1:${port}/   (press Ctrl-C to stop)`);
       if (flags.bugNote !== undefined) terminal.out(flags.bugNote);
       await new Promise<void>((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
       server.close();
@@ -73,13 +73,16 @@ Examples:
 function portProblem(error: Error, port: number): Error {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'EADDRINUSE')
-    return new UsageError('port', `port ${port} is in use`, 'leave --port out to get a free one');
+    return new UsageError('port', `port ${port} is in use`, 'omit --port to pick a free one');
   return code === 'EACCES'
-    ? new UsageError('port', `port ${port} needs more rights`, 'take one from 1024 on, or leave --port out')
+    ? new UsageError('port', `no permission to listen on port ${port}`, 'use port 1024 or higher, or omit --port')
     : error;
 }
 
-/** Makes the page for each request. A lesson is read again each time, so that its author sees a change at once. */
+/**
+ * Returns a function that renders the page. A lesson is re-read on each call, so that a reload shows the author's
+ * edits.
+ */
 async function pageFor(target: string | undefined, flags: OpenFlags, context: CommandContext): Promise<() => string> {
   if (target === undefined) return pageHtml;
   if (endingOf(target) !== '.md') {
@@ -106,7 +109,7 @@ async function pageOf(target: string, flags: OpenFlags, { pool, terminal }: Comm
       await pool.run({ kind: 'run', target, settings: flags.set ?? {}, seed: flags.seed, ...bug, ...shape });
     }
     terminal.settle();
-    if (!existsSync(htmlFile)) throw new UsageError('too-large', `there is no page of ${target} to be shown`);
+    if (!existsSync(htmlFile)) throw new UsageError('too-large', `cannot show ${target} in the visualizer`);
     return readFileSync(htmlFile, 'utf8');
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -25,16 +25,16 @@ interface ReplayFlags {
 export function addReplay(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('replay')
-    .summary('run a trace or a repro again')
+    .summary('replay a trace or a repro')
     .description(
-      'Replays a trace choice by choice: the same digest, or the first event that differs. Replays a repro by key: ' +
-        'choices that it does not name are drawn as usual.',
+      'Replays a trace with its recorded choices, and either confirms the digest or reports the first event that differs. ' +
+        'Replays a repro from its seed and overrides, and reports whether it still fails.',
     )
-    .argument('[file]', 'a trace that `run --trace` wrote, a repro that `fuzz` wrote, or - for standard input')
-    .option('--trace <file>', 'write the trace, which `replay` and `open` read')
-    .option('--history <file>', 'write what the clients saw')
-    .option('--html <file>', 'write one page that shows the run')
-    .option('--json', 'print one JSON value')
+    .argument('[file]', 'a trace, a repro, or - for standard input (default: the latest failure)')
+    .option('--trace <file>', 'write a trace for `replay` and `open`')
+    .option('--history <file>', "write the history of the clients' operations")
+    .option('--html <file>', 'write the visualizer for this run as a single HTML file')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -79,25 +79,25 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
   return status === EXIT.ok && report.run.notWritten !== undefined ? EXIT.usage : status;
 }
 
-/** A trace answers whether the run is the same; a repro whether there is a failure. */
+/** For a trace, the status says whether the run is identical. For a repro, it says whether the run fails. */
 function exitOf({ of, same, failure }: ReplayReport): ExitCode {
   if (of === 'trace') return same ? EXIT.ok : EXIT.violation;
   if (failure === null) return EXIT.undecided;
   return failure === 'gone' ? EXIT.ok : EXIT.violation;
 }
 
-/** How a replay ends: sign, colour, and what is said before the difference that was found. */
+/** The symbol, colour and message for each outcome. The first difference, if any, is appended to the message. */
 const OUTCOMES = {
-  same: ['✓', 'green', 'the same run, event by event'],
-  different: ['✗', 'red', 'another run'],
-  there: ['✗', 'red', 'the failure is still there'],
-  another: ['✗', 'red', 'another failure'],
+  same: ['✓', 'green', 'identical to the recorded run'],
+  different: ['✗', 'red', 'the run differs from the trace'],
+  there: ['✗', 'red', 'the failure still occurs'],
+  another: ['✗', 'red', 'a different failure occurs'],
   gone: ['✓', 'green', 'the failure is gone'],
-  saved: ['✓', 'green', 'the run that was saved: its digest is the same'],
-  undecided: ['?', 'magenta', 'this run does not tell whether the failure is gone'],
+  saved: ['✓', 'green', 'identical to the saved run: the digests match'],
+  undecided: ['?', 'magenta', 'undecided: this run does not show whether the failure is gone'],
 } as const;
 
-/** The last word: what the replay was to find out. */
+/** Formats the last lines of the output, which state the outcome of the replay. */
 function outcomeLines(report: ReplayReport, terminal: Terminal): string {
   const { difference } = report;
   const outcome = outcomeOf(report);
@@ -109,7 +109,7 @@ function outcomeLines(report: ReplayReport, terminal: Terminal): string {
 
 function outcomeOf({ of, same, difference, failure, digest, recorded }: ReplayReport): keyof typeof OUTCOMES {
   if (of === 'trace') return same ? 'same' : 'different';
-  // A page saves a run also where nothing failed in it.
+  // The visualizer can also save a passing run as a repro.
   if (failure === 'gone' && difference === null && digest === recorded) return 'saved';
   return failure ?? 'undecided';
 }
@@ -129,7 +129,10 @@ async function replayStray(
   return EXIT.violation;
 }
 
-/** The property that a repro is there to show. Its file is read again, as the thread that had read it was ended. */
+/**
+ * Returns the property that a repro should violate. The file is read again, because the worker that read it was
+ * terminated.
+ */
 async function propertyOf(file: string): Promise<string | undefined> {
   if (file === '-') return undefined;
   const { looksLikeRepro } = await import('../../node/jobs/replay-job.js');

@@ -42,21 +42,21 @@ const LEVELS = ['events', 'states'];
 export function addRun(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('run')
-    .summary('run a scenario and judge it')
-    .description('Runs a scenario of the catalogue, or one from a .yaml, .ts or .js file, and judges it.')
+    .summary('run a scenario and check the result')
+    .description('Runs a scenario from the catalogue, or from a .yaml, .ts or .js file, and checks its invariants and its history.')
     .argument('<scenario>', 'a name (see `splitbrain list`), a file, or - for YAML on standard input')
-    .option('-s, --seed <seed>', 'the seed of all random choices: a number or any text', seedOption, '1')
-    .option('-n, --seeds <n>', 'run this many seeds, from --seed on where it is a number', seedsOption)
-    .option('--set <key=value>', 'change the scenario; may be given again', settingOption)
+    .option('-s, --seed <seed>', 'seed for all random choices: a number or any string', seedOption, '1')
+    .option('-n, --seeds <n>', 'run this many seeds, starting from --seed', seedsOption)
+    .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
-    .option('--online', 'judge while it runs, and end it at the first violation; fuzz does so anyway')
-    .option('--slowest', 'tell where the slowest hundredth of all requests spent their time')
-    .option('--trace <file>', 'write the trace, which `replay` and `open` read')
-    .option('--trace-level <level>', 'events, or states: also the changes of each step', 'events')
-    .option('--history <file>', `write the clients' operations and the violations: ${HISTORY_ENDINGS}`)
-    .option('--evidence <file>', 'write a page with the whole history, the findings, faults and leaders')
-    .option('--html <file>', 'write one page that shows the run, and needs no network')
-    .option('--json', 'print one JSON value')
+    .option('--online', 'check during the run and stop at the first violation, as fuzz does')
+    .option('--slowest', 'show where the slowest 1% of requests spent their time')
+    .option('--trace <file>', 'write a trace for `replay` and `open`')
+    .option('--trace-level <level>', "events, or states to also record each step's state changes", 'events')
+    .option('--history <file>', `write the history of the clients' operations: ${HISTORY_ENDINGS}`)
+    .option('--evidence <file>', 'write an HTML report with the history, violations, faults and leaders')
+    .option('--html <file>', 'write the visualizer for this run as a single HTML file that works offline')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -69,7 +69,7 @@ Examples:
     .action(async (target: string, asked: RunFlags) => {
       const flags = await withPlantedBug(target, asked);
       if (!LEVELS.includes(flags.traceLevel)) {
-        const message = `--trace-level is ${JSON.stringify(flags.traceLevel)} (${LEVELS.join(' or ')} was expected)`;
+        const message = `--trace-level: expected ${LEVELS.join(' or ')}, got ${JSON.stringify(flags.traceLevel)}`;
         throw new UsageError('option', message, nearest(flags.traceLevel, LEVELS));
       }
       const source = target === '-' ? { source: (await standardInput()).join('') } : {};
@@ -127,7 +127,7 @@ export function exitOf(report: RunReport | ExperimentRunReport | StrayReport): E
   return report.verdict === 'undecided' ? EXIT.undecided : EXIT.violation;
 }
 
-/** What scripts see: without the drawing, which is for people. */
+/** Returns the report for `--json`, without the text diagram and the repro. */
 export function publicReport(report: JobResults['run'] | StrayReport): object {
   if (report.kind !== 'scenario') return report;
   const { drawing: _, repro: __, ...rest } = report;
@@ -143,11 +143,11 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   if (target === '-')
     throw new UsageError(
       'option',
-      '--seeds needs a scenario that can be read again (a name or a file was expected, found -)',
+      '--seeds cannot read its scenario from standard input: pass a name or a file',
     );
   for (const option of ['slowest', 'trace', 'history', 'evidence', 'html'] as const) {
     if (flags[option] !== undefined)
-      throw new UsageError('option', `--${option} tells of one run, and --seeds asks for ${count}`);
+      throw new UsageError('option', `--${option} applies to a single run, but --seeds asks for ${count}`);
   }
   const outcomes = await runSeeds(target, flags, seedsFrom(flags.seed, count), context);
   terminal.settle();
@@ -220,7 +220,7 @@ function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: Command
   const mark = failures.length > 0 ? paint('red', '✗') : undecided > 0 ? paint('magenta', '?') : paint('green', '✓');
   const parts = [
     `${good} as expected`,
-    `${failures.length} not`,
+    `${failures.length} failed`,
     ...(undecided === 0 ? [] : [`${undecided} undecided`]),
   ];
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;

@@ -21,16 +21,16 @@ interface ScriptFlags {
 export function addScript(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('script')
-    .summary('drive a cluster step by step, as a text says')
+    .summary('drive a cluster step by step from a script')
     .description(
-      'Does what a script says, one action a line, and compares the answers with those that are written below each action: the first ' +
-        'difference, or none.',
+      'Runs a script with one action per line, compares the output of each action with the expected output written below it, ' +
+        'and reports the first difference.',
     )
     .argument('<files...>', 'scripts')
-    .option('-u, --update', 'write the answers that came into the scripts')
-    .option('--trace <file>', 'write the trace of the run, which `replay` and `open` read')
-    .option('--html <file>', 'write one page that shows the run')
-    .option('--json', 'print one JSON value')
+    .option('-u, --update', 'replace the expected output in the scripts with the actual output')
+    .option('--trace <file>', 'write a trace for `replay` and `open`')
+    .option('--html <file>', 'write the visualizer for this run as a single HTML file')
+    .option('--json', 'print the result as JSON')
     .addHelpText('after', () => `\n${actions()}\n${EXAMPLE}`)
     .action(async (files: readonly string[], flags: ScriptFlags) => {
       done(await runScripts(files, flags, context));
@@ -43,7 +43,7 @@ async function runScripts(
   { terminal, pool }: CommandContext,
 ): Promise<ExitCode> {
   if (files.length > 1 && (trace ?? html) !== undefined)
-    throw new UsageError('option', `--trace and --html write one run, and there are ${files.length} scripts`);
+    throw new UsageError('option', `--trace and --html apply to a single script, but ${files.length} were given`);
   const outputs = { ...(trace && { traceFile: trace }), ...(html && { htmlFile: html }) };
   const scripts: ScriptReport[] = [];
   for (const file of files) {
@@ -76,13 +76,13 @@ function actions(): string {
     return [whole.trimEnd(), `  ${' '.repeat(COLUMN)}  ${says}`];
   });
   const messages = `MESSAGE is one of: ${MESSAGES}`;
-  return ['Actions:', ...lines, messages, 'Before one of them, `quietly` leaves out all but roles and answers.'].join(
+  return ['Actions:', ...lines, messages, 'Prefix an action with `quietly` to print only role changes and replies.'].join(
     '\n',
   );
 }
 
 function updateLine(file: string, isNew: boolean, terminal: Terminal): string {
-  return `${terminal.paint('green', '✓')} ${legible(file)}   ${isNew ? 'has new answers' : 'is as it was'}`;
+  return `${terminal.paint('green', '✓')} ${legible(file)}   ${isNew ? 'updated' : 'unchanged'}`;
 }
 
 function screen({ file, difference, undecided, notChecked, actions: count }: ScriptReport, terminal: Terminal): string {
@@ -90,9 +90,9 @@ function screen({ file, difference, undecided, notChecked, actions: count }: Scr
   if (difference === null) {
     const heading =
       undecided === null
-        ? `${terminal.paint('green', '✓')} ${name}   ${counted(count, 'action')}, all answered as written`
+        ? `${terminal.paint('green', '✓')} ${name}   ${counted(count, 'action')}, all output as expected`
         : `${terminal.paint('magenta', '?')} ${name}   ${terminal.paint('magenta', `undecided: ${legible(undecided)}`)}`;
-    // The heading takes the place of the line "checked".
+    // The heading replaces the "checked" line.
     return [heading, ...coverageLines([], legibleReport(notChecked), terminal).slice(1)].join('\n');
   }
   const { line, action, written, came } = difference;
@@ -110,11 +110,11 @@ function screen({ file, difference, undecided, notChecked, actions: count }: Scr
   return [
     `${terminal.paint('red', '✗')} ${name}:${line}   ${legible(action)}`,
     ...lines.map((text) => `  ${text}`),
-    `  (- as written, + as it came; splitbrain script --update ${legible(file)} writes it)`,
+    `  (- expected, + actual; to accept the change, run: splitbrain script --update ${legible(file)})`,
   ].join('\n');
 }
 
-/** How many lines both begin with. */
+/** Returns the length of the common prefix. */
 function sameAtFront(some: readonly string[], others: readonly string[]): number {
   const at = some.findIndex((text, i) => text !== others[i]);
   return at < 0 ? some.length : at;

@@ -26,18 +26,18 @@ interface ShrinkFlags {
 export function addShrink(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('shrink')
-    .summary('make a failure small')
+    .summary('minimize a failure')
     .description(
-      'Looks for the smallest run that fails for the same cause: fewer operations, faults, nodes and clients, plain times and values, ' +
-        'and chance on its dullest way. Writes it beside the repro. (`fuzz` does this with what it finds.)',
+      'Searches for the smallest run that fails with the same cause: fewer operations, faults, nodes and clients, simpler times and values, ' +
+        'and as few non-default random choices as possible. `fuzz` does this automatically.',
     )
-    .argument('[repro]', 'a repro that `fuzz` wrote')
-    .option('-o, --out <file>', 'where the small repro goes (default: beside the other, with -small in its name)')
-    .option('--test <file>', 'also write it as a test for vitest, e.g. store.test.ts')
-    .option('-n, --runs <n>', 'how many runs it may take', countOption, SHRINK_RUNS)
+    .argument('[repro]', 'a repro file (default: the latest failure)')
+    .option('-o, --out <file>', 'output file (default: next to the input, with -small added to its name)')
+    .option('--test <file>', 'also write the failure as a vitest test, e.g. store.test.ts')
+    .option('-n, --runs <n>', 'maximum number of runs', countOption, SHRINK_RUNS)
     .option('-w, --workers <n>', 'threads', workersOption, availableParallelism())
-    .option('--yaml', 'write YAML, with comments, as for a name that ends in .yaml')
-    .option('--json', 'print one JSON value')
+    .option('--yaml', 'write commented YAML (implied if the output file ends in .yaml)')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -53,7 +53,7 @@ Examples:
 async function shrinkFile(file: string, flags: ShrinkFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal, pool, interrupted } = context;
   const wanted = flags.out ?? shrunkName(file, flags.yaml === true ? '.yaml' : undefined);
-  // What is small already needs only to be written as a test.
+  // A repro that is already minimized only needs to be written as a test.
   const isSmall = flags.test !== undefined && wanted === file;
   checkOutputs([isSmall ? undefined : wanted, flags.test], [file]);
   if (flags.test !== undefined) checkTestName(flags.test);
@@ -62,7 +62,7 @@ async function shrinkFile(file: string, flags: ShrinkFlags, context: CommandCont
   const small = await shrinkOnWorkers(before, { runsMax: isSmall ? 1 : flags.runs, workers: flags.workers }, context);
   if (small === null) throw await whyNotSmaller(file, before, context);
   const { repro, faults, operations, runs } = small;
-  // Only a file that was named is written over.
+  // Overwrite a file only if the user named it.
   const out = isSmall || flags.out !== undefined ? wanted : writeAside(wanted, repro);
   if (flags.out !== undefined && !isSmall) writeRepro(out, repro);
   rememberFailure(out);

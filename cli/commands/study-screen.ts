@@ -6,10 +6,10 @@ import { METRICS, type Summed } from '../../node/study/results.js';
 import type { StudyDone } from '../../node/study/run-study.js';
 import { aligned, roundText } from '../../report/text/layout.js';
 
-/** What a study has measured: a line a configuration, and of experiments the figures that are not as they should be. */
+/** Formats a study's results: one line per configuration, then any experiment metrics that are out of tolerance. */
 export function studyScreen({ name, seeds }: Study, { summed, figures, resumed, files }: StudyDone): string {
-  const again = resumed === 0 ? '' : `, ${resumed} runs were there already`;
-  const end = files === null ? '  interrupted: the same command goes on' : `  wrote  ${files.join(', ')}`;
+  const again = resumed === 0 ? '' : `, ${resumed} runs reused`;
+  const end = files === null ? '  interrupted: repeat the command to resume' : `  wrote  ${files.join(', ')}`;
   const tables = [summed.length === 0 ? [] : metricLines(summed), figures.length === 0 ? [] : figureLines(figures)];
   const body = tables.filter((lines) => lines.length > 0).flatMap((lines) => ['', ...lines]);
   return [`${name}   ${seeds} seeds each${again}`, ...body, '', end].join('\n');
@@ -29,10 +29,10 @@ function figureLines(tables: readonly FigureTable[]): string[] {
   const rows = tables.map(({ name, rows }) => [name, `${rows.filter(({ holds }) => holds).length} of ${rows.length}`]);
   const outside = tables.flatMap(({ name, rows }) => rows.filter(({ holds }) => !holds).map((row) => ({ name, row })));
   return [
-    ...indented([['', 'figures within their tolerance'], ...rows]),
+    ...indented([['', 'metrics within tolerance'], ...rows]),
     ...outside.map(({ name, row: { name: figure, unit, expected, estimate, from, to } }) => {
       const measured = estimate === null ? 'nothing' : `${roundText(estimate.mean)} ${unit}`.trimEnd();
-      return `  ✗ ${name}, ${figure}: ${measured} (published or predicted: ${roundText(expected)}; ${roundText(from)} to ${roundText(to)} is tolerated)`;
+      return `  ✗ ${name}, ${figure}: ${measured} (published or predicted: ${roundText(expected)}; tolerance: ${roundText(from)} to ${roundText(to)})`;
     }),
   ];
 }

@@ -11,12 +11,12 @@ export function addStudy(program: Command, context: CommandContext, done: (code:
   const { terminal } = context;
   program
     .command('study')
-    .summary('measure scenarios over settings and seeds, or published figures again, for a paper')
+    .summary('run a parameter sweep or reproduce published results')
     .description(
-      'Runs scenarios with every combination of settings and many seeds, and experiments with many seeds. Writes tables with intervals of confidence, a manifest, and a page of plots. Interrupted, it goes on where it was. Ends with 1 if a figure of an experiment lies outside of its tolerance.',
+      'Runs scenarios with every combination of settings, and experiments, each with many seeds. Writes tables with confidence intervals, a manifest and a page of plots. An interrupted study resumes where it stopped. Exits with status 1 if a metric of an experiment is out of tolerance.',
     )
-    .argument('<study>', 'a file (.yaml): name, scenarios, set, experiments, seeds')
-    .option('-o, --out <folder>', 'default: the name of the file without its ending')
+    .argument('<study>', 'a YAML file with the keys name, scenarios, set, experiments and seeds')
+    .option('-o, --out <folder>', 'output folder (default: the file name without its extension)')
     .addHelpText(
       'after',
       `

@@ -1,7 +1,4 @@
-/**
- * Other names of what is listed. On the left the words that a user types, in the plain form that `plainWords` gives; on the right
- * the words that are looked for as well.
- */
+/** Synonyms. Each key is a phrase that a user might type; its values are the phrases to search for as well. */
 const ALSO: Readonly<Record<string, readonly string[]>> = {
   '2pc': ['two phase commit'],
   '3pc': ['three phase commit'],
@@ -26,7 +23,7 @@ const ALSO: Readonly<Record<string, readonly string[]>> = {
   vsr: ['viewstamped replication'],
 };
 
-/** A text to find: in names as it is written, in longer texts by its words, whatever their case, order and endings. */
+/** A search query. It matches names literally, and descriptions word by word, ignoring case, order and word endings. */
 export class Search {
   private readonly wordings: readonly (readonly string[])[];
 
@@ -43,14 +40,14 @@ export class Search {
     return name.includes(this.text) || name.includes(this.text.toLowerCase().replace(/\s+/g, '-'));
   }
 
-  /** Do these texts have all words of one of the wordings? */
+  /** True if the texts contain every word of the query, or of one of its synonyms. */
   inTexts(...texts: readonly (string | undefined)[]): boolean {
     const there = plainWords(texts.join(' '));
     return this.wordings.some((wording) => wording.every((word) => there.some((one) => one.startsWith(word))));
   }
 }
 
-/** `Sharding`, `shards` and `shard` are one word; so are `leases` and `lease`, `linearisable` and `linearizable`. */
+/** Splits text into stemmed words, so that `Sharding` matches `shards`, and `linearisable` matches `linearizable`. */
 function plainWords(text: string): string[] {
   const words = text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
   return words.map((word) => word.replace(/is(?=abl|ation|e|ing)/, 'iz').replace(/(?<=.{3})(ing|ed|es|s|e)$/, ''));

@@ -22,16 +22,16 @@ interface VerifyFlags {
 export function addVerify(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('verify')
-    .summary('look for nondeterminism in protocol code')
+    .summary('detect nondeterminism in protocol code')
     .description(
-      'Runs a scenario twice at the direct speed and once recorded, with clocks and chance of the machine made to throw: one digest, or the first event that differs.',
+      'Runs a scenario twice in direct mode and once in recorded mode, with the real clock and random sources replaced by traps. Prints the common digest, or the first event that differs.',
     )
-    .argument('<scenario>', 'a name or a file')
-    .option('-s, --seed <seed>', 'the first seed', seedOption, '1')
-    .option('-n, --seeds <n>', 'how many seeds', seedsOption, 3)
-    .option('--set <key=value>', 'change the scenario; may be given again', settingOption)
+    .argument('<scenario>', 'a scenario name or file')
+    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
+    .option('-n, --seeds <n>', 'number of seeds', seedsOption, 3)
+    .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
-    .option('--json', 'print one JSON value')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
@@ -59,7 +59,7 @@ Examples:
         for (const { seed, digest, events, same, difference } of legibleReport(reports)) {
           const mark = same ? terminal.paint('green', '✓') : terminal.paint('red', '✗');
           terminal.out(
-            `${mark} ${terminal.paint('bold', legible(target))}   seed ${seed}   ${same ? `${events} events, digest ${digest}, three times the same` : difference!}`,
+            `${mark} ${terminal.paint('bold', legible(target))}   seed ${seed}   ${same ? `${events} events, digest ${digest}, identical in all three runs` : difference!}`,
           );
         }
       }

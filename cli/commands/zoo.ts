@@ -23,7 +23,7 @@ interface ZooFlags {
   readonly json?: boolean;
 }
 
-/** A protocol with one of its planted bugs, or as it is. */
+/** A protocol with one of its planted bugs, or with none. */
 type Specimen = Pick<ZooRow, 'protocol' | 'bug'>;
 
 const BUDGET = 40;
@@ -32,19 +32,19 @@ const CAMPAIGNS = 5;
 export function addZoo(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('zoo')
-    .summary('how soon fuzzing finds each planted bug')
+    .summary('measure how quickly fuzzing finds each planted bug')
     .description(
-      'Fuzzes every planted bug in the storms of its protocol, and each protocol as it is. Tells how many seeds it takes until one ' +
-        'fails, what goes wrong then, and how small the failure becomes.',
+      "Fuzzes each planted bug with its protocol's storms, and each protocol without bugs as a control. Reports how many seeds it takes " +
+        'to find a failure, which property is violated, and how far the failure shrinks.',
     )
-    .argument('[name...]', 'only these protocols or planted bugs (default: all, which takes long)')
-    .option('-n, --budget <seeds>', 'seeds of a campaign', countOption, BUDGET)
-    .option('-c, --campaigns <n>', 'campaigns for each, of which the median is told', countOption, CAMPAIGNS)
-    .option('-s, --seed <seed>', 'the first seed', seedOption, '1')
+    .argument('[name...]', 'protocols or planted bugs to test (default: all, which is slow)')
+    .option('-n, --budget <seeds>', 'seeds per campaign', countOption, BUDGET)
+    .option('-c, --campaigns <n>', 'campaigns per bug; the median is reported', countOption, CAMPAIGNS)
+    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
     .option('-w, --workers <n>', 'threads', workersOption, availableParallelism())
-    .option('--no-shrink', 'leave failures as large as they were found')
-    .option('--markdown', 'print a table in Markdown')
-    .option('--json', 'print one JSON value')
+    .option('--no-shrink', 'do not shrink failures')
+    .option('--markdown', 'print a Markdown table')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       '\nExamples:\n  splitbrain zoo abd\n  splitbrain zoo counts-votes-not-voters --budget 200 --no-shrink',
@@ -65,7 +65,7 @@ async function chosen(names: readonly string[]): Promise<readonly Specimen[]> {
     const known = [...new Set(all.map(({ protocol, bug }) => bug ?? protocol))];
     throw new UsageError(
       'unknown-bug',
-      `no protocol with planted bugs, and no bug, is called ${JSON.stringify(name)}`,
+      `${JSON.stringify(name)} is neither a planted bug nor a protocol that has planted bugs`,
       nearest(name, known),
     );
   }
@@ -111,7 +111,7 @@ async function examineAll(
           ),
       );
       finished++;
-      // Interrupted before its first campaign was over, there is nothing to tell of it.
+      // There is no result if the job was cancelled before its first campaign finished.
       if (finding.campaigns.length > 0) rows[at] = rowOf(specimen, finding);
     }
   };
@@ -120,7 +120,7 @@ async function examineAll(
 }
 
 function nameOf({ protocol, bug }: Specimen): string {
-  return bug === null ? `${protocol} as it is` : `${protocol} ${bug}`;
+  return bug === null ? `${protocol} without bugs` : `${protocol} ${bug}`;
 }
 
 function rowOf(specimen: Specimen, { campaigns, undecided, failure }: ZooFinding): ZooRow {

@@ -1,4 +1,4 @@
-/** A lesson with one of everything. */
+/** Returns a lesson template with one step of each kind. */
 export function lessonToStart(name: string): string {
   const title = name.replaceAll('-', ' ');
   return `# ${title.charAt(0).toUpperCase()}${title.slice(1)}

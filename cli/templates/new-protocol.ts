@@ -1,4 +1,4 @@
-/** The files of a new protocol: a register kept by one node. Small, correct, and easy to break. */
+/** Returns the files of a new protocol: a register stored on one node. It is small, correct, and easy to break. */
 export function newProtocolFiles(name: string): Readonly<Record<string, string>> {
   const camel = name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
   const shape = camel[0]!.toUpperCase() + camel.slice(1);
@@ -7,7 +7,7 @@ export function newProtocolFiles(name: string): Readonly<Record<string, string>>
     'scenario.ts': scenarioFile(name, camel),
     [`${name}.test.ts`]: TEST_FILE,
     'README.md': readmeFile(name),
-    // The files are modules, whatever the project around them is: `npm init` makes one of CommonJS.
+    // The files are ES modules even if the enclosing project is CommonJS, which is the default of `npm init`.
     'package.json': '{ "private": true, "type": "module" }\n',
   };
 }

@@ -9,10 +9,10 @@ import { removeForsaken, writeDurably } from '../files/files.js';
 import { namePart } from './repro-files.js';
 
 const ENDING = '.campaign';
-/** So much work is lost at most if the machine is. */
+/** The checkpoint interval, and therefore the most work that a machine crash can lose. */
 const SAVE_EVERY_MS = 2_000;
 
-/** Keeps the state of a campaign while it runs. */
+/** The checkpoint file of a running campaign. */
 export class CampaignFile {
   readonly path: string;
   private savedAt = performance.now();
@@ -31,11 +31,15 @@ export class CampaignFile {
     removeForsaken(this.path);
   }
 
-  /** The campaign to go on with. @throws UsageError where there is none with the same key */
+  /**
+   * Reads the campaign to resume.
+   *
+   * @throws UsageError if there is no saved campaign with the same key
+   */
   async earlier(): Promise<KeptCampaign> {
     const { readCampaign } = await import('./read-campaign.js');
     const { path: folder } = this.folder;
-    const hint = 'without --resume a campaign begins';
+    const hint = 'omit --resume to start a new campaign';
     const names = namesIn(folder).filter((name) => name.endsWith(ENDING));
     const files = names.map((name) => join(folder, name));
     if (files.includes(this.path)) {
@@ -48,16 +52,16 @@ export class CampaignFile {
       const key = quickLook(file)?.key;
       return key?.scenario === this.key.scenario ? [`${file} ${differenceFrom(this.key, key)}`] : [];
     });
-    const none = `cannot resume: ${folder} has no such campaign`;
+    const none = `cannot resume: no matching campaign in ${folder}`;
     throw new UsageError('resume', others[0] === undefined ? none : `${none}; ${others[0]}`, hint);
   }
 
-  /** To be called often. */
+  /** Saves the state if the checkpoint interval has passed. Cheap enough to call after every batch. */
   saveAtTimes(state: CampaignState): void {
     if (performance.now() - this.savedAt > SAVE_EVERY_MS) this.save(state, false);
   }
 
-  /** A campaign that was interrupted when it was further stays: the same seeds did the same there. */
+  /** Saves the state, unless the file holds an interrupted run of the same campaign that got further. */
   save({ tally, seconds }: CampaignState, isOver: boolean): void {
     const there = quickLook(this.path);
     const isFurther =
@@ -72,7 +76,7 @@ export class CampaignFile {
   }
 }
 
-/** What a campaign file says, where it can be read and looks like one. */
+/** Reads a campaign file with only minimal validation. Returns null if it is missing or malformed. */
 function quickLook(file: string): KeptCampaign | null {
   try {
     const found = JSON.parse(readFileSync(file, 'utf8')) as KeptCampaign;

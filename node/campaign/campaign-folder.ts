@@ -2,8 +2,8 @@ import { FileProblem } from '../files/files.js';
 import type { Terminal } from '../../report/text/terminal.js';
 
 /**
- * The folder that a campaign writes to. If the disk is full, or the folder has become read-only, the campaign goes on: the reason is told
- * once, and later files are tried again.
+ * A campaign's output folder. If the disk is full or the folder has become read-only, the campaign continues: each kind
+ * of error is logged once, and later writes are still attempted.
  */
 export class CampaignFolder {
   private readonly told = new Set<string>();
@@ -13,7 +13,7 @@ export class CampaignFolder {
     private readonly terminal: Pick<Terminal, 'err'>,
   ) {}
 
-  /** @returns why it could not be written; undefined if it was */
+  /** @returns the reason why the write failed, or undefined if it succeeded */
   attempt(write: () => void): string | undefined {
     try {
       write();
@@ -23,7 +23,7 @@ export class CampaignFolder {
       const { reason } = error;
       if (!this.told.has(reason)) {
         this.terminal.err(`splitbrain: cannot write to ${this.path}: ${reason}`);
-        this.terminal.err('  the campaign goes on, and its report tells how to get each failure again');
+        this.terminal.err('  the campaign continues; its report will show how to reproduce each failure');
       }
       this.told.add(reason);
       return reason;

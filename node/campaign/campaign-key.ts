@@ -4,23 +4,23 @@ import { codeVersion } from '../loading/code-version.js';
 import type { Settings } from '../../scenarios/index.js';
 import { namePart } from './repro-files.js';
 
-/** All that decides what the seeds of a campaign do. One that has the same key can go on where another ended. */
+/** Everything that determines the outcome of a campaign's seeds. A campaign can be resumed only with the same key. */
 export interface CampaignKey {
-  /** Of splitbrain. */
+  /** The version of splitbrain. */
   readonly version: string;
-  /** As it was typed. */
+  /** The scenario's name or path, as the user gave it. */
   readonly scenario: string;
-  /** Of a scenario's own file: see `codeVersion`. */
+  /** A hash of the scenario's source files, if it is not from the catalogue. See `codeVersion`. */
   readonly code?: string;
   readonly bug?: string;
   readonly settings: Settings;
-  /** The first one. */
+  /** The first seed. */
   readonly seed: string;
   readonly shard?: Shard;
 }
 
 export interface Shard {
-  /** From 0. */
+  /** Zero-based. */
   readonly shard: number;
   readonly of: number;
 }
@@ -29,7 +29,7 @@ export function campaignKey(
   target: string,
   { seed, bug, set = {}, shard }: { seed: string; bug?: string; set?: Settings; shard?: Shard },
 ): CampaignKey {
-  // A name of the catalogue has no ending.
+  // Catalogue names have no file extension.
   const code = extname(target) === '' ? undefined : codeVersion(target);
   return {
     version: VERSION,
@@ -42,28 +42,28 @@ export function campaignKey(
   };
 }
 
-/** What the files of a campaign are named after. */
+/** Returns the prefix of a campaign's file names. */
 export function campaignName({ scenario, bug, settings }: CampaignKey): string {
   const changed = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
   return namePart([scenario, ...(bug === undefined ? [] : [bug]), ...changed].join('-')).replace(/^-+|-+$/g, '');
 }
 
-/** `2/4` */
+/** Formats a shard as `2/4`. */
 export function shardText({ shard, of }: Shard): string {
   return `${shard + 1}/${of}`;
 }
 
-/** What tells a campaign from the one that is wanted, in words that follow its name; null where they are the same. */
+/** Describes how `found` differs from `wanted`, as a phrase to follow its file name. Returns null if they match. */
 export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string | null {
   const { scenario, version, code, bug, settings, seed, shard } = found;
   const isSameCode = code !== undefined && code === wanted.code;
-  if (scenario !== wanted.scenario && !isSameCode) return `is a campaign of ${scenario}, not of ${wanted.scenario}`;
-  if (version !== wanted.version) return `was made by splitbrain ${version}, and this is ${wanted.version}`;
-  if (code !== wanted.code) return `was made before ${wanted.scenario}, or a file that it imports, was changed`;
+  if (scenario !== wanted.scenario && !isSameCode) return `is a campaign for ${scenario}, not ${wanted.scenario}`;
+  if (version !== wanted.version) return `was written by splitbrain ${version}, but this is ${wanted.version}`;
+  if (code !== wanted.code) return `was written before a change to ${wanted.scenario} or a file that it imports`;
   if (bug !== wanted.bug) return `has ${bugText(bug)}, not ${bugText(wanted.bug)}`;
   if (settingsText(settings) !== settingsText(wanted.settings))
     return `has ${settingsText(settings)}, not ${settingsText(wanted.settings)}`;
-  if (seed !== wanted.seed) return `begins with seed ${seed}, not ${wanted.seed}`;
+  if (seed !== wanted.seed) return `starts at seed ${seed}, not ${wanted.seed}`;
   if (placeText(shard) !== placeText(wanted.shard)) return `is ${placeText(shard)}, not ${placeText(wanted.shard)}`;
   return null;
 }
@@ -78,5 +78,5 @@ function settingsText(settings: Settings): string {
 }
 
 function placeText(shard: Shard | undefined): string {
-  return shard === undefined ? 'no shard' : `shard ${shardText(shard)}`;
+  return shard === undefined ? 'unsharded' : `shard ${shardText(shard)}`;
 }

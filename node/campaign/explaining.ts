@@ -10,11 +10,13 @@ import { nothingIfStray, reproHost } from './shrinking.js';
 
 interface ExplainingOptions {
   readonly workers: number;
-  /** Look for the turning point of a run of so many events, which takes a thousand runs of that length. */
+  /** Skip the search for a turning point in runs with more events than this. It costs about 1,000 runs. */
   readonly turningEventsMax: number;
 }
 
-/** Whoever has not asked for an explanation gets one that takes a second or two, and that fits a screen. */
+/**
+ * The limit for the explanations that `fuzz`, `shrink` and `grade` add unasked, which should take only a second or two.
+ */
 export const QUICK_EVENTS = 300;
 const LINKS_MAX = 16;
 
@@ -22,14 +24,14 @@ const LINKS_MAX = 16;
 export async function whyItFails(file: string, workers: number, context: CommandContext): Promise<string> {
   const { readRepro } = await import('../../search/index.js');
   const repro = readRepro(readText(file), file);
-  // Where the speeds of the engine differ, no event of a run says why.
+  // If the execution modes disagree, no single event explains the failure.
   if (repro.property === DETERMINISM) return '';
   const options = { workers, turningEventsMax: QUICK_EVENTS };
   const explanation = await explained(file, repro, options, context).catch(nothingIfStray);
   return explanation === null ? '' : `${explanationLines(explanation, context.terminal, LINKS_MAX).join('\n')}\n`;
 }
 
-/** Explains a repro that has a plan. @returns null where it does not fail */
+/** Explains a repro that has an explicit plan. Returns null if it does not fail. */
 export async function explained(
   file: string,
   repro: Repro,
@@ -38,13 +40,13 @@ export async function explained(
 ): Promise<Explanation | null> {
   const { terminal, pool } = context;
   const host = reproHost(workers, context);
-  terminal.progress('explaining   what is needed');
+  terminal.progress('explaining   finding what the failure needs');
   const [outcome] = await host.run([repro]);
   if (outcome === undefined || outcome.cause === null) return null;
   const needed = await neededParts(repro, outcome.cause, host);
-  terminal.progress('explaining   how it came about');
+  terminal.progress('explaining   tracing the causal chain');
   const { events, links, message, mistake } = await pool.run({ kind: 'chain', repro });
-  terminal.progress('explaining   where it turned');
+  terminal.progress('explaining   finding the turning point');
   const turning = events > turningEventsMax ? null : await turningPoint(repro, outcome, events, host);
   const turned = turning && (await pool.run({ kind: 'event', repro, event: turning.after.event }));
   terminal.settle();

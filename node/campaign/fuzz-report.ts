@@ -9,10 +9,10 @@ import type { SavedFailure } from './repro-files.js';
 import { commandLine, fileLines } from '../../report/reproduce.js';
 import type { SmallFailure } from './shrink-failures.js';
 
-/** Below it, 3/n is no good approximation, and nothing to rely on. */
+/** With fewer runs than this, the rule of three (3/n) is a poor approximation. */
 const TELLING_RUNS = 30;
 
-/** What a campaign found, and what its silence is worth. */
+/** Summarises a campaign: its failures or, if there are none, what the passing runs covered. */
 export function fuzzReport(
   { scenario, bug, settings }: CampaignKey,
   state: CampaignState,
@@ -48,7 +48,8 @@ export function fuzzReport(
       const counted = seeds.reduce((sum, seed) => sum + (tally.alike?.[seed] ?? 0), 0);
       return { property, message, runs: seeds.length + counted, seeds, repro: file };
     }),
-    // With no failure in n runs, the rate is below 3/n at 95 %, under this distribution of faults.
+    // Rule of three: with no failure in n runs, the failure rate for this fault distribution is below 3/n at 95%
+    // confidence.
     failingAtMost: failures.length > 0 || isUnchecked || decided < TELLING_RUNS ? null : 3 / decided,
     checked: checks.filter((one) => one.runs > 0).map(({ check, runs }) => ({ check, runs })),
     notChecked: notCheckedIn(checks.filter((one) => one.runs === 0)),

@@ -27,7 +27,7 @@ const failure = z.object({
   marks,
   missed: missed.optional(),
   checks: checks.optional(),
-  // Replaying it says what is wrong with it.
+  // The repro is fully validated when it is replayed.
   repro: z.looseObject({ format: z.string(), scenario: z.string(), seed: z.string() }),
 });
 
@@ -58,9 +58,9 @@ const campaign = z.object({
   }),
 });
 
-/** @throws UsageError that names the file, where it is no campaign */
+/** @throws UsageError if the file is not a valid campaign file */
 export function readCampaign(file: string): KeptCampaign {
-  const expected = 'a file that ends in .campaign was expected, which fuzz writes into its folder --out';
+  const expected = 'expected a .campaign file, which fuzz writes to its --out folder';
   let content: unknown;
   try {
     content = JSON.parse(readText(file));
@@ -68,7 +68,7 @@ export function readCampaign(file: string): KeptCampaign {
     if (error instanceof UsageError) throw error;
   }
   if ((content as { readonly format?: unknown } | null | undefined)?.format !== CAMPAIGN_FORMAT)
-    throw new UsageError('campaign', `${file} is no campaign`, expected);
+    throw new UsageError('campaign', `${file} is not a campaign file`, expected);
   const parsed = parseWith(campaign, content);
   if ('data' in parsed) return parsed.data as unknown as KeptCampaign;
   const [{ path, message }] = parsed.problems as [(typeof parsed.problems)[number]];

@@ -10,22 +10,22 @@ import { isYaml, writeNew, writeWhole } from '../files/files.js';
 
 export interface SavedFailure extends SeedOutcome {
   readonly file: string;
-  /** Why there is no such file. */
+  /** The reason why the file could not be written. */
   readonly unwritten?: string;
 }
 
-/** Keeps the repro of each failure of a campaign from the moment that it is found, so that nothing is lost however the campaign ends. */
+/** Writes each failure's repro as soon as it is found, so that it survives even if the campaign is killed. */
 export class ReproFiles {
   private readonly saved = new Map<SeedOutcome, SavedFailure>();
 
-  /** @param name what all files are named after */
+  /** @param name the prefix of all file names */
   constructor(
     private readonly folder: CampaignFolder,
     private readonly name: string,
     private readonly ending: '.json' | '.yaml' = '.json',
   ) {}
 
-  /** @returns the failure with its file; one that could not be written is tried again */
+  /** Returns the failure with its file name. If an earlier write failed, it is retried. */
   save(failure: SeedOutcome): SavedFailure {
     const known = this.saved.get(failure);
     if (known !== undefined && known.unwritten === undefined) return known;
@@ -43,21 +43,21 @@ export class ReproFiles {
 }
 
 /**
- * Writes a repro under this name, or under the next that is free: `a.json`, `a-2.json`, … A file that has other content is another failure,
- * or one that a person has edited, and stays.
+ * Writes a repro under the first free name: `a.json`, `a-2.json`, … An existing file with different content is never
+ * overwritten, because it holds another failure or a user's edits.
  *
- * @returns the name
+ * @returns the name used
  */
 export function writeAside(file: string, repro: Repro): string {
   const text = fileText(repro, file);
   for (let n = 1; ; n++) {
     const name = n === 1 ? file : file.replace(/(\.\w+)?$/, `-${n}$1`);
-    // The same campaign may run a second time, and write the same file just now.
+    // Check again after a failed write: a concurrent run of the same campaign may have just written the same file.
     if (contentOf(name) === text || writeNew(name, text) || contentOf(name) === text) return name;
   }
 }
 
-/** Writes a repro as its name asks for: YAML for `.yaml`, otherwise JSON. */
+/** Writes a repro as YAML if the file name ends in `.yaml`, and as JSON otherwise. */
 export function writeRepro(file: string, repro: Repro): void {
   writeWhole(file, [fileText(repro, file)]);
 }
@@ -66,23 +66,25 @@ function fileText(repro: Repro, file: string): string {
   return isYaml(file) ? reproYaml(repro, schemaFrom(dirname(file))) : reproText(repro);
 }
 
-/** The way to the schema of repros. Undefined where it leaves the project, and would hold on this machine alone. */
+/**
+ * Returns the relative path to the repro schema, or undefined if it leaves the project and so would not be portable.
+ */
 function schemaFrom(folder: string): string | undefined {
   const schema = fileURLToPath(new URL('../../docs/schema/repro.schema.json', import.meta.url));
   const isWithin = (path: string): boolean => !relative(process.cwd(), path).startsWith('..');
   return isWithin(schema) && isWithin(folder) ? relative(folder, schema).replaceAll('\\', '/') : undefined;
 }
 
-/** Where the small repro of a failure goes: `a.json` becomes `a-small.json`. */
+/** Returns the file name for a minimized repro: `a.json` becomes `a-small.json`. */
 export function shrunkName(file: string, ending?: '.yaml'): string {
   const [, name = file, own = ''] = /^(.*?)(?:-small)?(\.\w+)?$/s.exec(file) ?? [];
   return `${name}-small${ending ?? own}`;
 }
 
-/** File systems take names of 255 bytes; numbers and endings come behind these parts. */
+/** File names are limited to 255 bytes, and must have room for two such parts, a counter and an extension. */
 const PART_MAX = 100;
 
-/** A text as a part of a file's name. */
+/** Makes a string safe for use in a file name. */
 export function namePart(text: string): string {
   const name = text.replace(/[^\w-]+/g, '-');
   if (name.length <= PART_MAX) return name;

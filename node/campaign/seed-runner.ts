@@ -5,14 +5,17 @@ import type { CommandContext } from '../context.js';
 import { GreedyHandler, OutOfMemory, StrayHandler, WorkerFailure } from '../pool/pool.js';
 import { withSourcePlaces } from '../loading/source-locations.js';
 
-/** If so many seeds cannot be run at all, it is not about the seeds. */
+/** If this many seeds crash their worker, the problem is not specific to a seed, and the campaign stops. */
 const UNRUNNABLE_MAX = 5;
 
-/** Runs the seeds of a campaign on workers. One that takes its worker down with it is told as what became of it, and the others go on. */
+/**
+ * Runs a campaign's seeds on an executor. A seed that kills its worker gets an outcome like any other, and the campaign
+ * continues.
+ */
 export class SeedRunner {
-  /** What became of seeds whose worker is gone. */
+  /** The outcomes of seeds that killed their worker. */
   private readonly lost = new Map<string, SeedOutcome>();
-  /** Seeds in which a worker ended, which may be due to those before them: they are run again alone. */
+  /** Seeds during which a worker died. Earlier seeds may be to blame, so each suspect is retried in a fresh worker. */
   private readonly suspects = new Set<string>();
   private unrunnable = 0;
   private hasToldOfLeak = false;
@@ -22,7 +25,7 @@ export class SeedRunner {
     private readonly context: CommandContext,
   ) {}
 
-  /** @returns the outcomes of the first few */
+  /** Returns the outcomes for a prefix of `seeds`. */
   async run(seeds: readonly string[]): Promise<readonly SeedOutcome[]> {
     const [first] = seeds as [string];
     const known = this.lost.get(first);
@@ -41,7 +44,7 @@ export class SeedRunner {
       if (!(error instanceof StrayHandler || error instanceof OutOfMemory || error instanceof WorkerFailure))
         throw error;
       if (this.context.pool.isClosed) throw error;
-      // The worker is gone, and with it what it had found: the seeds before this one are run again.
+      // The batch's results died with the worker, so the earlier seeds are run again.
       const seed = some[error.seedIndex]!;
       const isProven = this.suspects.has(seed) || (error instanceof StrayHandler && !(error instanceof GreedyHandler));
       if (!isProven) this.suspects.add(seed);
@@ -62,20 +65,20 @@ export class SeedRunner {
     const isOurs = error instanceof WorkerFailure;
     if (isOurs)
       this.context.terminal.err(
-        `splitbrain: a bug of ours in seed ${seed}, please report it:\n${withSourcePlaces(error.stack ?? error.message)}`,
+        `splitbrain: internal error in seed ${seed}, please report it:\n${withSourcePlaces(error.stack ?? error.message)}`,
       );
-    const message = isOurs ? `a bug of splitbrain: ${error.message}` : error.message;
+    const message = isOurs ? `internal error: ${error.message}` : error.message;
     const nothing = { property: null, digest: null, events: 0, faults: NO_FAULTS, marks: {}, repro: null };
     this.lost.set(seed, { ...nothing, seed, verdict: 'undecided', message });
   }
 
-  /** The seed runs alone, but did not after others. */
+  /** Records that a suspect ran normally in a fresh worker, which points to a memory leak across runs. */
   private cleared(seed: string): void {
     this.suspects.delete(seed);
     if (this.hasToldOfLeak) return;
     this.hasToldOfLeak = true;
     this.context.terminal.err(
-      `splitbrain: a worker ended in seed ${seed}, which runs without the seeds before it: does the protocol keep something outside of its nodes that grows?`,
+      `splitbrain: a worker died in seed ${seed}, which passes in a fresh worker; the protocol may be leaking memory through a variable outside its nodes`,
     );
   }
 }

@@ -1,4 +1,4 @@
-/** How the seeds of many runs follow one another: 7, 8, 9 after a number; storm-1, storm-2, … after any other text. */
+/** A sequence of seeds. A number counts up (7, 8, 9, …); any other string gets a suffix (storm-1, storm-2, …). */
 export interface SeedSeries {
   readonly prefix: string;
   readonly first: number;

@@ -5,14 +5,14 @@ import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js
 import { nothingIfStray, SHRINK_RUNS, shrinkOnWorkers } from './shrinking.js';
 
 export interface SmallFailure extends Omit<ShrinkState, 'repro'> {
-  /** Its file. */
+  /** The path of the minimized repro. */
   readonly repro: string;
 }
 
-/** A campaign that goes on after a failure may find hundreds; beyond so many causes, `shrink` does it. */
+/** With `keepGoing`, a campaign can find hundreds of failures. Only this many causes are shrunk automatically. */
 const CAUSES_MAX = 5;
 
-/** Makes the first failure of each cause small, and writes it beside the repro that was found. */
+/** Shrinks the first failure of each cause, and writes the result next to the original repro. */
 export async function shrinkFailures(
   failures: readonly SavedFailure[],
   repros: ReproFiles,
@@ -20,7 +20,7 @@ export async function shrinkFailures(
   context: CommandContext,
 ): Promise<ReadonlyMap<SavedFailure, SmallFailure>> {
   const small = new Map<SavedFailure, SmallFailure>();
-  // Without a digest there was no run that came to its end.
+  // A failure without a digest comes from a run that never finished.
   const ended = failures.filter(({ digest }) => digest !== null);
   for (const [failure] of byCause(ended).slice(0, CAUSES_MAX)) {
     if (failure.repro === null || context.interrupted()) continue;

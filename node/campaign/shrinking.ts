@@ -13,13 +13,14 @@ export interface ShrinkingOptions {
   readonly workers: number;
 }
 
-/** Most planted bugs of the catalogue are as small as they get after 1,000 runs. */
+/** The default run budget. Most planted bugs in the catalogue are fully minimized after 1,000 runs. */
 export const SHRINK_RUNS = 5_000;
 
 /**
- * Makes a failure small, on all workers. If a run ends differently at the two speeds of the engine, that is its failure.
+ * Shrinks a failure in parallel. If the two execution modes disagree about the result, that disagreement is shrunk
+ * instead, as a `determinism` failure.
  *
- * @returns null where the repro does not fail
+ * @returns null if the repro does not fail
  */
 export async function shrinkOnWorkers(
   repro: Repro,
@@ -31,7 +32,7 @@ export async function shrinkOnWorkers(
   return confirmedShrink({ ...repro, property: DETERMINISM }, options, context);
 }
 
-/** Null also where the small run is not the same when it is replayed. */
+/** Returns null if the repro does not fail, or if the minimized run does not replay identically. */
 async function confirmedShrink(
   repro: Repro,
   { runsMax, workers }: ShrinkingOptions,
@@ -48,33 +49,32 @@ async function confirmedShrink(
   return state === null || digest === null ? null : { ...state, repro: { ...state.repro, digest } };
 }
 
-/** The digest that a user will see; null where a user will see no such failure. */
+/** Returns the digest that a user will get from replaying the repro, or null if the failure would not recur. */
 async function confirmed(repro: Repro, pool: CommandContext['pool']): Promise<string | null> {
-  // What a protocol keeps outside of its states is still there in a thread that has run it: threads are made anew.
+  // State that a protocol keeps outside its nodes persists in a worker, so nondeterminism needs a fresh one.
   if (repro.property === DETERMINISM) await pool.close();
   return pool.run({ kind: 'confirm', repro });
 }
 
-/** The reason why nothing came of shrinking a repro. */
+/** Returns the error that explains why a repro could not be shrunk. */
 export async function whyNotSmaller(file: string, repro: Repro, { pool }: CommandContext): Promise<UsageError> {
   if ((await confirmed({ ...repro, property: DETERMINISM }, pool)) === null) return noFailure(file, 'shrink');
   return new UsageError(
     'unsteady',
-    `${file} cannot be made smaller: its protocol keeps something outside of its states, and so each run changes the next`,
-    `splitbrain verify ${repro.file ?? repro.scenario} names the first event that differs`,
+    `cannot shrink ${file}: the protocol keeps state outside its nodes, so each run affects the next`,
+    `to find the first event that differs, run: splitbrain verify ${repro.file ?? repro.scenario}`,
   );
 }
 
-/** There is nothing to shrink, or to explain. */
 export function noFailure(file: string, to: 'shrink' | 'explain'): UsageError {
   return new UsageError(
     'no-failure',
-    `${file} does not fail, so that there is nothing to ${to}`,
-    `splitbrain replay ${file} shows its run`,
+    `${file} does not fail, so there is nothing to ${to}`,
+    `to see its run: splitbrain replay ${file}`,
   );
 }
 
-/** Runs repros on all workers. */
+/** Returns a `ShrinkHost` that spreads candidate repros over the workers. */
 export function reproHost(workers: number, { pool, interrupted }: CommandContext): ShrinkHost {
   return {
     run: async (repros) => {
@@ -90,7 +90,10 @@ export function reproHost(workers: number, { pool, interrupted }: CommandContext
   };
 }
 
-/** A candidate in which a handler does not return is another failure, and its worker is gone: the others are run again. */
+/**
+ * Runs a batch of candidates. A hung handler is a different failure and kills the worker, so the batch is then retried
+ * one by one.
+ */
 async function runShare(repros: readonly Repro[], pool: CommandContext['pool']): Promise<readonly Outcome[]> {
   try {
     return await pool.run({ kind: 'repros', repros });
@@ -103,7 +106,7 @@ async function runShare(repros: readonly Repro[], pool: CommandContext['pool']):
   }
 }
 
-/** For work on a failure that a campaign has found: if a handler does not return there, the failure is told without it. */
+/** Swallows a hung handler during shrinking or explaining, so that the original failure is still reported. */
 export function nothingIfStray(error: unknown): null {
   if (error instanceof StrayHandler) return null;
   throw error;

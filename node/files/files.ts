@@ -22,14 +22,14 @@ import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
 import { TextDecoding } from './text-decoding.js';
 
-/** What a command may be asked to read. Larger files are refused, with this in the message. */
+/** The size limit for input files. */
 export const READ_MAX_BYTES = 1_000_000_000;
 const WRITE_AT_ONCE = 1 << 16;
 
 /**
- * Reads a whole text.
+ * Reads a whole text file.
  *
- * @throws UsageError when it is not there, is no file, too large, or no text.
+ * @throws UsageError if the file is missing, unreadable, too large or not valid text
  */
 export function readText(file: string): string {
   try {
@@ -42,13 +42,13 @@ export function readText(file: string): string {
   }
 }
 
-/** @throws UsageError for what nobody means to have read. */
+/** @throws UsageError if the file is larger than `READ_MAX_BYTES` */
 export function checkSize(file: string, size: number): void {
   if (size > READ_MAX_BYTES)
-    throw new UsageError('file-size', `${file} has ${size} bytes (at most ${READ_MAX_BYTES} are read)`);
+    throw new UsageError('file-size', `${file} is too large: ${size} bytes, but the limit is ${READ_MAX_BYTES}`);
 }
 
-/** A file's path as it was meant: relative to where the command runs, so that it can be repeated there. */
+/** Returns a path for display: relative to the working directory if the file is inside it, and absolute otherwise. */
 export function shown(file: string): string {
   const path = isAbsolute(file) ? relative(process.cwd(), file) : file;
   return path.startsWith('..') ? resolve(file) : path;
@@ -58,17 +58,17 @@ export function isYaml(file: string): boolean {
   return ['.yaml', '.yml'].includes(endingOf(file));
 }
 
-/** What a file's name ends in, in small letters: `.yaml`. Windows writes `RUN.YAML` as well. */
+/** Returns the file extension in lower case, such as `.yaml`. Names like `RUN.YAML` are common on Windows. */
 export function endingOf(file: string): string {
   return extname(file).toLowerCase();
 }
 
-/** What tells this command from another one that writes the same file; its threads inherit it. */
+/** The key of an id that distinguishes this process from others writing the same file. Worker threads inherit it. */
 const COMMAND = 'splitbrain command';
 if (getEnvironmentData(COMMAND) === undefined)
   setEnvironmentData(COMMAND, `${process.pid}-${randomUUID().slice(0, 8)}`);
 
-/** The name under which a file grows until it is whole: beside the file itself, where its name is a link. */
+/** Returns the temporary name under which a file is written. For a symbolic link, it is next to the target. */
 export function partialName(file: string): string {
   return `${wholeName(file)}.${String(getEnvironmentData(COMMAND))}.partial`;
 }
@@ -77,12 +77,12 @@ function wholeName(file: string): string {
   return existsSync(file) ? realpathSync(file) : file;
 }
 
-/** A file that grows is written to all the time. */
+/** A temporary file that has not been modified for this long is no longer being written. */
 const FORSAKEN_MS = 60_000;
 
 /**
- * Removes what a command that was killed (`kill -9`) has left of this file. Its process has to be gone, and the file at rest: in a folder
- * that several machines share, the process may run on another one.
+ * Removes temporary copies of this file left by a killed process. The process must be gone and the copy must be old,
+ * because in a shared folder the writer could be on another machine.
  */
 export function removeForsaken(file: string): void {
   const whole = wholeName(file);
@@ -102,7 +102,7 @@ function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder);
   } catch {
-    // It is made when something is written there.
+    // The folder is created on the first write.
     return [];
   }
 }
@@ -116,10 +116,10 @@ function isRunning(pid: number): boolean {
 }
 
 /**
- * Writes a file as a whole or not at all: it grows under another name and gets its own when it is done. What is there and is no
- * file, a pipe or a device such as `/dev/null`, is written to and stays what it is.
+ * Writes a file atomically, by writing a temporary file and renaming it. Pipes and devices such as `/dev/null` are
+ * written directly.
  *
- * @throws UsageError when it cannot be written.
+ * @throws UsageError if the file cannot be written
  */
 export function writeWhole(file: string, pieces: Iterable<string> | Uint8Array): void {
   const partial = isSpecial(file) ? undefined : partialName(file);
@@ -136,26 +136,26 @@ export function writeWhole(file: string, pieces: Iterable<string> | Uint8Array):
 }
 
 /**
- * Writes a text that must outlast a loss of power, whole or not at all.
+ * Writes a file atomically and syncs it, so that it survives a power failure.
  *
- * @throws UsageError when it cannot be written.
+ * @throws UsageError if the file cannot be written
  */
 export function writeDurably(file: string, text: string): void {
   placed(file, text, (partial) => renameSync(partial, wholeName(file)));
 }
 
 /**
- * The same, but under a name that is free, even if another command writes there at the same time.
+ * Like `writeDurably`, but never overwrites a file, even one that another process creates concurrently.
  *
- * @returns false if there is a file of this name
- * @throws UsageError when it cannot be written.
+ * @returns false if the file already exists
+ * @throws UsageError if the file cannot be written
  */
 export function writeNew(file: string, text: string): boolean {
   return placed(file, text, (partial) => {
     try {
       linkSync(partial, file);
     } catch {
-      // There is one, or the file system knows no links.
+      // Either the file exists, or the file system does not support hard links.
       if (lstatSync(file, { throwIfNoEntry: false }) !== undefined) return false;
       renameSync(partial, file);
     }
@@ -176,7 +176,7 @@ function placed<T>(file: string, text: string, place: (partial: string) => T): T
   }
 }
 
-/** @param isDurable does it wait until the disk has it? */
+/** @param isDurable whether to call fsync before closing the file */
 function writePieces(file: string, pieces: Iterable<string>, isDurable = false): void {
   const handle = openSync(file, 'w');
   try {
@@ -184,7 +184,7 @@ function writePieces(file: string, pieces: Iterable<string>, isDurable = false):
     for (const piece of pieces) {
       waiting += piece;
       if (waiting.length > WRITE_AT_ONCE) {
-        // Not writeSync: on a disk that fills up it writes a part, and tells so in its result only.
+        // Avoid writeSync: when the disk fills up, it makes a partial write and does not throw.
         writeFileSync(handle, waiting);
         waiting = '';
       }
@@ -196,33 +196,32 @@ function writePieces(file: string, pieces: Iterable<string>, isDurable = false):
   }
 }
 
-/** Removes a file that may not be there, or where no file can be. */
+/** Removes a file, ignoring any error. */
 export function removeIfThere(file: string): void {
   try {
     rmSync(file, { force: true });
   } catch {
-    // What cannot be removed was not written by us.
+    // If the file cannot be removed, this process did not write it.
   }
 }
 
 /**
- * Is there a place for these files? Asked before a long run, and not after it.
+ * Checks that the output files can be written, so that a mistake is reported before a long run rather than after it.
  *
- * @param inputs What is read, and must still be there afterwards.
- * @throws UsageError for a folder, a path through a file, a place where nothing may be written, two outputs in one file, an
- *   output in the place of an input.
+ * @param inputs files that are read, and must not be overwritten
+ * @throws UsageError if an output is a folder, is not writable, is named twice, or is also an input
  */
 export function checkOutputs(files: readonly (string | undefined)[], inputs: readonly string[] = []): void {
   const read = new Set(inputs.map((file) => resolve(file)));
   const seen = new Set<string>();
   for (const file of files) {
     if (file === undefined) continue;
-    if (file === '') throw new UsageError('file', 'cannot write a file without a name');
-    if (file === '-') throw new UsageError('file', 'cannot write to standard output: a file was expected, found -');
+    if (file === '') throw new UsageError('file', 'the output file name is empty');
+    if (file === '-') throw new UsageError('file', 'cannot write to standard output: expected a file name, got -');
     if (seen.has(resolve(file)) && !isSpecial(file))
-      throw new UsageError('file', `two outputs go to ${file}`, 'each needs a file of its own');
+      throw new UsageError('file', `two outputs would be written to ${file}`, 'give each output its own file');
     seen.add(resolve(file));
-    if (read.has(resolve(file))) throw new UsageError('file', `cannot write ${file}: the command reads this file`);
+    if (read.has(resolve(file))) throw new UsageError('file', `cannot write ${file}: it is also an input`);
     if (isFolder(file)) throw new UsageError('file', `cannot write ${file}: ${REASONS['EISDIR']!}`);
     if (isSpecial(file)) continue;
     checkFolder(dirname(file), file);
@@ -230,13 +229,14 @@ export function checkOutputs(files: readonly (string | undefined)[], inputs: rea
 }
 
 /**
- * May files be made in this folder, or the folder itself? Asks the nearest one that is there already.
+ * Checks that files can be created in a folder. If the folder does not exist yet, its nearest existing ancestor is
+ * checked.
  *
- * @param what Who is told of, where not.
- * @throws UsageError where not.
+ * @param what the path to name in the error
+ * @throws UsageError if the folder is not writable
  */
 export function checkFolder(folder: string, what: string = folder): void {
-  if (folder === '') throw new UsageError('file', 'cannot write to a folder without a name');
+  if (folder === '') throw new UsageError('file', 'the output folder name is empty');
   let nearest = resolve(folder);
   while (!existsSync(nearest) && dirname(nearest) !== nearest) nearest = dirname(nearest);
   if (!isFolder(nearest)) throw new UsageError('file', `cannot write ${what}: ${REASONS['ENOTDIR']!}`);
@@ -247,7 +247,7 @@ export function checkFolder(folder: string, what: string = folder): void {
   }
 }
 
-/** Is it there, and neither a file nor a folder? */
+/** True if the path exists but is neither a regular file nor a folder. */
 function isSpecial(file: string): boolean {
   try {
     const found = statSync(file);
@@ -270,17 +270,17 @@ export function* withLineEnds(lines: Iterable<string>): Generator<string> {
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  ENOENT: 'there is no such file',
+  ENOENT: 'no such file',
   EACCES: 'permission denied',
   EISDIR: 'it is a folder',
-  EEXIST: 'a part of its path is no folder',
+  EEXIST: 'part of its path is not a folder',
   EPERM: 'not permitted',
   ENAMETOOLONG: 'its name is too long',
-  ELOOP: 'its links go round in a circle',
-  ENOTDIR: 'a part of its path is no folder',
+  ELOOP: 'too many levels of symbolic links',
+  ENOTDIR: 'part of its path is not a folder',
   ENOSPC: 'the disk is full',
   EROFS: 'the file system is read-only',
-  ERR_STRING_TOO_LONG: 'it is too large for one text',
+  ERR_STRING_TOO_LONG: 'it is too large to read as one string',
   EFBIG: 'it is too large',
   ERR_FS_FILE_TOO_LARGE: 'it is too large',
 };
@@ -290,11 +290,11 @@ export function fileProblem(what: string, file: string, error: unknown): UsageEr
   return new FileProblem(`${what} ${file}`, REASONS[code] ?? (error as Error).message);
 }
 
-/** A file that cannot be read or written. */
+/** Thrown when a file cannot be read or written. */
 export class FileProblem extends UsageError {
   constructor(
     what: string,
-    /** `the disk is full` */
+    /** For example, `the disk is full`. */
     readonly reason: string,
   ) {
     super('file', `${what}: ${reason}`);

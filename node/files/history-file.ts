@@ -9,19 +9,19 @@ import { endingOf, writeWhole } from './files.js';
 
 type Write = (history: readonly HistoryEvent[], known: ModelOptions) => Iterable<string>;
 
-/** By the endings that such files have where they come from. `HISTORY_ENDINGS` tells of them in the help. */
+/** Writers by file extension. Keep `HISTORY_ENDINGS`, the help text, in sync. */
 const WRITERS: ReadonlyMap<string, Write> = new Map<string, Write>([
   ['.edn', (history) => jepsenLines(history)],
-  // Porcupine's readers begin with nothing, and take what was read as it stands.
+  // Porcupine assumes an empty initial state and takes read results literally, so both are made explicit.
   ['.txt', (history, known) => porcupineKvLines(spelledOut(history, known))],
   ['.log', (history, known) => etcdLogLines(spelledOut(history, known))],
 ]);
 
 /**
- * Writes a history in the format that the file's name ends in, JSON lines otherwise.
+ * Writes a history in the format given by the file extension, or as JSON lines by default.
  *
- * @param known what it was judged by, beside what it says itself
- * @throws UsageError for what the format cannot say; then nothing is written.
+ * @param known options that the history was checked with, such as its initial value
+ * @throws UsageError if the format cannot represent the history; nothing is written in that case
  */
 export function writeHistoryFile(file: string, history: readonly HistoryEvent[], known: ModelOptions = {}): void {
   const write = WRITERS.get(endingOf(file)) ?? jsonLines;
@@ -29,7 +29,7 @@ export function writeHistoryFile(file: string, history: readonly HistoryEvent[],
     writeWhole(file, write(history, known));
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    throw new UsageError('history-format', `${file}: ${error.message}`, 'a name that ends in .jsonl or .edn takes all');
+    throw new UsageError('history-format', `${file}: ${error.message}`, 'use .jsonl or .edn, which can represent any history');
   }
 }
 

@@ -4,7 +4,7 @@ import { FormatError, type ReadHistory } from '../../checkers/index.js';
 import { UsageError } from '../../engine/errors.js';
 import type { HistoryEvent, Value } from '../../engine/index.js';
 
-/** A history, the file that its line numbers refer to, and a sentence for each thing that another file supplied. */
+/** A history, the file that its line numbers refer to, and a note for anything that was taken from another file. */
 export interface RunHistory {
   readonly read: ReadHistory;
   readonly file: string;

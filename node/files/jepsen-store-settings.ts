@@ -23,7 +23,10 @@ const LOG_BYTES_MAX = 256 << 10;
 interface KnownTest {
   /** The value for `--model`. */
   readonly model: string;
-  /** Every operation that clients of the test invoke. A history with others is of a different test that has the same name. */
+  /**
+   * Every operation that the test's clients invoke. A history with other operations comes from a different test of the
+   * same name.
+   */
   readonly operations: readonly string[];
   /** Matches the name of the test. */
   readonly name?: RegExp;
@@ -57,10 +60,10 @@ const TESTS: readonly KnownTest[] = [
   { model: 'bank', operations: ['transfer', 'read'], name: /\bbank\b/ },
 ];
 
-/** In these workloads of Maelstrom every key is absent at first. */
+/** In these Maelstrom workloads, every key is initially absent. */
 const STARTS_EMPTY = /^(?:lin-kv|txn-rw-register)$/;
 
-/** The settings that the folder of a history records; none for a history that is not the file of a run. */
+/** Returns the settings recorded in a history's folder, or none if the file is not part of a Jepsen run. */
 export function recordedSettings(historyFile: string, history: History): RecordedSettings {
   if (!isRunHistory(historyFile)) return {};
   const folder = realpathSync(dirname(historyFile));
@@ -150,7 +153,7 @@ function parametersOf(model: string, log: string): string {
   return parameters.length === 0 ? '' : `:${parameters.join(',')}`;
 }
 
-/** The first bytes of a file as text; empty if there is no such file. */
+/** Reads the start of a file as text. Returns an empty string if the file does not exist. */
 function beginningOf(file: string, bytesMax: number): string {
   if (!existsSync(file) || isFolder(file)) return '';
   let handle: number | undefined;

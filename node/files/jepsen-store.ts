@@ -4,21 +4,22 @@ import { UsageError } from '../../engine/errors.js';
 import { isFolder } from './files.js';
 
 /*
- * Where Jepsen, and with it Maelstrom, keeps tests: `store/<test>/<time>/` holds `history.edn`, `results.edn` and, in a format of its
- * own, everything (`test.jepsen`, before that `test.fressian`). Links lead to the newest: `store/latest`, `store/current` (which may still
- * run) and `store/<test>/latest` (jepsen.store, `update-symlinks!`; Maelstrom's doc/results.md).
+ * Jepsen and Maelstrom store each run in `store/<test>/<time>/`. The folder contains `history.edn`, `results.edn` and a
+ * binary dump of the whole test (`test.jepsen`, formerly `test.fressian`). Three links point to the newest run:
+ * `store/latest`, `store/current` (which may still be running) and `store/<test>/latest`. See `update-symlinks!` in
+ * jepsen.store, and Maelstrom's doc/results.md.
  */
 const HISTORY = 'history.edn';
-/** The best first: often only the last ones are attached to a report. */
+/** In order of preference. Bug reports often include only the last two. */
 const HISTORIES: readonly string[] = [HISTORY, `${HISTORY}.gz`, 'history.txt', 'jepsen.log'];
 const LINKS: readonly string[] = ['latest', 'current'];
 const BINARY = /\.(jepsen|fressian)$/i;
 
 /**
- * The history in the folder of a test, in that of all its runs, or in the store itself: of the newest run. Any other path is the
- * history itself.
+ * Finds the history file in the folder of a run, of a test or of a whole store, choosing the newest run. A path that is
+ * not a folder is returned unchanged.
  *
- * @throws UsageError for a folder without one, and for what only Jepsen can read.
+ * @throws UsageError if the folder has no history, or only one in Jepsen's binary format
  */
 export function historyIn(file: string): string {
   if (BINARY.test(file)) throw binary(file, existsSync(join(dirname(file), HISTORY)));
@@ -34,20 +35,23 @@ export function historyIn(file: string): string {
     `<time>/${HISTORY}`,
     `<test>/<time>/${HISTORY}`,
   ];
-  throw new UsageError('file', `there is no history in the folder ${file}`, `looked for: ${looked.join(', ')}`);
+  throw new UsageError('file', `no history found in the folder ${file}`, `looked for: ${looked.join(', ')}`);
 }
 
-/** Does the file have one of the names that Jepsen gives to the history of a run? */
+/** True if the file has one of the names that Jepsen uses for a run's history. */
 export function isRunHistory(file: string): boolean {
   return HISTORIES.includes(basename(file));
 }
 
-/** The history of one run. */
+/** Returns the history file in a run's folder, if there is one. */
 function historyOf(folder: string): string | undefined {
   return HISTORIES.map((name) => join(folder, name)).find((path) => existsSync(path));
 }
 
-/** Links get lost when a store is packed. The folders of runs are named by when they began, so that the last name is the newest. */
+/**
+ * Finds the newest run without links, which archives often lose. Run folders are named by start time, so the newest
+ * sorts last.
+ */
 function newestIn(folder: string): string | undefined {
   const below = (path: string): string[] =>
     readdirSync(path)
@@ -68,10 +72,10 @@ function begun(history: string): string {
 }
 
 function binary(file: string, hasHistory: boolean): UsageError {
-  const message = `${file} is in a binary format that only Jepsen reads`;
+  const message = `${file} is in a binary format that only Jepsen can read`;
   return new UsageError(
     'file',
     message,
-    hasHistory ? `give ${HISTORY}, which lies beside it` : `its ${HISTORY} is needed`,
+    hasHistory ? `pass the ${HISTORY} in the same folder instead` : `pass the run's ${HISTORY} instead`,
   );
 }

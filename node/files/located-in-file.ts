@@ -3,9 +3,9 @@ import { placeOfName } from '../../scenarios/schema/yaml.js';
 import { isYaml, readText } from './files.js';
 
 /**
- * An error about names that a file gives, with the file, and where the name stands in it if that can be found.
+ * Prefixes an error about a name with the file that contains the name and, if it can be found, its line and column.
  *
- * @param text of the file, where it is known already and may be searched
+ * @param text the contents of the file, if they are already loaded
  */
 export function locatedInFile(error: unknown, file: string, text: string | null): unknown {
   if (!(error instanceof UsageError) || error.message.startsWith(file)) return error;
@@ -14,7 +14,7 @@ export function locatedInFile(error: unknown, file: string, text: string | null)
     const searched = text ?? (isYaml(file) ? readText(file) : null);
     place = searched === null ? null : placeOfName(searched, error.message);
   } catch {
-    // The file is gone: then the message has to do without the place.
+    // The file has been removed, so report the error without a position.
   }
   const at = place === null ? '' : `:${place.line}:${place.column}`;
   return new UsageError(error.code, `${file}${at}: ${error.message}`, error.hint);

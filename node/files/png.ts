@@ -1,21 +1,21 @@
 import { UsageError } from '../../engine/errors.js';
 
-/** Dots for each unit of the picture, as the page takes. */
+/** Pixels per SVG unit, the same as in the visualizer's PNG export. */
 const ZOOM = 2;
-/** The library has no font for `sans-serif` unless it is given one. */
+/** resvg has no default font for `sans-serif`. */
 const SANS_SERIF = process.platform === 'linux' ? 'DejaVu Sans' : 'Arial';
 
 /**
- * Draws an SVG picture in dots. The library for that has native code, and so is installed only by those who want it.
+ * Renders an SVG image as a PNG. The renderer contains native code, so it is an optional dependency.
  *
- * @throws UsageError where it is not there
+ * @throws UsageError if `@resvg/resvg-js` is not installed
  */
 export async function pngOf(svg: string): Promise<Uint8Array> {
   const { Resvg } = await import('@resvg/resvg-js').catch(() => {
     throw new UsageError(
       'no-png',
-      'a PNG needs a package that is not installed',
-      'npm install @resvg/resvg-js; or take --to svg',
+      'PNG export needs a package that is not installed',
+      'run npm install @resvg/resvg-js, or use --to svg',
     );
   });
   return new Resvg(svg, { fitTo: { mode: 'zoom', value: ZOOM }, font: { sansSerifFamily: SANS_SERIF } })

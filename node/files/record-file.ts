@@ -4,16 +4,16 @@ import { shown } from './files.js';
 import { textStream } from './text-stream.js';
 
 /**
- * Reads a record of failures from a file of any size, or from several: text in UTF-8 or UTF-16, also compressed with gzip or xz.
+ * Reads a failure log from one or more files of any size. Files may be UTF-8 or UTF-16, and compressed with gzip or xz.
  *
- * @throws UsageError with file and line for what cannot be read
+ * @throws UsageError with the file and line, if the input cannot be parsed
  */
 export function readRecordFile(files: string | readonly string[], options: ReadOptions = {}): Promise<FailureRecord> {
   const [file = '', ...more] = typeof files === 'string' ? [files] : files;
   return readRecordStream(textStream(file), file, more, options);
 }
 
-/** Reads a record whose first file is being read already. */
+/** Reads a failure log whose first file is already open as a stream. */
 export async function readRecordStream(
   text: AsyncIterable<string>,
   file: string,

@@ -5,7 +5,7 @@ import { scenarioText } from '../../scenarios/script/read-script.js';
 import { endingOf, readText, shown } from './files.js';
 import type { LoadScenario } from '../loading/load.js';
 
-/** A protocol of one's own is named by the file of a scenario that has it: `protocol: ./my-register/scenario.ts`. */
+/** A script refers to a user's protocol through a scenario file: `protocol: ./my-register/scenario.ts`. */
 const OWN = /^protocol:\s*(\S+\.(?:ts|mts|js|mjs))\s*(?:#.*)?$/m;
 
 export function isScript(file: string): boolean {
@@ -24,13 +24,13 @@ export async function protocolOfScript(
   return () => protocol;
 }
 
-/** The cluster that a script is about: a trace and a page of its run name the script, and have the rest themselves. */
+/** Returns the scenario defined by a script's header. Traces of scripted runs refer to the script for it. */
 export async function scenarioOfScript(file: string, load: LoadScenario): Promise<Scenario> {
   const text = readText(file);
   return readYamlScenario(scenarioText(text, shown(file)), shown(file), await protocolOfScript(text, file, load));
 }
 
-/** The same as YAML, for a page; undefined where its protocol is in a file. */
+/** Returns a script's scenario as YAML, for the visualizer. Returns undefined if the protocol comes from a file. */
 export function yamlOfScript(file: string): string | undefined {
   const text = readText(file);
   return OWN.test(text) ? undefined : scenarioText(text, shown(file));

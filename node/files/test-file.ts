@@ -6,21 +6,21 @@ import { testCode, type ScenarioCode } from '../../search/repro/test-code.js';
 import { quoted } from '../../search/repro/typescript-text.js';
 import { endingOf, isYaml, readText, writeWhole } from './files.js';
 
-/** @throws UsageError for a name by which vitest knows no test */
+/** @throws UsageError if vitest would not recognise the file name as a test */
 export function checkTestName(file: string): void {
   if (/\.(test|spec)\.m?ts$/.test(file)) return;
-  throw new UsageError('test-file', `vitest takes ${file} for no test`, 'a name such as store.test.ts was expected');
+  throw new UsageError('test-file', `vitest will not recognise ${file} as a test`, 'use a name such as store.test.ts');
 }
 
-/** @throws UsageError if there is a file with other content: it may hold what a person has written */
+/** @throws UsageError if the file exists with different content, which may include a user's edits */
 export async function writeTest(file: string, repro: Repro): Promise<void> {
   const text = await testFileOf(repro, file);
   if (existsSync(file) && readText(file) !== text)
-    throw new UsageError('exists', `${file} is there already, with other content`, 'choose another name, or remove it');
+    throw new UsageError('exists', `${file} already exists with different content`, 'choose another name, or remove it');
   writeWhole(file, [text]);
 }
 
-/** @param file where the test goes: it imports a scenario of one's own from there */
+/** @param file the path of the test; a user's scenario is imported relative to it */
 export async function testFileOf(repro: Repro, file: string): Promise<string> {
   return testCode(repro, repro.file === undefined ? undefined : await fromFile(repro.file, file));
 }
@@ -41,7 +41,7 @@ async function fromFile(source: string, file: string): Promise<ScenarioCode> {
   const { exportedScenario } = await import('../loading/load-code.js');
   const [exported] = await exportedScenario(source);
   const imported = exported === 'scenario' ? exported : `${exported} as scenario`;
-  // TypeScript is imported by the name that it is compiled to.
+  // TypeScript files are imported by their compiled name.
   const module = `${path.slice(0, -endingOf(path).length)}${endingOf(path).replace('ts', 'js')}`;
   return { named: [], local: [`import { ${imported} } from ${quoted(module)};`], before: '' };
 }

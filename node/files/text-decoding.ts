@@ -6,20 +6,21 @@ import { UsageError } from '../../engine/errors.js';
 export type StrayBytes = 'refuse' | 'escape';
 
 /**
- * Makes text of a file's bytes, which may come in pieces of any size. UTF-8, unless the file begins with the byte-order mark of UTF-16,
- * as what PowerShell writes with `>` does. Anything else is refused: replaced by marks, two different texts would be the same one.
+ * Decodes a file that arrives in chunks of any size. The encoding is UTF-8, unless the file starts with a UTF-16
+ * byte-order mark, as files written with PowerShell's `>` do. Invalid bytes are an error: substituting replacement
+ * characters could make two different values equal.
  */
 export class TextDecoding {
   private line = 1;
   private column = 1;
-  /** Bytes of a character that ends in the next piece. */
+  /** The bytes of a character that continues in the next chunk. */
   private left: Buffer = Buffer.alloc(0);
   private isFirst = true;
   private utf16: TextDecoder | null = null;
 
   /**
-   * @param file its name, for errors
-   * @param strayBytes `escape` keeps bytes that are not UTF-8 for a reader that rejects them only where they matter.
+   * @param file the name to use in errors
+   * @param strayBytes `escape` preserves invalid bytes, for parsers that reject them only where they matter
    */
   constructor(
     private readonly file: string,
@@ -27,8 +28,9 @@ export class TextDecoding {
   ) {}
 
   /**
-   * @returns the text of these bytes, as far as its characters are whole
-   * @throws UsageError with the place of the first byte that is no text
+   * Decodes a chunk, up to its last complete character.
+   *
+   * @throws UsageError with the position of the first invalid byte
    */
   next(piece: Buffer): string {
     const bytes = this.left.length === 0 ? piece : Buffer.concat([this.left, piece]);
@@ -42,12 +44,16 @@ export class TextDecoding {
       return this.sixteen(this.utf16, bytes, true);
     }
     const end = endOfCharacters(bytes);
-    // A copy: the piece may be written over.
+    // Copy the bytes, because the caller may reuse the buffer.
     this.left = Buffer.from(bytes.subarray(end));
     return this.eight(bytes.subarray(0, end));
   }
 
-  /** To be called behind the last piece. @throws UsageError where the text ends within a character */
+  /**
+   * Call this after the last chunk.
+   *
+   * @throws UsageError if the input ends in the middle of a character
+   */
   end(): string {
     return this.utf16 === null ? this.eight(this.left) : this.sixteen(this.utf16, this.left, false);
   }
@@ -56,7 +62,7 @@ export class TextDecoding {
     try {
       return decoder.decode(bytes, { stream });
     } catch {
-      const message = `${this.file} begins with the byte-order mark of UTF-16, and is none`;
+      const message = `${this.file} starts with a UTF-16 byte-order mark, but is not valid UTF-16`;
       throw new UsageError('encoding', message, 'save it as UTF-8');
     }
   }
@@ -73,8 +79,8 @@ export class TextDecoding {
     const found = `0x${bytes[Buffer.byteLength(text.slice(0, mark))]!.toString(16).padStart(2, '0')}`;
     throw new UsageError(
       'encoding',
-      `${this.file}:${this.line}:${this.column}: the byte ${found} is no UTF-8`,
-      'a text in UTF-8 was expected',
+      `${this.file}:${this.line}:${this.column}: the byte ${found} is not valid UTF-8`,
+      'save the file as UTF-8',
     );
   }
 
@@ -89,13 +95,13 @@ export class TextDecoding {
   }
 }
 
-/** Which of both, by the mark that the bytes begin with. */
+/** Detects UTF-16 and its byte order from a byte-order mark. */
 export function utf16In(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : null;
 }
 
-/** Index of the first mark that stands for bytes which are no UTF-8, and was not there itself. */
+/** Returns the index of the first U+FFFD that replaces invalid bytes, skipping any that were in the input. */
 function firstReplaced(bytes: Buffer, text: string): number {
   let offset = 0;
   let from = 0;
@@ -108,12 +114,12 @@ function firstReplaced(bytes: Buffer, text: string): number {
   return text.length;
 }
 
-/** Where the last character of UTF-8 ends that is there as a whole. */
+/** Returns the offset just after the last complete UTF-8 character. */
 function endOfCharacters(bytes: Uint8Array): number {
   const { length } = bytes;
   for (let back = 1; back <= 3 && back <= length; back++) {
     const byte = bytes[length - back]!;
-    // 10xxxxxx goes on with a character, 11xxxxxx begins one: 110 of two bytes, 1110 of three, 11110 of four.
+    // 10xxxxxx is a continuation byte. 110xxxxx starts a two-byte character, 1110xxxx three, and 11110xxx four.
     if (byte < 0x80) return length;
     if (byte >= 0xc0) return back < (byte >= 0xf0 ? 4 : byte >= 0xe0 ? 3 : 2) ? length - back : length;
   }

@@ -3,13 +3,13 @@ import { checkSize, fileProblem, READ_MAX_BYTES } from './files.js';
 import { TextDecoding, type StrayBytes } from './text-decoding.js';
 import { gunzipped, isGzip } from './unpacked.js';
 
-/** So much is read at once: a text that is larger than V8's longest string (512 MB) is never held as one. */
+/** The chunk size. Reading in chunks supports files larger than V8's longest string (512 MB). */
 const PIECE_BYTES = 1 << 20;
 
 /**
- * The text of a file of any size, piece by piece, as often as asked for; of a gzip file, the text that it holds.
+ * Iterates over a text file in chunks, decompressing gzip if necessary. It can be iterated more than once.
  *
- * @throws UsageError while it is read: when it is not there, is no file, too large, or no text.
+ * @throws UsageError during iteration, if the file is missing, unreadable, too large or not valid text
  */
 export class TextPieces implements Iterable<string> {
   constructor(
@@ -47,7 +47,7 @@ export class TextPieces implements Iterable<string> {
   }
 }
 
-/** The text in a gzip file's bytes. */
+/** Decompresses and decodes a gzip file. */
 function* textIn(file: string, packed: Buffer, decoding: TextDecoding): Generator<string, void> {
   const bytes = gunzipped(file, packed, READ_MAX_BYTES);
   for (let at = 0; at < bytes.length; at += PIECE_BYTES) yield decoding.next(bytes.subarray(at, at + PIECE_BYTES));
@@ -55,9 +55,9 @@ function* textIn(file: string, packed: Buffer, decoding: TextDecoding): Generato
 }
 
 /**
- * All of standard input, in pieces. Waits for it without keeping the command from hearing Ctrl-C.
+ * Reads all of standard input in chunks. It is asynchronous, so that Ctrl-C still works while it waits.
  *
- * @throws UsageError where it cannot be read, or is no text.
+ * @throws UsageError if the input cannot be read or is not valid text
  */
 export async function standardInput(strayBytes: StrayBytes = 'refuse'): Promise<string[]> {
   try {
@@ -82,10 +82,10 @@ async function piecesOf(stream: AsyncIterable<unknown>, strayBytes: StrayBytes):
   return [...pieces, ...rest].filter((piece) => piece !== '');
 }
 
-/** Longer lines are handed on in part: a reader refuses them by their length. */
+/** Longer lines are split at about this length, which is still long enough for parsers to reject them. */
 const LINE_CHARS_MAX = 1 << 25;
 
-/** Cuts a text into lines, without their ends. */
+/** Splits chunks of text into lines, without the newline characters. */
 export function* linesOf(pieces: Iterable<string>): Generator<string, void> {
   let rest = '';
   for (const piece of pieces) {

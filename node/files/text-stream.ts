@@ -8,10 +8,9 @@ import { packingOf, packingProblem, type Packing } from './unpacked.js';
 const PIECE_BYTES = 1 << 20;
 
 /**
- * The text of a file, piece by piece, without ever holding more of it: files of any size, also compressed with gzip or xz. `-` is standard
- * input.
+ * Streams a text file of any size in constant memory, decompressing gzip or xz if necessary. `-` means standard input.
  *
- * @throws UsageError while it is read: when it is not there, or is no text
+ * @throws UsageError during iteration, if the file is missing or not valid text
  */
 export async function* textStream(file: string): AsyncGenerator<string, void> {
   const name = file === '-' ? 'standard input' : file;
@@ -52,7 +51,7 @@ async function* unpackedBy(packing: Packing, file: string, packed: Readable): As
     }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    // The package for xz gives the number of the error in its text: 8 where the data end.
+    // xz-decompress puts its error code in the message. Code 8 means that the input is truncated.
     throw packingProblem(file, packing, code === 'Z_BUF_ERROR' || message.endsWith('code 8'));
   }
 }

@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import { UsageError } from '../../engine/errors.js';
 
-/** What compressed files begin with. */
+/** The magic bytes of each compression format. */
 const PACKINGS = {
   gzip: Buffer.from([0x1f, 0x8b]),
   xz: Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a]),
@@ -12,35 +12,39 @@ const PACKINGS = {
 export type Packing = keyof typeof PACKINGS;
 
 /**
- * How a file is compressed that begins with these bytes; null if it is not.
+ * Detects the compression format from a file's first bytes. Returns null if the file is not compressed.
  *
- * @param read what can be unpacked there
- * @throws UsageError for other kinds
+ * @param read the formats that the caller supports
+ * @throws UsageError for any other format
  */
 export function packingOf(file: string, bytes: Buffer, read: readonly Packing[]): Packing | null {
   const found = Object.entries(PACKINGS).find(([, begins]) => bytes.subarray(0, begins.length).equals(begins));
   const packing = (found?.[0] ?? null) as Packing | null;
   if (packing === null || read.includes(packing)) return packing;
-  const known = read.length === 1 ? `only ${read[0]!} is read` : `${read.join(' and ')} are read`;
-  throw new UsageError('compressed', `${file} is compressed with ${packing}`, `unpack it first: of these, ${known}`);
+  const known = read.length === 1 ? `only ${read[0]!} is supported` : `only ${read.join(' and ')} are supported`;
+  throw new UsageError('compressed', `${file} is compressed with ${packing}`, `decompress it first; ${known}`);
 }
 
-/** Are these the first bytes of a gzip file? @throws UsageError for other kinds of compression */
+/**
+ * True if these are the first bytes of a gzip file.
+ *
+ * @throws UsageError for any other compression format
+ */
 export function isGzip(file: string, bytes: Buffer): boolean {
   return packingOf(file, bytes, ['gzip']) !== null;
 }
 
-/** What to say of compressed data that end too early, or make no sense. */
+/** Returns the error for compressed data that is truncated or corrupt. */
 export function packingProblem(file: string, packing: Packing, isCutOff: boolean): UsageError {
   return isCutOff
-    ? new UsageError('compressed', `${file} is cut off: its ${packing} data end too early`, 'was it copied as a whole?')
-    : new UsageError('compressed', `${file} is damaged: its ${packing} data make no sense`, 'copy or pack it again');
+    ? new UsageError('compressed', `${file} is truncated: the ${packing} data ends too early`, 'check that the file was copied completely')
+    : new UsageError('compressed', `${file} is corrupt: it is not valid ${packing} data`, 'copy or compress it again');
 }
 
 /**
- * What a gzip file holds. It has to be held as a whole, as Node unpacks piece by piece only between the steps of a program.
+ * Decompresses a whole gzip file in memory, because Node's streaming decompression is only asynchronous.
  *
- * @throws UsageError where it is cut off or damaged, or holds more than `bytesMax`
+ * @throws UsageError if the data is truncated, corrupt, or expands to more than `bytesMax`
  */
 export function gunzipped(file: string, bytes: Buffer, bytesMax: number): Buffer {
   try {
@@ -50,7 +54,7 @@ export function gunzipped(file: string, bytes: Buffer, bytesMax: number): Buffer
     if (code === 'ERR_BUFFER_TOO_LARGE')
       throw new UsageError(
         'file-size',
-        `${file} holds more than ${bytesMax} bytes when it is unpacked (that many are read)`,
+        `${file} is too large: it expands to more than the limit of ${bytesMax} bytes`,
       );
     throw packingProblem(file, 'gzip', code === 'Z_BUF_ERROR');
   }

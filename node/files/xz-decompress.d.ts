@@ -1,4 +1,4 @@
-// The package's own types need those of browsers. It is a CommonJS module whose names Node does not see.
+// The package's own types depend on the DOM. It is a CommonJS module whose named exports Node cannot detect.
 declare module 'xz-decompress' {
   import type { ReadableStream } from 'node:stream/web';
 

@@ -1,43 +1,43 @@
 import type { Explanation } from '../../search/explain/explanation.js';
 import type { Repro } from '../../search/index.js';
 
-/** What a student's process is asked to judge. */
+/** The work of grading one submission. */
 export interface Assignment {
-  /** The student's. */
+  /** The student's file. */
   readonly file: string;
   readonly goals: readonly GoalFile[];
   readonly seeds: readonly string[];
 }
 
-/** A goal as a scenario of its own. */
+/** A goal of the exercise, and the scenario file that tests it. */
 export interface GoalFile {
-  /** `elects a leader` */
+  /** For example, `elects a leader`. */
   readonly goal: string;
   readonly scenario: string;
 }
 
-/** How a protocol did at one goal. */
+/** A submission's result for one goal. */
 export interface GoalResult extends GoalFile {
-  /** How many seeds ran. After one in which a handler did not return, there are no more. */
+  /** The number of seeds that ran. Grading of a goal stops at the first hung handler. */
   readonly runs: number;
   readonly missed: number;
   readonly first: Miss | null;
 }
 
-/** The first seed with which a goal was missed. */
+/** The first seed that missed a goal. */
 export interface Miss {
   readonly seed: string;
   readonly property: string | null;
   readonly message: string;
-  /** Null for a run that did not come to its end. */
+  /** Null if the run did not finish. */
   readonly repro: Repro | null;
 }
 
-/** What a student's process says, as soon as it knows. */
+/** A message from the grading process. Each result is sent as soon as it is known. */
 export type Finding =
-  /** Its file cannot be judged, or not to the end: why, in words that follow its name. */
+  /** The file cannot be graded, or not completely. `why` is a phrase to follow the file name. */
   | { readonly kind: 'refused'; readonly why: string }
   | { readonly kind: 'goal'; readonly result: GoalResult }
-  /** One failure, made small. */
+  /** One minimized failure with its explanation. */
   | { readonly kind: 'explained'; readonly repro: Repro; readonly explanation: Explanation }
   | { readonly kind: 'done' };

@@ -2,7 +2,7 @@ import { csvLine } from '../../report/csv.js';
 import type { GradedStudent, GradeReport } from '../../report/json/grade-report.js';
 import { tellingGoal } from '../../report/decisive-goal.js';
 
-/** A table for a spreadsheet: UTF-8 with a byte-order mark, without which some take it for another encoding. */
+/** Formats grades as CSV. The byte-order mark stops spreadsheets from guessing the wrong encoding. */
 export function gradeCsv({ goals, students }: GradeReport): string {
   const titles = ['student', 'goals reached', ...goals, 'what went wrong', 'to look at it'];
   const rows = students.map((student) => [

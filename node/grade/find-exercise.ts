@@ -4,20 +4,20 @@ import { nearest } from '../../scenarios/schema/nearest.js';
 import { shown } from '../files/files.js';
 import { loadExports } from '../loading/load-code.js';
 
-/** A shipped exercise by its name, or one that a teacher's file exports. Without a name, the only one that ships. */
+/** Finds a built-in exercise by name, or loads one from a file. The default is the only built-in exercise. */
 export async function findExercise(asked: string | undefined): Promise<Exercise> {
   const names = exercises.map(({ name }) => name);
   if (asked === undefined) {
     if (exercises.length === 1) return exercises[0]!;
-    throw new UsageError('option', `--exercise is missing (one of ${names.join(', ')}, or a file, was expected)`);
+    throw new UsageError('option', `--exercise is required: expected one of ${names.join(', ')}, or a file`);
   }
   const shipped = exercises.find(({ name }) => name === asked);
   if (shipped !== undefined) return shipped;
   if (!/\.m?[jt]s$/i.test(asked))
     throw new UsageError(
       'unknown-exercise',
-      `there is no exercise ${JSON.stringify(asked)}`,
-      nearest(asked, names) ?? `one of ${names.join(', ')}, or a file that exports one, was expected`,
+      `unknown exercise ${JSON.stringify(asked)}`,
+      nearest(asked, names) ?? `expected one of ${names.join(', ')}, or a file that exports an exercise`,
     );
   const exported = Object.values(await loadExports(asked));
   const found = exported.filter((one) => Array.isArray((one as Partial<Exercise> | null)?.goals));
@@ -25,7 +25,7 @@ export async function findExercise(asked: string | undefined): Promise<Exercise>
     throw new UsageError(
       'exercise',
       `${shown(asked)} exports ${found.length === 0 ? 'no exercise' : `${found.length} exercises`}`,
-      'export const mine: Exercise = { name, title, task, start, goals } was expected, one a file',
+      'export exactly one: export const mine: Exercise = { name, title, task, start, goals }',
     );
   return checked(found[0] as Exercise, shown(asked));
 }
@@ -36,11 +36,11 @@ function checked(exercise: Exercise, file: string): Exercise {
   };
   for (const field of ['name', 'title', 'task', 'start'] as const)
     if (typeof exercise[field] !== 'string' || exercise[field] === '')
-      fail(`its ${field} is missing (a text was expected)`);
+      fail(`${field} is missing: expected a string`);
   const says = exercise.goals.map((goal) => goal.says);
-  if (says.length === 0) fail('it has no goals');
+  if (says.length === 0) fail('the exercise has no goals');
   for (const [i, one] of says.entries()) {
-    if (typeof one !== 'string' || one === '') fail(`goals.${i}.says is missing (a text was expected)`);
+    if (typeof one !== 'string' || one === '') fail(`goals.${i}.says is missing: expected a string`);
     if (says.indexOf(one) !== i) fail(`two goals are called ${JSON.stringify(one)}`);
     if (typeof exercise.goals[i]!.scenario !== 'object') fail(`goals.${i}.scenario is missing`);
     const { properties = [], check, progress, expects } = exercise.goals[i]!.scenario;
@@ -49,7 +49,7 @@ function checked(exercise: Exercise, file: string): Exercise {
       (check ?? progress ?? expects) === undefined &&
       !exercise.start.includes('invariants')
     )
-      fail(`goal ${JSON.stringify(one)} checks nothing: give its scenario properties, check or progress`);
+      fail(`goal ${JSON.stringify(one)} checks nothing: add properties, check or progress to its scenario`);
   }
   return exercise;
 }

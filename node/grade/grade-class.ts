@@ -20,7 +20,7 @@ export interface GradeOptions {
   readonly workers: number;
   /** The folder for scenarios, failures and feedback. */
   readonly out: string;
-  /** What a student types after the file to be judged in the same way. */
+  /** The flags that a student must pass to be graded the same way. */
   readonly asTyped: string;
 }
 
@@ -59,7 +59,7 @@ export async function gradeClass(
   };
 }
 
-/** One for each student, named as people see it. Some file systems take `Anna` and `anna` for one. */
+/** Assigns each student a unique folder. Names are compared without case, because some file systems ignore it. */
 function foldersFor(students: readonly Student[], out: string): readonly string[] {
   const taken = new Set<string>();
   return students.map(({ name }) => {
@@ -80,7 +80,7 @@ async function gradeStudent(
 ): Promise<GradedStudent | null> {
   const repro = join(folder, 'failure.json');
   const feedback = join(folder, 'feedback.txt');
-  // Of an earlier version of the file.
+  // Remove the repro left by an earlier version of the submission.
   removeIfThere(repro);
   const problem = file === null ? 'has no protocol.ts or index.ts' : problemAtSight(file, exercise);
   const found: Findings | null =
@@ -108,7 +108,7 @@ async function gradeStudent(
   return student;
 }
 
-/** What needs no process to see. */
+/** Detects the problems that do not require running the file. */
 function problemAtSight(file: string, { start }: Exercise): string | null {
   let text: string;
   try {
@@ -118,7 +118,7 @@ function problemAtSight(file: string, { start }: Exercise): string | null {
     throw error;
   }
   if (text === '') return 'is empty';
-  return text.endsWith(plain(start)) ? 'is the file that everybody begins with, unchanged' : null;
+  return text.endsWith(plain(start)) ? 'is the unchanged starter file' : null;
 }
 
 function plain(text: string): string {
@@ -141,18 +141,22 @@ function lookAt(goals: readonly GoalResult[]): string | null {
   const missed = tellingGoal(goals);
   if (missed === undefined) return null;
   const { repro, seed } = missed.first!;
-  // The page has nothing to show of a run that does not end.
+  // The visualizer cannot show a run that never finishes.
   return commandLine(repro === null ? 'run' : 'open', missed.scenario, seed, {});
 }
 
-/** @throws UsageError where a goal of a teacher's own does not even take the file that everybody begins with */
+/**
+ * Validates a custom exercise.
+ *
+ * @throws UsageError if the starter file does not load, or a goal's scenario rejects it
+ */
 export async function checkGoals(exercise: Exercise, out: string, { pool }: CommandContext): Promise<void> {
   const folder = join(out, '.start');
   const file = join(folder, 'protocol.ts');
   writeWhole(file, [exercise.start]);
   try {
     const why = await pool.run({ kind: 'submission', file });
-    if (why !== null) throw new UsageError('exercise', `the start of ${exercise.name} ${why}`);
+    if (why !== null) throw new UsageError('exercise', `the starter file of ${exercise.name} ${why}`);
     for (const { goal, scenario: target } of writeGoals(file, exercise, folder))
       await pool.run({ kind: 'seeds', target, settings: {}, seeds: [], swarm: false }).catch((error: unknown) => {
         throw error instanceof UsageError ? new UsageError('exercise', `goal "${goal}": ${error.message}`) : error;

@@ -2,9 +2,9 @@ import { fork, type ChildProcess } from 'node:child_process';
 import type { Assignment, Finding, GoalResult } from './assignment.js';
 import { HANG_MS, HEAP_MAX_MB, SILENCE_MS } from './limits.js';
 
-/** What a student's process has said. */
+/** The collected results from a grading process. */
 export interface Findings {
-  /** Why the file cannot be judged, or not to the end. */
+  /** The reason why the file could not be graded completely. */
   readonly refused: string | null;
   readonly goals: readonly GoalResult[];
   readonly explained: Omit<Extract<Finding, { kind: 'explained' }>, 'kind'> | null;
@@ -12,7 +12,7 @@ export interface Findings {
 
 const LOOK_EVERY_MS = 100;
 
-/** Judges a student's file in a process of its own. @returns null if it was interrupted before */
+/** Grades a submission in its own process. Resolves to null if it is cancelled first. */
 export function judgeApart(assignment: Assignment, interrupted: () => boolean): Promise<Findings | null> {
   const found = { refused: null as string | null, goals: [] as GoalResult[], explained: null as Findings['explained'] };
   const child = studentProcess();
@@ -20,12 +20,12 @@ export function judgeApart(assignment: Assignment, interrupted: () => boolean): 
     let heard = performance.now();
     const watch = setInterval(() => {
       if (interrupted()) end(null);
-      else if (performance.now() - heard > SILENCE_MS) end({ ...found, refused: 'keeps its process from answering' });
+      else if (performance.now() - heard > SILENCE_MS) end({ ...found, refused: 'makes its process unresponsive' });
     }, LOOK_EVERY_MS);
     const end = (findings: Findings | null): void => {
       clearInterval(watch);
       child.removeAllListeners().kill('SIGKILL');
-      // Where every goal is judged, only the explanation took too much.
+      // If every goal has a result, only the explanation exceeded a limit, and the grade still counts.
       const isWhole = findings?.goals.length === assignment.goals.length;
       resolve(isWhole ? { ...findings!, refused: null } : findings);
     };
@@ -36,7 +36,7 @@ export function judgeApart(assignment: Assignment, interrupted: () => boolean): 
       })
       .on('exit', (code, signal) => {
         const how = signal ?? `status ${code}`;
-        end(interrupted() ? null : { ...found, refused: `ended its process (${how}): does it use up the memory?` });
+        end(interrupted() ? null : { ...found, refused: `crashed its process (${how}), possibly by running out of memory` });
       })
       .on('message', (finding: Finding) => {
         heard = performance.now();
@@ -52,7 +52,7 @@ export function judgeApart(assignment: Assignment, interrupted: () => boolean): 
 function studentProcess(): ChildProcess {
   const flags = process.allowedNodeEnvironmentFlags;
   const permission = ['--permission', '--experimental-permission'].find((flag) => flags.has(flag));
-  // It may read, and use threads; it may write no file and start no program.
+  // The process may read files and start threads, but may not write files or start programs.
   const limits = permission === undefined ? [] : [permission, '--allow-fs-read=*', '--allow-worker'];
   return fork(new URL('../workers/student-process.js', import.meta.url), {
     execArgv: [`--max-old-space-size=${HEAP_MAX_MB}`, ...limits],

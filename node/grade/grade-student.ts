@@ -10,7 +10,7 @@ import { tellingGoal } from '../../report/decisive-goal.js';
 
 const BATCH = 10;
 
-/** Judges the file of one student: every goal with every seed, and then one failure is made small and explained. */
+/** Grades one submission: runs every goal with every seed, then shrinks and explains one failure. */
 export async function judgeStudent(
   { file, goals, seeds }: Assignment,
   context: CommandContext,
@@ -30,18 +30,18 @@ export async function judgeStudent(
   if (repro) await explain(repro, context, tell);
 }
 
-/** What Node says where `judgeApart` does not allow something. */
+/** Node's error when a submission violates the permissions of the grading process. */
 const RESTRICTED = /it threw Error: Access to this API has been restricted.*/;
 
-/** Why a file cannot be judged that a job could not deal with. */
+/** Converts a job's error into the reason why the submission cannot be graded. */
 function refusal(error: unknown): string {
   if (error instanceof UsageError)
-    return error.message.replace(RESTRICTED, 'it writes a file or starts a program, which a graded file may not');
-  if (error instanceof WorkerFailure) return `ends the program that judges it: ${error.message}`;
+    return error.message.replace(RESTRICTED, 'it writes a file or starts a program, which submissions are not allowed to do');
+  if (error instanceof WorkerFailure) return `crashes the grader: ${error.message}`;
   throw error;
 }
 
-/** The goals tell of a run that takes its thread with it. */
+/** Ignores a run that kills its worker, since the goal results already report it. */
 function nothingIfLost(error: unknown): null {
   if (isLost(error) || error instanceof UsageError) return null;
   throw error;
@@ -65,8 +65,8 @@ async function judgeGoal(
 }
 
 /**
- * What a protocol takes from outside of its nodes: then a seed does not give the same run alone as after others, and nodes may know what no
- * message told them. Whatever makes no difference, such as a line printed for debugging, is no matter here.
+ * Detects state outside the nodes. With such state, a seed runs differently alone than after other seeds, and nodes can
+ * learn things without messages. Side effects that do not change the run, such as debug output, are allowed.
  */
 async function dependence(target: string, { seed, digest }: SeedOutcome, pool: Pool): Promise<string | null> {
   const given = { target, settings: {}, seed };
@@ -74,13 +74,13 @@ async function dependence(target: string, { seed, digest }: SeedOutcome, pool: P
   if (alone?.kind !== 'scenario' || alone.digest === digest) return null;
   const found = await pool.run({ kind: 'verify', ...given }).catch(nothingIfLost);
   if (found?.rule === DETERMINISM && !found.difference!.startsWith('console')) return found.difference;
-  return 'keeps something outside of its nodes, in a variable of the file: each run changes the next';
+  return 'keeps state outside its nodes, in a module-level variable, so each run affects the next';
 }
 
 function missOf({ seed, property, message, verdict, repro }: SeedOutcome): Miss {
   // A run is undecided if it exhausts its budget, or if a check of the goal had no input.
   const isEndless = verdict === 'undecided' && !message?.includes(' was not checked: ');
-  const says = isEndless ? `${message}: does each message cause further messages, without end?` : message;
+  const says = isEndless ? `${message}: check whether messages keep triggering further messages forever` : message;
   return { seed, property, message: says ?? '', repro };
 }
 
@@ -89,7 +89,9 @@ interface Outcomes {
   readonly lost: Miss | null;
 }
 
-/** The outcomes up to the first seed that does not come to its end, and what became of that one: others would take as long. */
+/**
+ * Runs seeds until one fails to finish. The remaining seeds are skipped, since they would probably take just as long.
+ */
 async function outcomesOf(target: string, seeds: readonly string[], pool: Pool): Promise<Outcomes> {
   const outcomes: SeedOutcome[] = [];
   for (let from = 0; from < seeds.length; from += BATCH) {
@@ -111,7 +113,7 @@ async function batchOf(target: string, seeds: readonly string[], pool: Pool): Pr
     const at = isLost(error) ? error.seedIndex : 0;
     const property = error instanceof StrayHandler ? error.property : null;
     const lost = { seed: seeds[at]!, property, message: error.message, repro: null };
-    // The thread is gone, and with it what it had found: the seeds before this one are run again.
+    // The batch's results died with the worker, so the earlier seeds are run again.
     const before = await batchOf(target, seeds.slice(0, at), pool);
     return { outcomes: before.outcomes, lost: before.lost ?? lost };
   }
@@ -122,7 +124,7 @@ async function explain(
   context: CommandContext,
   tell: (finding: Finding) => void,
 ): Promise<void> {
-  // One worker: the processes of the other students have the rest.
+  // Use one worker, because the other cores are grading other submissions.
   const workers = 1;
   const small = await shrinkOnWorkers(found, { runsMax: SHRINK_RUNS, workers }, context).catch(nothingIfLost);
   if (small === null) return;

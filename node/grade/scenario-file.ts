@@ -4,7 +4,7 @@ import { oneLine } from '../../search/repro/repro-text.js';
 import { quoted, typescriptOf } from '../../search/repro/typescript-text.js';
 import { writeWhole } from '../files/files.js';
 
-/** Writes a goal with a student's protocol as a scenario that every command takes. */
+/** Writes a scenario file that combines a goal with a student's protocol, for use with any command. */
 export function writeScenario(path: string, exercise: Exercise, goal: Goal, protocol: string): void {
   const from = relative(dirname(resolve(path)), resolve(protocol)).replaceAll('\\', '/');
   const { name, summary, ...world } = inputOfGoal(exercise, goal);

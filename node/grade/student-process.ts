@@ -5,8 +5,8 @@ import type { Assignment, Finding } from './assignment.js';
 import { judgeStudent } from './grade-student.js';
 
 /**
- * The process that judges one student's file, so that whatever the file does happens to no other. `grade` hears of each finding at
- * once, and ends the process after the last one.
+ * The entry point of the process that grades one submission, isolated from all others. It sends each result to its
+ * parent immediately, and the parent kills it after the last one.
  */
 
 const LOOK_EVERY_MS = 250;
@@ -16,12 +16,12 @@ function tell(finding: Finding): void {
   process.send!(finding);
 }
 
-/** Ends the work on a file that takes too much. */
+/** Abandons a submission that exceeds its CPU or memory limit. */
 function watch(): void {
   const { user, system } = process.cpuUsage();
   const seconds = GIVE_UP_MS / 1_000;
-  if ((user + system) / 1_000 > GIVE_UP_MS) giveUp(`takes more than ${seconds} s of a processor's time`);
-  else if (process.memoryUsage.rss() > MEMORY_MAX) giveUp(`needs more than ${MEMORY_MAX / 1e9} GB of memory`);
+  if ((user + system) / 1_000 > GIVE_UP_MS) giveUp(`uses more than ${seconds} s of CPU time`);
+  else if (process.memoryUsage.rss() > MEMORY_MAX) giveUp(`uses more than ${MEMORY_MAX / 1e9} GB of memory`);
 }
 
 function giveUp(why: string): void {
@@ -31,7 +31,7 @@ function giveUp(why: string): void {
 }
 
 const watching = setInterval(watch, LOOK_EVERY_MS);
-// Upon Ctrl-C, `grade` decides what ends.
+// The parent process handles Ctrl-C.
 process.on('SIGINT', () => {});
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 process.on('message', (assignment: Assignment) => {
@@ -39,6 +39,6 @@ process.on('message', (assignment: Assignment) => {
   const context = { terminal, pool: new Pool(() => {}), interrupted: () => false };
   judgeStudent(assignment, context, tell).then(
     () => tell({ kind: 'done' }),
-    (error: unknown) => giveUp(`cannot be judged, by a bug of splitbrain: ${String((error as Error).stack)}`),
+    (error: unknown) => giveUp(`could not be graded because of an internal error in splitbrain: ${String((error as Error).stack)}`),
   );
 });

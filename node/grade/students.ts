@@ -5,26 +5,26 @@ import { endingOf, fileProblem, isFolder } from '../files/files.js';
 
 export interface Student {
   readonly name: string;
-  /** Null for a folder without one. */
+  /** Null if the student's folder contains no submission. */
   readonly file: string | null;
 }
 
 export interface StudentFiles {
   readonly students: readonly Student[];
-  /** What else lies there. */
+  /** Entries in the folder that are not submissions. */
   readonly leftOut: readonly string[];
 }
 
 const CODE: readonly string[] = ['.ts', '.mts', '.js', '.mjs'];
 const IN_FOLDER = ['protocol', 'index'].flatMap((name) => CODE.map((ending) => name + ending));
-/** `anna` before `Ben`, and class 2 before class 10: the same on every machine. */
+/** Sorts `anna` before `Ben`, and 2 before 10, regardless of the machine's locale. */
 const inOrder = new Intl.Collator('en', { numeric: true }).compare;
 
 /**
- * The files of a class: `anna.ts`, or `anna/protocol.ts`. A single file is a class of one.
+ * Finds the submissions in a folder: `anna.ts` or `anna/protocol.ts`. A single file is treated as a class of one.
  *
- * @param ours a folder that is none of a student
- * @throws UsageError where there is none
+ * @param ours the output folder, which is skipped
+ * @throws UsageError if there are no submissions
  */
 export function studentsIn(folder: string, ours: string): StudentFiles {
   if (isCode(folder)) return { students: [{ name: nameOf(folder), file: folder }], leftOut: [] };
@@ -34,7 +34,7 @@ export function studentsIn(folder: string, ours: string): StudentFiles {
   const found = names.filter((name) => isFolder(join(folder, name)) || isCode(name));
   const students = found.map((name): Student => {
     const path = join(folder, name);
-    // `anna.ts` and `anna.js` are two.
+    // `anna.ts` and `anna.js` are separate submissions, so they keep their extensions.
     const isAlone = found.filter((other) => nameOf(other) === nameOf(name)).length === 1;
     const called = isAlone ? nameOf(name) : name.normalize();
     return { name: called, file: isFolder(path) ? fileIn(path) : path };
@@ -42,8 +42,8 @@ export function studentsIn(folder: string, ours: string): StudentFiles {
   if (students.every(({ file }) => file === null))
     throw new UsageError(
       'file',
-      `there is no student's file in ${folder}`,
-      'anna.ts or anna/protocol.ts was expected: a file, or a folder, for each student',
+      `no submissions found in ${folder}`,
+      'expected one file or folder per student, such as anna.ts or anna/protocol.ts',
     );
   return {
     students: students.sort((a, b) => inOrder(a.name, b.name) || (a.name < b.name ? -1 : 1)),

@@ -1,11 +1,11 @@
 import { UsageError } from '../../engine/errors.js';
 import { loadExports } from '../loading/load-code.js';
 
-// Taken now, since a file may change them.
+// Captured before a submission can replace them.
 const { getOwnPropertyDescriptor, ownKeys } = Reflect;
 const { is } = Object;
 const BUILT_IN = [
-  // Tools for stack traces set what `Error` has itself.
+  // `Error` itself is not watched, because stack trace tools set its properties.
   { name: 'Error.prototype', owner: Error.prototype },
   ...[Object, Function, Array, String, Number, Boolean, Symbol, BigInt, RegExp, Map, Set, Promise].flatMap((one) => [
     { name: one.name, owner: one as object },
@@ -15,26 +15,26 @@ const BUILT_IN = [
   { name: 'JSON', owner: JSON },
 ];
 
-/** Loads a student's file. @returns why it cannot be judged, in words that follow its name; null if it can */
+/** Loads a submission. Returns why it cannot be graded, as a phrase to follow its name, or null if it can. */
 export async function examineSubmission(file: string): Promise<string | null> {
   const before = builtIns();
   const exported = await loadExports(file).catch((error: unknown) => {
     if (error instanceof UsageError) return error;
     throw error;
   });
-  // A mistake may only have come of the change.
+  // Report a modified built-in first, because it may have caused any load error.
   const changed = firstDifference(before, builtIns());
-  if (changed !== undefined) return `changes ${changed}, on which all other code relies`;
+  if (changed !== undefined) return `modifies the built-in ${changed}, which other code relies on`;
   if (exported instanceof UsageError) throw exported;
   const { protocol } = exported;
   if (protocol === undefined) {
     const found = Object.keys(exported).join(', ') || 'nothing';
-    return `exports no protocol: \`export const protocol = defineProtocol({ … })\` was expected, found ${found}`;
+    return `exports no protocol: expected \`export const protocol = defineProtocol({ … })\`, got ${found}`;
   }
-  // Where one is left out, `defineProtocol` fills it in.
+  // `defineProtocol` fills in any missing handler table.
   const { onMessage, onTimer, onRequest } = Object(protocol) as Readonly<Record<string, unknown>>;
   const isWhole = [onMessage, onTimer, onRequest].every((handlers) => typeof handlers === 'object');
-  return isWhole ? null : 'exports a `protocol` that was not made by `defineProtocol({ … })`';
+  return isWhole ? null : 'exports a `protocol` that was not created with `defineProtocol({ … })`';
 }
 
 interface BuiltIn {
@@ -42,7 +42,10 @@ interface BuiltIn {
   readonly value: unknown;
 }
 
-/** Every method of JavaScript's own objects. The loops use no iterators, as the student's file may have changed those. */
+/**
+ * Takes a snapshot of the properties of the built-in objects. It avoids iterators, which the submission may have
+ * replaced.
+ */
 function builtIns(): readonly BuiltIn[] {
   const all: BuiltIn[] = [];
   for (let i = 0; i < BUILT_IN.length; i++) {

@@ -15,20 +15,20 @@ import { recordedSettings } from '../files/jepsen-store-settings.js';
 import { historyIn } from '../files/jepsen-store.js';
 import { TextPieces } from '../files/text-pieces.js';
 
-const CERTIFIED = '  certified: a second, separate checker confirms it';
+const CERTIFIED = '  certified: confirmed by an independent checker';
 
-/** The orders that prove a verdict `ok`, as text. */
+/** Formats the operation orders that certify an `ok` result. */
 function explained(judged: Judgement, bars: readonly EvidenceBar[], colour: boolean): string {
   const orders = judged.orders();
-  if (orders.length === 0) return `  ${judged.report().consistency} is not shown by one order of all operations`;
+  if (orders.length === 0) return `  no order to show: ${judged.report().consistency} is not defined by a single order of all operations`;
   const texts = new Map(bars.map(({ id, text }) => [id, text]));
   return formatOrders(orders, (id) => texts.get(id) ?? String(id), { colour });
 }
 
-/** The pieces of a text. A check that is stopped while it still reads has no result: it fails. */
+/** Passes chunks through until the check is cancelled. There is no partial result while reading, so it throws. */
 function* untilStopped(pieces: Iterable<string>, stopped: () => boolean): Generator<string, void> {
   for (const piece of pieces) {
-    if (stopped()) throw new UsageError('interrupted', 'the check was interrupted while it read the history');
+    if (stopped()) throw new UsageError('interrupted', 'the check was interrupted while reading the history');
     yield piece;
   }
 }
@@ -50,9 +50,9 @@ function readInput(
 }
 
 /**
- * Reads a history, judges it, and writes the files that the options ask for.
+ * Reads a history, checks it, and writes the requested files.
  *
- * @param stopped is true once Ctrl-C was pressed: the check then ends early, with the results that it has.
+ * @param stopped returns true once the job is cancelled; the check then ends early with partial results
  */
 export async function executeCheck(
   { file, source, flags, colour, columns }: Extract<Job, { kind: 'check' }>,
@@ -62,7 +62,7 @@ export async function executeCheck(
   if (!formats.includes(flags.format)) {
     throw new UsageError(
       'format',
-      `there is no format ${JSON.stringify(flags.format)}`,
+      `unknown format ${JSON.stringify(flags.format)}`,
       nearest(flags.format, formats),
     );
   }

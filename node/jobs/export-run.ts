@@ -24,13 +24,13 @@ export interface ExportFlags {
   readonly out?: string;
 }
 
-/** These have all of a run, and no stretch of it. */
+/** Formats that always contain the whole run. */
 const WHOLE = ['html', 'repro'];
 const FORMS = [...Object.keys(EXPORTS), 'png', ...WHOLE, 'test'];
-/** No screen is made of the run that is repeated for an export. */
+/** The base of the replay jobs for an export. Their text output is discarded. */
 const UNSEEN = { kind: 'replay', colour: false, columns: 100 } as const;
 
-/** Writes a trace or a repro in another form. A repro is run for all forms that show its events. */
+/** Exports a trace or a repro. A repro is run first if the format needs its events. */
 export async function exportRun(file: string, flags: ExportFlags, context: CommandContext): Promise<void> {
   const { to, out } = flags;
   checkFlags(flags);
@@ -51,15 +51,15 @@ function checkFlags({ to, out, from, until }: ExportFlags): void {
   if (!FORMS.includes(to))
     throw new UsageError(
       'option',
-      `--to is ${JSON.stringify(to)} (${FORMS.join(', ')} was expected)`,
+      `--to: expected one of ${FORMS.join(', ')}, got ${JSON.stringify(to)}`,
       nearest(to, FORMS),
     );
   if (WHOLE.includes(to) && (from ?? until) !== undefined)
-    throw new UsageError('option', `--to ${to} has the whole run, and takes no --from or --until`);
+    throw new UsageError('option', `--to ${to} always exports the whole run, so it does not accept --from or --until`);
   if (from !== undefined && until !== undefined && from > until)
     throw new UsageError('option', `--from ${formatDuration(from)} is later than --until ${formatDuration(until)}`);
   if (out === undefined && (to === 'png' || to === 'html'))
-    throw new UsageError('option', `--to ${to} needs a file`, `add --out run.${to}`);
+    throw new UsageError('option', `--to ${to} needs an output file`, `add --out run.${to}`);
   if (out !== undefined && to === 'test') checkTestName(out);
 }
 
@@ -70,7 +70,7 @@ function isRepro(file: string): boolean {
 
 async function writePage(file: string, htmlFile: string, { pool }: CommandContext): Promise<void> {
   const { run } = await pool.run({ ...UNSEEN, file, htmlFile });
-  if (run.notWritten !== undefined) throw new UsageError('too-large', `there is no page of ${shown(file)}`);
+  if (run.notWritten !== undefined) throw new UsageError('too-large', `cannot export ${shown(file)} as HTML`);
 }
 
 async function runAs(
@@ -84,14 +84,14 @@ async function runAs(
   const traceFile = join(folder, 'run.jsonl');
   try {
     await pool.run({ ...UNSEEN, file, traceFile, traceLevel: 'states' });
-    if (!existsSync(traceFile)) throw new UsageError('too-large', `there is no trace of ${shown(file)}`);
+    if (!existsSync(traceFile)) throw new UsageError('too-large', `cannot record a trace of ${shown(file)}`);
     return traceAs(form, traceFile, file, flags);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-/** @param named the file that the user gave */
+/** @param named the user's input file, for error messages */
 function traceAs(
   form: RunExport,
   trace: string,
@@ -102,9 +102,9 @@ function traceAs(
   const model = buildRunModel(readTrace(linesOf(new TextPieces(trace))));
   const { header } = model.record;
   if (protocol !== undefined && protocol !== header.protocol)
-    throw new UsageError('trace', `${shown(named)} is a run of ${header.protocol} (${protocol} was expected)`);
+    throw new UsageError('trace', `${shown(named)}: expected a run of ${protocol}, got a run of ${header.protocol}`);
   if (needsStates === true && !model.hasStates)
-    throw new UsageError('trace', `${shown(named)} has no states of nodes`, 'record it with --trace-level states');
+    throw new UsageError('trace', `${shown(named)} does not contain node states`, 'record it with --trace-level states');
   const stretch = { from, until: until ?? model.endTime };
   if (isEmptyFor(form, model, stretch)) {
     const hint = `the run ends at ${formatDuration(model.endTime)}; choose other values for --from and --until`;
@@ -113,7 +113,10 @@ function traceAs(
   return text(model, stretch);
 }
 
-/** A trace does not say which of its choices were drawn. If its seed gives another run, the repro names them all. */
+/**
+ * A trace does not record which choices were overridden. If its seed alone gives a different run, the repro lists every
+ * choice.
+ */
 async function reproIn(file: string, { pool }: CommandContext): Promise<Repro> {
   if (isRepro(file)) return readRepro(readText(file), file);
   const trace = readTraceEvents(linesOf(new TextPieces(file)), () => {});
@@ -125,7 +128,7 @@ async function reproIn(file: string, { pool }: CommandContext): Promise<Repro> {
   if (chosen !== null && (await isSame(chosen))) return chosen;
   throw new UsageError(
     'trace',
-    `no repro gives the run of ${shown(file)} again`,
-    `\`splitbrain replay ${shown(file)}\` tells where it differs`,
+    `cannot build a repro that reproduces ${shown(file)}`,
+    `run \`splitbrain replay ${shown(file)}\` to see where it differs`,
   );
 }

@@ -3,10 +3,10 @@ import type { Fault, History, HistoryEvent, Micros, Plain, TraceEvent, Value } f
 import { leads } from '../../report/embed/leading-role.js';
 
 /**
- * What broke, and who led (in a trace of states, which knows roles), as Jepsen's nemesis would write it: from `start-partition` to
- * `stop-partition`, from `start-leader` to `stop-leader`.
+ * Converts faults and leadership changes into Jepsen nemesis events, such as `start-partition` and `stop-leader`.
+ * Leaders are known only if the trace records states.
  *
- * @param struck the faults themselves, in their order; each stands beside the words, for `import`
+ * @param struck the injected faults in order; each is attached to its event, so that `import` can replay it
  */
 export function nemesisOf(events: Iterable<TraceEvent>, struck: readonly Fault[] = []): HistoryEvent[] {
   const lines: HistoryEvent[] = [];
@@ -19,7 +19,7 @@ export function nemesisOf(events: Iterable<TraceEvent>, struck: readonly Fault[]
     if (kind === 'fault' && (name === 'begin' || name === 'end')) {
       const { fault, family } = body as { readonly fault: number; readonly family: string };
       const said = { says: why ?? family, of: `fault ${fault}` };
-      // A fault that struck upon an event is a microsecond later by itself.
+      // A fault that was triggered by an event is recorded one microsecond later.
       const itself = name === 'begin' && (struck[next]?.at ?? Infinity) <= time + 1 ? struck[next++] : undefined;
       const value = itself === undefined ? said : { ...said, fault: itself as unknown as Value };
       note(time, `${name === 'begin' ? 'start' : 'stop'}-${family}`, value);
@@ -47,7 +47,7 @@ function leadership(
   return { says: `${node}: ${name}${term === undefined ? '' : ` (${String(term)})`}`, of: node };
 }
 
-/** Both in the order of their times, counted anew. What broke at the same instant comes first. */
+/** Merges two histories by time and renumbers the events. On a tie, the nemesis event comes first. */
 export function withNemesis(history: History, nemesis: History): HistoryEvent[] {
   const merged: HistoryEvent[] = [];
   let next = 0;

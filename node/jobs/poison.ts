@@ -5,7 +5,10 @@ import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { ProtocolFault } from '../../engine/index.js';
 
-/** Of `Math`: chance, and what engines may round differently. The linter's list is held against it. */
+/**
+ * The `Math` functions that are random, or that JavaScript engines may round differently. A test keeps the linter's
+ * list in sync.
+ */
 export const INEXACT_MATH: readonly string[] = [
   ...['acos', 'acosh', 'asin', 'asinh', 'atan', 'atan2', 'atanh', 'cbrt', 'cos', 'cosh', 'exp', 'expm1', 'hypot'],
   ...['log', 'log10', 'log1p', 'log2', 'pow', 'random', 'sin', 'sinh', 'sumPrecise', 'tan', 'tanh'],
@@ -21,7 +24,9 @@ const LOCALE: readonly (readonly [object, string])[] = [
   [Number.prototype, 'toLocaleString'],
   [Array.prototype, 'toLocaleString'],
 ];
-/** Of Node's modules: what tells one machine or moment from another. Reckoning, such as `createHash`, is the same everywhere. */
+/**
+ * The Node functions whose results depend on the machine or the time. Pure functions such as `createHash` are allowed.
+ */
 const MODULES: readonly (readonly [module: object, name: string, poisoned: RegExp])[] = [
   [os, 'os', /^[a-z]/],
   [fs, 'fs', /^[a-z]/],
@@ -29,7 +34,7 @@ const MODULES: readonly (readonly [module: object, name: string, poisoned: RegEx
   [crypto, 'crypto', /^(random|generate|getRandom)/],
 ];
 
-/** Runs `action` in a world where whatever differs between machines, engines and moments throws. Synchronous only. */
+/** Runs a synchronous `action` with every source of nondeterminism replaced by a trap that throws. */
 export function withPoisonedGlobals<T>(action: () => T): T {
   const restore: (() => void)[] = [];
   const poison = (owner: object, name: string, poisoned: PropertyDescriptor): void => {
@@ -40,7 +45,7 @@ export function withPoisonedGlobals<T>(action: () => T): T {
   };
   const trap = (name: string): (() => never) => {
     return () => {
-      throw new ProtocolFault('determinism', `${name} was used: chance, time and place come from the node alone`);
+      throw new ProtocolFault('determinism', `${name} is not deterministic: protocol code must get time and randomness from its node`);
     };
   };
   const sort = Array.prototype.sort;
@@ -69,7 +74,7 @@ export function withPoisonedGlobals<T>(action: () => T): T {
   }
 }
 
-/** Names whatever is asked of it, but for what Immer asks: whether it runs in production, to which nothing is the answer. */
+/** A `process` that throws on any access, except for `env.NODE_ENV`, which immer reads. */
 function poisonedProcess(trap: (name: string) => () => never): object {
   const asked = (name: string, inner: Record<string, unknown>): object =>
     new Proxy(inner, {

@@ -40,7 +40,7 @@ import { storyOf, storyOfFaults, STORY_KINDS } from '../../report/story.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
 
-/** Runs a scenario or an experiment, writes the files that were asked for, and tells what came out. */
+/** Runs a scenario or an experiment, writes the requested files, and returns the report. */
 export async function executeRun(
   job: RunJob,
   load: LoadScenario,
@@ -54,7 +54,7 @@ export async function executeRun(
   if (loaded.kind === 'experiment') return executeExperiment(loaded, job, progress);
   const scenario = withSettings(loaded, job.settings);
   if (job.evidenceFile !== undefined && scenario.check === undefined)
-    throw new UsageError('no-evidence', `${scenario.name} judges no history, so that there is no evidence`);
+    throw new UsageError('no-evidence', `--evidence needs a history check, but ${scenario.name} has none`);
   const given = {
     seed: job.seed,
     host,
@@ -77,7 +77,7 @@ export async function executeRun(
       host: { ...host, reached: everySoOften(host, (time) => progress(time / scenario.until, time)) },
       trace: level,
       speed: level === 'states' ? 'recorded' : (job.speed ?? 'direct'),
-      // A trace holds every choice, so that it can be replayed strictly.
+      // A trace records every choice, so that it can be replayed exactly.
       choices: { record: job.traceFile !== undefined },
     }),
   );
@@ -88,7 +88,7 @@ export async function executeRun(
   return { ...report, repro: makeRepro(run, job.settings) };
 }
 
-/** A message between threads costs as much as dozens of steps. */
+/** Progress is throttled, because a message between threads costs as much as dozens of steps. */
 const TOLD_EVERY_MS = 200;
 
 function everySoOften({ now }: HostServices, tell: (time: Micros) => void): (time: Micros) => void {
@@ -101,7 +101,7 @@ function everySoOften({ now }: HostServices, tell: (time: Micros) => void): (tim
   };
 }
 
-/** Loads what only a page needs, and makes a program of a scenario of one's own. */
+/** Loads the code that only HTML output needs, and bundles a user's scenario for the browser. */
 export async function forPage({ file }: Scenario, htmlFile: string | undefined): Promise<Pick<Outputs, 'partsOf'>> {
   if (htmlFile === undefined) return {};
   const { pageParts } = await import('../../search/fuzz/page-parts.js');
@@ -114,12 +114,12 @@ export async function forPage({ file }: Scenario, htmlFile: string | undefined):
   };
 }
 
-/** Of a run whose history is only measured, the page has plots and no events. */
+/** With `history: measured`, the HTML output has latency plots instead of events. */
 async function forLatencyPage(htmlFile: string | undefined): Promise<Pick<Outputs, 'latencyPage'>> {
   return htmlFile === undefined ? {} : import('../../report/html/latency-page.js');
 }
 
-/** Without the page of a run that is too large for one: that is said before the run, which goes on for its verdict. */
+/** Drops the HTML output if the run is too large for it. The user is warned up front, and the run still goes ahead. */
 export function drawableOutputs(
   outputs: Outputs,
   scenario: Scenario,
@@ -132,7 +132,7 @@ export function drawableOutputs(
   return { ...others, notWritten: [told(`cannot write ${htmlFile!}: ${why}`)] };
 }
 
-/** Says at once why a file will be missing: the report may come much later. */
+/** Warns about a missing output file immediately, since the report may come much later. */
 function told(message: string): string {
   process.stderr.write(`splitbrain: ${message}\n`);
   return message;
@@ -143,7 +143,7 @@ function levelFor(
   asked: RunJob['traceLevel'],
   { history }: Scenario,
 ): TraceLevel {
-  // A trace grows with the run.
+  // Avoid recording a trace, whose size grows with the run.
   if (history === 'measured' && (traceFile ?? historyFile) === undefined && slowest !== true) return 'off';
   const isDrawn = htmlFile !== undefined && latencyPage === undefined;
   return isDrawn || evidenceFile !== undefined || asked === 'states' ? 'states' : 'events';
@@ -154,23 +154,23 @@ export interface Outputs {
   readonly historyFile?: string;
   readonly evidenceFile?: string;
   readonly htmlFile?: string;
-  /** With `htmlFile`: what the page has beside the events. */
+  /** With `htmlFile`: returns the data that the visualizer needs besides the events. */
   readonly partsOf?: (run: ScenarioRun, settings: Settings, choices: Outputs['choices']) => PageParts;
-  /** With `htmlFile`, in place of `partsOf`: draws the latencies alone. */
+  /** With `htmlFile`, instead of `partsOf`: renders only the latency plots. */
   readonly latencyPage?: (props: LatencyPageProps) => string;
-  /** With `evidenceFile`: what draws it. */
+  /** With `evidenceFile`: renders the report. */
   readonly verdictPage?: (data: EvidenceData, program: string) => string;
-  /** Of a repro: the choices that were not drawn. */
+  /** The overridden choices, if the run comes from a repro. */
   readonly choices?: Pick<Repro, 'overrides' | 'others'>;
-  /** Is it asked where the slowest requests spent their time? */
+  /** Whether to report where the slowest requests spent their time. */
   readonly slowest?: boolean;
-  /** What was left out already, in words. */
+  /** Messages about outputs that have already been dropped. */
   readonly notWritten?: readonly string[];
   readonly colour: boolean;
   readonly columns: number;
 }
 
-/** Writes the files of a run and makes its report. */
+/** Writes a run's output files and builds its report. */
 export function reportOf(
   run: ScenarioRun,
   settings: Settings,
@@ -227,10 +227,10 @@ export function reportOf(
   };
 }
 
-/** So many lines a reader takes in beside the evidence. */
+/** The number of causal steps shown next to the evidence. */
 const CAUSES_MAX = 6;
 
-/** What led to a violation, if the protocol says what it did there. */
+/** Returns the last steps before a violation, if the protocol described them with marks. */
 function causesOf(run: ScenarioRun): Pick<RunReport, 'causes'> {
   if (run.verdict !== 'violation' || run.result.trace === null) return {};
   const causes = lastCauses(run, CAUSES_MAX);
@@ -238,15 +238,15 @@ function causesOf(run: ScenarioRun): Pick<RunReport, 'causes'> {
   return telling ? { causes: causes.map(({ event, time, says }) => ({ event, time, says })) } : {};
 }
 
-/** A planted bug that broke nothing here is no proof of anything: where it surely shows. */
+/** If a planted bug caused no violation, returns a note that names the scenario that exposes it. */
 function quietBug({ scenario, verdict, bug }: ScenarioRun): string[] {
   if (bug === undefined || verdict !== 'ok') return [];
   const planted = scenario.protocol.bugs[bug];
   if (planted === undefined || planted.scenario === scenario.name) return [];
-  return [`${bug} broke nothing in this run; ${planted.scenario} is made to show it`];
+  return [`${bug} caused no violation in this run; ${planted.scenario} is designed to expose it`];
 }
 
-/** What only shows while running, such as a node that does not exist, stands somewhere in the scenario's file. */
+/** Returns a wrapper that adds a position in the scenario file to errors found at run time, such as an unknown node. */
 async function errorsLocatedIn(file: string | undefined, source: string | undefined): Promise<<T>(run: () => T) => T> {
   if (file === undefined) return (run) => run();
   const { locatedInFile } = await import('../files/located-in-file.js');
@@ -277,14 +277,14 @@ function writeOutputs(
   const footer = traceFooter(run);
   const files: string[] = [];
   const notWritten = [...(outputs.notWritten ?? [])];
-  // The verdict is told in any case: it may have taken long.
+  // A write error must not lose the result, which may have taken a long time to compute.
   const attempt = (file: string | undefined, write: (file: string) => void): void => {
     if (file === undefined) return;
     try {
       write(file);
       files.push(file);
     } catch (error) {
-      // A text that is longer than strings may be.
+      // The output exceeded the maximum string length.
       const tooLong = error instanceof RangeError;
       if (!tooLong && !(error instanceof UsageError)) throw error;
       notWritten.push(told(tooLong ? `cannot write ${file}: it is too large` : error.message));
@@ -308,7 +308,7 @@ function writeOutputs(
       writeWhole(file, [outputs.latencyPage(latenciesOfRun(run, reproduce))]);
       return;
     }
-    // The page finds the history among the events.
+    // The visualizer reconstructs the history from the events.
     const parts = outputs.partsOf!(run, settings, outputs.choices);
     const record = { header, events: run.result.trace!.events(), footer, reproduce, ...parts };
     writeWhole(
@@ -330,7 +330,7 @@ function latenciesOfRun({ scenario, seed, result }: ScenarioRun, reproduce: stri
   };
 }
 
-/** What the page of a verdict shows: what clients saw, and beside it what broke and who led. */
+/** Collects the data for `--evidence`: the clients' history, with faults and leaders alongside. */
 function evidenceOfRun({ scenario, judgement, result }: ScenarioRun): EvidenceData {
   return evidenceData({
     history: result.history,
@@ -342,14 +342,14 @@ function evidenceOfRun({ scenario, judgement, result }: ScenarioRun): EvidenceDa
 
 function executeExperiment(experiment: Experiment, job: RunJob, progress: (done: number) => void): ExperimentRunReport {
   if (job.bug !== undefined)
-    throw new UsageError('experiment-bug', `${experiment.name} is an experiment and takes no --bug`);
+    throw new UsageError('experiment-bug', `${experiment.name} is an experiment, so it does not accept --bug`);
   if (job.online === true)
-    throw new UsageError('experiment-online', `${experiment.name} is an experiment and takes no --online`);
+    throw new UsageError('experiment-online', `${experiment.name} is an experiment, so it does not accept --online`);
   for (const option of ['traceFile', 'historyFile', 'evidenceFile', 'htmlFile'] as const) {
     if (job[option] !== undefined) {
       throw new UsageError(
         'experiment-output',
-        `${experiment.name} is an experiment of many runs: it has no single trace, history or page`,
+        `${experiment.name} is an experiment with many runs, so it has no single trace, history or page to write`,
       );
     }
   }
@@ -366,7 +366,7 @@ function executeExperiment(experiment: Experiment, job: RunJob, progress: (done:
       );
     }
     if (text.trim() === '' || !Number.isFinite(value)) {
-      throw new UsageError('bad-setting', `${name} is ${JSON.stringify(text)} (a number was expected)`);
+      throw new UsageError('bad-setting', `${name}: expected a number, got ${JSON.stringify(text)}`);
     }
     settings[name] = value;
   }

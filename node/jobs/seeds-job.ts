@@ -10,14 +10,14 @@ import { loadOnce } from '../loading/loaded-scenarios.js';
 
 type SeedsJob = Extract<Job, { kind: 'seeds' }>;
 
-/** A campaign hears of its slow seeds after so long, so that a command that is killed has lost no more. */
+/** A fuzzing batch returns after this long, which bounds the work lost if the process is killed. */
 const TELL_AFTER_MS = 250;
 
 /**
- * Runs seeds one after the other, until the main thread asks for an end. With a swarm it comes back early, with a failure as soon as it is
- * found, and is asked for the other seeds then.
+ * Runs seeds in order until the job is cancelled. A fuzzing batch also returns early on a failure or after 250 ms; the
+ * caller then resubmits the remaining seeds.
  *
- * @param progress memory that is shared with the main thread
+ * @param progress memory shared with the main thread
  */
 export async function executeSeeds(
   job: SeedsJob,
@@ -42,7 +42,7 @@ export async function executeSeeds(
   return outcomes;
 }
 
-/** A seed without a swarm, judged by what the scenario expects. */
+/** Runs a seed without a swarm, and compares the result with what the scenario expects. */
 function plainSeed(one: Scenario, seed: string, { bug, online, settings }: SeedsJob, host: HostServices): SeedOutcome {
   const options = { ...(bug === undefined ? {} : { bug }), ...(online === undefined ? {} : { online }) };
   const run = runScenario(one, { seed, host, evidence: false, ...options });

@@ -21,7 +21,7 @@ export async function executeVerify(
 ): Promise<VerifyReport> {
   const loaded = await load(job.target, job.source);
   if (loaded.kind === 'experiment')
-    throw new UsageError('verify', `${job.target} is an experiment: verify takes scenarios`);
+    throw new UsageError('verify', `${job.target} is an experiment, but verify needs a scenario`);
   const scenario = withSettings(loaded, job.settings);
   const { digest, events, difference, findings } = verifyScenario(scenario, job.seed, withPoisonedGlobals, {
     host,
@@ -45,10 +45,10 @@ function tell(difference: Difference | null): string | null {
   const { between, event, left, right, state, digests } = difference;
   if (state !== null) {
     const ends = `${state.node} ends with ${formatPath(state.path)}`;
-    return `${between}: the same events, but ${ends} = ${excerpt(state.left)} and ${excerpt(state.right)}`;
+    return `${between}: the events are identical, but ${ends} = ${excerpt(state.left)} versus ${excerpt(state.right)}`;
   }
-  if (event === null) return `${between}: the same events, but other digests (${digests.join(' and ')})`;
-  return `${between} differ from event ${event} on: ${show(left)} against ${show(right)}`;
+  if (event === null) return `${between}: the events are identical, but the digests differ (${digests.join(' and ')})`;
+  return `${between} diverge at event ${event}: ${show(left)} versus ${show(right)}`;
 }
 
 function show(event: TraceEvent | null): string {

@@ -5,7 +5,7 @@ import { SHARED, type Job } from '../pool/jobs.js';
 
 type ZooJob = Extract<Job, { kind: 'zoo' }>;
 
-/** @param shared memory in which the main thread asks for an end */
+/** @param shared memory through which the main thread cancels the job */
 export function executeZoo(
   { protocol, bug, campaigns, shrinkRuns }: ZooJob,
   host: HostServices,

@@ -6,7 +6,7 @@ import { nearest } from '../../scenarios/schema/nearest.js';
 import { shown } from '../files/files.js';
 import { packageModules } from './package-modules.js';
 
-/** What went wrong while a file was loaded, with the place, be it in the file itself or in one that it imports. */
+/** Converts an error from loading a file into a `UsageError` with its position, which may be in an imported file. */
 export function codeProblem(file: string, error: unknown): UsageError {
   if (!(error instanceof Error))
     return new UsageError('scenario-code', `${shown(file)} cannot be loaded: it threw ${String(error)}`);
@@ -16,29 +16,29 @@ export function codeProblem(file: string, error: unknown): UsageError {
   const [message = ''] = error.message.split('\n', 1);
   const missing = /^Cannot find module '([^']*)'/.exec(message)?.[1];
   if (missing !== undefined) return missingModule(importerOf(error) ?? file, missing);
-  const importing = place === null || place.file === resolve(file) ? '' : ` (${shown(file)} imports it)`;
+  const importing = place === null || place.file === resolve(file) ? '' : ` (imported by ${shown(file)})`;
   const what = whatHappened(error, message.trim(), place);
   return new UsageError('scenario-code', `${where}: cannot be loaded${importing}: ${what}`);
 }
 
 function whatHappened(error: Error, firstLine: string, place: CodePlace | null): string {
   if (firstLine.startsWith('ParseError: ')) return firstLine.replace('ParseError: ', 'syntax error: ');
-  // What reads JSON puts the path before it, and quotes what it has read, with its line ends.
+  // The JSON parser's message starts with the path and may span several lines, because it quotes the input.
   if (place?.at === '') return error.message.slice(place.file.length + 2);
   return `it threw ${error.name}: ${firstLine}`;
 }
 
 interface CodePlace {
   readonly file: string;
-  /** `:3:7`, or nothing where only the file is known. */
+  /** For example `:3:7`, or empty if only the file is known. */
   readonly at: string;
 }
 
-/** A parse error names its place in the line after its message; whatever is thrown, in its stack. */
+/** Finds an error's position: on the line after the message for a parse error, and in the stack otherwise. */
 function placeOf(error: Error): CodePlace | null {
   if (error.message.startsWith('ParseError: ')) {
     const found = /\n\s*(\S.*?):(\d+):(\d+)\s*$/.exec(error.message);
-    // Its columns are counted from 0.
+    // The parser's columns are zero-based.
     return found === null ? null : { file: found[1]!, at: `:${found[2]!}:${Number(found[3]) + 1}` };
   }
   const json = /^(.+\.json): /.exec(error.message)?.[1];
@@ -52,12 +52,12 @@ function placeOf(error: Error): CodePlace | null {
 
 const OURS = fileURLToPath(new URL('../', import.meta.url));
 
-/** Neither ours nor a package's: somebody wrote it to be loaded here. */
+/** True for a user's file, as opposed to one in splitbrain or another package. */
 function isForeign(path: string): boolean {
   return !path.startsWith(OURS) && !path.includes('/node_modules/') && !path.includes('\\node_modules\\');
 }
 
-/** Which file asked for a module that is not there. */
+/** Returns the file that imported a missing module. */
 function importerOf(error: Error): string | undefined {
   return /\nRequire stack:\n- (.+)/.exec(error.message)?.[1];
 }
@@ -69,5 +69,5 @@ function missingModule(file: string, missing: string): UsageError {
   const line = lines.findIndex((text) => text.includes(`'${what}'`) || text.includes(`"${what}"`));
   const place = line < 0 ? '' : `:${line + 1}:${lines[line]!.indexOf(what) + 1}`;
   const hint = what.startsWith('splitbrain') ? nearest(what, Object.keys(packageModules)) : undefined;
-  return new UsageError('scenario-code', `${shown(file)}${place}: there is no module ${JSON.stringify(what)}`, hint);
+  return new UsageError('scenario-code', `${shown(file)}${place}: cannot find module ${JSON.stringify(what)}`, hint);
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
-/** The files that an import may mean, as the loader of scenarios resolves it: `./vote.js` may be `vote.ts`. */
+/** The paths that an import can resolve to, as in the scenario loader. For example, `./vote.js` can mean `vote.ts`. */
 const MEANT = [
   (path: string) => path,
   (path: string) => path.replace(/\.([cm]?)js$/, '.$1ts'),
@@ -10,9 +10,9 @@ const MEANT = [
 ];
 
 /**
- * Tells one version of a scenario's own file from the next: a hash of its text, and of all files that it imports by their paths.
+ * Hashes a scenario file and everything that it imports by relative path, to detect edits.
  *
- * @returns undefined where there is no such file
+ * @returns undefined if the file does not exist
  */
 export function codeVersion(file: string): string | undefined {
   const texts = new Map<string, string>();

@@ -12,17 +12,17 @@ import { utf16In } from '../files/text-decoding.js';
 type LoadExports = (path: string) => unknown;
 
 /**
- * The scenario that a file in TypeScript or JavaScript exports.
+ * Loads the scenario exported by a TypeScript or JavaScript file.
  *
- * @param load the exports of the file of this path
- * @throws UsageError where it cannot be loaded, or exports none
+ * @param load returns the exports of the file at a path
+ * @throws UsageError if the file cannot be loaded, or does not export exactly one scenario
  */
 export async function loadCode(file: string, load?: LoadExports): Promise<Scenario | Experiment> {
   const [, scenario] = await exportedScenario(file, load);
   return scenario.kind === 'scenario' ? { ...scenario, file: shown(file) } : scenario;
 }
 
-/** The same, as the file has it, with the name of the export. */
+/** Like `loadCode`, but returns the scenario unmodified, together with its export name. */
 export async function exportedScenario(
   file: string,
   load?: LoadExports,
@@ -34,7 +34,7 @@ export async function exportedScenario(
   const found = runnable.filter(([, one], i) => runnable.findIndex(([, other]) => other === one) === i);
   if (found.length === 0) {
     const names = Object.keys(exported).join(', ') || 'nothing';
-    const hint = `export const mine = defineScenario({ … }) was expected, found ${names}`;
+    const hint = `expected export const mine = defineScenario({ … }), got ${names}`;
     throw new UsageError('scenario-code', `${shown(file)} exports no scenario`, hint);
   }
   if (found.length > 1) {
@@ -42,18 +42,22 @@ export async function exportedScenario(
     throw new UsageError(
       'scenario-code',
       `${shown(file)} exports ${found.length} scenarios (${names})`,
-      'export one a file',
+      'export only one scenario per file',
     );
   }
   return found[0]!;
 }
 
-/** What a file in TypeScript or JavaScript exports. @throws UsageError where it cannot be loaded */
+/**
+ * Returns the exports of a TypeScript or JavaScript file.
+ *
+ * @throws UsageError if the file cannot be loaded
+ */
 export async function loadExports(
   file: string,
   load: LoadExports = (path) => importer().import(path),
 ): Promise<Readonly<Record<string, unknown>>> {
-  if (!existsSync(file)) throw new UsageError('file', `cannot read ${file}: there is no such file`);
+  if (!existsSync(file)) throw new UsageError('file', `cannot read ${file}: no such file`);
   if (isFolder(file)) throw new UsageError('file', `cannot read ${file}: it is a folder`);
   try {
     return (await load(resolve(file))) as Readonly<Record<string, unknown>>;
@@ -65,7 +69,7 @@ export async function loadExports(
   }
 }
 
-/** What people import by the package's name is this very copy, wherever their file lies. */
+/** Creates a loader that resolves `splitbrain` imports to this copy of the package, wherever the importing file is. */
 function importer(): ReturnType<typeof createJiti> {
   const alias = Object.fromEntries(Object.entries(packageModules).map(([name, url]) => [name, fileURLToPath(url)]));
   return createJiti(import.meta.url, { alias, moduleCache: false, fsCache: false });

@@ -10,11 +10,19 @@ const STDIN = '-';
 export type LoadScenario = (target: string, source?: string) => Promise<Scenario | Experiment>;
 
 /**
- * A scenario by its name in the catalogue, or from a file: YAML, or TypeScript and JavaScript that export one. What reads a
- * file is loaded where there is one.
+ * Loads a scenario or an experiment by its catalogue name, from a YAML file, or from a TypeScript or JavaScript file
+ * that exports one. A file may import `splitbrain` even if the package is not installed next to it.
  *
- * @param source the text, where `target` is `-`: YAML that came from standard input
- * @throws UsageError for what is neither, or makes no sense.
+ * @param target a catalogue name, a path, or `-` to parse `source`
+ * @param source YAML text, used only if `target` is `-`
+ * @throws UsageError if the name is unknown or the file is invalid
+ * @example
+ * ```ts
+ * import { loadScenario } from 'splitbrain/node';
+ *
+ * const scenario = await loadScenario('raft/leader-crash');
+ * scenario.protocol.name; // => 'raft'
+ * ```
  */
 export async function loadScenario(target: string, source?: string): Promise<Scenario | Experiment> {
   if (target === STDIN || isYaml(target)) {
@@ -30,12 +38,12 @@ export async function loadScenario(target: string, source?: string): Promise<Sce
     if (!existsSync(target)) throw error;
     throw new UsageError(
       'scenario-file',
-      `${target} is no scenario file`,
+      `${target} is not a scenario file`,
       /\.jsonl?$/.test(target)
-        ? `a repro or a trace is run again by: splitbrain replay ${target}`
+        ? `to run a repro or a trace, use: splitbrain replay ${target}`
         : target.endsWith('.txt')
-          ? `a script is run by: splitbrain script ${target}`
-          : 'a file that ends in .yaml, .yml, .ts, .mts, .js or .mjs was expected',
+          ? `to run a script, use: splitbrain script ${target}`
+          : 'expected a file ending in .yaml, .yml, .ts, .mts, .js or .mjs',
     );
   }
 }

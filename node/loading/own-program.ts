@@ -4,10 +4,10 @@ import { createJiti } from 'jiti';
 import { isFolder, isYaml, readText, shown } from '../files/files.js';
 import { isScript, yamlOfScript } from '../files/script-file.js';
 
-/** What a page has besides the files of its user. */
+/** The modules that the visualizer provides to a user's code. */
 const OURS = /^splitbrain(\/(engine|checkers|scenarios|fuzz|protocols\/[\w-]+))?$/;
 const REQUIRED = /\brequire\("([^"]+)"\)/g;
-/** `./protocol.js` may stand for a file in TypeScript. */
+/** An import of `./protocol.js` can refer to a TypeScript file. */
 const SOURCES: Readonly<Record<string, readonly string[]>> = {
   '.js': ['.js', '.ts'],
   '.mjs': ['.mjs', '.mts'],
@@ -15,9 +15,11 @@ const SOURCES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The program that makes a scenario of one's own known to the engine in a page: its file with all that it imports, or its YAML.
+ * Returns a script that registers a user's scenario in the visualizer: either its YAML, or its code bundled with its
+ * imports.
  *
- * @returns undefined for one that imports a package, or anything else that a page does not have: its run can then only be looked at
+ * @returns undefined if the code imports something that the visualizer lacks, such as a package; the run can then be
+ *   viewed but not re-run
  */
 export function ownProgram(file: string): string | undefined {
   const yaml = isYaml(file) ? readText(file) : isScript(file) ? yamlOfScript(file) : null;
@@ -25,7 +27,7 @@ export function ownProgram(file: string): string | undefined {
   const jiti = createJiti(import.meta.url, { moduleCache: false, fsCache: false });
   const files = [resolve(file)];
   const modules: string[] = [];
-  // `files` grows while it is read.
+  // The loop appends to `files` as it discovers imports.
   for (const path of files) {
     const code = jiti.transform({ source: readText(path), filename: path, ts: true, async: false });
     const places: Record<string, number> = {};

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
-/** A stack that names our sources, where `dist` has the maps that lead to them; a published package has none. */
+/** Maps a stack trace to source positions, if `dist` has source maps. The published package has none. */
 export function withSourcePlaces(stack: string): string {
   return stack.replace(
     /(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g,

@@ -8,13 +8,16 @@ import { readText } from '../files/files.js';
 import type { Fate } from './hunt.js';
 import type { Mutant } from '../../search/mutate/mutant.js';
 
-/** Why a mutant survives rightly: it does the same, or only takes longer. Code is quoted, as its line moves. */
+/**
+ * The schema of `mutants.yaml`. Each entry justifies a survivor that is equivalent or only slower. Entries quote code,
+ * because line numbers change.
+ */
 const explanationsSchema = z.array(
   z.strictObject({
     file: z.string(),
-    /** The piece of code that is altered, as `mutate` shows it. */
+    /** The original code, as `mutate` prints it. */
     code: z.string(),
-    /** What takes its place; without it, all alterations of this piece are meant. */
+    /** The replacement. If omitted, the entry covers every mutation of this code. */
     becomes: z.string().optional(),
     why: z.string(),
   }),
@@ -22,13 +25,17 @@ const explanationsSchema = z.array(
 
 type Explanation = z.infer<typeof explanationsSchema>[number];
 
-/** The file beside the code that explains survivors. */
+/** The file that explains survivors, in the same folder as the code. */
 const NAME = 'mutants.yaml';
 
 export class Explanations {
   private constructor(private readonly all: readonly Explanation[]) {}
 
-  /** Reads the `mutants.yaml` of each folder that has altered code. @throws UsageError for one that makes no sense */
+  /**
+   * Reads `mutants.yaml` from each folder that contains mutated code.
+   *
+   * @throws UsageError if a file is invalid
+   */
   static of(mutants: readonly Mutant[]): Explanations {
     const folders = new Set(mutants.map(({ file }) => dirname(file)));
     return new Explanations([...folders].flatMap(read));
@@ -38,12 +45,16 @@ export class Explanations {
     return this.all.find((one) => fits(one, mutant))?.why ?? null;
   }
 
-  /** Those that no survivor needs. @param isWhole were all mutants tried? */
+  /**
+   * Returns the entries that match no survivor.
+   *
+   * @param isWhole true if every mutant was tested
+   */
   stale(fates: readonly Fate[], isWhole: boolean): (Omit<Explanation, 'why'> & { problem: string })[] {
     return this.all.flatMap((one) => {
       const fitting = fates.filter(({ mutant }) => fits(one, mutant));
       const { why: _, ...place } = one;
-      if (fitting.length === 0) return isWhole ? [{ ...place, problem: 'there is no such mutant' }] : [];
+      if (fitting.length === 0) return isWhole ? [{ ...place, problem: 'no mutant matches it' }] : [];
       const killed = fitting.every(({ fate }) => fate === 'killed');
       const by = fitting[0]!.by;
       return killed ? [{ ...place, problem: `${by!.scenario} kills it with seed ${by!.seed}` }] : [];

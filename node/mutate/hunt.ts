@@ -4,12 +4,15 @@ import type { Mutant, MutantList } from '../../search/mutate/mutant.js';
 import { NONE, SEEN } from '../../search/mutate/switches.js';
 import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 
-/** What became of a mutant. */
+/** The result for one mutant. */
 export interface Fate {
   readonly mutant: Mutant;
   /**
-   * `killed`: a run broke. `unnoticed`: runs went another way, and no check minded. `without-effect`: its code was executed, and all runs
-   * stayed the same. `never-run`: no handler came by. `open`: interrupted before that was known.
+   * - `killed`: a run failed.
+   * - `unnoticed`: runs changed, but no check failed.
+   * - `without-effect`: the mutated code ran, but no run changed.
+   * - `never-run`: no handler reached the mutated code.
+   * - `open`: testing was interrupted before the result was known.
    */
   readonly fate: 'killed' | 'unnoticed' | 'without-effect' | 'never-run' | 'open';
   readonly by: Killer | null;
@@ -22,36 +25,39 @@ export interface Killer {
   readonly message: string;
 }
 
-/** The protocol fails as it is, so that nothing can be said of its mutants. */
+/** Thrown when the unmodified protocol fails, which makes mutation testing meaningless. */
 export class NotClean extends Error {
   override readonly name = 'NotClean';
   constructor(readonly killer: Killer) {
-    super(`${killer.scenario} fails with seed ${killer.seed} as it is: ${killer.message}`);
+    super(`${killer.scenario} fails with seed ${killer.seed} without any mutation: ${killer.message}`);
   }
 }
 
 export interface HuntOptions {
   readonly targets: readonly string[];
   readonly workers: number;
-  /** The seeds of each scenario that a survivor has seen. */
+  /** The number of seeds per scenario that a mutant must survive. */
   readonly seeds: number;
-  /** Which mutants, by their numbers. */
+  /** The indices of the mutants to test. */
   readonly chosen: readonly number[];
   progress(done: number, killed: number): void;
 }
 
-/** A mutant that needs so many times as much as the code itself, and more, does not end. */
+/**
+ * A mutant that needs this many times the events or steps of the original, plus a margin, is treated as
+ * non-terminating.
+ */
 const PATIENCE = 20;
 const EVENTS_SPARE = 10_000;
 const STEPS_SPARE = 1_000_000;
 
-/** A run of the code as it is. Only a mutant that would have given another value in it can change it. */
+/** A run of the unmodified code. A mutant can change the run only if it would have computed a different value in it. */
 interface Baseline extends Trial {
   readonly digest: string | null;
   readonly seen: Uint8Array;
 }
 
-/** Tries mutants on seeds of all scenarios, a few of each in turn, until one kills them. */
+/** Tests each mutant against every scenario, one seed at a time, until a run kills it. */
 export async function huntMutants(
   list: MutantList,
   { targets, workers, seeds, chosen, progress }: HuntOptions,
@@ -94,7 +100,7 @@ export async function huntMutants(
   };
 
   const tried = new Set<number>();
-  // Most mutants that can be killed are killed by the first seed of some scenario.
+  // Most killable mutants die on the first seed of some scenario.
   for (let seed = 1; seed <= seeds; seed++) {
     const left = chosen.filter((mutant) => !killers.has(mutant));
     const trials = scenarios.flatMap(({ hasSwarm }, scenario) =>
@@ -102,11 +108,11 @@ export async function huntMutants(
     );
     if (left.length === 0 || trials.length === 0) break;
     const baselines = (await inTurn(trials, workers, interrupted, baselineOf)).flat();
-    // The cheapest runs first.
+    // Try the cheapest runs first.
     baselines.sort((a, b) => a.stepsMax - b.stepsMax);
     await inTurn(left, workers, interrupted, async (mutant) => {
       const relevant = baselines.filter((one) => (one.seen[mutant]! & SEEN.differs) !== 0);
-      // Survivors of all first seeds run once at both speeds.
+      // Mutants that survive the first seed get one run in both execution modes.
       const both = seed === 2;
       if (relevant.length > 0) await tryMutant(mutant, [{ ...relevant[0]!, both }, ...relevant.slice(1)]);
       if (!interrupted()) tried.add(mutant);
@@ -147,8 +153,8 @@ async function inTurn<T, R>(
 }
 
 /**
- * Invariants, roles and scenarios are in the same files, and are no code of the protocol. Code that nothing has executed belongs with
- * what is next to it: the innermost function of which something is known, or the file.
+ * True if a mutant is in handler code, as opposed to the invariants, roles and scenarios in the same files. Code that
+ * never ran is classified like the innermost enclosing function that did run, or else like its file.
  */
 function isOfHandlers(mutants: readonly Mutant[], index: number, seen: Uint8Array): boolean {
   const own = seen[index]!;

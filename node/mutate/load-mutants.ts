@@ -14,7 +14,7 @@ import type { Mutant } from '../../search/mutate/mutant.js';
 import { switched, Switches, SWITCHES } from '../../search/mutate/switches.js';
 import type { SyntaxNode } from '../../search/mutate/syntax.js';
 
-/** A protocol with all its mutants, and the scenarios that look for them. */
+/** An instrumented protocol with its mutants, and the scenarios to test them with. */
 export interface Mutable {
   readonly scenarios: readonly Scenario[];
   readonly mutants: readonly Mutant[];
@@ -25,9 +25,9 @@ const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
 const dist = new URL('../', import.meta.url);
 
 /**
- * Loads files of scenarios, or a protocol of the catalogue, with an altered copy of their code. No file is written.
+ * Loads scenario files or a catalogue protocol, instrumenting the code in memory. No file is written.
  *
- * @throws UsageError for what is neither, or cannot be loaded
+ * @throws UsageError if a target is unknown or cannot be loaded
  */
 export async function loadMutants(targets: readonly string[]): Promise<Mutable> {
   const switches = new Switches();
@@ -40,7 +40,7 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
     else {
       const found = await loadCode(target, load);
       if (found.kind === 'experiment')
-        throw new UsageError('mutate', `${target} is an experiment: mutate takes scenarios`);
+        throw new UsageError('mutate', `${target} is an experiment, but mutate needs a scenario`);
       scenarios.push(found);
     }
   }
@@ -51,17 +51,17 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
   };
 }
 
-/** Those that the protocol passes, with the protocol as its sources have it. */
+/** Returns the catalogue scenarios that the protocol should pass, with the protocol loaded from its source files. */
 function shippedScenarios(name: string, load: (path: string) => unknown): readonly Scenario[] {
   const names = protocols.map((protocol) => protocol.name);
   if (!names.includes(name)) {
     const hint =
-      nearest(name, names) ?? 'a protocol of the catalogue, or a scenario in TypeScript or JavaScript, was expected';
-    throw new UsageError('unknown-protocol', `there is no protocol ${JSON.stringify(name)}`, hint);
+      nearest(name, names) ?? 'expected a catalogue protocol, or a TypeScript or JavaScript scenario file';
+    throw new UsageError('unknown-protocol', `unknown protocol ${JSON.stringify(name)}`, hint);
   }
   const file = sourceOf(name);
   if (!existsSync(file))
-    throw new UsageError('mutate', `the sources of ${name} are not here`, 'a checkout of splitbrain has them');
+    throw new UsageError('mutate', `the source code of ${name} is not included in this installation`, 'run the command in a checkout of splitbrain');
   let exported: readonly AnyProtocol[];
   try {
     exported = Object.values(load(file) as object) as AnyProtocol[];
@@ -79,7 +79,7 @@ function sourceOf(protocol: string): string {
   return fileURLToPath(new URL(`../protocols/${protocol}/protocol.ts`, dist));
 }
 
-/** Loads a file and what it imports, and puts alterations into what belongs to the protocol. */
+/** Creates a loader that instruments the protocol's own files with mutation switches. */
 async function alteringLoader(targets: readonly string[], mutants: Mutant[]): Promise<(path: string) => unknown> {
   const shipped = targets.filter((target) => !CODE.has(endingOf(target))).map((target) => dirname(sourceOf(target)));
   const belongs = (file: string): boolean =>
@@ -90,7 +90,7 @@ async function alteringLoader(targets: readonly string[], mutants: Mutant[]): Pr
     virtualModules: await ourModules(shipped.length > 0),
   };
   const plain = createJiti(import.meta.url, options);
-  // Scenarios of one protocol each load it anew; its mutants stay the same.
+  // Every scenario file reloads the protocol. Caching the transformed code keeps the mutants' numbers stable.
   const known = new Map<string, string>();
   const transform = (given: TransformOptions): { code: string } => {
     const { filename = '', source } = given;
@@ -102,13 +102,14 @@ async function alteringLoader(targets: readonly string[], mutants: Mutant[]): Pr
     }
     return { code };
   };
-  // Not by `import`, which would give JavaScript to Node as it is.
+  // The caller uses the synchronous loader, because `import` would pass JavaScript files to Node without transforming
+  // them.
   return createJiti(import.meta.url, { ...options, transform });
 }
 
 type Parse = (code: string, options: unknown) => SyntaxNode;
 
-/** Babel's compiler, which translates TypeScript here, asks its plugins to parse. */
+/** Returns a Babel plugin that instruments the syntax tree as it is parsed. */
 function alteringPlugin(source: string, file: string, mutants: Mutant[]): object {
   return {
     parserOverride(code: string, options: unknown, parse: Parse): SyntaxNode {
@@ -119,7 +120,11 @@ function alteringPlugin(source: string, file: string, mutants: Mutant[]): object
   };
 }
 
-/** What code imports by the package's name is this very copy. @param relatively do protocols that ship ask for it by its path? */
+/**
+ * Maps `splitbrain` imports to this copy of the package.
+ *
+ * @param relatively also map the relative path by which built-in protocols import the engine
+ */
 async function ourModules(relatively: boolean): Promise<Record<string, unknown>> {
   const modules: Record<string, unknown> = {};
   for (const [name, { href }] of Object.entries(packageModules)) modules[name] = await import(href);

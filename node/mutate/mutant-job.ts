@@ -10,7 +10,7 @@ type TrialsJob = Extract<Job, { kind: 'trials' }>;
 
 let loaded: { readonly key: string; readonly mutable: Mutable } | undefined;
 
-/** All jobs of a thread are about one protocol, whose code is loaded once. */
+/** Loads the instrumented protocol once per worker, since consecutive jobs test the same one. */
 export async function mutableOf(targets: readonly string[]): Promise<Mutable> {
   const key = JSON.stringify(targets);
   if (loaded?.key !== key) loaded = { key, mutable: await loadMutants(targets) };
@@ -22,7 +22,7 @@ export function listOf({ scenarios, mutants }: Mutable): MutantList {
   return { scenarios: named, mutants };
 }
 
-/** Runs seeds with one mutant, or none, up to the first that kills it, or until the main thread asks for an end. */
+/** Runs trials with one mutant, or with none, until one kills it or the job is cancelled. */
 export async function executeTrials(
   { mutant, trials }: TrialsJob,
   { scenarios, mutants, switches }: Mutable,
@@ -42,7 +42,7 @@ export async function executeTrials(
   return outcomes;
 }
 
-/** A mutant may give clients answers that no check can read, or break the engine's own rules. */
+/** Treats any exception as a kill: a mutant may send replies that no checker can parse, or break the engine's rules. */
 function attemptWith(mutant: number, ...given: Parameters<typeof attempt>): ReturnType<typeof attempt> {
   try {
     return attempt(...given);

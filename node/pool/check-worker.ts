@@ -4,7 +4,9 @@ import { executeCheck } from '../jobs/check-job.js';
 import { SHARED, type Job, type WorkerMessage } from './jobs.js';
 import { threadNumber } from './thread-time.js';
 
-/** The thread that checks histories. It loads neither protocols nor scenarios, which would take longer than most checks. */
+/**
+ * The worker thread for history checks. It loads no protocols or scenarios, which would take longer than most checks.
+ */
 
 const { progress } = workerData as { readonly progress: Int32Array };
 const port = parentPort!;

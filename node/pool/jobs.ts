@@ -20,20 +20,23 @@ export interface GivenValue {
   readonly value: Value;
 }
 
-/** A task for a worker thread. The task and its result are plain data. */
+/**
+ * A unit of work for an {@link Executor}. Jobs and their results can be copied with `structuredClone`. Executors should
+ * pass them on without inspecting them, because the kinds and their fields may change between releases.
+ */
 export type Job =
   | {
       readonly kind: 'run';
       readonly target: string;
-      /** The text of the scenario, where `target` is standard input. */
+      /** The scenario's YAML, if `target` is `-`. */
       readonly source?: string;
       readonly settings: Settings;
       readonly seed: string;
       readonly bug?: string;
       readonly speed?: 'direct' | 'recorded';
-      /** End the run as soon as its history or a property is refuted. */
+      /** Stop the run at the first violation. */
       readonly online?: boolean;
-      /** Tell where the slowest requests spent their time. */
+      /** Report where the slowest requests spent their time. */
       readonly slowest?: boolean;
       /** Add a repro to the result if the run has a violation that the scenario does not expect. */
       readonly withRepro?: boolean;
@@ -48,7 +51,7 @@ export type Job =
   | {
       readonly kind: 'replay';
       readonly file: string;
-      /** The text, in pieces, where `file` is standard input. */
+      /** The input in chunks, if `file` is `-`. */
       readonly source?: readonly string[];
       readonly htmlFile?: string;
       readonly traceFile?: string;
@@ -64,17 +67,17 @@ export type Job =
       readonly settings: Settings;
       readonly bug?: string;
       readonly seeds: readonly string[];
-      /** With the swarm that each seed draws, or just the scenario. */
+      /** Whether each seed adds random faults from the scenario's swarm. */
       readonly swarm: boolean;
-      /** End each run as soon as its history or a property is refuted; with a swarm this is always so. */
+      /** Stop each run at the first violation. Always on with `swarm`. */
       readonly online?: boolean;
     }
   | { readonly kind: 'repros'; readonly repros: readonly Repro[] }
   | { readonly kind: 'write-out'; readonly repro: Repro }
   | { readonly kind: 'chain'; readonly repro: Repro }
-  /** Tells one event of a repro's run. */
+  /** Describes one event in a repro's run. */
   | { readonly kind: 'event'; readonly repro: Repro; readonly event: number }
-  /** Runs a repro at both speeds. */
+  /** Runs a repro in both execution modes. */
   | { readonly kind: 'confirm'; readonly repro: Repro }
   | {
       readonly kind: 'verify';
@@ -87,7 +90,7 @@ export type Job =
   | {
       readonly kind: 'check';
       readonly file: string;
-      /** The text, in pieces, where `file` is standard input. */
+      /** The input in chunks, if `file` is `-`. */
       readonly source?: readonly string[];
       readonly flags: CheckFlags;
       readonly colour: boolean;
@@ -102,23 +105,23 @@ export type Job =
   | {
       readonly kind: 'zoo';
       readonly protocol: string;
-      /** Null: the protocol as it is. */
+      /** Null to test the protocol without a bug. */
       readonly bug: string | null;
-      /** The seeds of each. */
+      /** The seeds of each campaign. */
       readonly campaigns: readonly (readonly string[])[];
       readonly shrinkRuns: number;
     }
   | { readonly kind: 'script'; readonly file: string; readonly traceFile?: string; readonly htmlFile?: string }
   /** Drives a protocol through the steps of a model. */
   | { readonly kind: 'follow'; readonly trace: string; readonly mapping: string; readonly bug?: string }
-  /** Loads a student's file. */
+  /** Checks that a student's file loads. */
   | { readonly kind: 'submission'; readonly file: string }
-  /** Lists what `mutate` alters, and the scenarios that it runs. */
+  /** Lists the mutants of a protocol, and the scenarios to test them with. */
   | { readonly kind: 'mutants'; readonly targets: readonly string[] }
   | {
       readonly kind: 'trials';
       readonly targets: readonly string[];
-      /** Its number in the list; -1 for the code as it is. */
+      /** The mutant's index, or -1 for the unmodified code. */
       readonly mutant: number;
       readonly trials: readonly Trial[];
     };
@@ -153,13 +156,13 @@ export interface JobResults {
   'write-out': WrittenOut;
   chain: CausalChain;
   event: PlacedEvent | null;
-  /** The digest of the run; null where the speeds differ. */
+  /** The digest of the run, or null if the execution modes disagree. */
   confirm: string | null;
   verify: VerifyReport;
   check: CheckedHistory;
   cap: CapReport;
   zoo: ZooFinding;
-  /** Why it cannot be judged, in words that follow its name; null if it can. */
+  /** Why the file cannot be graded, as a phrase to follow its name; null if it can. */
   submission: string | null;
   script: ScriptReport;
   follow: FollowReport;
@@ -167,27 +170,29 @@ export interface JobResults {
   trials: readonly TrialOutcome[];
 }
 
-/** The outcome of a check, ready to be shown. */
+/** The result of a history check, formatted for output. */
 export interface CheckedHistory {
   readonly verdict: CheckReport['verdict'];
-  /** For people, or one JSON value where `--json` asks for it. */
+  /** Human-readable text, or JSON with `--json`. */
   readonly text: string;
   readonly takenForPairs: boolean;
 }
 
 export type ResultOf<J extends Job> = JobResults[J['kind']];
 
-/** Places in the memory that the main thread shares with a worker: the main thread sees the handler that runs, and can ask to stop. */
+/**
+ * Indices into the memory shared with a worker. The main thread uses it to see which handler is running, and to cancel.
+ */
 export const SHARED = {
-  /** Counts steps. */
+  /** The number of steps so far. */
   steps: 0,
-  /** A key of the handler that runs; 0 between steps, `LOADING` while a scenario's own code is loaded. */
+  /** The key of the running handler; 0 between steps; `LOADING` while a scenario file loads. */
   handler: 1,
-  /** Index of the seed that runs, in a job of several. */
+  /** The index of the current seed, in a job with several. */
   seed: 2,
-  /** 1 asks a job of several seeds, or the check of a history, to end early with the results that it has. */
+  /** Set to 1 to make the job return early with partial results. */
   stop: 3,
-  /** The number that the operating system gave the worker's thread, where it is known. */
+  /** The operating system's id for the worker thread, or 0 if unknown. */
   thread: 4,
   length: 5,
 } as const;
@@ -197,16 +202,16 @@ export const LOADING = -1;
 /** A message from a worker to the main thread. */
 export type WorkerMessage =
   | { readonly type: 'announce'; readonly key: number; readonly handler: string }
-  /** A part of the whole, from 0 to 1; and of one run, the virtual time that it has reached. */
+  /** `done` is the fraction completed, from 0 to 1. `time` is the virtual time that a single run has reached. */
   | { readonly type: 'progress'; readonly done: number; readonly time?: Micros }
-  /** Protocol code has printed something. */
+  /** Output from protocol code. */
   | { readonly type: 'printed'; readonly text: string }
   | { readonly type: 'result'; readonly result: unknown }
   | { readonly type: 'error'; readonly error: CarriedError };
 
-/** An error on its way between threads. */
+/** An error, serialized for transfer between threads. */
 export interface CarriedError {
-  /** `late`: code that a handler had left behind went on when the run was over. */
+  /** `late` means that asynchronous code started by a handler threw after the run had ended. */
   readonly kind: 'usage' | 'late' | 'internal';
   readonly code: string;
   readonly message: string;

@@ -7,14 +7,14 @@ import { partialName, removeForsaken, removeIfThere } from '../files/files.js';
 import { LOADING, SHARED, type CarriedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
 import { ShareOfProcess, StepWatch, useOfThread, type Lost } from './thread-time.js';
 
-/** A handler that has kept a processor busy for so long, in one step, is taken to be lost. */
+/** A handler that uses this much CPU time in one step is considered hung. */
 const HANG_MS_USUAL = 10_000;
 const HANG_MS = hangMs(process.env['SPLITBRAIN_HANG_MS']);
-/** Translating TypeScript takes its time. */
+/** Loading gets a longer limit, because it may compile TypeScript. */
 const LOADING_MS = 5 * HANG_MS;
-/** So long a thread may take to end; one that is in a native call hears of nothing before that returns. */
+/** How long to wait for a thread to terminate. A thread in a native call cannot stop until the call returns. */
 const ENDING_MS = 500;
-/** So much time of a processor has a check to say what it knows, once it was interrupted. */
+/** The CPU time that a cancelled history check has to return its partial result. */
 const STOPPING_MS = 500;
 const LOOK_EVERY_MS = Math.min(250, HANG_MS / 4);
 
@@ -52,8 +52,8 @@ function neverReturned(handler: string, lost: Lost, steps: number, seedIndex: nu
   const seconds = `${HANG_MS / 1_000} s`;
   const what =
     lost === 'loops'
-      ? `loops for ever: it has not returned after ${seconds} of a processor's time, in step ${steps}`
-      : `waits for ever: it has been asleep for ${seconds}, in step ${steps}`;
+      ? `is stuck in a loop: it has not returned after ${seconds} of CPU time, in step ${steps}`
+      : `is blocked: it has been waiting for ${seconds}, in step ${steps}`;
   return new StrayHandler(`${handler} ${what}`, 'handlers-return', seedIndex);
 }
 
@@ -81,23 +81,22 @@ export class OutOfMemory extends UsageError {
   }
 }
 
-/** One worker thread and the watch over it. Ended when a job ends badly; made anew for the next. */
+/** A worker thread with a watchdog. The thread is terminated if a job fails badly, and recreated for the next job. */
 class WatchedWorker {
   private worker: Worker | null = null;
   private readonly shared = new Int32Array(new SharedArrayBuffer(4 * SHARED.length));
   private readonly handlers = new Map<number, string>();
   private readonly share = new ShareOfProcess();
   busy = false;
-  /** Settled when the last thread has ended, or was given the time to. */
+  /** Resolves when the last thread has terminated, or the wait for it has timed out. */
   private ended: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly pool: Pool,
-    /** What the thread is made of. */
+    /** The thread's entry point. */
     readonly file: string,
   ) {}
 
-  /** @throws UsageError, StrayHandler or WorkerFailure. */
   run<J extends Job>(job: J, progress: OnProgress): Promise<ResultOf<J>> {
     const worker = (this.worker ??= new Worker(new URL(this.file, import.meta.url), {
       workerData: { progress: this.shared },
@@ -114,7 +113,7 @@ class WatchedWorker {
       let looked = performance.now();
       const watch = setInterval(() => {
         const now = performance.now();
-        // Where the command itself was stopped, or came late, it has not looked on meanwhile.
+        // If this process was suspended or the timer fired late, do not count the unobserved time.
         const lookedMs = Math.min(now - looked, LOOK_EVERY_MS);
         const use = useOfThread(this.at(SHARED.thread)) ?? this.share.use(this.pool.busy, now - looked);
         looked = now;
@@ -123,7 +122,7 @@ class WatchedWorker {
         progress(done, step, time);
         if (job.kind === 'check' && stopping.look(this.at(SHARED.stop), use, lookedMs) !== null) {
           void this.end();
-          finish(() => reject(failure('the check did not end when it was asked to', undefined)));
+          finish(() => reject(failure('the check did not stop when it was cancelled', undefined)));
           return;
         }
         const lost =
@@ -151,11 +150,11 @@ class WatchedWorker {
         finish(() => reject(found));
       };
       const onExit = (code: number): void =>
-        finish(() => reject(failure(`the worker thread ended with status ${code}`, undefined, this.at(SHARED.seed))));
+        finish(() => reject(failure(`the worker thread exited with status ${code}`, undefined, this.at(SHARED.seed))));
       const finish = (settle: () => void): void => {
         clearInterval(watch);
         this.busy = false;
-        // Only our own: a worker's own listeners are what keeps its messages coming.
+        // Remove only these listeners. The worker's internal ones keep its messages flowing.
         worker.off('message', onMessage).off('error', onError).off('exit', onExit);
         settle();
       };
@@ -189,11 +188,13 @@ class WatchedWorker {
   }
 }
 
-/** Tells a handler that allocates without end from a run that is too large, once the memory has run out. */
+/**
+ * After an out-of-memory error, distinguishes a handler that allocates endlessly from a run that is simply too large.
+ */
 class MemoryWatch {
   private readonly atFirst = process.memoryUsage.rss();
   private latest = 0;
-  /** How much the process had grown when the present step had not begun: at the last look before the first that saw it. */
+  /** The growth of the process before the current step, measured at the last sample before that step was first seen. */
   private grown = 0;
   private step = 0;
 
@@ -206,13 +207,13 @@ class MemoryWatch {
   ranOut(handler: string | null, step: number, seedIndex: number): Error {
     const limit = getHeapStatistics().heap_size_limit;
     const size = `${Math.round(limit / 1_000_000)} MB`;
-    // Half of the memory since the last look but one, in one step: no run grows like that.
+    // No normal run uses half of the heap in a single step, so blame the handler.
     if (handler !== null && this.grown < limit / 2) {
-      const message = `${handler} used up the memory, ${size}, in step ${step}: it allocates without end`;
+      const message = `${handler} ran out of memory (${size}) in step ${step}: it allocates without limit`;
       return new GreedyHandler(message, 'handlers-return', seedIndex);
     }
-    const where = handler === null ? '' : `; it ran out in step ${step}, in ${handler}`;
-    return new OutOfMemory(`more memory is needed than there is (${size}${where})`, seedIndex);
+    const where = handler === null ? '' : `, in step ${step}, in ${handler}`;
+    return new OutOfMemory(`out of memory (the limit is ${size})${where}`, seedIndex);
   }
 }
 
@@ -220,7 +221,7 @@ function stillLoading(job: Job): UsageError {
   const target = 'target' in job ? job.target : 'file' in job ? job.file : job.kind;
   return new UsageError(
     'scenario-code',
-    `${target} has not finished loading after ${LOADING_MS / 1_000} s: does it loop, or wait, for ever?`,
+    `${target} has not finished loading after ${LOADING_MS / 1_000} s: check its top-level code for an infinite loop or wait`,
   );
 }
 

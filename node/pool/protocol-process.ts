@@ -1,11 +1,11 @@
 import { Buffer } from 'node:buffer';
 
 /**
- * What `process` does for protocol code, in the thread of its runs. It has no process of its own: it cannot end one, and standard output
- * belongs to the command's results.
+ * Restricts `process` in a worker thread. Protocol code must not exit the process, and must not write to stdout, which
+ * is reserved for results.
  *
- * @param isRunning does protocol code run? Otherwise it is Node that ends the thread
- * @param print takes what is printed, at once, so that it is not lost with a handler that never returns
+ * @param isRunning returns true while protocol code is running; at other times Node itself may end the thread
+ * @param print receives output immediately, so that it is not lost if the handler hangs
  */
 export function keepFromTheProcess(isRunning: () => boolean, print: (text: string) => void): void {
   for (const name of ['exit', 'abort', 'kill'] as const) {
@@ -14,7 +14,7 @@ export function keepFromTheProcess(isRunning: () => boolean, print: (text: strin
       configurable: true,
       value: (...given: unknown[]) => {
         if (!isRunning()) return own.apply(process, given);
-        throw new Error(`process.${name} was called, which is not for protocol code: node.halt stops a node`);
+        throw new Error(`protocol code must not call process.${name}; use node.halt to stop a node`);
       },
     });
   }

@@ -2,7 +2,7 @@ import type { Settings } from '../../scenarios/index.js';
 import { StrayHandler } from './pool.js';
 import type { StrayReport } from '../../report/json/reports.js';
 
-/** What there is to tell of a run in which a handler did not end when it ought to have. Other errors pass. */
+/** Builds the report for a run with a runaway handler. Any other error is rethrown. */
 export function strayReport(
   error: unknown,
   run: { readonly scenario: string; readonly seed: string; readonly bug?: string; readonly settings: Settings },

@@ -7,7 +7,10 @@ import { loadScenario } from '../loading/load.js';
 import type { Settings } from '../../scenarios/index.js';
 import type { StrayHandler } from './pool.js';
 
-/** What became of a seed in which a handler did not end when it ought to have: told from outside, as the worker that ran it is gone. */
+/**
+ * Builds the outcome of a seed with a runaway handler. This runs on the main thread, because the worker has been
+ * terminated.
+ */
 export async function strayOutcome(
   target: string,
   settings: Settings,

@@ -3,7 +3,7 @@ import { UsageError } from '../../engine/errors.js';
 import { LateHandler } from './late-handlers.js';
 import type { CarriedError } from './jobs.js';
 
-/** An error as it goes from one thread to another. */
+/** Serializes an error for transfer to the main thread. */
 export function carried(error: unknown): CarriedError {
   if (error instanceof UsageError || error instanceof CheckError) {
     const { code, message, hint } = error;

@@ -1,17 +1,17 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 
-/** What a thread has done since it began. */
+/** A thread's CPU usage since it started. */
 export interface ThreadUse {
-  /** How long a processor worked for it: on a busy machine much less than has gone by. */
+  /** CPU time, which on a busy machine is much less than elapsed time. */
   readonly cpuMs: number;
-  /** Is it asleep, and not merely waiting for its turn on a processor? */
+  /** True if the thread is blocked, rather than waiting to be scheduled. */
   readonly asleep: boolean;
 }
 
-/** Linux counts the time of threads in hundredths of a second, whatever its own clock does (proc(5), USER_HZ). */
+/** Linux reports thread times in hundredths of a second, regardless of the kernel's tick rate (proc(5), USER_HZ). */
 const TICK_MS = 10;
 
-/** The system's number of the thread that asks; 0 where only Linux would tell it. */
+/** Returns the operating system's id for the calling thread, or 0 on systems other than Linux. */
 export function threadNumber(): number {
   try {
     return Number(/\/task\/(\d+)$/.exec(readlinkSync('/proc/thread-self'))?.[1] ?? 0);
@@ -21,14 +21,15 @@ export function threadNumber(): number {
 }
 
 /**
- * Another thread's use of the processors; null where the system does not tell. `worker.cpuUsage()` would, and came with Node 24.6.
+ * Returns another thread's CPU usage, or null if it is unavailable. `worker.cpuUsage()` would need Node 24.6.
  *
- * @param thread what `threadNumber` gave there
+ * @param thread the result of `threadNumber` in that thread
  */
 export function useOfThread(thread: number): ThreadUse | null {
   if (thread === 0) return null;
   try {
-    // Behind the name, which stands in brackets and may hold anything: the state first, 11 and 12 fields later the two times.
+    // The name is in parentheses and may contain any character. After it come the state and, at offsets 11 and 12, the
+    // user and system times.
     const stat = readFileSync(`/proc/self/task/${thread}/stat`, 'latin1');
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return { cpuMs: (Number(fields[11]) + Number(fields[12])) * TICK_MS, asleep: fields[0] === 'S' };
@@ -38,14 +39,17 @@ export function useOfThread(thread: number): ThreadUse | null {
 }
 
 /**
- * Stands in for `useOfThread`: a share of what the whole process has used since it was last asked. The share is rather too small: there are
- * threads that collect garbage and compile, too.
+ * A fallback for `useOfThread` that estimates a thread's usage as a fraction of the whole process's. It errs on the low
+ * side, to allow for garbage collection and compiler threads.
  */
 export class ShareOfProcess {
   private before = process.cpuUsage();
   private cpuMs = 0;
 
-  /** @param busy how many threads run a job @param sinceMs how long ago it was last asked */
+  /**
+   * @param busy the number of threads that are running a job
+   * @param sinceMs the time since the previous call
+   */
   use(busy: number, sinceMs: number): ThreadUse {
     const { user, system } = process.cpuUsage(this.before);
     this.before = process.cpuUsage();
@@ -55,24 +59,24 @@ export class ShareOfProcess {
   }
 }
 
-/** Why a step is taken to be lost: it keeps a processor busy without end, or sleeps until something comes that never does. */
+/** How a step is hung: it either spins on the CPU or is blocked. */
 export type Lost = 'loops' | 'waits';
 
 /**
- * Tells whether a step ever ends, from looks at its thread. What counts is the thread's own time: that a machine is busy, or that the
- * command was stopped for a while (Ctrl-Z), says nothing about a handler.
+ * Detects a hung step by sampling its thread. Only the thread's own time counts, so a busy machine or a suspended
+ * process (Ctrl-Z) is never blamed on a handler.
  */
 export class StepWatch {
   private step = 0;
   private cpuMsBefore = 0;
   private asleepMs = 0;
 
-  /** @param limitMs so much time of a processor, or so much sleep, is too much for one step */
+  /** @param limitMs the most CPU time, or blocked time, allowed for one step */
   constructor(private readonly limitMs: number) {}
 
   /**
-   * @param step the number of the step that goes on; 0 for none
-   * @param lookedMs for how long it was looked on since the last time
+   * @param step the number of the current step, or 0 if there is none
+   * @param lookedMs the time observed since the previous sample
    */
   look(step: number, { cpuMs, asleep }: ThreadUse, lookedMs: number): Lost | null {
     if (step === 0 || step !== this.step) {

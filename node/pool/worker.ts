@@ -8,18 +8,18 @@ import { keepFromTheProcess } from './protocol-process.js';
 import { executeRun } from '../jobs/run-job.js';
 import { threadNumber } from './thread-time.js';
 
-/** Checks of histories have a thread of their own kind, which has less to load: `check-worker.ts`. */
+/** History checks use `check-worker.ts`, which starts faster. */
 type RunningJob = Exclude<Job, { kind: 'check' }>;
 
-/** The thread that runs: one job after the other, watched from the main thread through shared memory. */
+/** The worker thread runs one job at a time. The main thread monitors it through this shared memory. */
 
 const { progress } = workerData as { readonly progress: Int32Array };
 const port = parentPort!;
-// Taken now: `verify` makes the global one throw.
+// Captured now, because `verify` replaces the global with a trap.
 const now = performance.now.bind(performance);
 const say = (message: WorkerMessage): void => port.postMessage(message);
 
-/** Each is told to the main thread once: a message costs as much as dozens of steps, and every seed has the same handlers. */
+/** Each handler's name is sent to the main thread only once, because a message costs as much as dozens of steps. */
 const handlerKeys = new Map<string, number>();
 
 function keyOf(handler: string): number {
@@ -34,7 +34,7 @@ function keyOf(handler: string): number {
 
 const host: HostServices = { now, progress, keyOf };
 
-/** What a scenario's file does at its top may never end. */
+/** Loads code under the watchdog, because a scenario file's top-level code may hang. */
 async function underWatch<T>(loaded: () => Promise<T>): Promise<T> {
   Atomics.store(progress, SHARED.handler, LOADING);
   try {
@@ -65,7 +65,7 @@ async function finished(job: RunningJob): Promise<unknown> {
   return result;
 }
 
-/** Each kind of job has code of its own, which is loaded for the first one. */
+/** Runs a job. The code for each kind of job is loaded on first use. */
 async function execute(job: RunningJob): Promise<unknown> {
   switch (job.kind) {
     case 'run':
@@ -88,7 +88,7 @@ async function execute(job: RunningJob): Promise<unknown> {
       return (await import('../jobs/repros-job.js')).confirmRepro(job.repro, load, host);
     case 'cap': {
       const { capStores, measureCap } = await import('../../scenarios/index.js');
-      // The watch looks at handlers that run; here no host is handed on, as every protocol is ours.
+      // No host is passed, so there is no hang detection. These are all built-in protocols.
       return measureCap(capStores[job.store]!, job.seeds, (done) => say({ type: 'progress', done }));
     }
     case 'zoo':

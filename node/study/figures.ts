@@ -15,7 +15,7 @@ export function figuresOf({ source, notes, comparisons }: ExperimentRunReport): 
   return { source, notes, figures };
 }
 
-/** The figures of each experiment, as means over its seeds. */
+/** Averages each experiment's metrics over its seeds. */
 export function sumUpFigures(study: Study, measured: readonly Measured[]): readonly FigureTable[] {
   return groupsOf(study, measured, 'experiment').map(({ configuration, group }) => {
     const runs = group.flatMap(({ experiment }) => (experiment === undefined ? [] : [experiment]));
@@ -33,8 +33,9 @@ export function sumUpFigures(study: Study, measured: readonly Measured[]): reado
 }
 
 /**
- * What is expected, and how far off a figure may be, can vary a little with the seed: a model is drawn, a tolerance taken from the
- * sample. All are taken as means, in the same way, so that what is exactly as expected with every seed is so here.
+ * The expected value and the tolerance can also vary with the seed, because they may come from a random model or from
+ * the sample. All three are averaged the same way, so a metric that matches exactly with every seed also matches on
+ * average.
  */
 function rowOf(figures: ExperimentFigures['figures']): FigureRow {
   const { name, unit } = figures[0]!;
@@ -47,12 +48,12 @@ function rowOf(figures: ExperimentFigures['figures']): FigureRow {
   return { name, unit, expected: mean(figures.map(({ expected }) => expected)), estimate, from, to, holds };
 }
 
-/** Figures are counts, times and shares: neither an interval nor a tolerance of theirs reaches below zero. */
+/** Clips a confidence interval at zero, since metrics are counts, times and fractions. */
 function notNegative({ mean, low, high }: Estimate): Estimate {
   return { mean, low: mean < 0 ? low : Math.max(0, low), high };
 }
 
-/** One line a figure. */
+/** Formats one CSV row per metric. */
 export function* figuresCsv(tables: readonly FigureTable[]): Generator<string> {
   const columns = ['published', 'measured', 'measured low', 'measured high', 'tolerated from', 'tolerated to'];
   yield `\ufeff${csvLine(['experiment', 'figure', 'unit', ...columns, 'verdict'])}`;

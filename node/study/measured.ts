@@ -2,29 +2,29 @@ import type { Comparison } from '../../scenarios/experiments/experiment.js';
 import type { RunReport } from '../../report/json/reports.js';
 import type { Configuration, Study } from './plan.js';
 
-/** The measurements of one run, or of one experiment with all its runs. */
+/** The measurements from one seed of a scenario or an experiment. */
 export interface Measured {
-  /** Place among the study's configurations. */
+  /** An index into the study's configurations. */
   readonly configuration: number;
   readonly seed: number;
   readonly verdict: RunReport['verdict'];
-  /** By metric; null where nothing could be measured. An experiment has figures instead. */
+  /** Values by metric name; null if a metric could not be measured. Empty for an experiment. */
   readonly values: Readonly<Record<string, number | null>>;
   readonly experiment?: ExperimentFigures;
   readonly digest: string;
 }
 
-/** What a study keeps of one experiment with one seed. */
+/** The results of one experiment with one seed. */
 export interface ExperimentFigures {
   readonly source: string;
   readonly notes: readonly string[];
   readonly figures: readonly (Omit<Comparison, 'holds' | 'measured'> & {
-    /** Null where there is no such number, such as the median of a time that seldom ends. */
+    /** Null if the metric is undefined, such as the median duration of something that rarely finishes. */
     readonly measured: number | null;
   })[];
 }
 
-/** The runs of each configuration of this kind. */
+/** Groups the runs by configuration, for configurations of the given kind. */
 export function groupsOf(
   { configurations }: Study,
   measured: readonly Measured[],

@@ -12,16 +12,16 @@ const experiment = z.union([
 
 const studySchema = z.strictObject({
   name: z.string().min(1),
-  scenarios: z.array(z.string()).min(1).optional().describe('Names of the catalogue, or files'),
-  experiments: z.array(experiment).min(1).optional().describe('Their names, or { name, set } with settings'),
+  scenarios: z.array(z.string()).min(1).optional().describe('Catalogue names or files'),
+  experiments: z.array(experiment).min(1).optional().describe('Experiment names, or { name, set } to override settings'),
   set: z
     .record(z.string(), z.union([z.array(scalar).min(1), scalar.transform((one) => [one])]))
     .optional()
-    .describe('Settings of the scenarios with their values, as with --set: every combination is run'),
-  seeds: z.int().min(2).max(100_000).optional().describe('How many, from 1 on; default: 20'),
+    .describe('Values for scenario settings, as with --set; every combination is run'),
+  seeds: z.int().min(2).max(100_000).optional().describe('The number of seeds, starting from 1; default: 20'),
 });
 
-/** What runs: each configuration with each seed. */
+/** A parsed study. Every configuration runs with every seed. */
 export interface Study {
   readonly name: string;
   readonly seeds: number;
@@ -30,7 +30,7 @@ export interface Study {
 
 export interface Configuration {
   readonly kind: 'scenario' | 'experiment';
-  /** Its name, or its file. */
+  /** A catalogue name or a path. */
   readonly scenario: string;
   readonly settings: Readonly<Record<string, string>>;
 }
@@ -38,7 +38,7 @@ export interface Configuration {
 const SEEDS_USUAL = 20;
 const RUNS_MAX = 1_000_000;
 
-/** @throws UsageError that names file, line and column of all that is wrong */
+/** @throws UsageError with the file, line and column of every problem */
 export function readStudy(text: string, file: string): Study {
   const document = new LocatedDocument(text);
   const fail = (
@@ -55,9 +55,9 @@ export function readStudy(text: string, file: string): Study {
   const { name, scenarios = [], experiments = [], set = {}, seeds = SEEDS_USUAL } = parsed.data;
   const wrong = (key: string, message: string): never => fail([document.located({ path: [key], message })]);
   if (scenarios.length + experiments.length === 0)
-    wrong('scenarios', 'is missing (a list was expected), and so is experiments');
+    wrong('scenarios', 'is missing: a study needs a list of scenarios or experiments');
   if (scenarios.length === 0 && parsed.data.set !== undefined)
-    wrong('set', 'is for scenarios; an experiment has its own: { name: quorum/pbs, set: { writes: 2000 } }');
+    wrong('set', 'applies only to scenarios; for an experiment, write { name: quorum/pbs, set: { writes: 2000 } }');
   let settings: readonly Configuration['settings'][] = [{}];
   for (const [setting, values] of Object.entries(set))
     settings = settings.flatMap((before) => values.map((value) => ({ ...before, [setting]: value })));
@@ -67,6 +67,6 @@ export function readStudy(text: string, file: string): Study {
   ];
   const runs = configurations.length * seeds;
   if (runs > RUNS_MAX)
-    fail([{ line: 1, column: 1, message: `these are ${runs} runs (at most ${RUNS_MAX} were expected)` }]);
+    fail([{ line: 1, column: 1, message: `the study has ${runs} runs, but the limit is ${RUNS_MAX}` }]);
   return { name, seeds, configurations };
 }

@@ -5,11 +5,11 @@ import { groupsOf, type Measured } from './measured.js';
 import type { Configuration, Study } from './plan.js';
 
 export const METRICS = [
-  { name: 'availability', says: 'requests that were served, in percent' },
-  { name: 'throughput', says: 'successful requests a second' },
-  { name: 'p50', says: 'latency in the median, in ms' },
-  { name: 'p99', says: 'latency of 99 in 100, in ms' },
-  { name: 'silence', says: 'longest time without an answer, in ms' },
+  { name: 'availability', says: 'percentage of requests served' },
+  { name: 'throughput', says: 'successful requests per second' },
+  { name: 'p50', says: 'median latency, in ms' },
+  { name: 'p99', says: '99th-percentile latency, in ms' },
+  { name: 'silence', says: 'longest time without a response, in ms' },
 ] as const;
 export type Metric = (typeof METRICS)[number]['name'];
 
@@ -21,12 +21,12 @@ export function measure(report: RunReport): Readonly<Record<Metric, number | nul
     throughput,
     p50: latency === null ? null : latency.p50 / 1_000,
     p99: latency === null ? null : latency.p99 / 1_000,
-    // A history that is only measured has no phases.
+    // With `history: measured`, there are no availability phases.
     silence: availability.length === 0 ? null : Math.max(...availability.map((phase) => phase.longestSilence)) / 1_000,
   };
 }
 
-/** What all seeds of a scenario's configuration come to. */
+/** The results of one scenario configuration, aggregated over all seeds. */
 export interface Summed extends Configuration {
   readonly runs: number;
   readonly violations: number;
@@ -50,7 +50,7 @@ export function sumUp(study: Study, measured: readonly Measured[]): readonly Sum
   });
 }
 
-/** Of Student's distribution, the point that 97.5 % lie below, for 1 to 30 degrees of freedom. */
+/** The 97.5th percentile of Student's t-distribution, for 1 to 30 degrees of freedom. */
 const STUDENT = [
   ...[12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262, 2.228, 2.201, 2.179, 2.16, 2.145, 2.131],
   ...[2.12, 2.11, 2.101, 2.093, 2.086, 2.08, 2.074, 2.069, 2.064, 2.06, 2.056, 2.052, 2.048, 2.045, 2.042],
@@ -62,12 +62,12 @@ export function estimateOf(values: readonly number[]): Estimate | null {
   const mean = values.reduce((sum, value) => sum + value, 0) / count;
   if (count === 1) return { mean, low: -Infinity, high: Infinity };
   const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (count - 1);
-  // Between 30 degrees of freedom and infinitely many it falls by a twenty-fifth.
+  // Beyond 30 degrees of freedom, the value falls only 4% further, towards 1.96, so an approximation is enough.
   const half = (STUDENT[count - 2] ?? 1.96 + 2.5 / count) * Math.sqrt(variance / count);
   return { mean, low: mean - half, high: mean + half };
 }
 
-/** One line a configuration, with a mean and its interval for each metric. */
+/** Formats one CSV row per configuration, with the mean and confidence interval of each metric. */
 export function* tableCsv(summed: readonly Summed[]): Generator<string> {
   const settings = settingNames({ configurations: summed });
   const columns = METRICS.flatMap(({ name }) => [name, `${name} low`, `${name} high`]);
@@ -81,7 +81,7 @@ export function* tableCsv(summed: readonly Summed[]): Generator<string> {
   }
 }
 
-/** One line a run: what the table was made of. */
+/** Formats the raw data, with one CSV row per run. */
 export function* runsCsv(study: Study, measured: readonly Measured[]): Generator<string> {
   const settings = settingNames(study);
   yield `\ufeff${csvLine(['scenario', ...settings, 'seed', 'verdict', ...METRICS.map(({ name }) => name), 'digest'])}`;
@@ -96,7 +96,7 @@ function settingNames({ configurations }: Pick<Study, 'configurations'>): readon
   return [...new Set(configurations.flatMap(({ settings }) => Object.keys(settings)))];
 }
 
-/** A number stays one. */
+/** Converts a numeric setting to a number, so that it is written as one. */
 function valueOf(text = ''): string | number {
   return text !== '' && Number.isFinite(Number(text)) ? Number(text) : text;
 }

@@ -15,7 +15,7 @@ import type { Measured } from './measured.js';
 import type { Configuration, Study } from './plan.js';
 import { measure, METRICS, runsCsv, sumUp, tableCsv, type Summed } from './results.js';
 
-/** Each run as soon as it is known: what an interrupted study goes on from. */
+/** Each result is appended to this file immediately, so that an interrupted study can resume. */
 const RUNS = 'runs.jsonl';
 
 export interface StudyDone {
@@ -46,7 +46,7 @@ export async function runStudy(
   );
   const { terminal, pool, interrupted } = context;
   const planned = study.configurations.length * study.seeds;
-  /** Of each run that is under way, the share that is done. */
+  /** The completed fraction of each run in progress. */
   const shares = new Map<string, number>();
   const tell = (): void => {
     const done = [...shares.values()].reduce((sum, share) => sum + share, measured.length);
@@ -72,7 +72,7 @@ export async function runStudy(
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
   terminal.settle();
-  // Threads end in any order.
+  // Jobs finish in any order.
   measured.sort((a, b) => a.configuration - b.configuration || a.seed - b.seed);
   const results = { summed: sumUp(study, measured), figures: sumUpFigures(study, measured) };
   const files = interrupted() ? null : await writeResults(study, inputs, folder, measured, results);
@@ -84,7 +84,7 @@ function measuredIn(
   kind: Configuration['kind'],
 ): Pick<Measured, 'verdict' | 'digest' | 'values' | 'experiment'> {
   const { scenario, verdict, digest } = report;
-  if (report.kind !== kind) throw new UsageError('study', `${scenario} is no ${kind}`, `name it under ${report.kind}s`);
+  if (report.kind !== kind) throw new UsageError('study', `${scenario} is listed under ${kind}s, but is not one`, `list it under ${report.kind}s`);
   return report.kind === 'experiment'
     ? { verdict, digest, values: {}, experiment: figuresOf(report) }
     : { verdict, digest, values: measure(report) };
@@ -92,10 +92,10 @@ function measuredIn(
 
 interface Inputs {
   readonly version: string;
-  /** Tells the code of splitbrain from any other, also within a version. */
+  /** Identifies the build of splitbrain, even within one version. */
   readonly build: string;
   readonly node: string;
-  /** SHA-256 by file: the study itself, and scenarios that are files. */
+  /** SHA-256 hashes of the study file and of any scenario files. */
   readonly checksums: Readonly<Record<string, string>>;
 }
 
@@ -113,13 +113,13 @@ function inputsOf({ name, configurations }: Study, text: string): Inputs {
   };
 }
 
-/** The bundler puts a hash of its code into the name of each file. */
+/** Hashes the names of the bundle's chunks, each of which contains a hash of its code. */
 function buildOfOurs(): string {
   const names = readdirSync(new URL('../chunks/', import.meta.url)).filter((name) => name.endsWith('.js'));
   return createHash('sha256').update(names.sort().join()).digest('hex').slice(0, 16);
 }
 
-/** A run names its configuration, so that a study can get more settings and seeds. */
+/** Serializes a run with its configuration spelled out, so that settings and seeds can be added to a study later. */
 function lineOf({ configurations }: Study, { configuration, ...rest }: Measured): string {
   return JSON.stringify({ of: configurationText(configurations[configuration]!), ...rest });
 }
@@ -135,10 +135,14 @@ function setAsideOtherBuild(folder: string, { build }: Inputs, terminal: Command
   if (earlier === undefined || earlier === build) return;
   const kept = mkdtempSync(join(folder, 'earlier-'));
   for (const name of readdirSync(folder)) if (RESULTS.test(name)) renameSync(join(folder, name), join(kept, name));
-  terminal.out(`Results of another build of splitbrain were moved to ${shown(kept)}; all runs are repeated.`);
+  terminal.out(`Moved the results from a different build of splitbrain to ${shown(kept)}; all runs will be repeated.`);
 }
 
-/** The runs that are there from before. @throws UsageError if other scenario files made them */
+/**
+ * Reads the runs saved by an earlier attempt.
+ *
+ * @throws UsageError if they came from different scenario files
+ */
 function resume(folder: string, inputs: Inputs, study: Study): Measured[] {
   const file = join(folder, RUNS);
   const { [study.name]: _, ...scenarios } = inputs.checksums;
@@ -150,10 +154,10 @@ function resume(folder: string, inputs: Inputs, study: Study): Measured[] {
   }
   const [before, ...lines] = readText(file).split('\n');
   if (before !== first) {
-    const message = `${shown(file)} has runs of another version of splitbrain, or of other scenario files`;
-    throw new UsageError('study', message, 'name another folder with --out, or remove that one');
+    const message = `${shown(file)} contains runs from a different version of splitbrain or of the scenario files`;
+    throw new UsageError('study', message, 'choose another folder with --out, or remove this one');
   }
-  // The last line may have been cut short; its run is done again.
+  // The last line may be truncated. In that case, its run is repeated.
   const whole = lines.filter((line, place) => line !== '' && (place < lines.length - 1 || isJson(line)));
   writeWhole(file, [`${first}\n`, ...whole.map((line) => `${line}\n`)]);
   const places = new Map(study.configurations.map((configuration, place) => [configurationText(configuration), place]));

@@ -1,17 +1,19 @@
 import { Command, CommanderError } from 'commander';
 import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
-import { VERSION } from '../scenarios/version.js';
-import { commandsFor } from './commands/index.js';
-import type { CommandContext } from '../node/context.js';
-import { EXIT, type ExitCode } from './exit.js';
-import { exitWithThreads } from './exit-with-threads.js';
-import { StrayHandler, Pool } from '../node/pool/pool.js';
 import { withSourcePlaces } from '../node/loading/source-locations.js';
+import { RunawayHandler } from '../node/pool/executor.js';
+import { WorkerPool } from '../node/pool/pool.js';
 import { terminalOf } from '../node/terminal.js';
 import type { Terminal } from '../report/text/terminal.js';
+import { VERSION } from '../scenarios/version.js';
+import { commandsFor } from './commands/index.js';
+import type { CommandContext } from './context.js';
+import { exitWithThreads } from './exit-with-threads.js';
+import { EXIT, type ExitCode } from './exit.js';
 
-export { Pool, terminalOf };
+// For the tests, which run the built command in their own process.
+export { terminalOf, WorkerPool };
 
 /** A second Ctrl-C within this time exits immediately. */
 const SECOND_INTERRUPT_MS = 3_000;
@@ -26,7 +28,8 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
  */
 export async function main(argv: readonly string[]): Promise<number> {
   const terminal = terminalOf(process);
-  const pool = new Pool((text) => terminal.err(text.replace(/\n$/, '')));
+  const pool = new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')) });
+  const interrupt = new AbortController();
   let interruptedAt = 0;
   let ended = false;
   const end = (): void => {
@@ -34,26 +37,26 @@ export async function main(argv: readonly string[]): Promise<number> {
     ended = true;
     // Exit on the next tick, after the command has cleaned up its temporary files.
     const status = argv[0] === 'open' ? EXIT.ok : EXIT.interrupted;
-    const exit = (): void => void (pool.ending > 0 ? exitWithThreads(status) : process.exit(status));
+    const exit = (): void => void (pool.terminating > 0 ? exitWithThreads(status) : process.exit(status));
     void pool.close().then(() => setImmediate(exit));
   };
   const onInterrupt = (signal: NodeJS.Signals): void => {
     const now = performance.now();
     const again = interruptedAt > 0 && now - interruptedAt < SECOND_INTERRUPT_MS;
     interruptedAt = now;
-    pool.stop();
+    interrupt.abort();
     // Searches and history checks shut down gracefully and report what they have found. Other commands, and a second
     // Ctrl-C, exit immediately.
-    const inOrder =
+    const isGraceful =
       argv[0] === 'check'
         ? pool.busy > 0
         : ['fuzz', 'shrink', 'zoo', 'mutate', 'grade'].includes(argv[0]!) && signal === 'SIGINT';
-    if (again || signal === 'SIGHUP' || !inOrder) end();
+    if (again || signal === 'SIGHUP' || !isGraceful) end();
   };
   for (const signal of SIGNALS) process.on(signal, onInterrupt);
   let status: ExitCode;
   try {
-    status = await execute(argv, { terminal, pool, interrupted: () => interruptedAt > 0 });
+    status = await execute(argv, { terminal, pool, signal: interrupt.signal });
   } catch (error) {
     // Errors caused by terminating the workers during shutdown are not worth reporting.
     if (ended) status = argv[0] === 'open' ? EXIT.ok : EXIT.interrupted;
@@ -62,7 +65,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   terminal.settle();
   for (const signal of SIGNALS) process.off(signal, onInterrupt);
   await pool.close();
-  if (pool.ending > 0) await exitWithThreads(status);
+  if (pool.terminating > 0) await exitWithThreads(status);
   return status;
 }
 
@@ -99,7 +102,7 @@ export async function makeProgram(
     .configureOutput({
       writeOut: (text) => terminal.out(text.trimEnd()),
       writeErr: (text) => terminal.err(text.trimEnd()),
-      outputError: (text, write) => write(`splitbrain: ${inOurWords(text)}`),
+      outputError: (text, write) => write(`splitbrain: ${shortenError(text)}`),
     })
     .addHelpText(
       'after',
@@ -111,7 +114,7 @@ export async function makeProgram(
 }
 
 /** Shortens commander's error messages, which list every form of an option and repeat its value. */
-function inOurWords(text: string): string {
+function shortenError(text: string): string {
   return text
     .replace(/^error: /, '')
     .replace(/^option '[^']*(--[\w-]+)[^']*' argument '[^]*?' is invalid\. ([^]*?)\.?(?=\n*$)/, '$1: $2');
@@ -120,7 +123,7 @@ function inOurWords(text: string): string {
 /** Prints an error and returns the exit status. Only internal errors get a stack trace. */
 export function report(error: unknown, terminal: Terminal): ExitCode {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-  if (error instanceof StrayHandler) {
+  if (error instanceof RunawayHandler) {
     terminal.err(`${terminal.paint('red', '✗')} violation: ${error.message}`);
     return EXIT.violation;
   }

@@ -2,20 +2,20 @@ import { InvalidArgumentError } from 'commander';
 import { valueFromJson } from '../checkers/formats/json-value.js';
 import type { Value } from '../engine/index.js';
 import { parseDuration, US_PER_MS } from '../engine/time.js';
+import { rules, SEEDS_MAX, TIMER_MS_MAX, WORKERS_MAX } from '../node/check-options.js';
 import type { GivenValue } from '../node/pool/jobs.js';
+import { NO_BUG } from '../report/planted-bug.js';
 import type { Settings } from '../scenarios/index.js';
 
 /** Help text for the formats that `writeHistoryFile` selects by file extension. */
 export const HISTORY_ENDINGS = "JSON lines, or by extension .edn (Jepsen), .txt or .log (Porcupine's kv and etcd logs)";
 
-const SEED_MAX = 200;
+/** The help text of `--bug`, shared by all commands that accept it. */
+export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario's default bug`;
 
 export function seedOption(text: string): string {
-  if (text === '') throw new InvalidArgumentError('an empty seed (a number or a text was expected).');
-  if (text.length > SEED_MAX)
-    throw new InvalidArgumentError(`a seed of ${text.length} characters (at most ${SEED_MAX} were expected).`);
-  if (/[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/u.test(text))
-    throw new InvalidArgumentError(`the seed ${JSON.stringify(text)} holds control characters.`);
+  const problem = rules.seed(text);
+  if (problem !== null) throw new InvalidArgumentError(problem);
   // Normalise, so that different Unicode encodings of the same text give the same seed.
   return text.normalize('NFC');
 }
@@ -61,9 +61,6 @@ function valueOf(text: string): Value {
   }
 }
 
-/** Each seed keeps its outcome until the end; `fuzz` goes through more, and keeps failures only. */
-const SEEDS_MAX = 1_000_000;
-
 export function seedsOption(text: string): number {
   return countUpTo(SEEDS_MAX, text, '; use fuzz for more');
 }
@@ -74,9 +71,6 @@ const CAP_SEEDS_MAX = 10_000;
 export function capSeedsOption(text: string): number {
   return countUpTo(CAP_SEEDS_MAX, text);
 }
-
-/** Threads cost memory each, whatever the machine has. */
-const WORKERS_MAX = 256;
 
 export function workersOption(text: string): number {
   return countUpTo(WORKERS_MAX, text);
@@ -95,9 +89,6 @@ export function portOption(text: string): number {
   return value;
 }
 
-/** Longer ones do not fit a timer of Node. */
-const TIMER_MS_MAX = 2_147_483_647;
-
 /** Parses a wall-clock duration into milliseconds. */
 export function timeOption(text: string): number {
   const us = parseDuration(text);
@@ -114,14 +105,14 @@ export function instantOption(text: string): number {
   return us;
 }
 
-export function shardOption(text: string): { readonly shard: number; readonly of: number } {
+export function shardOption(text: string): { readonly index: number; readonly count: number } {
   const match = /^(\d+)\/(\d+)$/.exec(text);
   const shard = Number(match?.[1]);
   const of = Number(match?.[2]);
   if (match === null || of < 1 || shard < 1 || shard > of) {
     throw new InvalidArgumentError(`expected i/n with 1 ≤ i ≤ n, such as 2/4, got ${JSON.stringify(text)}`);
   }
-  return { shard: shard - 1, of };
+  return { index: shard, count: of };
 }
 
 /** Parses one `--set key=value` and adds it to the earlier ones. */

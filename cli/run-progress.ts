@@ -22,7 +22,7 @@ export class RunProgress {
   ) {}
 
   /** @param done the fraction completed, from 0 to 1; null if unknown */
-  look(done: number | null, steps: number, time?: Micros): void {
+  update(done: number | null, steps: number, time?: Micros): void {
     const now = performance.now();
     const seconds = (now - this.begun) / 1_000;
     if (now - this.begun <= QUIET_MS) return;

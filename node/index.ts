@@ -1,1 +1,17 @@
 export { loadScenario } from './loading/load.js';
+
+export { fuzz, type FuzzOptions, type FuzzResult } from './campaign/fuzz.js';
+export { mergeCampaigns, type MergeOptions } from './campaign/merge.js';
+export { shrink, type ShrinkOptions, type ShrinkResult } from './campaign/shrink.js';
+export { explain } from './campaign/explain.js';
+export { runStudy, type StudyOptions, type StudyResult } from './study/run-study.js';
+export { grade, type GradeOptions, type GradeResult } from './grade/grade.js';
+export type { Progress, TaskOptions } from './task.js';
+
+export { OutOfMemory, RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './pool/executor.js';
+export type { Job, ResultOf } from './pool/jobs.js';
+export { WorkerPool, type WorkerPoolOptions } from './pool/pool.js';
+
+export type { FuzzReport, MergeReport } from '../report/json/campaign-reports.js';
+export type { GradeReport } from '../report/json/grade-report.js';
+export type { ShrinkReport } from '../report/json/reports.js';

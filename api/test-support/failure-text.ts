@@ -1,10 +1,10 @@
+import { legible } from '../../checkers/report/legible.js';
 import { reportOf } from '../../node/jobs/run-job.js';
 import { widthOf } from '../../report/text/layout.js';
 import { runScreen } from '../../report/text/run-screen.js';
-import { terminalOf } from '../../node/terminal.js';
-import type { Terminal } from '../../report/text/terminal.js';
-import { runRepro, type Repro } from '../../search/index.js';
+import { silentTerminal, type Terminal } from '../../report/text/terminal.js';
 import type { Scenario } from '../../scenarios/index.js';
+import { runRepro, type Repro } from '../../search/index.js';
 
 /** The hints printed below a failure. */
 export interface Advice {
@@ -30,16 +30,15 @@ export function failureText(
 }
 
 /** The default output width. Test runners do not expose the width of their terminal. */
-const COLUMNS = '100';
+const COLUMNS = 100;
 
 /** Renders lines as the command would print them, without colours. */
 function printed(lines: (terminal: Terminal) => readonly string[]): string {
-  let text = '';
-  const terminal = terminalOf({
-    stdout: { write: (piece) => void (text += piece) },
-    stderr: { write: () => {} },
-    env: { NO_COLOR: '1', COLUMNS: process.env['COLUMNS'] ?? COLUMNS },
-  });
-  terminal.out(lines(terminal).join('\n'));
-  return text.trimEnd();
+  const columns = Number(process.env['COLUMNS']);
+  const text = lines(silentTerminal(Number.isInteger(columns) && columns > 0 ? columns : COLUMNS)).join('\n');
+  return text
+    .split('\n')
+    .map((line) => legible(line))
+    .join('\n')
+    .trimEnd();
 }

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { legible } from '../../checkers/report/legible.js';
-import { readText, shown, writeWhole } from '../../node/files/files.js';
 import { UsageError } from '../../engine/index.js';
+import { readText, shown, writeWhole } from '../../node/files/files.js';
 
-const HEAD = `# Seeds that have failed. The tests of the file beside this one run them first.
-# A line may go once it is of no use. After a merge, keep the lines of both sides.
+const HEAD = `# Seeds that have failed. The test file next to this one runs them first.
+# Delete a line when it is no longer useful. In a merge conflict, keep both sides.
 `;
 const SEED_MAX = 200;
 /** A git conflict marker. Markers are skipped, so the seeds from both sides count. */

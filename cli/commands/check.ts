@@ -1,14 +1,14 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import type { StalenessBound } from '../../checkers/index.js';
 import { historyFormats } from '../../checkers/formats/history-formats.js';
+import type { StalenessBound } from '../../checkers/index.js';
 import type { Micros } from '../../engine/index.js';
 import { parseDuration } from '../../engine/time.js';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
-import type { CheckFlags } from '../../node/pool/jobs.js';
-import { HISTORY_ENDINGS, memoryOption, stepsOption, timeOption, valueOption } from '../options.js';
-import { widthOf } from '../../report/text/layout.js';
 import { standardInput } from '../../node/files/text-pieces.js';
+import type { CheckFlags } from '../../node/pool/jobs.js';
+import { widthOf } from '../../report/text/layout.js';
+import type { CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
+import { HISTORY_ENDINGS, memoryOption, stepsOption, timeOption, valueOption } from '../options.js';
 
 const PAIRS = '  values were read as [key value] pairs, as in independent tests; use --no-independent if they are not';
 
@@ -74,7 +74,7 @@ Examples:
 
 /** Runs the check in a worker thread, so that the main thread can handle Ctrl-C. */
 async function check(file: string, flags: CheckFlags, context: CommandContext): Promise<ExitCode> {
-  const { terminal, pool } = context;
+  const { terminal, pool, signal } = context;
   const job = {
     kind: 'check',
     file,
@@ -83,8 +83,8 @@ async function check(file: string, flags: CheckFlags, context: CommandContext): 
     colour: terminal.colour,
     columns: widthOf(terminal),
   } as const;
-  const checked = await pool.run(job).catch((error: unknown) => {
-    if (!context.interrupted()) throw error;
+  const checked = await pool.submit(job, { signal }).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
     return null;
   });
   if (checked === null) {
@@ -94,7 +94,7 @@ async function check(file: string, flags: CheckFlags, context: CommandContext): 
   const { verdict, text, takenForPairs } = checked;
   terminal.out(text);
   if (takenForPairs && flags.json !== true) terminal.out(terminal.paint('dim', PAIRS));
-  if (context.interrupted()) return EXIT.interrupted;
+  if (signal.aborted) return EXIT.interrupted;
   return verdict === 'ok' ? EXIT.ok : verdict === 'violation' ? EXIT.violation : EXIT.undecided;
 }
 

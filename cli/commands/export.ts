@@ -1,14 +1,16 @@
 import type { Command } from 'commander';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
 import type { ExportFlags } from '../../node/jobs/export-run.js';
+import type { CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
 import { instantOption } from '../options.js';
 
 export function addExport(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('export')
     .summary('convert a trace or a repro for other tools')
-    .description("Writes a run, or a time range of it, in another format. The formats are the same as in the visualizer's export menu.")
+    .description(
+      "Writes a run, or a time range of it, in another format. The formats are the same as in the visualizer's export menu.",
+    )
     .argument('<file>', 'a trace (from `run --trace`) or a repro')
     .requiredOption(
       '--to <form>',
@@ -28,7 +30,7 @@ Examples:
     )
     .action(async (file: string, flags: ExportFlags) => {
       const { exportRun } = await import('../../node/jobs/export-run.js');
-      await exportRun(file, flags, context);
+      await exportRun(file, flags, context.pool, (text) => context.terminal.out(text));
       done(EXIT.ok);
     });
 }

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
 import { coverageLines } from '../../report/text/coverage-lines.js';
 import { counted } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../../report/text/terminal.js';
+import type { CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
 
 interface FollowFlags {
   readonly map: string;
@@ -34,7 +34,7 @@ Example:
   splitbrain follow examples/models/raft-election.itf.json --map examples/models/raft-election.yaml`,
     )
     .action(async (trace: string, { map: mapping, bug, json = false }: FollowFlags) => {
-      const report = await pool.run({ kind: 'follow', trace, mapping, ...(bug !== undefined && { bug }) });
+      const report = await pool.submit({ kind: 'follow', trace, mapping, ...(bug !== undefined && { bug }) });
       terminal.out(json ? JSON.stringify(report, null, 2) : screen(report, terminal));
       done(EXIT[report.verdict]);
     });

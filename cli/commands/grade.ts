@@ -1,12 +1,10 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
+import { GRADE_FOLDER } from '../../node/defaults.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
-import type { CommandContext } from '../../node/context.js';
+import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { checkFolder, checkOutputs, writeWhole } from '../../node/files/files.js';
 import { seedOption, seedsOption, workersOption } from '../options.js';
-import { shellWord } from '../../report/reproduce.js';
-import { seedsFrom } from '../../node/campaign/seeds.js';
 
 interface GradeFlags {
   readonly exercise?: string;
@@ -34,7 +32,7 @@ export function addGrade(program: Command, context: CommandContext, done: (code:
     .option('-n, --seeds <n>', 'seeds per goal', seedsOption, GOAL_SEEDS)
     .option('-s, --seed <seed>', 'first seed', seedOption, '1')
     .option('-w, --workers <n>', 'number of submissions to grade in parallel', workersOption, availableParallelism())
-    .option('-o, --out <dir>', "folder for each student's scenarios, repro and feedback", '.splitbrain/grade')
+    .option('-o, --out <dir>', "folder for each student's scenarios, repro and feedback", GRADE_FOLDER)
     .option('--csv <file>', 'write the results as CSV')
     .option('--json', 'print the result as JSON')
     .addHelpText(
@@ -42,42 +40,17 @@ export function addGrade(program: Command, context: CommandContext, done: (code:
       '\nExamples:\n  splitbrain grade class\n  splitbrain grade class --exercise election --csv grades.csv',
     )
     .action(async (folder: string, flags: GradeFlags) => {
-      done(await grade(folder, flags, context));
+      done(await runGrade(folder, flags, context));
     });
 }
 
-async function grade(folder: string, flags: GradeFlags, context: CommandContext): Promise<ExitCode> {
+async function runGrade(folder: string, flags: GradeFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
-  const { out, csv, workers } = flags;
-  checkFolder(out);
-  const { studentsIn } = await import('../../node/grade/students.js');
-  const files = studentsIn(folder, out);
-  checkOutputs(
-    [csv],
-    files.students.flatMap(({ file }) => file ?? []),
-  );
-  terminal.progress('grade   loading');
-  const { findExercise } = await import('../../node/grade/find-exercise.js');
-  const { checkGoals, gradeClass } = await import('../../node/grade/grade-class.js');
-  const exercise = await findExercise(flags.exercise);
-  if (exercise.name !== flags.exercise && flags.exercise !== undefined) await checkGoals(exercise, out, context);
-  const options = { seeds: seedsFrom(flags.seed, flags.seeds), workers, out, asTyped: typedBy(flags) };
-  const report = await gradeClass(files, exercise, options, context);
-  if (csv !== undefined) writeWhole(csv, [(await import('../../node/grade/csv.js')).gradeCsv(report)]);
+  const { json, workers, ...options } = flags;
+  const { grade } = await import('../../node/grade/grade.js');
+  const { submissions, ...report } = await grade(folder, { ...options, ...taskOptions(context, workers) });
   const { gradeScreen } = await import('../../report/text/grade-screen.js');
-  terminal.out(
-    flags.json === true ? JSON.stringify(report, null, 2) : gradeScreen(report, files.students.length, terminal),
-  );
+  terminal.out(json === true ? JSON.stringify(report, null, 2) : gradeScreen(report, submissions, terminal));
   if (report.interrupted) return EXIT.interrupted;
   return report.students.every(({ passed }) => passed) ? EXIT.ok : EXIT.violation;
-}
-
-/** Returns the non-default flags that a student must pass to be graded the same way. */
-function typedBy({ exercise, seeds, seed }: GradeFlags): string {
-  const options = [
-    ...(exercise === undefined ? [] : ['--exercise', shellWord(exercise)]),
-    ...(seeds === GOAL_SEEDS ? [] : ['--seeds', String(seeds)]),
-    ...(seed === '1' ? [] : [`--seed=${shellWord(seed)}`]),
-  ];
-  return options.map((word) => ` ${word}`).join('');
 }

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { CommandContext } from '../../node/context.js';
+import type { CommandContext } from '../context.js';
 import type { ExitCode } from '../exit.js';
 
 type AddCommand = (program: Command, context: CommandContext, done: (code: ExitCode) => void) => void;

@@ -1,21 +1,15 @@
 import type { Command } from 'commander';
-import { historyFormats } from '../../checkers/formats/history-formats.js';
-import { UsageError } from '../../engine/errors.js';
-import type { AnyProtocol } from '../../engine/index.js';
-import { describeRule, optionRuleOf } from '../../engine/protocol/valid-options.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
-import type { Listing } from '../../report/json/reports.js';
-import { showingLine } from '../../report/planted-bug.js';
-import { Search } from './text-search.js';
 import { listScreen } from '../../report/text/list-screen.js';
+import type { CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
 
 export function addList(program: Command, { terminal }: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('list')
     .summary('list scenarios, protocols, planted bugs, models and formats')
-    .description('Lists the scenarios, the protocols with their options and planted bugs, and the models, consistency levels and history formats.')
+    .description(
+      'Lists the scenarios, the protocols with their options and planted bugs, and the models, consistency levels and history formats.',
+    )
     .argument('[text...]', 'search names and summaries for this text; "bug" lists all planted bugs')
     .option('--json', 'print the result as JSON')
     .addHelpText(
@@ -28,78 +22,11 @@ Examples:
     )
     .action(async (words: readonly string[], flags: { readonly json?: boolean }) => {
       const text = words.length === 0 ? undefined : words.join(' ');
-      const judges = await judgesFound(text);
-      const listing = await listingOf(text, judges.length > 0);
+      const { listCatalogue, matchingChecks } = await import('../../node/catalogue/listing.js');
+      const checks = matchingChecks(text);
+      const listing = listCatalogue(text, checks.length > 0);
       if (flags.json === true) terminal.out(JSON.stringify(listing, null, 2));
-      else terminal.out(listScreen(listing, text, judges, terminal));
+      else terminal.out(listScreen(listing, text, checks, terminal));
       done(EXIT.ok);
     });
-}
-
-/**
- * Lists the catalogue entries that match `text`.
- *
- * @param judgeFound true if a model or a consistency level matches
- * @throws UsageError if nothing matches at all
- */
-async function listingOf(text: string | undefined, judgeFound: boolean): Promise<Listing> {
-  const { catalogue, protocols } = await import('../../scenarios/index.js');
-  const { CONSISTENCY, MODELS } = await import('./checker-names.js');
-  const search = text === undefined ? undefined : new Search(text);
-  const bugNames = protocols.flatMap(({ bugs }) => Object.keys(bugs));
-  // The name of a protocol, scenario or bug matches only names. Any other text also matches descriptions.
-  const isName =
-    text === 'bug' || text?.includes('/') || [...protocols.map(({ name }) => name), ...bugNames].includes(text ?? '');
-  const wanted = (name: string, ...texts: (string | undefined)[]): boolean =>
-    search === undefined || search.inName(name) || (!isName && search.inTexts(name, ...texts));
-  const scenarios = catalogue.filter(({ name, summary }) => wanted(name, summary));
-  const listing: Listing = {
-    scenarios: scenarios.map((entry) => ({
-      name: entry.name,
-      protocol: entry.protocol.name,
-      summary: entry.summary,
-      kind: entry.kind,
-      expects: entry.kind === 'experiment' ? 'metrics within tolerance' : (entry.expects ?? 'ok'),
-    })),
-    protocols: protocols.flatMap((protocol) => {
-      const { name, source, summary } = protocol;
-      const all = search === undefined || search.inName(name);
-      const bugs = Object.entries(protocol.bugs)
-        .filter(([bug, about]) => all || text === 'bug' || wanted(bug, about.summary, about.property, about.source))
-        .map(([bug, { property, source: origin, summary: what, scenario }]) => ({
-          name: bug,
-          property,
-          source: origin,
-          summary: what,
-          scenario,
-          ...(scenario === undefined ? {} : { reproduce: showingLine(protocol.bugs, bug, scenario) }),
-        }));
-      const found = all || bugs.length > 0 || wanted(name, summary, source);
-      return found || scenarios.some((entry) => entry.protocol === protocol)
-        ? [{ name, source, summary, options: optionsOf(protocol), bugs }]
-        : [];
-    }),
-    models: MODELS,
-    consistency: CONSISTENCY,
-    formats: Object.entries(historyFormats).map(([name, summary]) => ({ name, summary })),
-  };
-  if (judgeFound || listing.scenarios.length + listing.protocols.length > 0) return listing;
-  const near = nearest(text ?? '', [...catalogue.map(({ name }) => name), ...bugNames]);
-  const hint = near.startsWith('did you mean') ? near : 'run `splitbrain list` to see everything';
-  throw new UsageError('nothing', `no name or summary matches ${JSON.stringify(text)}`, hint);
-}
-
-function optionsOf(protocol: AnyProtocol): Listing['protocols'][number]['options'] {
-  return Object.entries(protocol.options as Readonly<Record<string, unknown>>).map(([name, value]) => {
-    const rule = optionRuleOf(protocol, name);
-    return { name, default: value, valid: rule === undefined ? 'any value' : describeRule(rule) };
-  });
-}
-
-/** Returns the models and consistency levels that match `text`. A `Listing` always contains all of them. */
-async function judgesFound(text: string | undefined): Promise<Listing['models']> {
-  const { CONSISTENCY, MODELS } = await import('./checker-names.js');
-  const search = text === undefined ? undefined : new Search(text);
-  const all = [...MODELS, ...CONSISTENCY];
-  return all.filter(({ name, summary }) => search === undefined || search.inName(name) || search.inTexts(summary));
 }

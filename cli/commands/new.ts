@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
 import { writeWhole } from '../../node/files/files.js';
+import type { CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
 import { lessonToStart } from '../templates/new-lesson.js';
 import { newProtocolFiles } from '../templates/new-protocol.js';
 
@@ -15,7 +15,10 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
     .command('new')
     .summary('create a protocol, a lesson or an exercise from a template')
     .description('Creates a folder with a small working protocol, a scenario that injects faults into it, and a test.')
-    .argument('<name>', 'name of the new folder, in lower case with hyphens (e.g. my-protocol); or `lesson` or `exercise`')
+    .argument(
+      '<name>',
+      'name of the new folder, in lower case with hyphens (e.g. my-protocol); or `lesson` or `exercise`',
+    )
     .argument('[what]', 'after `lesson`: the name of the new lesson; after `exercise`: a built-in exercise')
     .addHelpText(
       'after',
@@ -36,7 +39,9 @@ Example:
       terminal.out(
         `\nNext:\n  npx splitbrain run ${name}/scenario.ts\n  npx splitbrain fuzz ${name}/scenario.ts --runs 200`,
       );
-      terminal.out(`To see a failure, move the value from durable to volatile state in ${name}/protocol.ts and fuzz again.`);
+      terminal.out(
+        `To see a failure, move the value from durable to volatile state in ${name}/protocol.ts and fuzz again.`,
+      );
       done(EXIT.ok);
     });
 
@@ -44,7 +49,9 @@ Example:
     const file = `${name}.md`;
     checkName(name, file, 'a lesson');
     writeWhole(file, [lessonToStart(name)]);
-    terminal.out(`wrote ${file}\n\nNext:\n  npx splitbrain open ${file}\nEdit the file and reload the page to see your changes.`);
+    terminal.out(
+      `wrote ${file}\n\nNext:\n  npx splitbrain open ${file}\nEdit the file and reload the page to see your changes.`,
+    );
     done(EXIT.ok);
   }
 
@@ -73,6 +80,5 @@ function checkName(name: string, file: string, what: string): void {
 }
 
 function checkFree(file: string): void {
-  if (existsSync(file))
-    throw new UsageError('exists', `${file} already exists`, 'choose another name, or remove it');
+  if (existsSync(file)) throw new UsageError('exists', `${file} already exists`, 'choose another name, or remove it');
 }

@@ -1,27 +1,17 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { CommandContext } from '../../node/context.js';
+import type { PageOptions } from '../../node/files/page-for.js';
+import { withPlantedBug } from '../../node/loading/planted-bug.js';
+import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { endingOf, readText } from '../../node/files/files.js';
-import { pageHtml } from '../../node/files/page-html.js';
-import { BUG_HELP, withPlantedBug } from '../bug-option.js';
-import { portOption, seedOption, settingOption } from '../options.js';
-import type { Settings } from '../../scenarios/index.js';
+import { BUG_HELP, portOption, seedOption, settingOption } from '../options.js';
 
-interface OpenFlags {
-  readonly seed: string;
-  readonly set?: Settings;
-  readonly bug?: string;
+interface OpenFlags extends PageOptions {
   readonly bugNote?: string;
   readonly port: number;
 }
-
-const TRACES = new Set(['.jsonl', '.json', '.trace']);
 
 export function addOpen(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -45,7 +35,9 @@ Examples:
     .action(async (target: string | undefined, asked: OpenFlags) => {
       const flags = target === undefined ? asked : await withPlantedBug(target, asked);
       const { terminal } = context;
-      const page = await pageFor(target, flags, context);
+      const { pageFor } = await import('../../node/files/page-for.js');
+      if (target !== undefined) terminal.progress(`loading ${target}`);
+      const page = await pageFor(target, flags, context.pool);
       const server = createServer((request, response) => {
         // Guard against DNS rebinding: a request for any other host name may come from a remote page.
         const host = (request.headers.host ?? '').replace(/:\d+$/, '');
@@ -72,46 +64,8 @@ Examples:
 
 function portProblem(error: Error, port: number): Error {
   const { code } = error as NodeJS.ErrnoException;
-  if (code === 'EADDRINUSE')
-    return new UsageError('port', `port ${port} is in use`, 'omit --port to pick a free one');
+  if (code === 'EADDRINUSE') return new UsageError('port', `port ${port} is in use`, 'omit --port to pick a free one');
   return code === 'EACCES'
     ? new UsageError('port', `no permission to listen on port ${port}`, 'use port 1024 or higher, or omit --port')
     : error;
-}
-
-/**
- * Returns a function that renders the page. A lesson is re-read on each call, so that a reload shows the author's
- * edits.
- */
-async function pageFor(target: string | undefined, flags: OpenFlags, context: CommandContext): Promise<() => string> {
-  if (target === undefined) return pageHtml;
-  if (endingOf(target) !== '.md') {
-    const html = await pageOf(target, flags, context);
-    return () => html;
-  }
-  const { readLesson } = await import('../../teaching/reader/read-lesson.js');
-  const { checkRuns } = await import('../../teaching/reader/check-runs.js');
-  const { embedLesson } = await import('../../report/embed/embed-run.js');
-  const text = (): string => readText(target);
-  checkRuns(readLesson(text(), target), target);
-  return () => embedLesson(pageHtml(), { file: basename(target), text: text() });
-}
-
-async function pageOf(target: string, flags: OpenFlags, { pool, terminal }: CommandContext): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
-  const htmlFile = join(folder, 'run.html');
-  const shape = { htmlFile, colour: false, columns: 100 };
-  try {
-    terminal.progress(`running ${target}`);
-    if (TRACES.has(endingOf(target))) await pool.run({ kind: 'replay', file: target, ...shape });
-    else {
-      const bug = flags.bug === undefined ? {} : { bug: flags.bug };
-      await pool.run({ kind: 'run', target, settings: flags.set ?? {}, seed: flags.seed, ...bug, ...shape });
-    }
-    terminal.settle();
-    if (!existsSync(htmlFile)) throw new UsageError('too-large', `cannot show ${target} in the visualizer`);
-    return readFileSync(htmlFile, 'utf8');
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
 }

@@ -1,19 +1,19 @@
 import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
 import { checkOutputs } from '../../node/files/files.js';
-import { strayReport } from '../../node/pool/runaway-report.js';
-import { StrayHandler } from '../../node/pool/pool.js';
+import { standardInput, TextPieces } from '../../node/files/text-pieces.js';
+import { RunawayHandler } from '../../node/pool/executor.js';
+import type { ReplayReport } from '../../report/json/reports.js';
 import { fileLines } from '../../report/reproduce.js';
 import { grouped, paragraph, widthOf } from '../../report/text/layout.js';
-import { strayScreen } from '../../report/text/runaway-screen.js';
 import { runScreen } from '../../report/text/run-screen.js';
-import type { ReplayReport } from '../../report/json/reports.js';
+import { strayScreen } from '../../report/text/runaway-screen.js';
 import type { Terminal } from '../../report/text/terminal.js';
-import { standardInput, TextPieces } from '../../node/files/text-pieces.js';
-import { publicReport } from './run.js';
+import type { CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure } from '../latest-failure.js';
+import { strayReport } from '../runaway-report.js';
+import { publicReport } from './run.js';
 
 interface ReplayFlags {
   readonly trace?: string;
@@ -39,6 +39,7 @@ export function addReplay(program: Command, context: CommandContext, done: (code
       'after',
       `
 Examples:
+  splitbrain replay
   splitbrain run raft/leader-crash --trace run.jsonl && splitbrain replay run.jsonl
   splitbrain replay .splitbrain/raft-leader-crash-counts-votes-not-voters-7.json`,
     )
@@ -60,12 +61,14 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
     ...(flags.trace === undefined ? {} : { traceFile: flags.trace }),
     ...(flags.history === undefined ? {} : { historyFile: flags.history }),
   } as const;
-  const watched = pool.run(job, (_, steps) => terminal.progress(`replaying ${file}   ${grouped(steps)} steps`));
+  const watched = pool.submit(job, {
+    onProgress: (_, steps) => terminal.progress(`replaying ${file}   ${grouped(steps)} steps`),
+  });
   let report;
   try {
     report = await watched;
   } catch (error) {
-    if (!(error instanceof StrayHandler)) throw error;
+    if (!(error instanceof RunawayHandler)) throw error;
     return await replayStray(file, flags, error, context);
   }
   terminal.settle();
@@ -117,7 +120,7 @@ function outcomeOf({ of, same, difference, failure, digest, recorded }: ReplayRe
 async function replayStray(
   file: string,
   flags: ReplayFlags,
-  error: StrayHandler,
+  error: RunawayHandler,
   { terminal }: CommandContext,
 ): Promise<ExitCode> {
   const run = strayReport(error, { scenario: file, seed: '?', settings: {} }, fileLines(file).reproduce);

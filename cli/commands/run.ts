@@ -1,25 +1,25 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { SeedOutcome } from '../../search/index.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
-import { strayReport } from '../../node/pool/runaway-report.js';
+import { seedsFrom } from '../../node/campaign/seeds.js';
+import { standardInput } from '../../node/files/text-pieces.js';
+import { withPlantedBug } from '../../node/loading/planted-bug.js';
 import type { Job, JobResults } from '../../node/pool/jobs.js';
-import { BUG_HELP, withPlantedBug } from '../bug-option.js';
-import { HISTORY_ENDINGS, seedOption, seedsOption, settingOption } from '../options.js';
-import type { Settings } from '../../scenarios/index.js';
 import type { ExperimentRunReport, StrayReport, RunReport, SeedsReport } from '../../report/json/reports.js';
 import { commandLine } from '../../report/reproduce.js';
 import { experimentScreen } from '../../report/text/experiment-screen.js';
-import { strayScreen } from '../../report/text/runaway-screen.js';
 import { copyLines, counted, widthOf, wrapped } from '../../report/text/layout.js';
-import { RunProgress } from '../run-progress.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import { runScreen } from '../../report/text/run-screen.js';
-import { seedsFrom } from '../../node/campaign/seeds.js';
-import { standardInput } from '../../node/files/text-pieces.js';
+import { strayScreen } from '../../report/text/runaway-screen.js';
+import type { Settings } from '../../scenarios/index.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
+import type { SeedOutcome } from '../../search/index.js';
+import { taskOptions, type CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
 import { rememberRun } from '../latest-failure.js';
+import { BUG_HELP, HISTORY_ENDINGS, seedOption, seedsOption, settingOption } from '../options.js';
+import { RunProgress } from '../run-progress.js';
+import { strayReport } from '../runaway-report.js';
 
 interface RunFlags {
   readonly seed: string;
@@ -43,7 +43,9 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
   program
     .command('run')
     .summary('run a scenario and check the result')
-    .description('Runs a scenario from the catalogue, or from a .yaml, .ts or .js file, and checks its invariants and its history.')
+    .description(
+      'Runs a scenario from the catalogue, or from a .yaml, .ts or .js file, and checks its invariants and its history.',
+    )
     .argument('<scenario>', 'a name (see `splitbrain list`), a file, or - for YAML on standard input')
     .option('-s, --seed <seed>', 'seed for all random choices: a number or any string', seedOption, '1')
     .option('-n, --seeds <n>', 'run this many seeds, starting from --seed', seedsOption)
@@ -105,7 +107,7 @@ async function runOne(
   };
   const progress = new RunProgress(target, terminal, json === true);
   const ended = await pool
-    .run(job, (...soFar) => progress.look(...soFar))
+    .submit(job, { onProgress: (...soFar) => progress.update(...soFar) })
     .catch((error: unknown) =>
       strayReport(error, { scenario: target, ...given }, commandLine('run', target, seed, settings, bug, flags.online)),
     );
@@ -134,28 +136,25 @@ export function publicReport(report: JobResults['run'] | StrayReport): object {
   return rest;
 }
 
-const BATCH = 4;
-const THREADS = 2;
 const SHOWN_MAX = 10;
 
 async function runMany(target: string, flags: RunFlags, count: number, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
   if (target === '-')
-    throw new UsageError(
-      'option',
-      '--seeds cannot read its scenario from standard input: pass a name or a file',
-    );
+    throw new UsageError('option', '--seeds cannot read its scenario from standard input: pass a name or a file');
   for (const option of ['slowest', 'trace', 'history', 'evidence', 'html'] as const) {
     if (flags[option] !== undefined)
       throw new UsageError('option', `--${option} applies to a single run, but --seeds asks for ${count}`);
   }
-  const outcomes = await runSeeds(target, flags, seedsFrom(flags.seed, count), context);
-  terminal.settle();
+  const { bug, online } = flags;
+  const { runSeeds } = await import('../../node/campaign/run-seeds.js');
+  const job = { target, settings: flags.set ?? {}, ...(bug !== undefined && { bug }), ...(online && { online }) };
+  const outcomes = await runSeeds({ ...job, seeds: seedsFrom(flags.seed, count) }, taskOptions(context));
   const failures = outcomes.filter(({ verdict }) => verdict === 'violation');
   const undecided = outcomes.filter(({ verdict }) => verdict === 'undecided').length;
   const repro = failures[0]?.repro;
   if (repro) await rememberRun(repro);
-  const { bug } = flags;
+
   const report: SeedsReport = {
     kind: 'seeds',
     scenario: target,
@@ -167,39 +166,6 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   };
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, flags, context));
   return failures.length > 0 ? EXIT.violation : undecided > 0 ? EXIT.undecided : EXIT.ok;
-}
-
-async function runSeeds(
-  target: string,
-  flags: RunFlags,
-  seeds: readonly string[],
-  { pool, terminal }: CommandContext,
-): Promise<SeedOutcome[]> {
-  const outcomes: SeedOutcome[] = [];
-  const { bug, online } = flags;
-  const given = { ...(bug === undefined ? {} : { bug }), ...(online === undefined ? {} : { online }) };
-  let next = 0;
-  let finished = 0;
-  const work = async (): Promise<void> => {
-    while (next < seeds.length) {
-      const from = next;
-      next = Math.min(from + BATCH, seeds.length);
-      const batch = seeds.slice(from, next);
-      const found = await pool.run({
-        kind: 'seeds',
-        target,
-        settings: flags.set ?? {},
-        seeds: batch,
-        swarm: false,
-        ...given,
-      });
-      found.forEach((outcome, i) => (outcomes[from + i] = outcome));
-      finished += found.length;
-      terminal.progress(`${target}   ${finished} of ${seeds.length} seeds`);
-    }
-  };
-  await Promise.all(Array.from({ length: THREADS }, work));
-  return outcomes;
 }
 
 function publicOutcome({

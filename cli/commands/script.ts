@@ -1,15 +1,15 @@
 import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../engine/errors.js';
-import { ACTIONS, MESSAGES } from '../../scenarios/script/actions.js';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
 import { readText, writeWhole } from '../../node/files/files.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
 import { coverageLines } from '../../report/text/coverage-lines.js';
 import { counted } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../../report/text/terminal.js';
+import { ACTIONS, MESSAGES } from '../../scenarios/script/actions.js';
+import type { CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
 
 interface ScriptFlags {
   readonly update?: boolean;
@@ -47,7 +47,7 @@ async function runScripts(
   const outputs = { ...(trace && { traceFile: trace }), ...(html && { htmlFile: html }) };
   const scripts: ScriptReport[] = [];
   for (const file of files) {
-    const report = await pool.run({ kind: 'script', file, ...outputs });
+    const report = await pool.submit({ kind: 'script', file, ...outputs });
     const isNew = update && report.text !== readText(file);
     if (isNew) writeWhole(file, [report.text]);
     if (!json) terminal.out(update ? updateLine(file, isNew, terminal) : screen(report, terminal));
@@ -76,9 +76,12 @@ function actions(): string {
     return [whole.trimEnd(), `  ${' '.repeat(COLUMN)}  ${says}`];
   });
   const messages = `MESSAGE is one of: ${MESSAGES}`;
-  return ['Actions:', ...lines, messages, 'Prefix an action with `quietly` to print only role changes and replies.'].join(
-    '\n',
-  );
+  return [
+    'Actions:',
+    ...lines,
+    messages,
+    'Prefix an action with `quietly` to print only role changes and replies.',
+  ].join('\n');
 }
 
 function updateLine(file: string, isNew: boolean, terminal: Terminal): string {

@@ -1,18 +1,13 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
-import { whyItFails } from '../../node/campaign/explaining.js';
-import { checkOutputs, readText } from '../../node/files/files.js';
-import { countOption, workersOption } from '../options.js';
-import { shrunkName, writeAside, writeRepro } from '../../node/campaign/repro-files.js';
-import type { ShrinkReport } from '../../report/json/reports.js';
-import { runScreen, withoutCauses } from '../../report/text/run-screen.js';
+import { SHRINK_RUNS } from '../../node/defaults.js';
 import { shrunkLine } from '../../report/text/fuzz-screen.js';
-import { label, widthOf } from '../../report/text/layout.js';
-import { SHRINK_RUNS, shrinkOnWorkers, whyNotSmaller } from '../../node/campaign/shrinking.js';
-import { checkTestName, writeTest } from '../../node/files/test-file.js';
+import { label } from '../../report/text/layout.js';
+import { taskOptions, type CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure, rememberFailure } from '../latest-failure.js';
+import { countOption, workersOption } from '../options.js';
+import { briefExplanation, printRepro } from '../print-failure.js';
 
 interface ShrinkFlags {
   readonly out?: string;
@@ -35,7 +30,7 @@ export function addShrink(program: Command, context: CommandContext, done: (code
     .option('-o, --out <file>', 'output file (default: next to the input, with -small added to its name)')
     .option('--test <file>', 'also write the failure as a vitest test, e.g. store.test.ts')
     .option('-n, --runs <n>', 'maximum number of runs', countOption, SHRINK_RUNS)
-    .option('-w, --workers <n>', 'threads', workersOption, availableParallelism())
+    .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--yaml', 'write commented YAML (implied if the output file ends in .yaml)')
     .option('--json', 'print the result as JSON')
     .addHelpText(
@@ -51,37 +46,17 @@ Examples:
 }
 
 async function shrinkFile(file: string, flags: ShrinkFlags, context: CommandContext): Promise<ExitCode> {
-  const { terminal, pool, interrupted } = context;
-  const wanted = flags.out ?? shrunkName(file, flags.yaml === true ? '.yaml' : undefined);
-  // A repro that is already minimized only needs to be written as a test.
-  const isSmall = flags.test !== undefined && wanted === file;
-  checkOutputs([isSmall ? undefined : wanted, flags.test], [file]);
-  if (flags.test !== undefined) checkTestName(flags.test);
-  const { readRepro } = await import('../../search/index.js');
-  const before = readRepro(readText(file), file);
-  const small = await shrinkOnWorkers(before, { runsMax: isSmall ? 1 : flags.runs, workers: flags.workers }, context);
-  if (small === null) throw await whyNotSmaller(file, before, context);
-  const { repro, faults, operations, runs } = small;
-  // Overwrite a file only if the user named it.
-  const out = isSmall || flags.out !== undefined ? wanted : writeAside(wanted, repro);
-  if (flags.out !== undefined && !isSmall) writeRepro(out, repro);
-  rememberFailure(out);
-  if (flags.test !== undefined) await writeTest(flags.test, repro);
-  const test = flags.test === undefined ? {} : { test: flags.test };
-  const property = repro.property ?? null;
-  const report: ShrinkReport = { repro: out, of: file, ...test, property, faults, operations, runs };
-  if (flags.json === true) terminal.out(JSON.stringify(report, null, 2));
+  const { terminal, signal } = context;
+  const { json, workers, ...options } = flags;
+  const { shrink } = await import('../../node/campaign/shrink.js');
+  const { interrupted, ...report } = await shrink(file, { ...options, ...taskOptions(context, workers) });
+  rememberFailure(report.repro);
+  if (json === true) terminal.out(JSON.stringify(report, null, 2));
   else {
-    const { run } = await pool.run({
-      kind: 'replay',
-      file: out,
-      colour: terminal.colour,
-      columns: widthOf(terminal, 4),
-    });
-    terminal.out(`${runScreen(withoutCauses(run), terminal)}\n`);
-    if (!isSmall) terminal.out(`${shrunkLine(small, file, terminal)}\n`);
-    if (flags.test !== undefined) terminal.out(`${label('wrote', flags.test, terminal)}\n`);
-    if (!interrupted()) terminal.out((await whyItFails(out, flags.workers, context)).trimEnd());
+    await printRepro(report.repro, true, context);
+    if (report.repro !== file) terminal.out(`${shrunkLine(report, file, terminal)}\n`);
+    if (report.test !== undefined) terminal.out(`${label('wrote', report.test, terminal)}\n`);
+    if (!interrupted) terminal.out((await briefExplanation(report.repro, workers, context)).trimEnd());
   }
-  return interrupted() ? EXIT.interrupted : EXIT.ok;
+  return signal.aborted ? EXIT.interrupted : EXIT.ok;
 }

@@ -1,16 +1,18 @@
-import type { Study } from '../../node/study/plan.js';
+import { METRICS, type Summed } from '../../node/study/results.js';
+import type { StudyResult } from '../../node/study/run-study.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import { estimateText } from '../../report/html/estimate.js';
 import type { FigureTable } from '../../report/html/figures.js';
-import { METRICS, type Summed } from '../../node/study/results.js';
-import type { StudyDone } from '../../node/study/run-study.js';
 import { aligned, roundText } from '../../report/text/layout.js';
 
 /** Formats a study's results: one line per configuration, then any experiment metrics that are out of tolerance. */
-export function studyScreen({ name, seeds }: Study, { summed, figures, resumed, files }: StudyDone): string {
+export function studyScreen({ name, seeds, scenarios, experiments, resumed, files, interrupted }: StudyResult): string {
   const again = resumed === 0 ? '' : `, ${resumed} runs reused`;
-  const end = files === null ? '  interrupted: repeat the command to resume' : `  wrote  ${files.join(', ')}`;
-  const tables = [summed.length === 0 ? [] : metricLines(summed), figures.length === 0 ? [] : figureLines(figures)];
+  const end = interrupted ? '  interrupted: repeat the command to resume' : `  wrote  ${files.join(', ')}`;
+  const tables = [
+    scenarios.length === 0 ? [] : metricLines(scenarios),
+    experiments.length === 0 ? [] : figureLines(experiments),
+  ];
   const body = tables.filter((lines) => lines.length > 0).flatMap((lines) => ['', ...lines]);
   return [`${name}   ${seeds} seeds each${again}`, ...body, '', end].join('\n');
 }

@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
-import type { CommandContext } from '../../node/context.js';
+import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { readText, shown } from '../../node/files/files.js';
 
 interface StudyFlags {
   readonly out?: string;
@@ -32,15 +31,11 @@ Example, published.yaml:
   seeds: 5`,
     )
     .action(async (file: string, flags: StudyFlags) => {
-      const { readStudy } = await import('../../node/study/plan.js');
       const { runStudy } = await import('../../node/study/run-study.js');
       const { studyScreen } = await import('./study-screen.js');
-      const text = readText(file);
-      const study = readStudy(text, shown(file));
-      const folder = flags.out ?? file.replace(/\.\w+$/, '');
-      const results = await runStudy(study, text, folder === file ? `${file}-results` : folder, context);
-      terminal.out(studyScreen(study, results));
-      const holds = results.figures.every(({ rows }) => rows.every((row) => row.holds));
-      done(results.files === null ? EXIT.interrupted : holds ? EXIT.ok : EXIT.violation);
+      const result = await runStudy(file, { ...flags, ...taskOptions(context) });
+      terminal.out(studyScreen(result));
+      const holds = result.experiments.every(({ rows }) => rows.every((row) => row.holds));
+      done(result.interrupted ? EXIT.interrupted : holds ? EXIT.ok : EXIT.violation);
     });
 }

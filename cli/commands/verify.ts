@@ -1,15 +1,15 @@
 import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
-import type { CommandContext } from '../../node/context.js';
-import { EXIT, type ExitCode } from '../exit.js';
-import { seedOption, seedsOption, settingOption } from '../options.js';
-import type { Settings } from '../../scenarios/index.js';
-import { BUG_HELP, withPlantedBug } from '../bug-option.js';
-import { StrayHandler } from '../../node/pool/pool.js';
-import type { VerifyReport } from '../../report/json/reports.js';
-import { legibleReport } from '../../report/text/legible-report.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
 import { standardInput } from '../../node/files/text-pieces.js';
+import { withPlantedBug } from '../../node/loading/planted-bug.js';
+import { RunawayHandler } from '../../node/pool/executor.js';
+import type { VerifyReport } from '../../report/json/reports.js';
+import { legibleReport } from '../../report/text/legible-report.js';
+import type { Settings } from '../../scenarios/index.js';
+import type { CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
+import { BUG_HELP, seedOption, seedsOption, settingOption } from '../options.js';
 
 interface VerifyFlags {
   readonly seed: string;
@@ -47,7 +47,7 @@ Examples:
       const source = target === '-' ? { source: (await standardInput()).join('') } : {};
       const seeds = flags.seeds === 1 ? [flags.seed] : seedsFrom(flags.seed, flags.seeds);
       for (const seed of seeds) {
-        const watched = pool.run({ kind: 'verify', target, ...source, settings: flags.set ?? {}, seed, ...bug });
+        const watched = pool.submit({ kind: 'verify', target, ...source, settings: flags.set ?? {}, seed, ...bug });
         reports.push(await watched.catch((error: unknown) => strayVerify(error, target, seed)));
         terminal.progress(`${target}   ${reports.length} of ${flags.seeds} seeds`);
       }
@@ -68,6 +68,6 @@ Examples:
 }
 
 function strayVerify(error: unknown, scenario: string, seed: string): VerifyReport {
-  if (!(error instanceof StrayHandler)) throw error;
+  if (!(error instanceof RunawayHandler)) throw error;
   return { scenario, seed, digest: null, events: 0, same: false, difference: error.message };
 }

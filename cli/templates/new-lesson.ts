@@ -8,11 +8,11 @@ export function lessonToStart(name: string): string {
 \`\`\`step
 scenario: raft/happy-path
 seed: 1
-until: became-leader        # a time (1.5 s), or words of an event; "before …" stops right before it
+until: became-leader        # a time (1.5 s), or text from an event; "before …" stops just before it
 focus: cluster              # nodes and panels: cluster, messages, clients, state, event
 \`\`\`
 
-Say here what there is to see, in a few sentences.
+Describe what the reader should notice, in a few sentences.
 
 ## Ask
 
@@ -20,9 +20,9 @@ Say here what there is to see, in a few sentences.
 until: 1 s
 question: The leader is about to crash. What will happen?
 answers:
-  Nothing works any more: Three of five servers are enough.
-  Another server leads soon: Right. The others notice that they hear nothing.
-right: Another server leads soon
+  The cluster stops working: No. Three of the five servers are enough.
+  Another server takes over: Right. The followers time out and hold an election.
+right: Another server takes over
 \`\`\`
 
 ## Let them try
@@ -33,7 +33,7 @@ try: Crash the leader.
 check: { hand: crash, then: became-leader }
 solution:
   - { do: crash, whom: n1 }
-done: Say here what there is to see now, and what follows from it.
+done: Describe what has changed, and what the reader should conclude.
 \`\`\`
 `;
 }

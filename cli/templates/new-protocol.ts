@@ -15,13 +15,13 @@ export function newProtocolFiles(name: string): Readonly<Record<string, string>>
 function protocolFile(name: string, camel: string, shape: string): string {
   return `import { defineProtocol, invariant, type Invariant, type Node, type NodeId, type RequestRef } from 'splitbrain';
 
-/** A register that one node keeps; the others pass requests on to it. */
+/** A register stored on one node, the keeper. The other nodes forward requests to it. */
 export interface ${shape} {
   durable: { value: number | null; version: number };
   messages: {
     Read: { ref: RequestRef<${shape}> };
     Write: { ref: RequestRef<${shape}>; value: number };
-    /** Names its request by \`ref\`. Own numbers would begin at 1 again after a crash, and a late answer could count for a newer request. */
+    /** Identifies its request by \`ref\`. A counter would restart after a crash, so a late reply could match a newer request. */
     Answer: { ref: RequestRef<${shape}>; value: number | null };
   };
   requests: {
@@ -33,12 +33,12 @@ export interface ${shape} {
 const keeper = (node: Node<${shape}>): NodeId => node.members[0]!;
 
 /**
- * Versions only grow, also across crashes. \`synced\` is the part of \`durable\` that has reached the disk. A crash may lose the
- * rest, but no other node knows of that yet.
+ * Versions never decrease, even across crashes. \`synced\` is the part of \`durable\` that has reached the disk. A crash may lose the
+ * rest, but no other node has seen that part yet.
  */
 const versionsGrow: Invariant<${shape}> = invariant({
   name: 'Versions Grow',
-  says: 'The keeper never forgets a write that is on its disk.',
+  says: 'The keeper never forgets a write that has reached its disk.',
   memory: () => ({ seen: new Map<string, number>() }),
   afterStep({ seen }, node) {
     const before = seen.get(node.id) ?? 0;
@@ -50,7 +50,7 @@ const versionsGrow: Invariant<${shape}> = invariant({
 
 export const ${camel} = defineProtocol<${shape}>({
   name: '${name}',
-  summary: 'A register kept by the first node',
+  summary: 'A register stored on the first node',
   durable: () => ({ value: null, version: 0 }),
   onMessage: {
     Read(node, { ref }, from) {
@@ -65,7 +65,7 @@ export const ${camel} = defineProtocol<${shape}>({
       node.reply(ref, value);
     },
   },
-  // The arguments of each request, as above: scenarios are checked by them.
+  // The argument types again, for validating scenarios at run time.
   requests: { read: { key: 'string' }, write: { key: 'string', value: 'number' } },
   onRequest: {
     read(node, { ref }) {
@@ -89,16 +89,16 @@ import { ${camel} } from './protocol.js';
 export const scenario = defineScenario({
   protocol: ${camel},
   name: '${name}',
-  summary: 'The keeper crashes and comes back, messages get lost: no write is lost.',
+  summary: 'No write is lost when the keeper restarts and the network drops messages.',
   nodes: 3,
   until: '10s',
   network: { latency: { uniform: ['1ms', '10ms'] }, loss: 0.01 },
   clients: { count: 3, operations: [{ request: 'read' }, { request: 'write' }], target: 'random', stop: '9s' },
-  faults: [{ do: 'crash', whom: 'n1', at: '3s', for: '500ms' }],
+  faults: [{ do: 'crash', target: 'n1', at: '3s', for: '500ms' }],
   check: { consistency: 'linearizable', model: 'kv' },
   progress: '2s',
-  // What \`splitbrain fuzz\` may add; with \`disk\`, a crash may lose writes that are not on the disk yet. Messages are never doubled: a write
-  // that arrives twice is applied twice.
+  // The faults that \`splitbrain fuzz\` may inject. With \`disk\`, a crash can lose writes that have not been synced.
+  // Duplicates are off, because this protocol would apply a duplicated write twice.
   swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], disk: true, duplicates: false },
 });
 `;
@@ -107,14 +107,14 @@ export const scenario = defineScenario({
 const TEST_FILE = `import { testScenario } from 'splitbrain/vitest';
 import { scenario } from './scenario.js';
 
-// A hundred seeds, each with faults of its own. A failure is shown at its smallest.
+// Runs 100 seeds, each with different faults, and shrinks any failure.
 testScenario(scenario);
 `;
 
 function readmeFile(name: string): string {
   return `# ${name}
 
-A register that the first node keeps; the others pass requests on to it.
+A register stored on the first node. The other nodes forward requests to it.
 
     npx splitbrain run ${name}/scenario.ts
     npx splitbrain fuzz ${name}/scenario.ts
@@ -123,7 +123,7 @@ A register that the first node keeps; the others pass requests on to it.
 
 | step | where | checked by |
 | --- | --- | --- |
-| a write is kept before it is answered | \`onMessage.Write\` | the invariant Versions Grow, linearizability |
-| requests to other nodes are passed on | \`onRequest\` | linearizability |
+| a write is stored before it is acknowledged | \`onMessage.Write\` | the invariant Versions Grow, linearizability |
+| other nodes forward their requests | \`onRequest\` | linearizability |
 `;
 }

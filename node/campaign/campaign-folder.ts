@@ -1,16 +1,15 @@
 import { FileProblem } from '../files/files.js';
-import type { Terminal } from '../../report/text/terminal.js';
 
 /**
  * A campaign's output folder. If the disk is full or the folder has become read-only, the campaign continues: each kind
  * of error is logged once, and later writes are still attempted.
  */
 export class CampaignFolder {
-  private readonly told = new Set<string>();
+  private readonly reasons = new Set<string>();
 
   constructor(
     readonly path: string,
-    private readonly terminal: Pick<Terminal, 'err'>,
+    private readonly log: (text: string) => void,
   ) {}
 
   /** @returns the reason why the write failed, or undefined if it succeeded */
@@ -21,16 +20,17 @@ export class CampaignFolder {
     } catch (error) {
       if (!(error instanceof FileProblem)) throw error;
       const { reason } = error;
-      if (!this.told.has(reason)) {
-        this.terminal.err(`splitbrain: cannot write to ${this.path}: ${reason}`);
-        this.terminal.err('  the campaign continues; its report will show how to reproduce each failure');
+      if (!this.reasons.has(reason)) {
+        this.log(`splitbrain: cannot write to ${this.path}: ${reason}`);
+        this.log('  the campaign continues; its report will show how to reproduce each failure');
       }
-      this.told.add(reason);
+      this.reasons.add(reason);
       return reason;
     }
   }
 
-  get isComplete(): boolean {
-    return this.told.size === 0;
+  /** The distinct reasons why writes have failed. */
+  get writeErrors(): readonly string[] {
+    return [...this.reasons];
   }
 }

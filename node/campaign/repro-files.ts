@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import type { Repro, SeedOutcome } from '../../search/index.js';
 import { reproText } from '../../search/repro/repro-text.js';
 import { reproYaml } from '../../search/repro/repro-yaml.js';
+import { isYaml, readText, writeNew, writeWhole } from '../files/files.js';
 import type { CampaignFolder } from './campaign-folder.js';
-import { isYaml, writeNew, writeWhole } from '../files/files.js';
 
 export interface SavedFailure extends SeedOutcome {
   readonly file: string;
@@ -55,6 +55,13 @@ export function writeAside(file: string, repro: Repro): string {
     // Check again after a failed write: a concurrent run of the same campaign may have just written the same file.
     if (contentOf(name) === text || writeNew(name, text) || contentOf(name) === text) return name;
   }
+}
+
+/** @throws UsageError if the file is not a valid repro */
+export async function readReproFile(file: string): Promise<Repro> {
+  // The schema is slow to load, and a campaign without failures never needs it.
+  const { readRepro } = await import('../../search/index.js');
+  return readRepro(readText(file), file);
 }
 
 /** Writes a repro as YAML if the file name ends in `.yaml`, and as JSON otherwise. */

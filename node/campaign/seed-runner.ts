@@ -1,9 +1,9 @@
-import type { SeedOutcome } from '../../search/index.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
-import type { CampaignKey } from './campaign-key.js';
-import type { CommandContext } from '../context.js';
-import { GreedyHandler, OutOfMemory, StrayHandler, WorkerFailure } from '../pool/pool.js';
+import type { SeedOutcome } from '../../search/index.js';
 import { withSourcePlaces } from '../loading/source-locations.js';
+import { isWorkerLost, RunawayHandler, WorkerFailure, type OutOfMemory } from '../pool/executor.js';
+import type { Task } from '../task.js';
+import type { CampaignKey } from './campaign-key.js';
 
 /** If this many seeds crash their worker, the problem is not specific to a seed, and the campaign stops. */
 const UNRUNNABLE_MAX = 5;
@@ -18,11 +18,11 @@ export class SeedRunner {
   /** Seeds during which a worker died. Earlier seeds may be to blame, so each suspect is retried in a fresh worker. */
   private readonly suspects = new Set<string>();
   private unrunnable = 0;
-  private hasToldOfLeak = false;
+  private hasWarnedOfLeak = false;
 
   constructor(
     private readonly key: CampaignKey,
-    private readonly context: CommandContext,
+    private readonly task: Task,
   ) {}
 
   /** Returns the outcomes for a prefix of `seeds`. */
@@ -37,34 +37,33 @@ export class SeedRunner {
     const given = { settings, ...(bug === undefined ? {} : { bug }) };
     const job = { kind: 'seeds', target: this.key.scenario, seeds: some, swarm: true, ...given } as const;
     try {
-      const outcomes = await this.context.pool.run(job, undefined, isAlone);
+      const outcomes = await this.task.executor.submit(job, { signal: this.task.signal, isolated: isAlone });
       if (isAlone && outcomes.length > 0) this.cleared(first);
       return outcomes;
     } catch (error) {
-      if (!(error instanceof StrayHandler || error instanceof OutOfMemory || error instanceof WorkerFailure))
-        throw error;
-      if (this.context.pool.isClosed) throw error;
+      if (!isWorkerLost(error)) throw error;
+
       // The batch's results died with the worker, so the earlier seeds are run again.
       const seed = some[error.seedIndex]!;
-      const isProven = this.suspects.has(seed) || (error instanceof StrayHandler && !(error instanceof GreedyHandler));
+      const isProven = this.suspects.has(seed) || (error instanceof RunawayHandler && !error.outOfMemory);
       if (!isProven) this.suspects.add(seed);
-      else if (error instanceof StrayHandler) await this.strayed(seed, error);
-      else this.failed(seed, error);
+      else if (error instanceof RunawayHandler) await this.recordRunaway(seed, error);
+      else this.recordCrash(seed, error);
       return this.run(seeds);
     }
   }
 
-  private async strayed(seed: string, error: StrayHandler): Promise<void> {
+  private async recordRunaway(seed: string, error: RunawayHandler): Promise<void> {
     const { scenario, settings, bug } = this.key;
     const { strayOutcome } = await import('../pool/runaway-seed.js');
     this.lost.set(seed, await strayOutcome(scenario, settings, seed, bug, error));
   }
 
-  private failed(seed: string, error: OutOfMemory | WorkerFailure): void {
+  private recordCrash(seed: string, error: OutOfMemory | WorkerFailure): void {
     if (++this.unrunnable === UNRUNNABLE_MAX) throw error;
     const isOurs = error instanceof WorkerFailure;
     if (isOurs)
-      this.context.terminal.err(
+      this.task.log(
         `splitbrain: internal error in seed ${seed}, please report it:\n${withSourcePlaces(error.stack ?? error.message)}`,
       );
     const message = isOurs ? `internal error: ${error.message}` : error.message;
@@ -75,9 +74,9 @@ export class SeedRunner {
   /** Records that a suspect ran normally in a fresh worker, which points to a memory leak across runs. */
   private cleared(seed: string): void {
     this.suspects.delete(seed);
-    if (this.hasToldOfLeak) return;
-    this.hasToldOfLeak = true;
-    this.context.terminal.err(
+    if (this.hasWarnedOfLeak) return;
+    this.hasWarnedOfLeak = true;
+    this.task.log(
       `splitbrain: a worker died in seed ${seed}, which passes in a fresh worker; the protocol may be leaking memory through a variable outside its nodes`,
     );
   }

@@ -1,8 +1,9 @@
-import type { ShrinkState } from '../../search/index.js';
 import { byCause } from '../../search/fuzz/causes.js';
-import type { CommandContext } from '../context.js';
+import type { ShrinkState } from '../../search/index.js';
+import { SHRINK_RUNS } from '../defaults.js';
+import type { Task } from '../task.js';
 import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js';
-import { nothingIfStray, SHRINK_RUNS, shrinkOnWorkers } from './shrinking.js';
+import { nothingIfStray, shrinkOnWorkers } from './shrink.js';
 
 export interface SmallFailure extends Omit<ShrinkState, 'repro'> {
   /** The path of the minimized repro. */
@@ -16,17 +17,14 @@ const CAUSES_MAX = 5;
 export async function shrinkFailures(
   failures: readonly SavedFailure[],
   repros: ReproFiles,
-  workers: number,
-  context: CommandContext,
+  task: Task,
 ): Promise<ReadonlyMap<SavedFailure, SmallFailure>> {
   const small = new Map<SavedFailure, SmallFailure>();
   // A failure without a digest comes from a run that never finished.
   const ended = failures.filter(({ digest }) => digest !== null);
   for (const [failure] of byCause(ended).slice(0, CAUSES_MAX)) {
-    if (failure.repro === null || context.interrupted()) continue;
-    const shrunk = await shrinkOnWorkers(failure.repro, { runsMax: SHRINK_RUNS, workers }, context).catch(
-      nothingIfStray,
-    );
+    if (failure.repro === null || task.signal.aborted) continue;
+    const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task).catch(nothingIfStray);
     if (shrunk === null) continue;
     const { file, unwritten } = repros.write(shrunkName(failure.file), shrunk.repro);
     if (unwritten === undefined) small.set(failure, { ...shrunk, repro: file });

@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
+import { gunzipped, isGzip } from './compression.js';
 import { checkSize, fileProblem, READ_MAX_BYTES } from './files.js';
 import { TextDecoding, type StrayBytes } from './text-decoding.js';
-import { gunzipped, isGzip } from './unpacked.js';
 
 /** The chunk size. Reading in chunks supports files larger than V8's longest string (512 MB). */
 const PIECE_BYTES = 1 << 20;

@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { packingOf, packingProblem, type Packing } from './compression.js';
 import { fileProblem } from './files.js';
 import { TextDecoding } from './text-decoding.js';
-import { packingOf, packingProblem, type Packing } from './unpacked.js';
 
 const PIECE_BYTES = 1 << 20;
 

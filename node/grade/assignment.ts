@@ -41,3 +41,11 @@ export type Finding =
   /** One minimized failure with its explanation. */
   | { readonly kind: 'explained'; readonly repro: Repro; readonly explanation: Explanation }
   | { readonly kind: 'done' };
+
+/** The collected results from a grading process. */
+export interface Findings {
+  /** The reason why the file could not be graded completely. */
+  readonly refused: string | null;
+  readonly goals: readonly GoalResult[];
+  readonly explained: Omit<Extract<Finding, { kind: 'explained' }>, 'kind'> | null;
+}

@@ -1,19 +1,11 @@
 import { fork, type ChildProcess } from 'node:child_process';
-import type { Assignment, Finding, GoalResult } from './assignment.js';
+import type { Assignment, Finding, Findings, GoalResult } from './assignment.js';
 import { HANG_MS, HEAP_MAX_MB, SILENCE_MS } from './limits.js';
-
-/** The collected results from a grading process. */
-export interface Findings {
-  /** The reason why the file could not be graded completely. */
-  readonly refused: string | null;
-  readonly goals: readonly GoalResult[];
-  readonly explained: Omit<Extract<Finding, { kind: 'explained' }>, 'kind'> | null;
-}
 
 const LOOK_EVERY_MS = 100;
 
 /** Grades a submission in its own process. Resolves to null if it is cancelled first. */
-export function judgeApart(assignment: Assignment, interrupted: () => boolean): Promise<Findings | null> {
+export function gradeInProcess(assignment: Assignment, interrupted: () => boolean): Promise<Findings | null> {
   const found = { refused: null as string | null, goals: [] as GoalResult[], explained: null as Findings['explained'] };
   const child = studentProcess();
   return new Promise((resolve, reject) => {
@@ -36,7 +28,11 @@ export function judgeApart(assignment: Assignment, interrupted: () => boolean): 
       })
       .on('exit', (code, signal) => {
         const how = signal ?? `status ${code}`;
-        end(interrupted() ? null : { ...found, refused: `crashed its process (${how}), possibly by running out of memory` });
+        end(
+          interrupted()
+            ? null
+            : { ...found, refused: `crashed its process (${how}), possibly by running out of memory` },
+        );
       })
       .on('message', (finding: Finding) => {
         heard = performance.now();

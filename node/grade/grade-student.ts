@@ -1,33 +1,34 @@
 import { UsageError } from '../../engine/errors.js';
+import { tellingGoal } from '../../report/decisive-goal.js';
 import { DETERMINISM } from '../../search/fuzz/determinism.js';
 import type { SeedOutcome } from '../../search/index.js';
-import type { CommandContext } from '../context.js';
-import { explained, QUICK_EVENTS } from '../campaign/explaining.js';
-import { OutOfMemory, StrayHandler, WorkerFailure, type Pool } from '../pool/pool.js';
-import { SHRINK_RUNS, shrinkOnWorkers } from '../campaign/shrinking.js';
+import { explainRepro, QUICK_EVENTS } from '../campaign/explain.js';
+import { shrinkOnWorkers } from '../campaign/shrink.js';
+import { SHRINK_RUNS } from '../defaults.js';
+import { isWorkerLost, RunawayHandler, WorkerFailure, type Executor } from '../pool/executor.js';
+import type { Task } from '../task.js';
 import type { Assignment, Finding, GoalFile, GoalResult, Miss } from './assignment.js';
-import { tellingGoal } from '../../report/decisive-goal.js';
 
 const BATCH = 10;
 
 /** Grades one submission: runs every goal with every seed, then shrinks and explains one failure. */
-export async function judgeStudent(
+export async function gradeSubmission(
   { file, goals, seeds }: Assignment,
-  context: CommandContext,
-  tell: (finding: Finding) => void,
+  task: Task,
+  send: (finding: Finding) => void,
 ): Promise<void> {
-  const { pool } = context;
-  const why = await pool.run({ kind: 'submission', file }).catch(refusal);
-  if (why !== null) return tell({ kind: 'refused', why });
+  const { executor } = task;
+  const why = await executor.submit({ kind: 'submission', file }).catch(refusal);
+  if (why !== null) return send({ kind: 'refused', why });
   const results: GoalResult[] = [];
   for (const goal of goals) {
-    const judged = await judgeGoal(goal, seeds, pool);
-    if ('refused' in judged) return tell({ kind: 'refused', why: judged.refused });
+    const judged = await judgeGoal(goal, seeds, executor);
+    if ('refused' in judged) return send({ kind: 'refused', why: judged.refused });
     results.push(judged);
-    tell({ kind: 'goal', result: judged });
+    send({ kind: 'goal', result: judged });
   }
   const repro = tellingGoal(results)?.first?.repro;
-  if (repro) await explain(repro, context, tell);
+  if (repro) await explain(repro, task, send);
 }
 
 /** Node's error when a submission violates the permissions of the grading process. */
@@ -36,30 +37,29 @@ const RESTRICTED = /it threw Error: Access to this API has been restricted.*/;
 /** Converts a job's error into the reason why the submission cannot be graded. */
 function refusal(error: unknown): string {
   if (error instanceof UsageError)
-    return error.message.replace(RESTRICTED, 'it writes a file or starts a program, which submissions are not allowed to do');
+    return error.message.replace(
+      RESTRICTED,
+      'it writes a file or starts a program, which submissions are not allowed to do',
+    );
   if (error instanceof WorkerFailure) return `crashes the grader: ${error.message}`;
   throw error;
 }
 
 /** Ignores a run that kills its worker, since the goal results already report it. */
 function nothingIfLost(error: unknown): null {
-  if (isLost(error) || error instanceof UsageError) return null;
+  if (isWorkerLost(error) || error instanceof UsageError) return null;
   throw error;
-}
-
-function isLost(error: unknown): error is StrayHandler | OutOfMemory | WorkerFailure {
-  return error instanceof StrayHandler || error instanceof OutOfMemory || error instanceof WorkerFailure;
 }
 
 async function judgeGoal(
   goal: GoalFile,
   seeds: readonly string[],
-  pool: Pool,
+  executor: Executor,
 ): Promise<GoalResult | { readonly refused: string }> {
-  const { outcomes, lost } = await outcomesOf(goal.scenario, seeds, pool);
+  const { outcomes, lost } = await outcomesOf(goal.scenario, seeds, executor);
   const missed = outcomes.filter(({ verdict }) => verdict !== 'ok').map(missOf);
   if (lost !== null) return { ...goal, runs: outcomes.length + 1, missed: missed.length + 1, first: missed[0] ?? lost };
-  const refused = await dependence(goal.scenario, outcomes.at(-1)!, pool);
+  const refused = await dependence(goal.scenario, outcomes.at(-1)!, executor);
   if (refused !== null) return { refused };
   return { ...goal, runs: outcomes.length, missed: missed.length, first: missed[0] ?? null };
 }
@@ -68,11 +68,11 @@ async function judgeGoal(
  * Detects state outside the nodes. With such state, a seed runs differently alone than after other seeds, and nodes can
  * learn things without messages. Side effects that do not change the run, such as debug output, are allowed.
  */
-async function dependence(target: string, { seed, digest }: SeedOutcome, pool: Pool): Promise<string | null> {
+async function dependence(target: string, { seed, digest }: SeedOutcome, executor: Executor): Promise<string | null> {
   const given = { target, settings: {}, seed };
-  const alone = await pool.run({ kind: 'run', ...given, colour: false, columns: 80 }).catch(nothingIfLost);
+  const alone = await executor.submit({ kind: 'run', ...given, colour: false, columns: 80 }).catch(nothingIfLost);
   if (alone?.kind !== 'scenario' || alone.digest === digest) return null;
-  const found = await pool.run({ kind: 'verify', ...given }).catch(nothingIfLost);
+  const found = await executor.submit({ kind: 'verify', ...given }).catch(nothingIfLost);
   if (found?.rule === DETERMINISM && !found.difference!.startsWith('console')) return found.difference;
   return 'keeps state outside its nodes, in a module-level variable, so each run affects the next';
 }
@@ -92,10 +92,10 @@ interface Outcomes {
 /**
  * Runs seeds until one fails to finish. The remaining seeds are skipped, since they would probably take just as long.
  */
-async function outcomesOf(target: string, seeds: readonly string[], pool: Pool): Promise<Outcomes> {
+async function outcomesOf(target: string, seeds: readonly string[], executor: Executor): Promise<Outcomes> {
   const outcomes: SeedOutcome[] = [];
   for (let from = 0; from < seeds.length; from += BATCH) {
-    const batch = await batchOf(target, seeds.slice(from, from + BATCH), pool);
+    const batch = await batchOf(target, seeds.slice(from, from + BATCH), executor);
     const endless = batch.outcomes.findIndex(({ verdict }) => verdict === 'undecided');
     outcomes.push(...(endless === -1 ? batch.outcomes : batch.outcomes.slice(0, endless)));
     if (endless !== -1) return { outcomes, lost: missOf(batch.outcomes[endless]!) };
@@ -104,31 +104,28 @@ async function outcomesOf(target: string, seeds: readonly string[], pool: Pool):
   return { outcomes, lost: null };
 }
 
-async function batchOf(target: string, seeds: readonly string[], pool: Pool): Promise<Outcomes> {
+async function batchOf(target: string, seeds: readonly string[], executor: Executor): Promise<Outcomes> {
   if (seeds.length === 0) return { outcomes: [], lost: null };
   try {
-    return { outcomes: await pool.run({ kind: 'seeds', target, settings: {}, seeds, swarm: false }), lost: null };
+    return {
+      outcomes: await executor.submit({ kind: 'seeds', target, settings: {}, seeds, swarm: false }),
+      lost: null,
+    };
   } catch (error) {
-    if (!isLost(error) && !(error instanceof UsageError)) throw error;
-    const at = isLost(error) ? error.seedIndex : 0;
-    const property = error instanceof StrayHandler ? error.property : null;
+    if (!isWorkerLost(error) && !(error instanceof UsageError)) throw error;
+    const at = isWorkerLost(error) ? error.seedIndex : 0;
+    const property = error instanceof RunawayHandler ? error.property : null;
     const lost = { seed: seeds[at]!, property, message: error.message, repro: null };
     // The batch's results died with the worker, so the earlier seeds are run again.
-    const before = await batchOf(target, seeds.slice(0, at), pool);
+    const before = await batchOf(target, seeds.slice(0, at), executor);
     return { outcomes: before.outcomes, lost: before.lost ?? lost };
   }
 }
 
-async function explain(
-  found: NonNullable<Miss['repro']>,
-  context: CommandContext,
-  tell: (finding: Finding) => void,
-): Promise<void> {
-  // Use one worker, because the other cores are grading other submissions.
-  const workers = 1;
-  const small = await shrinkOnWorkers(found, { runsMax: SHRINK_RUNS, workers }, context).catch(nothingIfLost);
+async function explain(found: NonNullable<Miss['repro']>, task: Task, send: (finding: Finding) => void): Promise<void> {
+  const small = await shrinkOnWorkers(found, SHRINK_RUNS, task).catch(nothingIfLost);
   if (small === null) return;
-  const options = { workers, turningEventsMax: QUICK_EVENTS };
-  const explanation = await explained('', small.repro, options, context).catch(nothingIfLost);
-  if (explanation !== null) tell({ kind: 'explained', repro: small.repro, explanation });
+
+  const explanation = await explainRepro('', small.repro, QUICK_EVENTS, task).catch(nothingIfLost);
+  if (explanation !== null) send({ kind: 'explained', repro: small.repro, explanation });
 }

@@ -1,8 +1,7 @@
-import { Pool } from '../pool/pool.js';
-import { terminalOf } from '../terminal.js';
-import { GIVE_UP_MS, MEMORY_MAX } from './limits.js';
+import { runTask } from '../task.js';
 import type { Assignment, Finding } from './assignment.js';
-import { judgeStudent } from './grade-student.js';
+import { gradeSubmission } from './grade-student.js';
+import { GIVE_UP_MS, MEMORY_MAX } from './limits.js';
 
 /**
  * The entry point of the process that grades one submission, isolated from all others. It sends each result to its
@@ -10,9 +9,8 @@ import { judgeStudent } from './grade-student.js';
  */
 
 const LOOK_EVERY_MS = 250;
-const silent = { write: () => {} };
 
-function tell(finding: Finding): void {
+function send(finding: Finding): void {
   process.send!(finding);
 }
 
@@ -26,8 +24,8 @@ function watch(): void {
 
 function giveUp(why: string): void {
   clearInterval(watching);
-  tell({ kind: 'refused', why });
-  tell({ kind: 'done' });
+  send({ kind: 'refused', why });
+  send({ kind: 'done' });
 }
 
 const watching = setInterval(watch, LOOK_EVERY_MS);
@@ -35,10 +33,10 @@ const watching = setInterval(watch, LOOK_EVERY_MS);
 process.on('SIGINT', () => {});
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 process.on('message', (assignment: Assignment) => {
-  const terminal = terminalOf({ stdout: silent, stderr: silent, env: {} });
-  const context = { terminal, pool: new Pool(() => {}), interrupted: () => false };
-  judgeStudent(assignment, context, tell).then(
-    () => tell({ kind: 'done' }),
-    (error: unknown) => giveUp(`could not be graded because of an internal error in splitbrain: ${String((error as Error).stack)}`),
+  // Use one worker, because the other cores are grading other submissions.
+  runTask({ workers: 1 }, {}, (task) => gradeSubmission(assignment, task, send)).then(
+    () => send({ kind: 'done' }),
+    (error: unknown) =>
+      giveUp(`could not be graded because of an internal error in splitbrain: ${String((error as Error).stack)}`),
   );
 });

@@ -4,18 +4,18 @@ import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import { formatDuration } from '../../engine/time.js';
 import { readTrace, readTraceEvents } from '../../engine/trace/file.js';
-import { readRepro, type Repro } from '../../search/repro/repro.js';
+import { EXPORTS, isEmptyFor, type RunExport } from '../../report/exports/exports.js';
+import { buildRunModel } from '../../report/model/run-model.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
 import { choicesByKey, reproOfTrace } from '../../search/repro/repro-of-trace.js';
 import { reproText } from '../../search/repro/repro-text.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
-import { buildRunModel } from '../../report/model/run-model.js';
-import { EXPORTS, isEmptyFor, type RunExport } from '../../report/exports/exports.js';
-import type { CommandContext } from '../context.js';
+import { readRepro, type Repro } from '../../search/repro/repro.js';
 import { checkOutputs, readText, shown, writeWhole } from '../files/files.js';
 import { pngOf } from '../files/png.js';
-import { looksLikeRepro } from './replay-job.js';
 import { checkTestName, testFileOf, writeTest } from '../files/test-file.js';
 import { linesOf, TextPieces } from '../files/text-pieces.js';
+import type { Executor } from '../pool/executor.js';
+import { looksLikeRepro } from './replay-job.js';
 
 export interface ExportFlags {
   readonly to: string;
@@ -30,21 +30,30 @@ const FORMS = [...Object.keys(EXPORTS), 'png', ...WHOLE, 'test'];
 /** The base of the replay jobs for an export. Their text output is discarded. */
 const UNSEEN = { kind: 'replay', colour: false, columns: 100 } as const;
 
-/** Exports a trace or a repro. A repro is run first if the format needs its events. */
-export async function exportRun(file: string, flags: ExportFlags, context: CommandContext): Promise<void> {
+/**
+ * Exports a trace or a repro. A repro is run first if the format needs its events.
+ *
+ * @param print receives the output if there is no output file
+ */
+export async function exportRun(
+  file: string,
+  flags: ExportFlags,
+  executor: Executor,
+  print: (text: string) => void,
+): Promise<void> {
   const { to, out } = flags;
   checkFlags(flags);
   checkOutputs([out], [file]);
   const write = (text: string | readonly string[]): void => {
-    if (out === undefined) for (const piece of [text].flat()) context.terminal.out(piece.trimEnd());
+    if (out === undefined) for (const piece of [text].flat()) print(piece.trimEnd());
     else writeWhole(out, [text].flat());
   };
-  if (to === 'html') await writePage(file, out!, context);
-  else if (to === 'repro') write(reproText(await reproIn(file, context)));
-  else if (to === 'test' && out !== undefined) await writeTest(out, await reproIn(file, context));
-  else if (to === 'test') write(await testFileOf(await reproIn(file, context), 'failure.test.ts'));
-  else if (to === 'png') writeWhole(out!, await pngOf((await runAs(EXPORTS.svg, file, flags, context)) as string));
-  else write(await runAs(EXPORTS[to as keyof typeof EXPORTS], file, flags, context));
+  if (to === 'html') await writePage(file, out!, executor);
+  else if (to === 'repro') write(reproText(await reproIn(file, executor)));
+  else if (to === 'test' && out !== undefined) await writeTest(out, await reproIn(file, executor));
+  else if (to === 'test') write(await testFileOf(await reproIn(file, executor), 'failure.test.ts'));
+  else if (to === 'png') writeWhole(out!, await pngOf((await runAs(EXPORTS.svg, file, flags, executor)) as string));
+  else write(await runAs(EXPORTS[to as keyof typeof EXPORTS], file, flags, executor));
 }
 
 function checkFlags({ to, out, from, until }: ExportFlags): void {
@@ -68,8 +77,8 @@ function isRepro(file: string): boolean {
   return looksLikeRepro(beginning);
 }
 
-async function writePage(file: string, htmlFile: string, { pool }: CommandContext): Promise<void> {
-  const { run } = await pool.run({ ...UNSEEN, file, htmlFile });
+async function writePage(file: string, htmlFile: string, executor: Executor): Promise<void> {
+  const { run } = await executor.submit({ ...UNSEEN, file, htmlFile });
   if (run.notWritten !== undefined) throw new UsageError('too-large', `cannot export ${shown(file)} as HTML`);
 }
 
@@ -77,13 +86,13 @@ async function runAs(
   form: RunExport,
   file: string,
   flags: ExportFlags,
-  { pool }: CommandContext,
+  executor: Executor,
 ): Promise<string | readonly string[]> {
   if (!isRepro(file)) return traceAs(form, file, file, flags);
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
   const traceFile = join(folder, 'run.jsonl');
   try {
-    await pool.run({ ...UNSEEN, file, traceFile, traceLevel: 'states' });
+    await executor.submit({ ...UNSEEN, file, traceFile, traceLevel: 'states' });
     if (!existsSync(traceFile)) throw new UsageError('too-large', `cannot record a trace of ${shown(file)}`);
     return traceAs(form, traceFile, file, flags);
   } finally {
@@ -104,7 +113,11 @@ function traceAs(
   if (protocol !== undefined && protocol !== header.protocol)
     throw new UsageError('trace', `${shown(named)}: expected a run of ${protocol}, got a run of ${header.protocol}`);
   if (needsStates === true && !model.hasStates)
-    throw new UsageError('trace', `${shown(named)} does not contain node states`, 'record it with --trace-level states');
+    throw new UsageError(
+      'trace',
+      `${shown(named)} does not contain node states`,
+      'record it with --trace-level states',
+    );
   const stretch = { from, until: until ?? model.endTime };
   if (isEmptyFor(form, model, stretch)) {
     const hint = `the run ends at ${formatDuration(model.endTime)}; choose other values for --from and --until`;
@@ -117,12 +130,15 @@ function traceAs(
  * A trace does not record which choices were overridden. If its seed alone gives a different run, the repro lists every
  * choice.
  */
-async function reproIn(file: string, { pool }: CommandContext): Promise<Repro> {
+async function reproIn(file: string, executor: Executor): Promise<Repro> {
   if (isRepro(file)) return readRepro(readText(file), file);
   const trace = readTraceEvents(linesOf(new TextPieces(file)), () => {});
-  const drawn = reproOfTrace(trace);
+  // An older trace of a failing run can replay identically and still have a different digest today.
+  const replayed = await executor.submit({ ...UNSEEN, file });
+  const digest = (replayed.same ? replayed.digest : null) ?? trace.footer.digest;
+  const drawn = { ...reproOfTrace(trace), digest };
   const isSame = async (repro: Repro): Promise<boolean> =>
-    (await pool.run({ ...UNSEEN, file, source: [reproText(repro)] })).digest === trace.footer.digest;
+    (await executor.submit({ ...UNSEEN, file, source: [reproText(repro)] })).digest === digest;
   if (await isSame(drawn)) return drawn;
   const chosen = trace.choices && { ...drawn, overrides: choicesByKey(trace.choices) };
   if (chosen !== null && (await isSame(chosen))) return chosen;

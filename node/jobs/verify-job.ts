@@ -1,18 +1,18 @@
+import { formatPlain } from '../../engine/content/format-plain.js';
 import {
   formatDuration,
   formatPath,
-  toJson,
   UsageError,
   type HostServices,
   type Plain,
   type TraceEvent,
 } from '../../engine/index.js';
-import { verifyScenario, type Difference } from '../../search/index.js';
-import { withSettings } from '../../scenarios/index.js';
-import type { Job } from '../pool/jobs.js';
-import type { LoadScenario } from '../loading/load.js';
-import { withPoisonedGlobals } from './poison.js';
 import type { VerifyReport } from '../../report/json/reports.js';
+import { withSettings } from '../../scenarios/index.js';
+import { verifyScenario, type Difference } from '../../search/index.js';
+import type { LoadScenario } from '../loading/load.js';
+import type { Job } from '../pool/jobs.js';
+import { withPoisonedGlobals } from './poison.js';
 
 export async function executeVerify(
   job: Extract<Job, { kind: 'verify' }>,
@@ -60,5 +60,5 @@ function show(event: TraceEvent | null): string {
 }
 
 function excerpt(value: Plain): string {
-  return (JSON.stringify(toJson(value)) ?? 'nothing').slice(0, 120);
+  return formatPlain(value, 120);
 }

@@ -63,7 +63,7 @@ function importerOf(error: Error): string | undefined {
 }
 
 function missingModule(file: string, missing: string): UsageError {
-  const wanted = /engine\/index\.js\/(.*)$/.exec(missing)?.[1];
+  const wanted = /api\/engine\.js\/(.*)$/.exec(missing)?.[1];
   const what = wanted === undefined ? missing : `splitbrain/${wanted}`;
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
   const line = lines.findIndex((text) => text.includes(`'${what}'`) || text.includes(`"${what}"`));

@@ -1,17 +1,21 @@
-import { protocols } from '../../scenarios/index.js';
+import { readdirSync, readFileSync } from 'node:fs';
 
-const dist = new URL('../', import.meta.url);
+// This module is two folders deep, both in the source tree and in the bundle.
+const root = new URL('../../', import.meta.url);
 
-/** By the names that people import: the modules of this very copy of the package. */
-export const packageModules: Readonly<Record<string, URL>> = {
-  'splitbrain/engine': new URL('api/engine.js', dist),
-  'splitbrain/checkers': new URL('api/checkers.js', dist),
-  'splitbrain/scenarios': new URL('api/scenarios.js', dist),
-  'splitbrain/fuzz': new URL('api/fuzz.js', dist),
-  'splitbrain/exercises': new URL('api/exercises.js', dist),
-  'splitbrain/records': new URL('api/records.js', dist),
-  ...Object.fromEntries(
-    protocols.map(({ name }) => [`splitbrain/protocols/${name}`, new URL(`protocols/${name}/protocol.js`, dist)]),
-  ),
-  splitbrain: new URL('api/engine.js', dist),
+const { exports } = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as {
+  readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
 };
+
+/** Maps each public import path, such as `splitbrain/scenarios`, to its file in this copy of the package. */
+export const packageModules: Readonly<Record<string, URL>> = Object.fromEntries(
+  Object.entries(exports).flatMap(([path, target]) => {
+    if (typeof target === 'string') return [];
+    const [folder, afterWildcard] = target.default.split('*') as [string, string?];
+    const names = afterWildcard === undefined ? [''] : readdirSync(new URL(folder, root));
+    return names.map((name) => [
+      `splitbrain${path.slice(1).replace('*', name)}`,
+      new URL(target.default.replace('*', name), root),
+    ]);
+  }),
+);

@@ -4,9 +4,9 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
 import { parseWith } from '../../scenarios/schema/problems.js';
-import { readText } from '../files/files.js';
-import type { Fate } from './hunt.js';
 import type { Mutant } from '../../search/mutate/mutant.js';
+import { readText } from '../files/files.js';
+import type { Fate } from './test-mutants.js';
 
 /**
  * The schema of `mutants.yaml`. Each entry justifies a survivor that is equivalent or only slower. Entries quote code,

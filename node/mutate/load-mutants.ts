@@ -5,14 +5,14 @@ import { createJiti, type JitiOptions, type TransformOptions } from 'jiti';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { catalogue, protocols, type Scenario } from '../../scenarios/index.js';
 import { nearest } from '../../scenarios/schema/nearest.js';
-import { codeProblem } from '../loading/code-problem.js';
-import { endingOf, shown } from '../files/files.js';
-import { loadCode } from '../loading/load-code.js';
-import { packageModules } from '../loading/package-modules.js';
 import { alter } from '../../search/mutate/alter.js';
 import type { Mutant } from '../../search/mutate/mutant.js';
 import { switched, Switches, SWITCHES } from '../../search/mutate/switches.js';
 import type { SyntaxNode } from '../../search/mutate/syntax.js';
+import { endingOf, shown } from '../files/files.js';
+import { codeProblem } from '../loading/code-problem.js';
+import { loadCode } from '../loading/load-code.js';
+import { packageModules } from '../loading/package-modules.js';
 
 /** An instrumented protocol with its mutants, and the scenarios to test them with. */
 export interface Mutable {
@@ -55,13 +55,16 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
 function shippedScenarios(name: string, load: (path: string) => unknown): readonly Scenario[] {
   const names = protocols.map((protocol) => protocol.name);
   if (!names.includes(name)) {
-    const hint =
-      nearest(name, names) ?? 'expected a catalogue protocol, or a TypeScript or JavaScript scenario file';
+    const hint = nearest(name, names) ?? 'expected a catalogue protocol, or a TypeScript or JavaScript scenario file';
     throw new UsageError('unknown-protocol', `unknown protocol ${JSON.stringify(name)}`, hint);
   }
   const file = sourceOf(name);
   if (!existsSync(file))
-    throw new UsageError('mutate', `the source code of ${name} is not included in this installation`, 'run the command in a checkout of splitbrain');
+    throw new UsageError(
+      'mutate',
+      `the source code of ${name} is not included in this installation`,
+      'run the command in a checkout of splitbrain',
+    );
   let exported: readonly AnyProtocol[];
   try {
     exported = Object.values(load(file) as object) as AnyProtocol[];
@@ -127,7 +130,10 @@ function alteringPlugin(source: string, file: string, mutants: Mutant[]): object
  */
 async function ourModules(relatively: boolean): Promise<Record<string, unknown>> {
   const modules: Record<string, unknown> = {};
-  for (const [name, { href }] of Object.entries(packageModules)) modules[name] = await import(href);
+  for (const [name, { href }] of Object.entries(packageModules)) {
+    // These two import optional peer dependencies, which may not be installed.
+    if (name !== 'splitbrain/vitest' && name !== 'splitbrain/fast-check') modules[name] = await import(href);
+  }
   if (relatively) modules['../../engine/index.js'] = modules['splitbrain'];
   return modules;
 }

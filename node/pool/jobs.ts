@@ -1,11 +1,6 @@
 import type { StalenessBound } from '../../checkers/index.js';
 import type { Micros, Value } from '../../engine/index.js';
-import type { CausalChain, Outcome, PlacedEvent, Repro, SeedOutcome, WrittenOut } from '../../search/index.js';
-import type { ZooFinding } from '../../search/fuzz/zoo.js';
-import type { CapReport, Settings } from '../../scenarios/index.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
-import type { MutantList } from '../../search/mutate/mutant.js';
-import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 import type {
   CheckReport,
   ExperimentRunReport,
@@ -14,6 +9,12 @@ import type {
   VerifyReport,
 } from '../../report/json/reports.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
+import type { CapReport, Settings } from '../../scenarios/index.js';
+import type { ZooFinding } from '../../search/fuzz/zoo.js';
+import type { CausalChain, Outcome, PlacedEvent, Repro, SeedOutcome, WrittenOut } from '../../search/index.js';
+import type { MutantList } from '../../search/mutate/mutant.js';
+import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
+import type { Assignment, Findings } from '../grade/assignment.js';
 
 /** A history value in a wrapper, so that `null` differs from an absent option. */
 export interface GivenValue {
@@ -116,6 +117,8 @@ export type Job =
   | { readonly kind: 'follow'; readonly trace: string; readonly mapping: string; readonly bug?: string }
   /** Checks that a student's file loads. */
   | { readonly kind: 'submission'; readonly file: string }
+  /** Grades one submission in an isolated process. */
+  | ({ readonly kind: 'grade' } & Assignment)
   /** Lists the mutants of a protocol, and the scenarios to test them with. */
   | { readonly kind: 'mutants'; readonly targets: readonly string[] }
   | {
@@ -164,6 +167,8 @@ export interface JobResults {
   zoo: ZooFinding;
   /** Why the file cannot be graded, as a phrase to follow its name; null if it can. */
   submission: string | null;
+  /** Null if the job was cancelled. */
+  grade: Findings | null;
   script: ScriptReport;
   follow: FollowReport;
   mutants: MutantList;
@@ -178,6 +183,7 @@ export interface CheckedHistory {
   readonly takenForPairs: boolean;
 }
 
+/** The result type of a {@link Job}. */
 export type ResultOf<J extends Job> = JobResults[J['kind']];
 
 /**

@@ -1,9 +1,12 @@
+import { setMaxListeners } from 'node:events';
+import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Worker } from 'node:worker_threads';
 import { getHeapStatistics } from 'node:v8';
+import { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
 import type { Micros } from '../../engine/time.js';
 import { partialName, removeForsaken, removeIfThere } from '../files/files.js';
+import { OutOfMemory, RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './executor.js';
 import { LOADING, SHARED, type CarriedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
 import { ShareOfProcess, StepWatch, useOfThread, type Lost } from './thread-time.js';
 
@@ -23,62 +26,26 @@ function hangMs(text: string | undefined): number {
   return text !== undefined && value >= 1 && Number.isFinite(value) ? value : HANG_MS_USUAL;
 }
 
-/**
- * Told a few times a second how far a job is.
- *
- * @param done from 0 to 1; null if it is unknown
- * @param time the virtual time that a run has reached
- */
-type OnProgress = (done: number | null, steps: number, time?: Micros) => void;
-
-/** A handler did not end when it ought to have: a finding about the protocol, made from outside of the run. */
-export class StrayHandler extends Error {
-  override readonly name = 'StrayHandler';
-  constructor(
-    message: string,
-    /** It never returned, or left code behind that went on when the run was over. */
-    readonly property: 'handlers-return' | 'no-waiting',
-    /** Index of the seed that it happened in, in a job of several. */
-    readonly seedIndex: number,
-  ) {
-    super(message);
-  }
-}
-
-/** A handler allocated without end; if runs before it have left much behind in the thread, it may not be to blame. */
-export class GreedyHandler extends StrayHandler {}
-
-function neverReturned(handler: string, lost: Lost, steps: number, seedIndex: number): StrayHandler {
+function neverReturned(handler: string, lost: Lost, steps: number, seedIndex: number): RunawayHandler {
   const seconds = `${HANG_MS / 1_000} s`;
   const what =
     lost === 'loops'
       ? `is stuck in a loop: it has not returned after ${seconds} of CPU time, in step ${steps}`
       : `is blocked: it has been waiting for ${seconds}, in step ${steps}`;
-  return new StrayHandler(`${handler} ${what}`, 'handlers-return', seedIndex);
+  return new RunawayHandler(`${handler} ${what}`, 'handlers-return', seedIndex);
 }
 
-/** A bug of ours that came up in a worker, with its stack. */
-export class WorkerFailure extends Error {
-  override readonly name = 'WorkerFailure';
-  constructor(
-    message: string,
-    /** As in `StrayHandler`. */
-    readonly seedIndex: number,
-  ) {
-    super(message);
-  }
-}
+/** The jobs that return a partial result when they are cancelled. The others have their thread terminated. */
+const STOPS_EARLY: ReadonlySet<Job['kind']> = new Set(['seeds', 'trials', 'zoo', 'check']);
 
-/** A run, or several one after the other, needed more memory than there is. */
-export class OutOfMemory extends UsageError {
-  constructor(
-    message: string,
-    /** As in `StrayHandler`. */
-    readonly seedIndex: number,
-  ) {
-    const hint = 'give more, e.g. NODE_OPTIONS=--max-old-space-size=8000; or shorten the run (--set until=…)';
-    super('memory', message, hint);
-  }
+/** The state that a pool shares with its workers. */
+interface PoolState {
+  /** The number of threads that are running a job. */
+  busy: number;
+  /** The number of threads that have been told to terminate but have not done so yet. */
+  terminating: number;
+  readonly closed: AbortSignal;
+  readonly log: (text: string) => void;
 }
 
 /** A worker thread with a watchdog. The thread is terminated if a job fails badly, and recreated for the next job. */
@@ -87,22 +54,21 @@ class WatchedWorker {
   private readonly shared = new Int32Array(new SharedArrayBuffer(4 * SHARED.length));
   private readonly handlers = new Map<number, string>();
   private readonly share = new ShareOfProcess();
-  busy = false;
   /** Resolves when the last thread has terminated, or the wait for it has timed out. */
   private ended: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly pool: Pool,
+    private readonly pool: PoolState,
     /** The thread's entry point. */
     readonly file: string,
   ) {}
 
-  run<J extends Job>(job: J, progress: OnProgress): Promise<ResultOf<J>> {
-    const worker = (this.worker ??= new Worker(new URL(this.file, import.meta.url), {
-      workerData: { progress: this.shared },
-    }));
+  run<J extends Job>(job: J, { signal, onProgress }: SubmitOptions): Promise<ResultOf<J>> {
+    this.pool.closed.throwIfAborted();
+    const worker = (this.worker ??= startThread(new URL(this.file, import.meta.url), { progress: this.shared }));
     for (const field of [SHARED.handler, SHARED.seed, SHARED.stop]) Atomics.store(this.shared, field, 0);
-    this.busy = true;
+    this.pool.busy++;
+    worker.ref();
     return new Promise((resolve, reject) => {
       let done: number | null = null;
       let time: Micros | undefined;
@@ -119,25 +85,25 @@ class WatchedWorker {
         looked = now;
         const [step, handler] = [this.at(SHARED.steps), this.at(SHARED.handler)];
         memory.look(step);
-        progress(done, step, time);
-        if (job.kind === 'check' && stopping.look(this.at(SHARED.stop), use, lookedMs) !== null) {
-          void this.end();
-          finish(() => reject(failure('the check did not stop when it was cancelled', undefined)));
-          return;
+        try {
+          onProgress?.(done, step, time);
+        } catch (error) {
+          return abandon(error);
         }
+        if (job.kind === 'check' && stopping.look(this.at(SHARED.stop), use, lookedMs) !== null)
+          return abandon(failure('the check did not stop when it was cancelled', undefined));
         const lost =
           steps.look(handler > 0 ? step + 1 : 0, use, lookedMs) ??
           loading.look(handler === LOADING ? 1 : 0, use, lookedMs);
         if (lost === null) return;
         const error =
           handler === LOADING ? stillLoading(job) : neverReturned(this.running(), lost, step, this.at(SHARED.seed));
-        void this.end();
-        finish(() => reject(error));
+        abandon(error);
       }, LOOK_EVERY_MS);
       const onMessage = (message: WorkerMessage): void => {
         if (message.type === 'announce') this.handlers.set(message.key, message.handler);
         else if (message.type === 'progress') ({ done, time } = message);
-        else if (message.type === 'printed') this.pool.print(message.text);
+        else if (message.type === 'printed') this.pool.log(message.text);
         else if (message.type === 'result') finish(() => resolve(message.result as ResultOf<J>));
         else finish(() => reject(asThrown(message.error, this.at(SHARED.seed))));
       };
@@ -146,19 +112,34 @@ class WatchedWorker {
         const found = outOfMemory(error)
           ? memory.ranOut(running, this.at(SHARED.steps), this.at(SHARED.seed))
           : failure(String(error), (error as Error).stack, this.at(SHARED.seed));
-        void this.end();
-        finish(() => reject(found));
+        abandon(found);
       };
       const onExit = (code: number): void =>
         finish(() => reject(failure(`the worker thread exited with status ${code}`, undefined, this.at(SHARED.seed))));
+      const onClose = (): void => abandon(this.pool.closed.reason);
+      const onCancel = (): void => {
+        if (STOPS_EARLY.has(job.kind)) Atomics.store(this.shared, SHARED.stop, 1);
+        else abandon(signal!.reason);
+      };
+      const abandon = (error: unknown): void => {
+        finish(() => reject(error as Error));
+        void this.end();
+      };
       const finish = (settle: () => void): void => {
         clearInterval(watch);
-        this.busy = false;
+        this.pool.busy--;
+        this.pool.closed.removeEventListener('abort', onClose);
+        signal?.removeEventListener('abort', onCancel);
         // Remove only these listeners. The worker's internal ones keep its messages flowing.
         worker.off('message', onMessage).off('error', onError).off('exit', onExit);
+        // An idle thread must not keep the process alive.
+        worker.unref();
         settle();
       };
       worker.on('message', onMessage).on('error', onError).on('exit', onExit);
+      this.pool.closed.addEventListener('abort', onClose);
+      signal?.addEventListener('abort', onCancel);
+      if (signal?.aborted === true) onCancel();
       worker.postMessage(job);
     });
   }
@@ -171,17 +152,13 @@ class WatchedWorker {
     return this.handlers.get(this.at(SHARED.handler)) ?? 'a handler';
   }
 
-  stop(): void {
-    Atomics.store(this.shared, SHARED.stop, 1);
-  }
-
   async end(): Promise<void> {
     this.handlers.clear();
     const worker = this.worker;
     this.worker = null;
     if (worker !== null) {
-      this.pool.ending++;
-      const ended = worker.terminate().then(() => void this.pool.ending--);
+      this.pool.terminating++;
+      const ended = worker.terminate().then(() => void this.pool.terminating--);
       this.ended = Promise.race([ended, sleep(ENDING_MS, undefined, { ref: false })]);
     }
     await this.ended;
@@ -210,11 +187,19 @@ class MemoryWatch {
     // No normal run uses half of the heap in a single step, so blame the handler.
     if (handler !== null && this.grown < limit / 2) {
       const message = `${handler} ran out of memory (${size}) in step ${step}: it allocates without limit`;
-      return new GreedyHandler(message, 'handlers-return', seedIndex);
+      return new RunawayHandler(message, 'handlers-return', seedIndex, true);
     }
     const where = handler === null ? '' : `, in step ${step}, in ${handler}`;
     return new OutOfMemory(`out of memory (the limit is ${size})${where}`, seedIndex);
   }
+}
+
+function startThread(entry: URL, workerData: object): Worker {
+  // Threads inherit Node's flags, and `--input-type` (as in `node --input-type=module -e …`) forbids a file as the
+  // entry point.
+  return process.execArgv.some((flag) => flag.startsWith('--input-type'))
+    ? new Worker(`import(${JSON.stringify(entry.href)})`, { eval: true, workerData })
+    : new Worker(entry, { workerData });
 }
 
 function stillLoading(job: Job): UsageError {
@@ -227,7 +212,7 @@ function stillLoading(job: Job): UsageError {
 
 function asThrown({ kind, code, message, hint, stack }: CarriedError, seedIndex: number): Error {
   if (kind === 'usage') return new UsageError(code, message, hint);
-  return kind === 'late' ? new StrayHandler(message, 'no-waiting', seedIndex) : failure(message, stack, seedIndex);
+  return kind === 'late' ? new RunawayHandler(message, 'no-waiting', seedIndex) : failure(message, stack, seedIndex);
 }
 
 function failure(message: string, stack: string | undefined, seedIndex = 0): WorkerFailure {
@@ -248,56 +233,89 @@ function outputsOf(job: Job): string[] {
   return fields.map((field) => given[field]).filter((file) => file !== undefined);
 }
 
-/** Worker threads, used in turn. */
-export class Pool {
+/** Options for a {@link WorkerPool}. */
+export interface WorkerPoolOptions {
+  /** Receives anything that protocol code prints. Default: discard it. */
+  readonly onLog?: (text: string) => void;
+}
+
+/**
+ * An {@link Executor} that runs jobs in worker threads on this machine, and each student's submission in a child
+ * process. It starts one thread per concurrent job and reuses it. Idle threads do not keep the process alive.
+ *
+ * A thread caches the scenario files that it has loaded, so create a new pool after editing one.
+ *
+ * @example
+ * ```ts
+ * import { fuzz, WorkerPool } from 'splitbrain/node';
+ *
+ * const executor = new WorkerPool();
+ * const { runs } = await fuzz('abd/happy-path', { runs: 4, executor });
+ * await executor.close();
+ * runs; // => 4
+ * ```
+ */
+export class WorkerPool implements Executor {
+  /** The number of cores available to this process. */
+  readonly concurrency = availableParallelism();
   private readonly idle: WatchedWorker[] = [];
   private readonly all: WatchedWorker[] = [];
-  /** Files that a job may have left half written. */
-  private readonly outputs: string[] = [];
-  /** How many threads were told to end and have not: after `close`, those that never will. */
-  ending = 0;
-  isClosed = false;
+  /** The files that a terminated job may have left half written. */
+  private readonly outputs = new Set<string>();
+  private readonly closing = new AbortController();
+  private readonly state: PoolState;
 
-  /** @param print takes what protocol code prints */
-  constructor(readonly print: (text: string) => void = (text) => void process.stderr.write(text)) {}
-
-  /** How many threads run a job. */
-  get busy(): number {
-    return this.all.filter(({ busy }) => busy).length;
+  constructor({ onLog = () => {} }: WorkerPoolOptions = {}) {
+    this.state = { busy: 0, terminating: 0, closed: this.closing.signal, log: onLog };
+    setMaxListeners(0, this.closing.signal);
   }
 
-  /** @param afresh in a thread in which nothing has run */
-  async run<J extends Job>(job: J, progress: OnProgress = () => {}, afresh = false): Promise<ResultOf<J>> {
-    // The bundle may have this code in another folder of dist.
+  /** The number of threads that are running a job. */
+  get busy(): number {
+    return this.state.busy;
+  }
+
+  /** The number of threads that are still terminating. After `close`, these are stuck in a native call. */
+  get terminating(): number {
+    return this.state.terminating;
+  }
+
+  async submit<J extends Job>(job: J, options: SubmitOptions = {}): Promise<ResultOf<J>> {
+    if (job.kind === 'grade') {
+      const { gradeInProcess } = await import('../grade/grade-in-process.js');
+      const { closed } = this.state;
+      const findings = await gradeInProcess(job, () => closed.aborted || options.signal?.aborted === true);
+      closed.throwIfAborted();
+      return findings as ResultOf<J>;
+    }
+    // The bundler can put this module in any subfolder of dist.
     const file = job.kind === 'check' ? '../workers/check-worker.js' : '../workers/worker.js';
     const idle = this.idle.findLastIndex((one) => one.file === file);
     let worker = idle === -1 ? undefined : this.idle.splice(idle, 1)[0];
-    if (worker === undefined) this.all.push((worker = new WatchedWorker(this, file)));
-    if (afresh) await worker.end();
-    const outputs = outputsOf(job);
-    outputs.forEach(removeForsaken);
-    this.outputs.push(...outputs);
+    if (worker === undefined) this.all.push((worker = new WatchedWorker(this.state, file)));
+    if (options.isolated === true) await worker.end();
+    for (const output of outputsOf(job)) {
+      removeForsaken(output);
+      this.outputs.add(output);
+    }
     try {
-      const result = await worker.run(job, progress);
-      this.idle.push(worker);
-      return result;
+      return await worker.run(job, options);
     } catch (error) {
-      // Who only refused what it was given is as good as before.
-      if (error instanceof UsageError) this.idle.push(worker);
-      else await worker.end();
+      // A thread that merely rejected its input can be reused.
+      if (!(error instanceof UsageError)) await worker.end();
       throw error;
+    } finally {
+      this.idle.push(worker);
     }
   }
 
-  /** Asks jobs of several seeds, and checks, to come back with what they have. */
-  stop(): void {
-    for (const worker of this.all) worker.stop();
-  }
-
-  /** Ends all threads, and removes what they were about to write. Jobs that run are rejected, and there can be no others. */
+  /** Terminates all threads and removes their unfinished output files. Running jobs and any later ones are rejected. */
   async close(): Promise<void> {
-    this.isClosed = true;
+    this.closing.abort(new UsageError('closed', 'the worker pool has been closed'));
     await Promise.all(this.all.map((worker) => worker.end()));
     for (const file of this.outputs) removeIfThere(partialName(file));
   }
 }
+
+// Removed once tests/docs and tests/tidy use the new name.
+export { WorkerPool as Pool };

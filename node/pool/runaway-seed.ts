@@ -1,11 +1,10 @@
-import type { SeedOutcome } from '../../search/index.js';
-import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
-import { reproOf } from '../../search/repro/repro.js';
-import { withSettings } from '../../scenarios/index.js';
+import { withSettings, type Settings } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
+import type { SeedOutcome } from '../../search/index.js';
+import { reproOf } from '../../search/repro/repro.js';
 import { loadScenario } from '../loading/load.js';
-import type { Settings } from '../../scenarios/index.js';
-import type { StrayHandler } from './pool.js';
+import type { RunawayHandler } from './executor.js';
 
 /**
  * Builds the outcome of a seed with a runaway handler. This runs on the main thread, because the worker has been
@@ -16,7 +15,7 @@ export async function strayOutcome(
   settings: Settings,
   seed: string,
   bug: string | undefined,
-  error: StrayHandler,
+  error: RunawayHandler,
 ): Promise<SeedOutcome> {
   const loaded = await loadScenario(target);
   if (loaded.kind === 'experiment') throw error;

@@ -1,15 +1,15 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import type { HostServices } from '../../engine/index.js';
-import { awaitLateHandlers, listenForLateHandlers } from './late-handlers.js';
-import { carried } from './serialize-error.js';
-import { LOADING, SHARED, type Job, type WorkerMessage } from './jobs.js';
-import { loadScenario } from '../loading/load.js';
-import { keepFromTheProcess } from './protocol-process.js';
 import { executeRun } from '../jobs/run-job.js';
+import { loadScenario } from '../loading/load.js';
+import { LOADING, SHARED, type Job, type WorkerMessage } from './jobs.js';
+import { awaitLateHandlers, listenForLateHandlers } from './late-handlers.js';
+import { keepFromTheProcess } from './protocol-process.js';
+import { carried } from './serialize-error.js';
 import { threadNumber } from './thread-time.js';
 
-/** History checks use `check-worker.ts`, which starts faster. */
-type RunningJob = Exclude<Job, { kind: 'check' }>;
+/** History checks use `check-worker.ts`, which starts faster. Grading uses a process of its own. */
+type RunningJob = Exclude<Job, { kind: 'check' | 'grade' }>;
 
 /** The worker thread runs one job at a time. The main thread monitors it through this shared memory. */
 
@@ -92,7 +92,9 @@ async function execute(job: RunningJob): Promise<unknown> {
       return measureCap(capStores[job.store]!, job.seeds, (done) => say({ type: 'progress', done }));
     }
     case 'zoo':
-      return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, (done) => say({ type: 'progress', done }));
+      return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, (done) =>
+        say({ type: 'progress', done }),
+      );
     case 'script':
       return (await import('../jobs/script-job.js')).executeScript(job, load, host);
     case 'follow':

@@ -1,82 +1,109 @@
 import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import { VERSION } from '../../scenarios/version.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import type { FigureTable } from '../../report/html/figures.js';
-import { codeVersion } from '../loading/code-version.js';
-import type { CommandContext } from '../context.js';
-import { readText, shown, writeWhole } from '../files/files.js';
 import type { ExperimentRunReport, RunReport } from '../../report/json/reports.js';
+import { VERSION } from '../../scenarios/version.js';
+import { checkArgument, rules } from '../check-options.js';
+import { checkFolder, readText, shown, writeWhole } from '../files/files.js';
+import { codeVersion } from '../loading/code-version.js';
+import { mapInParallel, runTask, type Task, type TaskOptions } from '../task.js';
 import { figuresCsv, figuresOf, sumUpFigures } from './figures.js';
 import type { Measured } from './measured.js';
-import type { Configuration, Study } from './plan.js';
+import { readStudy, type Configuration, type Study } from './plan.js';
 import { measure, METRICS, runsCsv, sumUp, tableCsv, type Summed } from './results.js';
 
 /** Each result is appended to this file immediately, so that an interrupted study can resume. */
 const RUNS = 'runs.jsonl';
 
-export interface StudyDone {
-  readonly summed: readonly Summed[];
-  readonly figures: readonly FigureTable[];
-  /** Runs that were there already. */
-  readonly resumed: number;
-  /** Null if it was interrupted. */
-  readonly files: readonly string[] | null;
+/** Options for {@link runStudy}. */
+export interface StudyOptions extends TaskOptions {
+  /** The output folder. Default: the study file's path without its extension. */
+  readonly out?: string;
 }
 
-/** Makes the runs that a study still lacks, and writes its table, its runs, a manifest and a page of plots. */
-export async function runStudy(
-  study: Study,
-  text: string,
-  folder: string,
-  context: CommandContext,
-): Promise<StudyDone> {
-  const inputs = inputsOf(study, text);
-  setAsideOtherBuild(folder, inputs, context.terminal);
-  const measured = resume(folder, inputs, study);
-  const resumed = measured.length;
-  const known = new Set(measured.map(({ configuration, seed }) => `${configuration}/${seed}`));
+/** The results of a study. */
+export interface StudyResult {
+  readonly name: string;
+  /** The number of seeds per configuration. */
+  readonly seeds: number;
+  /** One entry per scenario and combination of settings, with the mean and 95% confidence interval of each metric. */
+  readonly scenarios: readonly Summed[];
+  /** One entry per experiment, comparing each of its metrics with the published or predicted value. */
+  readonly experiments: readonly FigureTable[];
+  /** The number of runs that were reused from an earlier attempt. */
+  readonly resumed: number;
+  /** The tables, the manifest and the page of plots. None are written if the study was interrupted. */
+  readonly files: readonly string[];
+  /** True if the signal was aborted. The results then cover only the runs that finished. */
+  readonly interrupted: boolean;
+}
+
+/**
+ * Runs the study described in a YAML file, and writes its tables, a manifest and a page of plots. Runs that are already
+ * in the output folder are reused, so calling it again resumes an interrupted study.
+ *
+ * @throws UsageError if the study or an option is invalid, or the folder holds runs of different scenario files
+ */
+export function runStudy(file: string, options: StudyOptions = {}): Promise<StudyResult> {
+  return runTask(options, { out: rules.string }, async (task) => {
+    checkArgument('file', file, rules.string);
+    const text = readText(file);
+    const study = readStudy(text, shown(file));
+    const out = options.out ?? file.replace(/\.\w+$/, '');
+    const folder = out === file ? `${file}-results` : out;
+    checkFolder(folder);
+    const inputs = inputsOf(study, text);
+    setAsideOtherBuild(folder, inputs, task.log);
+    const earlier = resume(folder, inputs, study);
+    const measured = [...earlier, ...(await runMissing(study, earlier, folder, task))];
+    measured.sort((a, b) => a.configuration - b.configuration || a.seed - b.seed);
+
+    const results = { scenarios: sumUp(study, measured), experiments: sumUpFigures(study, measured) };
+    const interrupted = task.signal.aborted;
+    const files = interrupted ? [] : await writeResults(study, inputs, folder, measured, results);
+    return { name: study.name, seeds: study.seeds, ...results, resumed: earlier.length, files, interrupted };
+  });
+}
+
+/** Executes the runs that are not in `earlier`, and saves each as soon as it finishes. */
+function runMissing(study: Study, earlier: readonly Measured[], folder: string, task: Task): Promise<Measured[]> {
+  const { executor, signal } = task;
+  const known = new Set(earlier.map(({ configuration, seed }) => `${configuration}/${seed}`));
   const missing = study.configurations.flatMap((_, configuration) =>
-    Array.from({ length: study.seeds }, (__, place) => ({ configuration, seed: place + 1 })).filter(
+    Array.from({ length: study.seeds }, (__, index) => ({ configuration, seed: index + 1 })).filter(
       ({ seed }) => !known.has(`${configuration}/${seed}`),
     ),
   );
-  const { terminal, pool, interrupted } = context;
-  const planned = study.configurations.length * study.seeds;
+  const total = study.configurations.length * study.seeds;
+  let done = earlier.length;
   /** The completed fraction of each run in progress. */
-  const shares = new Map<string, number>();
-  const tell = (): void => {
-    const done = [...shares.values()].reduce((sum, share) => sum + share, measured.length);
-    terminal.progress(`${measured.length} of ${planned} runs   ${Math.floor((100 * done) / planned)} %`);
+  const fractions = new Map<number, number>();
+  const reportProgress = (): void => {
+    const percent = (100 * [...fractions.values()].reduce((sum, fraction) => sum + fraction, done)) / total;
+    task.progress({ stage: 'study', done, total, text: `${done} of ${total} runs   ${Math.floor(percent)} %` });
   };
-  const work = async (): Promise<void> => {
-    for (let next = missing.shift(); next !== undefined && !interrupted(); next = missing.shift()) {
-      const { configuration, seed } = next;
-      const run = `${configuration}/${seed}`;
-      const { kind, scenario, settings } = study.configurations[configuration]!;
-      const shape = { colour: false, columns: 80 };
-      const job = { kind: 'run', target: scenario, settings, seed: String(seed), ...shape } as const;
-      const report = await pool.run(job, (share) => {
-        shares.set(run, share ?? 0);
-        tell();
-      });
-      const one: Measured = { configuration, seed, ...measuredIn(report, kind) };
-      appendFileSync(join(folder, RUNS), `${lineOf(study, one)}\n`);
-      measured.push(one);
-      shares.delete(run);
-      tell();
-    }
-  };
-  await Promise.all(Array.from({ length: availableParallelism() }, work));
-  terminal.settle();
-  // Jobs finish in any order.
-  measured.sort((a, b) => a.configuration - b.configuration || a.seed - b.seed);
-  const results = { summed: sumUp(study, measured), figures: sumUpFigures(study, measured) };
-  const files = interrupted() ? null : await writeResults(study, inputs, folder, measured, results);
-  return { ...results, resumed, files };
+
+  return mapInParallel(missing, task, async ({ configuration, seed }, index) => {
+    const { kind, scenario, settings } = study.configurations[configuration]!;
+    const job = { kind: 'run', target: scenario, settings, seed: String(seed), colour: false, columns: 80 } as const;
+    const onProgress = (fraction: number | null): void => {
+      fractions.set(index, fraction ?? 0);
+      reportProgress();
+    };
+    const report = await executor.submit(job, { signal, onProgress }).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+    });
+    if (report === undefined) return undefined;
+    const measured: Measured = { configuration, seed, ...measuredIn(report, kind) };
+    appendFileSync(join(folder, RUNS), `${lineOf(study, measured)}\n`);
+    fractions.delete(index);
+    done++;
+    reportProgress();
+    return measured;
+  });
 }
 
 function measuredIn(
@@ -84,7 +111,12 @@ function measuredIn(
   kind: Configuration['kind'],
 ): Pick<Measured, 'verdict' | 'digest' | 'values' | 'experiment'> {
   const { scenario, verdict, digest } = report;
-  if (report.kind !== kind) throw new UsageError('study', `${scenario} is listed under ${kind}s, but is not one`, `list it under ${report.kind}s`);
+  if (report.kind !== kind)
+    throw new UsageError(
+      'study',
+      `${scenario} is listed under ${kind}s, but is not one`,
+      `list it under ${report.kind}s`,
+    );
   return report.kind === 'experiment'
     ? { verdict, digest, values: {}, experiment: figuresOf(report) }
     : { verdict, digest, values: measure(report) };
@@ -128,14 +160,14 @@ function lineOf({ configurations }: Study, { configuration, ...rest }: Measured)
 const RESULTS = /^(runs\.jsonl|(runs|table|figures)\.csv|manifest\.json|index\.html)$/;
 
 /** Another release may measure differently, so its runs are never mixed with new ones. They move to a subfolder and are run again. */
-function setAsideOtherBuild(folder: string, { build }: Inputs, terminal: CommandContext['terminal']): void {
+function setAsideOtherBuild(folder: string, { build }: Inputs, log: Task['log']): void {
   const file = join(folder, RUNS);
   const [header = ''] = existsSync(file) ? readText(file).split('\n', 1) : [];
   const earlier = isJson(header) ? (JSON.parse(header) as Partial<Inputs>).build : undefined;
   if (earlier === undefined || earlier === build) return;
   const kept = mkdtempSync(join(folder, 'earlier-'));
   for (const name of readdirSync(folder)) if (RESULTS.test(name)) renameSync(join(folder, name), join(kept, name));
-  terminal.out(`Moved the results from a different build of splitbrain to ${shown(kept)}; all runs will be repeated.`);
+  log(`Moved the results from a different build of splitbrain to ${shown(kept)}; all runs will be repeated.`);
 }
 
 /**
@@ -181,7 +213,7 @@ async function writeResults(
   inputs: Inputs,
   folder: string,
   measured: readonly Measured[],
-  { summed, figures }: Pick<StudyDone, 'summed' | 'figures'>,
+  { scenarios: summed, experiments: figures }: Pick<StudyResult, 'scenarios' | 'experiments'>,
 ): Promise<readonly string[]> {
   const { studyPage } = await import('../../report/html/study-page.js');
   const digest = createHash('sha256');

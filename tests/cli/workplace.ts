@@ -8,7 +8,7 @@ import type * as Main from '../../cli/main.js';
 
 const bin = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
 const built = new URL('../../dist/cli/main.js', import.meta.url);
-const { execute, Pool, report, terminalOf } = (await import(built.href)) as typeof Main;
+const { execute, report, terminalOf, WorkerPool } = (await import(built.href)) as typeof Main;
 
 export interface Done {
   readonly status: number | null;
@@ -38,8 +38,8 @@ export class Workplace {
     this.folder = mkdtempSync(join(within, 'splitbrain-'));
   }
 
-  private newPool(): InstanceType<typeof Pool> {
-    return new Pool((text) => (this.done.stderr += text));
+  private newPool(): InstanceType<typeof WorkerPool> {
+    return new WorkerPool({ onLog: (text) => (this.done.stderr += text) });
   }
 
   /** Runs the command to its end: in this process, unless it reads standard input. */
@@ -57,7 +57,7 @@ export class Workplace {
     const before = process.cwd();
     process.chdir(this.folder);
     try {
-      const context = { terminal, pool, interrupted: () => false };
+      const context = { terminal, pool, signal: new AbortController().signal };
       const status = await execute(argv, context).catch((error: unknown) => report(error, terminal));
       return { status, ...done };
     } finally {

@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readText } from '../../node/files/files.js';
 import { linesOf, TextPieces } from '../../node/files/text-pieces.js';
-import { gunzipped } from '../../node/files/unpacked.js';
+import { gunzipped } from '../../node/files/compression.js';
 import { UsageError } from '../../engine/index.js';
 import { Workplace } from '../cli/workplace.js';
 

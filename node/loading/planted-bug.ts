@@ -1,8 +1,5 @@
-import { firstThatNames, isBugScenario, NO_BUG } from '../report/planted-bug.js';
-import type { Settings } from '../scenarios/index.js';
-
-/** The help text of `--bug`, shared by all commands that accept it. */
-export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario's default bug`;
+import { firstThatNames, isBugScenario, NO_BUG } from '../../report/planted-bug.js';
+import type { Settings } from '../../scenarios/index.js';
 
 interface BugFlags {
   readonly bug?: string;
@@ -36,12 +33,12 @@ export async function withPlantedBug<Flags extends BugFlags>(target: string, fla
 async function saysItsBug(target: string): Promise<boolean> {
   if (isBugScenario(target)) return false;
   if (target === '-') return true;
-  const { loadScenario } = await import('../node/loading/load.js');
+  const { loadScenario } = await import('./load.js');
   const loaded = await loadScenario(target);
   return loaded.kind === 'scenario' && loaded.bug !== undefined;
 }
 
 async function bugShownBy(target: string): Promise<string | undefined> {
-  const { protocols } = await import('../scenarios/registry.js');
+  const { protocols } = await import('../../scenarios/registry.js');
   return protocols.map(({ bugs }) => firstThatNames(target, bugs)).find((bug) => bug !== undefined);
 }

@@ -1,6 +1,6 @@
-import type { Settings } from '../../scenarios/index.js';
-import { StrayHandler } from './pool.js';
-import type { StrayReport } from '../../report/json/reports.js';
+import { RunawayHandler } from '../node/pool/executor.js';
+import type { StrayReport } from '../report/json/reports.js';
+import type { Settings } from '../scenarios/index.js';
 
 /** Builds the report for a run with a runaway handler. Any other error is rethrown. */
 export function strayReport(
@@ -8,7 +8,7 @@ export function strayReport(
   run: { readonly scenario: string; readonly seed: string; readonly bug?: string; readonly settings: Settings },
   reproduce: string,
 ): StrayReport {
-  if (!(error instanceof StrayHandler)) throw error;
+  if (!(error instanceof RunawayHandler)) throw error;
   return {
     kind: 'stray',
     scenario: run.scenario,

@@ -37,7 +37,11 @@ export function isGzip(file: string, bytes: Buffer): boolean {
 /** Returns the error for compressed data that is truncated or corrupt. */
 export function packingProblem(file: string, packing: Packing, isCutOff: boolean): UsageError {
   return isCutOff
-    ? new UsageError('compressed', `${file} is truncated: the ${packing} data ends too early`, 'check that the file was copied completely')
+    ? new UsageError(
+        'compressed',
+        `${file} is truncated: the ${packing} data ends too early`,
+        'check that the file was copied completely',
+      )
     : new UsageError('compressed', `${file} is corrupt: it is not valid ${packing} data`, 'copy or compress it again');
 }
 
@@ -52,10 +56,7 @@ export function gunzipped(file: string, bytes: Buffer, bytesMax: number): Buffer
   } catch (error) {
     const code = (error as { readonly code?: string }).code;
     if (code === 'ERR_BUFFER_TOO_LARGE')
-      throw new UsageError(
-        'file-size',
-        `${file} is too large: it expands to more than the limit of ${bytesMax} bytes`,
-      );
+      throw new UsageError('file-size', `${file} is too large: it expands to more than the limit of ${bytesMax} bytes`);
     throw packingProblem(file, 'gzip', code === 'Z_BUF_ERROR');
   }
 }

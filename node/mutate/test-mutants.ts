@@ -1,8 +1,8 @@
-import type { CommandContext } from '../context.js';
-import { StrayHandler } from '../pool/pool.js';
 import type { Mutant, MutantList } from '../../search/mutate/mutant.js';
 import { NONE, SEEN } from '../../search/mutate/switches.js';
 import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
+import { RunawayHandler } from '../pool/executor.js';
+import { mapInParallel, type Task } from '../task.js';
 
 /** The result for one mutant. */
 export interface Fate {
@@ -33,9 +33,9 @@ export class NotClean extends Error {
   }
 }
 
-export interface HuntOptions {
+export interface TestOptions {
   readonly targets: readonly string[];
-  readonly workers: number;
+
   /** The number of seeds per scenario that a mutant must survive. */
   readonly seeds: number;
   /** The indices of the mutants to test. */
@@ -58,11 +58,12 @@ interface Baseline extends Trial {
 }
 
 /** Tests each mutant against every scenario, one seed at a time, until a run kills it. */
-export async function huntMutants(
+export async function testMutants(
   list: MutantList,
-  { targets, workers, seeds, chosen, progress }: HuntOptions,
-  { pool, interrupted }: CommandContext,
+  { targets, seeds, chosen, progress }: TestOptions,
+  task: Task,
 ): Promise<{ readonly fates: readonly Fate[]; readonly runs: number }> {
+  const { executor, signal } = task;
   const { scenarios, mutants } = list;
   const killers = new Map<number, Killer>();
   const changed = new Set<number>();
@@ -73,7 +74,7 @@ export async function huntMutants(
     return { scenario: scenarios[scenario]!.name, seed, property, message };
   };
   const baselineOf = async (trial: Trial): Promise<Baseline[]> => {
-    const [outcome] = await pool.run({ kind: 'trials', targets, mutant: NONE, trials: [trial] });
+    const [outcome] = await executor.submit({ kind: 'trials', targets, mutant: NONE, trials: [trial] }, { signal });
     if (outcome === undefined) return [];
     runs++;
     const { verdict, property, message, digest, events, steps } = outcome;
@@ -86,9 +87,9 @@ export async function huntMutants(
     const plain = trials.map(({ seen: _seen, digest: _digest, ...trial }) => trial);
     let outcomes: readonly TrialOutcome[];
     try {
-      outcomes = await pool.run({ kind: 'trials', targets, mutant, trials: plain });
+      outcomes = await executor.submit({ kind: 'trials', targets, mutant, trials: plain }, { signal });
     } catch (error) {
-      if (!(error instanceof StrayHandler)) throw error;
+      if (!(error instanceof RunawayHandler)) throw error;
       killers.set(mutant, killerOf(trials[error.seedIndex]!, error.property, error.message));
       return;
     }
@@ -107,15 +108,15 @@ export async function huntMutants(
       hasSwarm || seed === 1 ? [{ ...UNLIMITED, scenario, seed: `${seed}` }] : [],
     );
     if (left.length === 0 || trials.length === 0) break;
-    const baselines = (await inTurn(trials, workers, interrupted, baselineOf)).flat();
+    const baselines = (await mapInParallel(trials, task, baselineOf)).flat();
     // Try the cheapest runs first.
     baselines.sort((a, b) => a.stepsMax - b.stepsMax);
-    await inTurn(left, workers, interrupted, async (mutant) => {
+    await mapInParallel(left, task, async (mutant) => {
       const relevant = baselines.filter((one) => (one.seen[mutant]! & SEEN.differs) !== 0);
       // Mutants that survive the first seed get one run in both execution modes.
       const both = seed === 2;
       if (relevant.length > 0) await tryMutant(mutant, [{ ...relevant[0]!, both }, ...relevant.slice(1)]);
-      if (!interrupted()) tried.add(mutant);
+      if (!signal.aborted) tried.add(mutant);
       progress(tried.size, killers.size);
     });
   }
@@ -132,25 +133,6 @@ export async function huntMutants(
 }
 
 const UNLIMITED = { eventsMax: 10_000_000, stepsMax: Infinity, both: false };
-
-/** Does the same for each item, several at a time, up to an interruption. */
-async function inTurn<T, R>(
-  items: readonly T[],
-  workers: number,
-  interrupted: () => boolean,
-  work: (item: T) => Promise<R>,
-): Promise<R[]> {
-  const results: R[] = [];
-  let next = 0;
-  const worker = async (): Promise<void> => {
-    while (next < items.length && !interrupted()) {
-      const at = next++;
-      results[at] = await work(items[at]!);
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(workers, items.length) }, worker));
-  return results.filter((one) => one !== undefined);
-}
 
 /**
  * True if a mutant is in handler code, as opposed to the invariants, roles and scenarios in the same files. Code that

@@ -1,24 +1,16 @@
 import { readHistory } from '../../checkers/index.js';
 import { formatDuration, UsageError, US_PER_SECOND, type History } from '../../engine/index.js';
-import { reliveHistory, type RelivedHistory } from '../../scenarios/import/jepsen/history-scenario.js';
-import { scenarioNamed, type ScenarioInput } from '../../scenarios/index.js';
-import { shown } from '../../node/files/files.js';
 import { counted } from '../../report/text/layout.js';
-
-interface HistoryFlags {
-  readonly as?: string;
-  readonly scenario: string;
-  readonly nodes: string;
-  readonly from?: number;
-  readonly for?: number;
-  readonly speed?: number;
-}
+import { reliveHistory, type RelivedHistory } from '../../scenarios/import/jepsen/history-scenario.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { shown } from '../files/files.js';
+import type { Imported, ImportOptions } from './import-files.js';
 
 /** Matches the start of a Jepsen history in EDN, JSON or log format. */
 const BEGINNING =
   /^\s*\[?\s*(\{\s*:|#jepsen|\{.*"(process|type)":)|\bjepsen\.util|^(\d+|:nemesis)\s+:(invoke|ok|fail|info)\b/;
 
-export function isHistory(beginning: readonly string[], { as }: HistoryFlags): boolean {
+export function isHistory(beginning: readonly string[], { as }: ImportOptions): boolean {
   return as === 'history' || (as === undefined && beginning.slice(0, 2).some((line) => BEGINNING.test(line)));
 }
 
@@ -32,23 +24,12 @@ const APART_US = 10_000;
 const LATE_US = 3_600 * US_PER_SECOND;
 const UNTOLD_MAX = 5;
 
-interface HistoryImport {
-  readonly summary: object;
-  readonly screen: string;
-  again(): Promise<{
-    comment: readonly string[];
-    changes: Partial<ScenarioInput>;
-    says: string;
-    notes: readonly string[];
-  }>;
-}
-
 /** Imports a Jepsen history. The resulting scenario replays its faults and operations. */
-export async function historyImport(
+export async function importHistory(
   text: AsyncIterable<string>,
   file: string,
-  flags: HistoryFlags,
-): Promise<HistoryImport> {
+  flags: ImportOptions,
+): Promise<Imported> {
   const pieces: string[] = [];
   for await (const piece of text) pieces.push(piece);
   const read = readHistory(pieces, { file: shown(file) });
@@ -69,30 +50,30 @@ export async function historyImport(
   const untold = relived.untold.map(({ at, why }) => ({ line: read.lineOf(at), why }));
   const until = Math.round(length / speed) + GRACE_US;
   const clients = new Set(script.map(({ client }) => client)).size;
-  const says = `${counted(faults.length, 'fault')} and ${counted(script.length, 'operation')} in ${formatDuration(until)}`;
+  const description = `${counted(faults.length, 'fault')} and ${counted(script.length, 'operation')} in ${formatDuration(until)}`;
   return {
     summary: { format: read.format, events: history.length, faults: faults.length, operations: script.length, untold },
-    screen: [
-      `${shown(file)}   ${read.format}`,
-      `  operations   ${script.length} from ${clients} clients, over ${formatDuration(length)}`,
-      `  faults       ${kindsOf(faults)}`,
-      ...untoldLines(untold),
-    ].join('\n'),
-    again: () =>
-      Promise.resolve({
-        comment: nodes.filter(([ours, its]) => ours !== its).map(([ours, its]) => `${ours} is ${its}`),
-        changes: {
-          summary: `Replays the faults and operations in ${shown(file)}.`,
-          nodes: named?.length ?? Math.max(Number(flags.nodes), nodes.length),
-          until: `${until / 1_000} ms`,
-          // Keep the client settings, but take all operations from the script.
-          ...(asks && { clients: { ...asks, operationsMax: 0 } }),
-          script,
-          faults,
-        },
-        says,
-        notes: [],
-      }),
+    screen: () =>
+      [
+        `${shown(file)}   ${read.format}`,
+        `  operations   ${script.length} from ${clients} clients, over ${formatDuration(length)}`,
+        `  faults       ${kindsOf(faults)}`,
+        ...untoldLines(untold),
+      ].join('\n'),
+    toScenario: () => ({
+      comment: nodes.filter(([ours, its]) => ours !== its).map(([ours, its]) => `${ours} is ${its}`),
+      changes: {
+        summary: `Replays the faults and operations in ${shown(file)}.`,
+        nodes: named?.length ?? Math.max(Number(flags.nodes), nodes.length),
+        until: `${until / 1_000} ms`,
+        // Keep the client settings, but take all operations from the script.
+        ...(asks && { clients: { ...asks, operationsMax: 0 } }),
+        script,
+        faults,
+      },
+      description,
+      notes: [],
+    }),
   };
 }
 

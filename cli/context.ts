@@ -1,0 +1,22 @@
+import type { WorkerPool } from '../node/pool/pool.js';
+import type { TaskOptions } from '../node/task.js';
+import type { Terminal } from '../report/text/terminal.js';
+
+/** The environment that a command runs in. */
+export interface CommandContext {
+  readonly terminal: Terminal;
+  readonly pool: WorkerPool;
+  /** Aborted when the user presses Ctrl-C. */
+  readonly signal: AbortSignal;
+}
+
+/** Connects a function of `splitbrain/node` to the command's workers, terminal and Ctrl-C. */
+export function taskOptions({ terminal, pool, signal }: CommandContext, workers = pool.concurrency): TaskOptions {
+  return {
+    workers,
+    executor: pool,
+    signal,
+    onProgress: ({ text }) => terminal.progress(text),
+    onLog: (text) => terminal.err(text),
+  };
+}

@@ -1,0 +1,24 @@
+import { explanationLines } from '../report/text/explain-screen.js';
+import { widthOf } from '../report/text/layout.js';
+import { runScreen, withoutCauses } from '../report/text/run-screen.js';
+import { taskOptions, type CommandContext } from './context.js';
+
+/** The most steps of the causal chain that fit on one screen. */
+const LINKS_MAX = 16;
+
+/** Replays a repro and prints its run. The causes of a minimized run are left to `briefExplanation`. */
+export async function printRepro(
+  file: string,
+  isMinimized: boolean,
+  { terminal, pool }: CommandContext,
+): Promise<void> {
+  const { run } = await pool.submit({ kind: 'replay', file, colour: terminal.colour, columns: widthOf(terminal, 4) });
+  terminal.out(`${runScreen(isMinimized ? withoutCauses(run) : run, terminal)}\n`);
+}
+
+/** Formats the explanation that `fuzz` and `shrink` print below a minimized run. Empty if there is none. */
+export async function briefExplanation(file: string, workers: number, context: CommandContext): Promise<string> {
+  const { explainBriefly } = await import('../node/campaign/explain.js');
+  const explanation = await explainBriefly(file, taskOptions(context, workers));
+  return explanation === null ? '' : `${explanationLines(explanation, context.terminal, LINKS_MAX).join('\n')}\n`;
+}

@@ -1,0 +1,98 @@
+import type { Explanation } from '../../search/explain/explanation.js';
+import { neededParts } from '../../search/explain/needed.js';
+import { sufficientSets } from '../../search/explain/sufficient.js';
+import { turningPoint } from '../../search/explain/turning-point.js';
+import { DETERMINISM } from '../../search/fuzz/determinism.js';
+import type { Repro } from '../../search/index.js';
+import { checkArgument, rules } from '../check-options.js';
+import { SHRINK_RUNS } from '../defaults.js';
+import { runTask, type Task, type TaskOptions } from '../task.js';
+import { readReproFile } from './repro-files.js';
+import { noFailure, nothingIfStray, reproHost, shrinkOnWorkers } from './shrink.js';
+
+/**
+ * The limit for the explanations that `fuzz`, `shrink` and `grade` add unasked, which should take only a second or two.
+ */
+export const QUICK_EVENTS = 300;
+
+/**
+ * Explains why a repro file fails: which faults and operations the failure needs, the event that made it likely, the
+ * messages that led to it, and where a planted bug took effect. A repro that has not been minimized is shrunk first,
+ * in memory. The result is the output of `splitbrain explain --json`.
+ *
+ * There is no partial explanation, so if the signal is aborted, the promise rejects with the signal's reason.
+ *
+ * @throws UsageError if an option or the repro is invalid, or the repro does not fail
+ */
+export async function explain(file: string, options: TaskOptions = {}): Promise<Explanation> {
+  return (await explainWithRepro(file, options)).explanation;
+}
+
+/** Like `explain`, but also returns the minimized repro that the explanation refers to. */
+export function explainWithRepro(
+  file: string,
+  options: TaskOptions,
+): Promise<{ explanation: Explanation; repro: Repro }> {
+  return runTask(options, {}, async (task) => {
+    checkArgument('file', file, rules.string);
+    const given = await readReproFile(file);
+    const small = given.plan === undefined ? await shrinkOnWorkers(given, SHRINK_RUNS, task) : { repro: given };
+    task.signal.throwIfAborted();
+    const explanation = small && (await explainRepro(file, small.repro, Infinity, task));
+    if (small === null || explanation === null) throw noFailure(file, 'explain');
+    const sufficient = given.plan === undefined ? await sufficientFaults(given, task) : undefined;
+    task.signal.throwIfAborted();
+    return { explanation: { ...explanation, ...(sufficient && { sufficient }) }, repro: small.repro };
+  });
+}
+
+/** The quick explanation that `fuzz` and `shrink` print for a minimized repro. Null if there is none. */
+export function explainBriefly(file: string, options: TaskOptions): Promise<Explanation | null> {
+  return runTask(options, {}, async (task) => {
+    const repro = await readReproFile(file);
+    // If the execution modes disagree, no single event explains the failure.
+    if (repro.property === DETERMINISM) return null;
+    return explainRepro(file, repro, QUICK_EVENTS, task).catch(nothingIfStray);
+  });
+}
+
+/**
+ * Explains a repro that has an explicit plan. Returns null if it does not fail.
+ *
+ * @param turningEventsMax skip the search for a turning point in longer runs, since it costs about 1,000 of them
+ */
+export async function explainRepro(
+  file: string,
+  repro: Repro,
+  turningEventsMax: number,
+  task: Task,
+): Promise<Explanation | null> {
+  const { executor } = task;
+  const host = reproHost(task);
+  reportStep(task, 0, 'finding what the failure needs');
+  const [outcome] = await host.run([repro]);
+  if (outcome === undefined || outcome.cause === null) return null;
+  const needed = await neededParts(repro, outcome.cause, host);
+  reportStep(task, 1, 'tracing the causal chain');
+  const { events, links, message, mistake } = await executor.submit({ kind: 'chain', repro });
+  reportStep(task, 2, 'finding the turning point');
+  const turning = events > turningEventsMax ? null : await turningPoint(repro, outcome, events, host);
+  const turned = turning && (await executor.submit({ kind: 'event', repro, event: turning.after.event }));
+  return { file, property: repro.property ?? null, message, needed, turning, turned, chain: links, mistake };
+}
+
+/** Finds subsets of a run's faults that are each enough to cause its failure. */
+async function sufficientFaults(found: Repro, task: Task): Promise<Explanation['sufficient']> {
+  reportStep(task, 3, 'finding sufficient faults');
+  const host = reproHost(task);
+  const { plan } = await host.writeOut(found);
+  // The explicit plan already includes everything that the swarm added.
+  const explicit: Repro = { ...found, plan, faults: [], script: [], network: {}, disk: {} };
+  const [before, outcome] = await host.run([found, explicit]);
+  const same = outcome !== undefined && outcome.cause !== null && outcome.cause === before?.cause;
+  return same ? sufficientSets(explicit, outcome.cause!, host) : [];
+}
+
+function reportStep({ progress }: Task, done: number, step: string): void {
+  progress({ stage: 'explain', done, total: null, text: `explaining   ${step}` });
+}

@@ -1,0 +1,163 @@
+import { setMaxListeners } from 'node:events';
+import { UsageError } from '../../engine/errors.js';
+import type { FuzzReport } from '../../report/json/campaign-reports.js';
+import { fuzzProgress } from '../../report/text/fuzz-screen.js';
+import { runCampaign, type CampaignState } from '../../search/fuzz/campaign.js';
+import { withCurrentMessages } from '../../search/fuzz/causes.js';
+import { checkArgument, rules } from '../check-options.js';
+import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../defaults.js';
+import { checkFolder } from '../files/files.js';
+import { withPlantedBug } from '../loading/planted-bug.js';
+import { runTask, type Task, type TaskOptions } from '../task.js';
+import { CampaignFile } from './campaign-file.js';
+import { CampaignFolder } from './campaign-folder.js';
+import { campaignKey, campaignName, type CampaignKey } from './campaign-key.js';
+import { fuzzReport } from './fuzz-report.js';
+import { ReproFiles } from './repro-files.js';
+import { SeedRunner } from './seed-runner.js';
+import { seedSeries } from './seeds.js';
+import { shrinkFailures } from './shrink-failures.js';
+
+/** Options for {@link fuzz}. They match the flags of `splitbrain fuzz`. */
+export interface FuzzOptions extends TaskOptions {
+  /** The number of seeds. Default: 1,000, or unlimited with `timeMs`. */
+  readonly runs?: number;
+  /** A wall-clock limit on the search, in milliseconds. It does not include shrinking. */
+  readonly timeMs?: number;
+  /** The first seed. A number counts up (`7`, `8`, …); `storm` gives `storm-1`, `storm-2`, …. Default: `1`. */
+  readonly seed?: string;
+  /** Overrides for scenario fields, as with `--set`: `{ 'network.loss': 0.1 }`. */
+  readonly set?: Readonly<Record<string, string | number | boolean>>;
+  /** A planted bug to enable, or `none` to disable the scenario's default bug. */
+  readonly bug?: string;
+  /** Run only shard `index` (from 1) of `count`. {@link mergeCampaigns} combines the shards. */
+  readonly shard?: { readonly index: number; readonly count: number };
+  /** The folder for repros and the campaign file. Default: `.splitbrain`. */
+  readonly out?: string;
+  /** Continue the campaign saved in `out`. `runs` and `timeMs` include the work that it has already done. */
+  readonly resume?: boolean;
+  /** Continue after a failure, instead of stopping at the first. */
+  readonly keepGoing?: boolean;
+  /** Shrink the first failure of each cause, for up to five causes. Default: true. */
+  readonly shrink?: boolean;
+  /** Write repros as commented YAML instead of JSON. */
+  readonly yaml?: boolean;
+}
+
+/** The output of `splitbrain fuzz --json`, and any problems with saving it. */
+export interface FuzzResult extends FuzzReport {
+  /** The reasons why files could not be written, such as `the disk is full`. These do not stop a campaign. */
+  readonly writeErrors: readonly string[];
+}
+
+const RULES = {
+  runs: rules.count,
+  timeMs: rules.milliseconds,
+  seed: rules.seed,
+  set: rules.settings,
+  bug: rules.string,
+  shard: rules.shard,
+  out: rules.string,
+  resume: rules.boolean,
+  keepGoing: rules.boolean,
+  shrink: rules.boolean,
+  yaml: rules.boolean,
+};
+
+/**
+ * Runs a fuzzing campaign on all cores. It writes a repro for each failure, shrinks the failures, and saves its state
+ * so that it can be resumed. Unless a time limit or the signal stops it, the result does not depend on the number of
+ * workers. A failure is reported in the result, not thrown.
+ *
+ * @param scenario a catalogue name, or the path of a scenario file
+ * @throws UsageError if the scenario or an option is invalid, or `resume` finds no matching campaign
+ * @example
+ * ```ts
+ * import { fuzz } from 'splitbrain/node';
+ *
+ * const { verdict, failures } = await fuzz('raft/bug-stale-read', { runs: 20, shrink: false });
+ * verdict; // => 'violation'
+ * failures[0]?.property; // => 'linearizable'
+ * ```
+ */
+export function fuzz(scenario: string, options: FuzzOptions = {}): Promise<FuzzResult> {
+  return runTask(options, RULES, async (task) => {
+    const { out = CAMPAIGN_FOLDER } = options;
+    const key = await keyOf(scenario, options);
+    checkFolder(out);
+    const folder = new CampaignFolder(out, task.log);
+    const file = new CampaignFile(folder, key);
+    const repros = new ReproFiles(folder, campaignName(key), options.yaml === true ? '.yaml' : '.json');
+
+    const state = await search(key, options, file, repros, task);
+    const interrupted = task.signal.aborted;
+    file.save(state, !interrupted);
+    const failures = state.failures.map((failure) => repros.save(failure));
+    const small = options.shrink === false ? undefined : await shrinkFailures(failures, repros, task);
+    const { writeErrors } = folder;
+    return { ...fuzzReport(key, state, failures, small), interrupted, campaign: file.path, writeErrors };
+  });
+}
+
+async function keyOf(scenario: string, { seed = '1', bug, set = {}, shard }: FuzzOptions): Promise<CampaignKey> {
+  checkArgument('scenario', scenario, rules.string);
+  if (scenario === '-')
+    throw new UsageError(
+      'option',
+      'fuzz cannot read its scenario from standard input, because repros must refer to it: pass a name or a file',
+    );
+  const given = {
+    seed: seed.normalize('NFC'),
+    set: Object.fromEntries(Object.entries(set).map(([name, value]) => [name, String(value)])),
+    ...(bug !== undefined && { bug }),
+    ...(shard !== undefined && { shard: { shard: shard.index - 1, of: shard.count } }),
+  };
+  return campaignKey(scenario, await withPlantedBug(scenario, given));
+}
+
+async function search(
+  key: CampaignKey,
+  options: FuzzOptions,
+  file: CampaignFile,
+  repros: ReproFiles,
+  task: Task,
+): Promise<CampaignState> {
+  const { timeMs = Infinity, runs = timeMs === Infinity ? FUZZ_RUNS : Infinity } = options;
+  const from = options.resume === true ? await resumeFrom(file, new SeedRunner(key, task)) : undefined;
+
+  // Seeds can be slow, so the deadline also cancels batches that are in progress.
+  const deadline = new AbortController();
+  const remainingMs = Math.max(0, timeMs - 1_000 * (from?.seconds ?? 0));
+  const timer = timeMs === Infinity ? undefined : setTimeout(() => deadline.abort(), remainingMs);
+  const signal = AbortSignal.any([task.signal, deadline.signal]);
+  setMaxListeners(0, signal);
+  const seeds = new SeedRunner(key, { ...task, signal });
+
+  return runCampaign(
+    {
+      workers: Math.min(task.workers, runs),
+      now: () => performance.now(),
+      stopped: () => signal.aborted,
+      run: (batch) => seeds.run(batch),
+    },
+    {
+      ...seedSeries(key.seed),
+      ...(key.shard ?? { shard: 0, of: 1 }),
+      runs,
+      timeMs,
+      failuresMax: options.keepGoing === true ? Infinity : 1,
+      ...(from !== undefined && { from }),
+      found: (failure) => void repros.save(failure),
+      progress: (state) => {
+        file.saveAtTimes(state);
+        const text = fuzzProgress(key.scenario, state, { runs, timeMs });
+        task.progress({ stage: 'fuzz', done: state.runs, total: runs === Infinity ? null : runs, text });
+      },
+    },
+  ).finally(() => clearTimeout(timer));
+}
+
+async function resumeFrom(file: CampaignFile, seeds: SeedRunner): Promise<Pick<CampaignState, 'tally' | 'seconds'>> {
+  const { tally, seconds } = await file.earlier();
+  return { tally: await withCurrentMessages(tally, async (seed) => (await seeds.run([seed]))[0]), seconds };
+}

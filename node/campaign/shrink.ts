@@ -1,0 +1,154 @@
+import { UsageError } from '../../engine/errors.js';
+import type { ShrinkReport } from '../../report/json/reports.js';
+import { counted } from '../../report/text/layout.js';
+import { DETERMINISM } from '../../search/fuzz/determinism.js';
+import type { Outcome, Repro, ShrinkState } from '../../search/index.js';
+import { NO_FAILURE } from '../../search/shrink/no-failure.js';
+import { shrink as minimize } from '../../search/shrink/shrink.js';
+import type { ShrinkHost } from '../../search/shrink/workers.js';
+import { checkArgument, rules } from '../check-options.js';
+import { SHRINK_RUNS } from '../defaults.js';
+import { checkOutputs } from '../files/files.js';
+import { checkTestName, writeTest } from '../files/test-file.js';
+import { RunawayHandler, type Executor } from '../pool/executor.js';
+import { runTask, type Task, type TaskOptions } from '../task.js';
+import { readReproFile, shrunkName, writeAside, writeRepro } from './repro-files.js';
+
+/** Options for {@link shrink}. */
+export interface ShrinkOptions extends TaskOptions {
+  /** The file to write. Default: the input's name with `-small` added, or the next free name if that one is taken. */
+  readonly out?: string;
+  /** A vitest file to write the failure to as well, such as `store.test.ts`. */
+  readonly test?: string;
+  /** The maximum number of runs. Default: 5,000. */
+  readonly runs?: number;
+  /** Write commented YAML instead of JSON. Ignored with `out`, whose extension decides. */
+  readonly yaml?: boolean;
+}
+
+/** The output of `splitbrain shrink --json`, and whether the search was cut short. */
+export interface ShrinkResult extends ShrinkReport {
+  /** True if the signal was aborted. The repro still fails, but may not be minimal. */
+  readonly interrupted: boolean;
+}
+
+const RULES = { out: rules.string, test: rules.string, runs: rules.count, yaml: rules.boolean };
+
+/**
+ * Searches for the smallest run that fails with the same cause as a repro file, and writes it as a new repro. The
+ * result does not depend on the number of workers.
+ *
+ * @throws UsageError if an option or the repro is invalid, the repro does not fail, or the output cannot be written
+ */
+export function shrink(file: string, options: ShrinkOptions = {}): Promise<ShrinkResult> {
+  return runTask(options, RULES, async (task) => {
+    checkArgument('file', file, rules.string);
+    const { test, runs: runsMax = SHRINK_RUNS } = options;
+    const wanted = options.out ?? shrunkName(file, options.yaml === true ? '.yaml' : undefined);
+    // A repro that is already minimized only needs to be written as a test.
+    const isMinimized = test !== undefined && wanted === file;
+    checkOutputs([isMinimized ? undefined : wanted, test], [file]);
+    if (test !== undefined) checkTestName(test);
+    const before = await readReproFile(file);
+    const small = await shrinkOnWorkers(before, isMinimized ? 1 : runsMax, task);
+    if (small === null) throw await whyNotSmaller(file, before, task);
+
+    const { repro, faults, operations, runs } = small;
+    // Overwrite a file only if the user named it.
+    const out = isMinimized || options.out !== undefined ? wanted : writeAside(wanted, repro);
+    if (options.out !== undefined && !isMinimized) writeRepro(out, repro);
+    if (test !== undefined) await writeTest(test, repro);
+    const files = { repro: out, of: file, ...(test !== undefined && { test }) };
+    return { ...files, property: repro.property ?? null, faults, operations, runs, interrupted: task.signal.aborted };
+  });
+}
+
+/**
+ * Shrinks a failure in parallel. If the two execution modes disagree about the result, that disagreement is shrunk
+ * instead, as a `determinism` failure.
+ *
+ * @returns null if the repro does not fail
+ */
+export async function shrinkOnWorkers(repro: Repro, runsMax: number, task: Task): Promise<ShrinkState | null> {
+  const small = await confirmedShrink(repro, runsMax, task);
+  if (small !== null || repro.property === DETERMINISM) return small;
+  return confirmedShrink({ ...repro, property: DETERMINISM }, runsMax, task);
+}
+
+/** Returns null if the repro does not fail, or if the minimized run does not replay identically. */
+async function confirmedShrink(repro: Repro, runsMax: number, task: Task): Promise<ShrinkState | null> {
+  const host = reproHost(task);
+  const progress = ({ runs, faults, operations }: ShrinkState): void =>
+    task.progress({
+      stage: 'shrink',
+      done: runs,
+      total: null,
+      text: `shrinking   ${counted(faults, 'fault')}   ${counted(operations, 'operation')}   ${counted(runs, 'run')}`,
+    });
+  const state = await minimize(repro, host, { runsMax, progress });
+
+  const digest = state && (await confirmed(state.repro, task.executor));
+  return state === null || digest === null ? null : { ...state, repro: { ...state.repro, digest } };
+}
+
+/** Returns the digest that a user will get from replaying the repro, or null if the failure would not recur. */
+function confirmed(repro: Repro, executor: Executor): Promise<string | null> {
+  // State that a protocol keeps outside its nodes persists in a worker, so nondeterminism needs a fresh one.
+  return executor.submit({ kind: 'confirm', repro }, { isolated: repro.property === DETERMINISM });
+}
+
+/** Returns the error that explains why a repro could not be shrunk. */
+async function whyNotSmaller(file: string, repro: Repro, { executor }: Task): Promise<UsageError> {
+  if ((await confirmed({ ...repro, property: DETERMINISM }, executor)) === null) return noFailure(file, 'shrink');
+  return new UsageError(
+    'unsteady',
+    `cannot shrink ${file}: the protocol keeps state outside its nodes, so each run affects the next`,
+    `to find the first event that differs, run: splitbrain verify ${repro.file ?? repro.scenario}`,
+  );
+}
+
+export function noFailure(file: string, to: 'shrink' | 'explain'): UsageError {
+  return new UsageError(
+    'no-failure',
+    `${file} does not fail, so there is nothing to ${to}`,
+    `to see its run: splitbrain replay ${file}`,
+  );
+}
+
+/** Returns a `ShrinkHost` that spreads candidate repros over the workers. */
+export function reproHost({ executor, workers, signal }: Task): ShrinkHost {
+  return {
+    run: async (repros) => {
+      const shares = Array.from({ length: Math.min(workers, repros.length) }, (_, share) =>
+        repros.filter((__, i) => i % workers === share),
+      );
+      const outcomes = await Promise.all(shares.map((share) => runShare(share, executor)));
+      return repros.map((_, i) => outcomes[i % workers]![Math.floor(i / workers)]!);
+    },
+    writeOut: (repro) => executor.submit({ kind: 'write-out', repro }),
+    stopped: () => signal.aborted,
+    workers,
+  };
+}
+
+/**
+ * Runs a batch of candidates. A hung handler is a different failure and kills the worker, so the batch is then retried
+ * one by one.
+ */
+async function runShare(repros: readonly Repro[], executor: Executor): Promise<readonly Outcome[]> {
+  try {
+    return await executor.submit({ kind: 'repros', repros });
+  } catch (error) {
+    if (!(error instanceof RunawayHandler)) throw error;
+    if (repros.length === 1) return [NO_FAILURE];
+    const outcomes: Outcome[] = [];
+    for (const repro of repros) outcomes.push(...(await runShare([repro], executor)));
+    return outcomes;
+  }
+}
+
+/** Swallows a hung handler during shrinking or explaining, so that the original failure is still reported. */
+export function nothingIfStray(error: unknown): null {
+  if (error instanceof RunawayHandler) return null;
+  throw error;
+}

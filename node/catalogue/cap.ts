@@ -1,0 +1,81 @@
+import { UsageError } from '../../engine/errors.js';
+import type { CapListing, CapRow } from '../../report/json/cap-report.js';
+import { BOUND, capStores, SETTLING, type CapReport, type CapStore } from '../../scenarios/index.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
+import { mapInParallel, runTask, type TaskOptions } from '../task.js';
+
+const CONTROL = 'control';
+
+/** Measures how the named stores, or all of them, behave during partitions. */
+export function measureStores(
+  names: readonly string[],
+  seeds: readonly string[],
+  options: TaskOptions,
+): Promise<{ readonly reports: readonly CapReport[]; readonly listing: CapListing }> {
+  return runTask(options, {}, async (task) => {
+    const stores = chosenStores(names, capStores);
+    const total = stores.length;
+    let done = 0;
+    const all = await mapInParallel(stores, task, async (store) => {
+      const report = await task.executor.submit({ kind: 'cap', store, seeds });
+      task.progress({ stage: 'cap', done: ++done, total, text: `cap   ${done} of ${total} stores` });
+      return report;
+    });
+    task.signal.throwIfAborted();
+    const reports = names.length === 0 || names.includes(CONTROL) ? all : all.slice(0, -1);
+    const control = all.at(-1)!.cuts.some(({ verdict }) => verdict === 'refuted');
+    return { reports, listing: { rows: reports.map(rowOf), boundUs: BOUND, settlingUs: SETTLING, control } };
+  });
+}
+
+/** Returns indices into `stores`. The control always comes last: it shows that the test can detect a violation. */
+function chosenStores(names: readonly string[], stores: readonly CapStore[]): number[] {
+  const known = [...new Set(stores.map(({ protocol }) => protocol.name))];
+  for (const name of names) {
+    if (!known.includes(name))
+      throw new UsageError('unknown-store', `unknown store ${JSON.stringify(name)}`, nearest(name, known));
+  }
+  const wanted = (name: string): boolean => names.length === 0 || names.includes(name) || name === CONTROL;
+  return stores.flatMap(({ protocol }, i) => (wanted(protocol.name) ? [i] : []));
+}
+
+function rowOf({
+  store,
+  configuration,
+  class: name,
+  pacelc,
+  noFault,
+  cuts,
+  losses,
+  lossesBy,
+  seeds,
+  runs,
+}: CapReport): CapRow {
+  const [majority, minority] = cuts[0]!.bySide;
+  return {
+    store,
+    configuration,
+    class: name,
+    pacelc: `${PARTITIONED[name]}/E${ELSE[pacelc.class]}`,
+    noFault,
+    majority: majority!,
+    minority: minority!,
+    else: pacelc,
+    losses,
+    lossesBy,
+    cuts,
+    seeds,
+    runs,
+  };
+}
+
+/** The first half of Abadi's PACELC label: what a store keeps in a partition. `–` means neither, `?` means unknown. */
+const PARTITIONED: Readonly<Record<CapReport['class'], string>> = {
+  AP: 'PA',
+  CP: 'PC',
+  'read-only': 'P–',
+  neither: 'P–',
+  inadequate: 'P?',
+  'depends on the bound': 'P?',
+};
+const ELSE: Readonly<Record<CapReport['pacelc']['class'], string>> = { L: 'L', C: 'C', neither: '–' };

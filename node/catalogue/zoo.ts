@@ -1,0 +1,94 @@
+import { UsageError } from '../../engine/errors.js';
+import type { ZooReport, ZooRow } from '../../report/json/zoo-report.js';
+import { counted } from '../../report/text/layout.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
+import type { ZooFinding } from '../../search/fuzz/zoo.js';
+import { seedsFrom } from '../campaign/seeds.js';
+import { SHRINK_RUNS } from '../defaults.js';
+import { mapInParallel, runTask, type TaskOptions } from '../task.js';
+
+/** A protocol with one of its planted bugs, or with none. */
+type Specimen = Pick<ZooRow, 'protocol' | 'bug'>;
+
+interface ZooPlan {
+  /** The number of seeds in each campaign. */
+  readonly budget: number;
+  readonly campaigns: number;
+  readonly seed: string;
+  readonly shrink: boolean;
+}
+
+/** Returns the specimens for these protocols or planted bugs, or all of them if there are no names. */
+export async function zooSpecimens(names: readonly string[]): Promise<readonly Specimen[]> {
+  const { protocols } = await import('../../scenarios/registry.js');
+  const all = protocols.flatMap(({ name: protocol, bugs }) => {
+    const planted = Object.keys(bugs);
+    return planted.length === 0 ? [] : [null, ...planted].map((bug) => ({ protocol, bug }));
+  });
+  for (const name of names) {
+    if (all.some(({ protocol, bug }) => protocol === name || bug === name)) continue;
+    const known = [...new Set(all.map(({ protocol, bug }) => bug ?? protocol))];
+    throw new UsageError(
+      'unknown-bug',
+      `${JSON.stringify(name)} is neither a planted bug nor a protocol that has planted bugs`,
+      nearest(name, known),
+    );
+  }
+  return all.filter(
+    ({ protocol, bug }) => names.length === 0 || names.some((name) => protocol === name || bug === name),
+  );
+}
+
+/** Fuzzes each specimen in several campaigns, and reports how soon it fails. */
+export function runZoo(
+  specimens: readonly Specimen[],
+  { budget, campaigns, seed, shrink }: ZooPlan,
+  options: TaskOptions,
+): Promise<ZooReport> {
+  const begun = performance.now();
+  const seeds = seedsFrom(seed, budget * campaigns);
+  const series = Array.from({ length: campaigns }, (_, i) => seeds.slice(i * budget, (i + 1) * budget));
+  return runTask(options, {}, async (task) => {
+    const { executor, signal } = task;
+    const total = specimens.length;
+    let done = 0;
+    const rows = await mapInParallel(specimens, task, async (specimen) => {
+      const onProgress = (seedsRun: number | null): void => {
+        const text = `zoo   ${done} of ${total}   ${nameOf(specimen)}, ${counted(seedsRun ?? 0, 'seed')}`;
+        task.progress({ stage: 'zoo', done, total, text });
+      };
+      const job = { kind: 'zoo', ...specimen, campaigns: series, shrinkRuns: shrink ? SHRINK_RUNS : 0 } as const;
+      const finding = await executor.submit(job, { signal, onProgress });
+      done++;
+      // There is no result if the job was cancelled before its first campaign finished.
+      return finding.campaigns.length === 0 ? undefined : rowOf(specimen, finding);
+    });
+    return { rows, budget, campaigns, seconds: (performance.now() - begun) / 1_000, interrupted: signal.aborted };
+  });
+}
+
+function nameOf({ protocol, bug }: Specimen): string {
+  return bug === null ? `${protocol} without bugs` : `${protocol} ${bug}`;
+}
+
+function rowOf(specimen: Specimen, { campaigns, undecided, failure }: ZooFinding): ZooRow {
+  const sorted = campaigns.toSorted((a, b) => (a.seeds ?? Infinity) - (b.seeds ?? Infinity) || a.seconds - b.seconds);
+  // The report shows one real campaign, so this is the upper middle one rather than an average of two.
+  const median = sorted[campaigns.length >> 1]!;
+  const { scenario, seed, property, says, sizeBefore, sizeAfter, withoutBug } = failure ?? {};
+  return {
+    ...specimen,
+    found: campaigns.some(({ seeds }) => seeds !== null),
+    seedsMedian: median.seeds,
+    secondsMedian: median.seeds === null ? null : median.seconds,
+    campaigns,
+    undecided,
+    scenario: scenario ?? null,
+    seed: seed ?? null,
+    property: property ?? null,
+    says: says ?? null,
+    sizeBefore: sizeBefore ?? null,
+    sizeAfter: sizeAfter ?? null,
+    withoutBug: withoutBug ?? false,
+  };
+}

@@ -1,0 +1,57 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { UsageError } from '../../engine/errors.js';
+import type { Settings } from '../../scenarios/index.js';
+import type { Executor } from '../pool/executor.js';
+import { endingOf, readText } from './files.js';
+import { pageHtml } from './page-html.js';
+
+/** Selects the run to show, if the target is a scenario. */
+export interface PageOptions {
+  readonly seed: string;
+  readonly set?: Settings;
+  readonly bug?: string;
+}
+
+const TRACES = new Set(['.jsonl', '.json', '.trace']);
+
+/**
+ * Returns a function that renders the page. A lesson is re-read on each call, so that a reload shows the author's
+ * edits.
+ */
+export async function pageFor(
+  target: string | undefined,
+  options: PageOptions,
+  executor: Executor,
+): Promise<() => string> {
+  if (target === undefined) return pageHtml;
+  if (endingOf(target) !== '.md') {
+    const html = await pageOf(target, options, executor);
+    return () => html;
+  }
+  const { readLesson } = await import('../../teaching/reader/read-lesson.js');
+  const { checkRuns } = await import('../../teaching/reader/check-runs.js');
+  const { embedLesson } = await import('../../report/embed/embed-run.js');
+  const text = (): string => readText(target);
+  checkRuns(readLesson(text(), target), target);
+  return () => embedLesson(pageHtml(), { file: basename(target), text: text() });
+}
+
+async function pageOf(target: string, options: PageOptions, executor: Executor): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
+  const htmlFile = join(folder, 'run.html');
+  const shape = { htmlFile, colour: false, columns: 100 };
+  try {
+    if (TRACES.has(endingOf(target))) await executor.submit({ kind: 'replay', file: target, ...shape });
+    else {
+      const bug = options.bug === undefined ? {} : { bug: options.bug };
+      await executor.submit({ kind: 'run', target, settings: options.set ?? {}, seed: options.seed, ...bug, ...shape });
+    }
+
+    if (!existsSync(htmlFile)) throw new UsageError('too-large', `cannot show ${target} in the visualizer`);
+    return readFileSync(htmlFile, 'utf8');
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,72 @@
+import { z } from 'zod';
+
+const count = z.int().min(0);
+const strings = z.array(z.string()).readonly();
+
+const durations = z
+  .object({
+    mean: z.number(),
+    median: z.number(),
+    law: z
+      .object({
+        name: z.enum(['exponential', 'Weibull', 'log-normal', 'gamma']),
+        parameters: z.record(z.string(), z.number()),
+        p: z.number().describe('The p-value of the goodness-of-fit test; below 0.05, the distribution fits poorly'),
+      })
+      .nullable()
+      .describe('The best-fitting distribution; null if there are fewer than ten samples'),
+  })
+  .nullable();
+
+const failureLog = z
+  .object({
+    format: z.string(),
+    nodes: count,
+    outages: count,
+    seconds: z.number().describe('The time that the log covers'),
+    availability: z.number().describe('The fraction of the time that a node was up, over all nodes'),
+    upSeconds: durations.describe("The time from the end of an outage to the same node's next outage"),
+    downSeconds: durations.describe('The duration of outages'),
+    together: z.number().describe("The fraction of outages that start within five minutes of another node's outage"),
+    downAtOnce: count.describe('The largest number of nodes that were down at the same time'),
+    causes: z
+      .array(z.tuple([z.string(), count]).readonly())
+      .readonly()
+      .describe('Each cause with its number of outages, most frequent first'),
+    remarks: strings.describe('Anything in the log that was skipped or corrected'),
+  })
+  .describe('The summary of a failure log');
+
+const latencyMatrix = z
+  .object({
+    format: z.literal('latencies'),
+    places: count.describe('The number of sites'),
+    least: z.number().describe('The lowest one-way latency between two sites, in milliseconds'),
+    median: z.number().describe('The median one-way latency, in milliseconds'),
+    most: z.number().describe('The highest one-way latency, in milliseconds'),
+    uneven: count.describe('The number of pairs whose two directions differ by more than 10%'),
+    detours: count.describe('The number of pairs that would be faster through a third site'),
+    worst: z
+      .object({ from: z.string(), to: z.string(), by: z.string(), saves: z.number() })
+      .nullable()
+      .describe('The pair that would save the most milliseconds by going through a third site'),
+  })
+  .describe('The summary of a latency matrix');
+
+const history = z
+  .object({
+    format: z.string(),
+    events: count,
+    faults: count,
+    operations: count,
+    untold: z
+      .array(z.object({ line: z.int(), why: z.string() }))
+      .readonly()
+      .describe('The events that cannot be replayed, each with its line and the reason'),
+  })
+  .describe('The summary of a Jepsen history');
+
+/** The output of `splitbrain import --json`. */
+export const importShape = z.union([failureLog, latencyMatrix, history]);
+
+export type ImportReport = z.infer<typeof importShape>;

@@ -1,0 +1,90 @@
+import { UsageError } from '../../engine/errors.js';
+import type { Micros } from '../../engine/time.js';
+import type { Job, ResultOf } from './jobs.js';
+
+/**
+ * Runs jobs, usually in parallel. Campaigns, shrinking, studies, mutation testing, grading and the zoo do all their
+ * simulation through this interface. {@link WorkerPool} implements it with local threads.
+ *
+ * Jobs may start and finish in any order: results never depend on it. Jobs name files by path, so every worker needs
+ * the same version of splitbrain and the same files, relative to its working directory.
+ */
+export interface Executor {
+  /** The number of jobs that can usefully run at the same time. It is the default for the `workers` option. */
+  readonly concurrency: number;
+  /**
+   * Runs a job and resolves to its result.
+   *
+   * @throws UsageError if the job's input is invalid
+   * @throws RunawayHandler if protocol code hangs; callers report this as a violation
+   * @throws OutOfMemory if the job exhausts its worker's memory
+   * @throws WorkerFailure if the worker dies for any other reason
+   */
+  submit<J extends Job>(job: J, options?: SubmitOptions): Promise<ResultOf<J>>;
+}
+
+/** Options for {@link Executor.submit}. */
+export interface SubmitOptions {
+  /**
+   * Cancels the job. A job with a partial result, such as a batch of seeds, resolves with what it has so far. Any other
+   * job rejects with the signal's reason. An executor that cannot cancel may let the job finish instead.
+   */
+  readonly signal?: AbortSignal;
+  /** Run the job in a worker that has run nothing else, so that state left behind by protocol code cannot affect it. */
+  readonly isolated?: boolean;
+  /**
+   * Called a few times per second while the job runs. Supporting it is optional.
+   *
+   * @param done the fraction completed, from 0 to 1 (for a zoo job, the number of seeds run); null if unknown
+   * @param steps a counter of simulation steps
+   * @param time the virtual time that a single run has reached, in microseconds
+   */
+  readonly onProgress?: (done: number | null, steps: number, time?: Micros) => void;
+}
+
+/** Thrown by an executor when a handler does not finish in its step. This is a violation in the protocol under test. */
+export class RunawayHandler extends Error {
+  override readonly name = 'RunawayHandler';
+
+  constructor(
+    message: string,
+    /** `handlers-return` if the handler never returned; `no-waiting` if code that it started outlived the run. */
+    readonly property: 'handlers-return' | 'no-waiting',
+    /** The index of the seed that was running, in a job with several. */
+    readonly seedIndex: number,
+    /** True if the handler exhausted the memory. Earlier runs in the same worker may be to blame for that. */
+    readonly outOfMemory = false,
+  ) {
+    super(message);
+  }
+}
+
+/** Thrown by an executor when a worker dies, or hits a bug in splitbrain. */
+export class WorkerFailure extends Error {
+  override readonly name = 'WorkerFailure';
+
+  constructor(
+    message: string,
+    /** The index of the seed that was running, in a job with several. */
+    readonly seedIndex: number,
+  ) {
+    super(message);
+  }
+}
+
+/** Thrown by an executor when a run, or a series of runs in one worker, needs more memory than the worker has. */
+export class OutOfMemory extends UsageError {
+  constructor(
+    message: string,
+    /** The index of the seed that was running, in a job with several. */
+    readonly seedIndex: number,
+  ) {
+    const hint = 'raise the limit, e.g. NODE_OPTIONS=--max-old-space-size=8000, or shorten the run (--set until=…)';
+    super('memory', message, hint);
+  }
+}
+
+/** True for the errors that mean that a job's worker is gone. */
+export function isWorkerLost(error: unknown): error is RunawayHandler | OutOfMemory | WorkerFailure {
+  return error instanceof RunawayHandler || error instanceof OutOfMemory || error instanceof WorkerFailure;
+}

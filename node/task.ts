@@ -1,0 +1,98 @@
+import { setMaxListeners } from 'node:events';
+import { checkOptions, rules, type Rules } from './check-options.js';
+import type { Executor } from './pool/executor.js';
+import { WorkerPool } from './pool/pool.js';
+
+/** The options that every long-running function of `splitbrain/node` accepts. */
+export interface TaskOptions {
+  /** The number of jobs to run in parallel, from 1 to 256. Default: the executor's `concurrency`. */
+  readonly workers?: number;
+  /** Where jobs run. Default: a new {@link WorkerPool} on all cores, which is closed when the function returns. */
+  readonly executor?: Executor;
+  /** Stops the work early. The function then resolves with partial results, marked `interrupted`. */
+  readonly signal?: AbortSignal;
+  /** Called whenever the work advances. */
+  readonly onProgress?: (progress: Progress) => void;
+  /** Receives warnings and, with the default executor, anything that protocol code prints. Default: discard them. */
+  readonly onLog?: (text: string) => void;
+}
+
+/** A progress report. One call can pass through several stages: `fuzz` is followed by `shrink`, for example. */
+export interface Progress {
+  readonly stage: 'fuzz' | 'shrink' | 'explain' | 'study' | 'grade' | 'run' | 'mutate' | 'zoo' | 'cap';
+  /** The units of work finished in this stage, such as runs or submissions. */
+  readonly done: number;
+  /** The units of work planned for this stage; null if unknown. */
+  readonly total: number | null;
+  /** The status line that the command would show. */
+  readonly text: string;
+}
+
+/** `TaskOptions` with the defaults filled in. */
+export interface Task {
+  readonly executor: Executor;
+  readonly workers: number;
+  readonly signal: AbortSignal;
+  readonly progress: (progress: Progress) => void;
+  readonly log: (text: string) => void;
+}
+
+const TASK_RULES: Rules<TaskOptions> = {
+  workers: rules.workers,
+  executor: rules.executor,
+  signal: rules.signal,
+  onProgress: rules.callback,
+  onLog: rules.callback,
+};
+
+/**
+ * Validates the options of a public function, and runs its body with an executor.
+ *
+ * @param own the rules for the function's own options
+ */
+export async function runTask<Options extends TaskOptions, Result>(
+  options: Options,
+  own: Rules<Omit<Options, keyof TaskOptions>>,
+  body: (task: Task) => Promise<Result>,
+): Promise<Result> {
+  checkOptions(options, { ...TASK_RULES, ...own });
+  const { onProgress: progress = () => {}, onLog: log = () => {} } = options;
+  const executor = options.executor ?? new WorkerPool({ onLog: log });
+  const controller = new AbortController();
+  const { signal } = controller;
+  // Every running job listens to the signal, and Node would print a warning from the eleventh on.
+  setMaxListeners(0, signal);
+  const abort = (): void => controller.abort(options.signal?.reason);
+  if (options.signal?.aborted === true) abort();
+  options.signal?.addEventListener('abort', abort);
+  try {
+    return await body({ executor, workers: options.workers ?? executor.concurrency, signal, progress, log });
+  } finally {
+    options.signal?.removeEventListener('abort', abort);
+    // After an error, stop the other jobs of this task. The executor may be shared, so it cannot simply be closed.
+    abort();
+    if (executor !== options.executor) await (executor as WorkerPool).close();
+  }
+}
+
+/**
+ * Maps items with up to `workers` calls in flight, and starts no more once the task is cancelled.
+ *
+ * @returns the results in the order of the items, without those that are undefined or were never started
+ */
+export async function mapInParallel<Item, Result>(
+  items: readonly Item[],
+  { workers, signal }: Pick<Task, 'workers' | 'signal'>,
+  map: (item: Item, index: number) => Promise<Result | undefined>,
+): Promise<Result[]> {
+  const results: (Result | undefined)[] = [];
+  let next = 0;
+  const work = async (): Promise<void> => {
+    while (next < items.length && !signal.aborted) {
+      const index = next++;
+      results[index] = await map(items[index]!, index);
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(workers, items.length) }, work));
+  return results.filter((result) => result !== undefined);
+}

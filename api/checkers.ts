@@ -1,4 +1,4 @@
-/*
+/**
  * `splitbrain/checkers`: check histories against consistency models and isolation levels, and draw the results.
  *
  * @module splitbrain/checkers

@@ -1,3 +1,8 @@
+/**
+ * `splitbrain/fast-check`: generate clusters, workloads and faults with fast-check.
+ *
+ * @module splitbrain/fast-check
+ */
 import * as fc from 'fast-check';
 import { filledIn } from '../engine/clients/template.js';
 import { keyName, usualArguments } from '../engine/clients/workload.js';
@@ -11,8 +16,9 @@ import type { OneRun } from './test-support/one-run.js';
 type Operation = NonNullable<ScenarioInput['script']>[number];
 type Fault = NonNullable<ScenarioInput['faults']>[number];
 type Plan = NonNullable<OneRun['plan']>;
-type Whom = Extract<Fault, { do: 'crash' }>['whom'];
+type Whom = NonNullable<Extract<Fault, { do: 'crash' }>['whom']>;
 
+/** Inclusive bounds on a generated size. */
 export interface Bounds {
   readonly min?: number;
   readonly max?: number;
@@ -30,7 +36,7 @@ export interface RunParts {
 
 const US_PER_MS = 1_000;
 /** Faults start within this fraction of the run. The rest is left for the system to recover. */
-const STRIKING = 0.6;
+const INJECTION_WINDOW = 0.6;
 const LONGEST_OUTAGE = 0.2;
 /** The smallest cluster that still has a majority when one node is down. */
 const NODES_FEW = 3;
@@ -110,7 +116,7 @@ export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}
   const whom = fc.constantFrom<Whom[]>(...few, ...leader, { random: 1 }, { random: 2 });
   const kinds = families.map((family) => actions(family, whom, Object.keys(protocol.onMessage)));
   const fault = fc
-    .record({ action: fc.oneof(...kinds), at: moments(until, STRIKING), for: spans(until * LONGEST_OUTAGE) })
+    .record({ action: fc.oneof(...kinds), at: moments(until, INJECTION_WINDOW), for: spans(until * LONGEST_OUTAGE) })
     .map(({ action, ...when }) => ({ ...action, ...when }) as Fault);
   return fc.array(fault, { minLength: min, maxLength: max });
 }
@@ -139,13 +145,13 @@ export function runs(scenario: Scenario, parts: RunParts = {}): fc.Arbitrary<One
   ) as unknown as Plan;
   // Disable the scenario's own workload, so that clients only follow the script.
   const clients = own.clients && { clients: { ...own.clients, count: 0, operations: [] } };
-  const mayDouble = swarm?.duplicates !== false && swarmFamilies(swarm ?? {}).includes('link');
-  const doubled = fc.integer({ min: 0, max: mayDouble ? 20 : 0 });
+  const mayDuplicate = swarm?.duplicates !== false && swarmFamilies(swarm ?? {}).includes('link');
+  const duplicatePercent = fc.integer({ min: 0, max: mayDuplicate ? 20 : 0 });
   return fc
-    .record({ seed: fc.integer({ min: 1, max: 1_000 }), nodes, script, faults, doubled })
-    .map(({ seed, doubled, ...drawn }) => {
-      const network = doubled === 0 ? {} : { network: { ...own.network, duplicate: doubled / 100 } };
-      return { seed: String(seed), plan: { ...own, ...clients, ...network, ...drawn } };
+    .record({ seed: fc.integer({ min: 1, max: 1_000 }), nodes, script, faults, duplicatePercent })
+    .map(({ seed, duplicatePercent, ...drawn }) => {
+      const network = duplicatePercent === 0 ? {} : { network: { ...own.network, duplicate: duplicatePercent / 100 } };
+      return { seed: String(seed), plan: { ...own, ...clients, ...network, ...drawn } as Plan };
     });
 }
 

@@ -1,2 +1,7 @@
+/**
+ * `splitbrain/records`: read logs of real failures and turn them into scenarios.
+ *
+ * @module splitbrain/records
+ */
 export { readRecordFile } from '../node/files/record-file.js';
 export * from '../scenarios/import/index.js';

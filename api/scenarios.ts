@@ -1,4 +1,4 @@
-/*
+/**
  * `splitbrain/scenarios`: define and run scenarios, and look up the ones in the catalogue.
  *
  * @module splitbrain/scenarios

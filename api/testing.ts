@@ -1,3 +1,8 @@
+/**
+ * `splitbrain/testing`: run scenarios as tests, with any test runner.
+ *
+ * @module splitbrain/testing
+ */
 import { runRepro } from '../search/index.js';
 import type { Scenario } from '../scenarios/index.js';
 import { expectCoverage } from './test-support/expect-coverage.js';

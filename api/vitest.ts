@@ -1,3 +1,8 @@
+/**
+ * `splitbrain/vitest`: declare a vitest test for a scenario.
+ *
+ * @module splitbrain/vitest
+ */
 import { test } from 'vitest';
 import type { Scenario } from '../scenarios/index.js';
 import { blamedOn, callersOf } from './test-support/scenario-failure.js';

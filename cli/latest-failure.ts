@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../engine/errors.js';
-import { readText, shown, writeWhole } from '../node/files/files.js';
+import { readText, shown, writeAtomically } from '../node/files/files.js';
 import type { Terminal } from '../report/text/terminal.js';
 import type { Repro } from '../search/index.js';
 
@@ -13,7 +13,7 @@ const LAST_RUN = join('.splitbrain', 'last-run.json');
 
 /** Makes a repro file the default argument of `explain`, `replay` and `shrink`. */
 export function rememberFailure(file: string): void {
-  ignoringWriteErrors(() => writeWhole(POINTER, [`${shown(file)}\n`]));
+  ignoringWriteErrors(() => writeAtomically(POINTER, [`${shown(file)}\n`]));
 }
 
 /** Saves the repro of a failed `run` and makes it the latest failure. */

@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
-import { withSourcePlaces } from '../node/loading/source-locations.js';
+import { withSourceLocations } from '../node/loading/source-locations.js';
 import { RunawayHandler } from '../node/pool/executor.js';
 import { WorkerPool } from '../node/pool/pool.js';
 import { terminalOf } from '../node/terminal.js';
@@ -133,7 +133,7 @@ export function report(error: unknown, terminal: Terminal): ExitCode {
     if (hint !== undefined) terminal.err(`  ${hint}`);
     return EXIT.usage;
   }
-  const stack = withSourcePlaces((error as Error).stack ?? String(error));
+  const stack = withSourceLocations((error as Error).stack ?? String(error));
   terminal.err(`splitbrain: internal error, please report it:\n${stack}`);
   return EXIT.internal;
 }

@@ -8,7 +8,7 @@ import { NO_BUG } from '../report/planted-bug.js';
 import type { Settings } from '../scenarios/index.js';
 
 /** Help text for the formats that `writeHistoryFile` selects by file extension. */
-export const HISTORY_ENDINGS = "JSON lines, or by extension .edn (Jepsen), .txt or .log (Porcupine's kv and etcd logs)";
+export const HISTORY_FORMATS_HELP = "JSON lines, or by extension .edn (Jepsen), .txt or .log (Porcupine's kv and etcd logs)";
 
 /** The help text of `--bug`, shared by all commands that accept it. */
 export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario's default bug`;

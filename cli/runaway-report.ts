@@ -3,7 +3,7 @@ import type { StrayReport } from '../report/json/reports.js';
 import type { Settings } from '../scenarios/index.js';
 
 /** Builds the report for a run with a runaway handler. Any other error is rethrown. */
-export function strayReport(
+export function runawayReport(
   error: unknown,
   run: { readonly scenario: string; readonly seed: string; readonly bug?: string; readonly settings: Settings },
   reproduce: string,

@@ -53,7 +53,7 @@ function isExpected({ expects }: Scenario, property: string | null): boolean {
 }
 
 async function shrunk(scenario: Scenario, repro: Repro): Promise<ShrinkState | null> {
-  const small = await shrink(repro, hostOf(scenario, processorMs() + SHRINK_MS), { runsMax: SHRINK_RUNS });
+  const small = await shrink(repro, hostOf(scenario, cpuMs() + SHRINK_MS), { runsMax: SHRINK_RUNS });
   if (small === null) return null;
   return confirmedDigest(scenario, small.repro) === null ? null : small;
 }
@@ -62,11 +62,11 @@ function hostOf(scenario: Scenario, deadline: number): ShrinkHost {
   return {
     run: (repros) => Promise.resolve(repros.map((repro) => tryRepro(scenario, repro))),
     writeOut: (repro) => Promise.resolve(writtenOut(scenario, repro)),
-    stopped: () => processorMs() > deadline,
+    stopped: () => cpuMs() > deadline,
   };
 }
 
-function processorMs(): number {
+function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../engine/index.js';
-import { readText, shown, writeWhole } from '../../node/files/files.js';
+import { readText, shown, writeAtomically } from '../../node/files/files.js';
 
 const HEAD = `# Seeds that have failed. The test file next to this one runs them first.
 # Delete a line when it is no longer useful. In a merge conflict, keep both sides.
@@ -39,7 +39,7 @@ export class SeedsFile {
     // Insert in sorted order. If seeds were appended, any two branches that add one would conflict.
     const at = lines.findIndex((line, i) => isBefore(seed, this.seedIn(line.trimEnd(), i + 1)));
     const added = `${written(seed)}  # ${legible(why)}`;
-    writeWhole(this.path, [`${lines.toSpliced(at < 0 ? lines.length : at, 0, added).join('\n')}\n`]);
+    writeAtomically(this.path, [`${lines.toSpliced(at < 0 ? lines.length : at, 0, added).join('\n')}\n`]);
     return true;
   }
 

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { seedsFrom } from '../../node/campaign/seeds.js';
-import { checkOutputs, writeWhole } from '../../node/files/files.js';
+import { checkOutputs, writeAtomically } from '../../node/files/files.js';
 import { capScreen } from '../../report/text/cap-screen.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -38,7 +38,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
       const { reports, listing } = await measureStores(names, seeds, taskOptions(context));
       if (flags.html !== undefined) {
         const { capPage } = await import('../../report/html/cap-page.js');
-        writeWhole(flags.html, [capPage(reports)]);
+        writeAtomically(flags.html, [capPage(reports)]);
       }
       context.terminal.out(
         flags.json === true ? JSON.stringify(listing, null, 2) : capScreen(listing, context.terminal),

@@ -8,7 +8,7 @@ import type { CheckFlags } from '../../node/pool/jobs.js';
 import { widthOf } from '../../report/text/layout.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { HISTORY_ENDINGS, memoryOption, stepsOption, timeOption, valueOption } from '../options.js';
+import { HISTORY_FORMATS_HELP, memoryOption, stepsOption, timeOption, valueOption } from '../options.js';
 
 const PAIRS = '  values were read as [key value] pairs, as in independent tests; use --no-independent if they are not';
 
@@ -56,7 +56,7 @@ export function addCheck(program: Command, context: CommandContext, done: (code:
       '--certify',
       'confirm the result with an independent checker (any linearizability result, or a passing isolation level)',
     )
-    .option('--history <file>', `convert the history: ${HISTORY_ENDINGS}`)
+    .option('--history <file>', `convert the history: ${HISTORY_FORMATS_HELP}`)
     .option('--html <file>', 'write an HTML report with the whole history and its violations')
     .option('--svg <file>', 'write a diagram of the violations')
     .option('--json', 'print the result as JSON')

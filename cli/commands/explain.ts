@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
-import { checkOutputs, writeWhole } from '../../node/files/files.js';
+import { checkOutputs, writeAtomically } from '../../node/files/files.js';
 import { explainScreen } from '../../report/text/explain-screen.js';
 import { label } from '../../report/text/layout.js';
 import { mermaidOf } from '../../search/explain/mermaid.js';
@@ -49,7 +49,7 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   const { explanation, repro } = await explainWithRepro(file, taskOptions(context, workers));
   if (html !== undefined) {
     const { explainPage } = await import('../../report/html/explain-page.js');
-    writeWhole(html, [explainPage(explanation, repro)]);
+    writeAtomically(html, [explainPage(explanation, repro)]);
   }
   if (flags.mermaid === true) terminal.out(mermaidOf({ links: explanation.chain, message: explanation.message }));
   else if (flags.json === true) terminal.out(JSON.stringify(explanation, null, 2));

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import { writeWhole } from '../../node/files/files.js';
+import { writeAtomically } from '../../node/files/files.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { lessonToStart } from '../templates/new-lesson.js';
@@ -33,7 +33,7 @@ Example:
       if (name === 'exercise') return newExercise(what);
       checkName(name, name, 'a protocol');
       for (const [file, content] of Object.entries(newProtocolFiles(name))) {
-        writeWhole(join(name, file), [content]);
+        writeAtomically(join(name, file), [content]);
         terminal.out(`wrote ${join(name, file)}`);
       }
       terminal.out(
@@ -48,7 +48,7 @@ Example:
   function newLesson(name: string): void {
     const file = `${name}.md`;
     checkName(name, file, 'a lesson');
-    writeWhole(file, [lessonToStart(name)]);
+    writeAtomically(file, [lessonToStart(name)]);
     terminal.out(
       `wrote ${file}\n\nNext:\n  npx splitbrain open ${file}\nEdit the file and reload the page to see your changes.`,
     );
@@ -60,7 +60,7 @@ Example:
     const { name, task, start } = await findExercise(asked);
     const file = `${name}.ts`;
     checkFree(file);
-    writeWhole(file, [`/*\n${task}\n*/\n\n${start}`]);
+    writeAtomically(file, [`/*\n${task}\n*/\n\n${start}`]);
     terminal.out(
       `wrote ${file}\n\nImplement the protocol, then see which goals it meets:\n  npx splitbrain grade ${file}`,
     );

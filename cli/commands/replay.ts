@@ -12,7 +12,7 @@ import type { Terminal } from '../../report/text/terminal.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure } from '../latest-failure.js';
-import { strayReport } from '../runaway-report.js';
+import { runawayReport } from '../runaway-report.js';
 import { publicReport } from './run.js';
 
 interface ReplayFlags {
@@ -69,7 +69,7 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
     report = await watched;
   } catch (error) {
     if (!(error instanceof RunawayHandler)) throw error;
-    return await replayStray(file, flags, error, context);
+    return await replayRunaway(file, flags, error, context);
   }
   terminal.settle();
   if (flags.json === true) {
@@ -117,13 +117,13 @@ function outcomeOf({ of, same, difference, failure, digest, recorded }: ReplayRe
   return failure ?? 'undecided';
 }
 
-async function replayStray(
+async function replayRunaway(
   file: string,
   flags: ReplayFlags,
   error: RunawayHandler,
   { terminal }: CommandContext,
 ): Promise<ExitCode> {
-  const run = strayReport(error, { scenario: file, seed: '?', settings: {} }, fileLines(file).reproduce);
+  const run = runawayReport(error, { scenario: file, seed: '?', settings: {} }, fileLines(file).reproduce);
   const shown = await propertyOf(file);
   const failure = shown === undefined || shown === error.property ? 'there' : 'another';
   const report = { file, of: 'repro', same: true, difference: null, failure, digest: null, recorded: null, run };

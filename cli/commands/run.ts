@@ -17,9 +17,9 @@ import type { SeedOutcome } from '../../search/index.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberRun } from '../latest-failure.js';
-import { BUG_HELP, HISTORY_ENDINGS, seedOption, seedsOption, settingOption } from '../options.js';
+import { BUG_HELP, HISTORY_FORMATS_HELP, seedOption, seedsOption, settingOption } from '../options.js';
 import { RunProgress } from '../run-progress.js';
-import { strayReport } from '../runaway-report.js';
+import { runawayReport } from '../runaway-report.js';
 
 interface RunFlags {
   readonly seed: string;
@@ -55,7 +55,7 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
     .option('--slowest', 'show where the slowest 1% of requests spent their time')
     .option('--trace <file>', 'write a trace for `replay` and `open`')
     .option('--trace-level <level>', "events, or states to also record each step's state changes", 'events')
-    .option('--history <file>', `write the history of the clients' operations: ${HISTORY_ENDINGS}`)
+    .option('--history <file>', `write the history of the clients' operations: ${HISTORY_FORMATS_HELP}`)
     .option('--evidence <file>', 'write an HTML report with the history, violations, faults and leaders')
     .option('--html <file>', 'write the visualizer for this run as a single HTML file that works offline')
     .option('--json', 'print the result as JSON')
@@ -109,7 +109,7 @@ async function runOne(
   const ended = await pool
     .submit(job, { onProgress: (...soFar) => progress.update(...soFar) })
     .catch((error: unknown) =>
-      strayReport(error, { scenario: target, ...given }, commandLine('run', target, seed, settings, bug, flags.online)),
+      runawayReport(error, { scenario: target, ...given }, commandLine('run', target, seed, settings, bug, flags.online)),
     );
   if (ended.kind === 'scenario' && ended.repro !== undefined) await rememberRun(ended.repro);
   const report = ended.kind === 'scenario' ? { ...ended, notes: [...noteOf(flags), ...ended.notes] } : ended;

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../engine/errors.js';
-import { readText, writeWhole } from '../../node/files/files.js';
+import { readText, writeAtomically } from '../../node/files/files.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
 import { coverageLines } from '../../report/text/coverage-lines.js';
 import { counted } from '../../report/text/layout.js';
@@ -49,7 +49,7 @@ async function runScripts(
   for (const file of files) {
     const report = await pool.submit({ kind: 'script', file, ...outputs });
     const isNew = update && report.text !== readText(file);
-    if (isNew) writeWhole(file, [report.text]);
+    if (isNew) writeAtomically(file, [report.text]);
     if (!json) terminal.out(update ? updateLine(file, isNew, terminal) : screen(report, terminal));
     scripts.push(report);
   }
@@ -99,8 +99,8 @@ function screen({ file, difference, undecided, notChecked, actions: count }: Scr
     return [heading, ...coverageLines([], legibleReport(notChecked), terminal).slice(1)].join('\n');
   }
   const { line, action, written, came } = difference;
-  const before = sameAtFront(written, came);
-  const after = sameAtFront(written.slice(before).reverse(), came.slice(before).reverse());
+  const before = commonPrefixLength(written, came);
+  const after = commonPrefixLength(written.slice(before).reverse(), came.slice(before).reverse());
   const told = (lines: readonly string[], sign: string, colour: 'red' | 'green'): string[] =>
     lines.slice(before, lines.length - after).map((text) => terminal.paint(colour, `${sign} ${legible(text)}`));
   const same = (lines: readonly string[]): string[] => lines.map((text) => `  ${legible(text)}`);
@@ -118,7 +118,7 @@ function screen({ file, difference, undecided, notChecked, actions: count }: Scr
 }
 
 /** Returns the length of the common prefix. */
-function sameAtFront(some: readonly string[], others: readonly string[]): number {
+function commonPrefixLength(some: readonly string[], others: readonly string[]): number {
   const at = some.findIndex((text, i) => text !== others[i]);
   return at < 0 ? some.length : at;
 }

@@ -48,7 +48,7 @@ Examples:
       const seeds = flags.seeds === 1 ? [flags.seed] : seedsFrom(flags.seed, flags.seeds);
       for (const seed of seeds) {
         const watched = pool.submit({ kind: 'verify', target, ...source, settings: flags.set ?? {}, seed, ...bug });
-        reports.push(await watched.catch((error: unknown) => strayVerify(error, target, seed)));
+        reports.push(await watched.catch((error: unknown) => runawayVerifyReport(error, target, seed)));
         terminal.progress(`${target}   ${reports.length} of ${flags.seeds} seeds`);
       }
       terminal.settle();
@@ -67,7 +67,7 @@ Examples:
     });
 }
 
-function strayVerify(error: unknown, scenario: string, seed: string): VerifyReport {
+function runawayVerifyReport(error: unknown, scenario: string, seed: string): VerifyReport {
   if (!(error instanceof RunawayHandler)) throw error;
   return { scenario, seed, digest: null, events: 0, same: false, difference: error.message };
 }

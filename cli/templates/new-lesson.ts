@@ -30,9 +30,9 @@ right: Another server takes over
 \`\`\`step
 until: 1 s
 try: Crash the leader.
-check: { hand: crash, then: became-leader }
+check: { action: crash, then: became-leader }
 solution:
-  - { do: crash, whom: n1 }
+  - { do: crash, target: n1 }
 done: Describe what has changed, and what the reader should conclude.
 \`\`\`
 `;

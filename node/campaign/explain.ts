@@ -8,7 +8,7 @@ import { checkArgument, rules } from '../check-options.js';
 import { SHRINK_RUNS } from '../defaults.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
 import { readReproFile } from './repro-files.js';
-import { noFailure, nothingIfStray, reproHost, shrinkOnWorkers } from './shrink.js';
+import { noFailure, ignoreRunaway, reproHost, shrinkOnWorkers } from './shrink.js';
 
 /**
  * The limit for the explanations that `fuzz`, `shrink` and `grade` add unasked, which should take only a second or two.
@@ -52,7 +52,7 @@ export function explainBriefly(file: string, options: TaskOptions): Promise<Expl
     const repro = await readReproFile(file);
     // If the execution modes disagree, no single event explains the failure.
     if (repro.property === DETERMINISM) return null;
-    return explainRepro(file, repro, QUICK_EVENTS, task).catch(nothingIfStray);
+    return explainRepro(file, repro, QUICK_EVENTS, task).catch(ignoreRunaway);
   });
 }
 

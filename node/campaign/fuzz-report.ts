@@ -10,7 +10,7 @@ import { commandLine, fileLines } from '../../report/reproduce.js';
 import type { SmallFailure } from './shrink-failures.js';
 
 /** With fewer runs than this, the rule of three (3/n) is a poor approximation. */
-const TELLING_RUNS = 30;
+const RULE_OF_THREE_RUNS_MIN = 30;
 
 /** Summarises a campaign: its failures or, if there are none, what the passing runs covered. */
 export function fuzzReport(
@@ -50,7 +50,7 @@ export function fuzzReport(
     }),
     // Rule of three: with no failure in n runs, the failure rate for this fault distribution is below 3/n at 95%
     // confidence.
-    failingAtMost: failures.length > 0 || isUnchecked || decided < TELLING_RUNS ? null : 3 / decided,
+    failingAtMost: failures.length > 0 || isUnchecked || decided < RULE_OF_THREE_RUNS_MIN ? null : 3 / decided,
     checked: checks.filter((one) => one.runs > 0).map(({ check, runs }) => ({ check, runs })),
     notChecked: notCheckedIn(checks.filter((one) => one.runs === 0)),
     ...{ marks, missed: tally.missed, faults, seconds },

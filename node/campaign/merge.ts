@@ -10,7 +10,7 @@ import { campaignName, differenceFrom, shardText, type Shard } from './campaign-
 import { fuzzReport } from './fuzz-report.js';
 import { ReproFiles } from './repro-files.js';
 import { seedSeries } from './seeds.js';
-import type { KeptCampaign } from './stored-campaign.js';
+import type { StoredCampaign } from './stored-campaign.js';
 
 /** Options for {@link mergeCampaigns}. */
 export interface MergeOptions {
@@ -20,7 +20,7 @@ export interface MergeOptions {
   readonly onLog?: (text: string) => void;
 }
 
-interface ShardFile extends KeptCampaign {
+interface ShardFile extends StoredCampaign {
   readonly file: string;
   readonly place: Shard;
 }

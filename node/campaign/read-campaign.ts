@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
 import { parseWith } from '../../scenarios/schema/problems.js';
 import { readText } from '../files/files.js';
-import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type KeptCampaign } from './stored-campaign.js';
+import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
 
 const count = z.int().min(0);
 const marks = z.record(z.string(), count);
@@ -59,7 +59,7 @@ const campaign = z.object({
 });
 
 /** @throws UsageError if the file is not a valid campaign file */
-export function readCampaign(file: string): KeptCampaign {
+export function readCampaign(file: string): StoredCampaign {
   const expected = 'expected a .campaign file, which fuzz writes to its --out folder';
   let content: unknown;
   try {
@@ -70,7 +70,7 @@ export function readCampaign(file: string): KeptCampaign {
   if ((content as { readonly format?: unknown } | null | undefined)?.format !== CAMPAIGN_FORMAT)
     throw new UsageError('campaign', `${file} is not a campaign file`, expected);
   const parsed = parseWith(campaign, content);
-  if ('data' in parsed) return parsed.data as unknown as KeptCampaign;
+  if ('data' in parsed) return parsed.data as unknown as StoredCampaign;
   const [{ path, message }] = parsed.problems as [(typeof parsed.problems)[number]];
   throw new UsageError('campaign', `${file}: ${path.join('.')}: ${message}`);
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Repro, SeedOutcome } from '../../search/index.js';
 import { reproText } from '../../search/repro/repro-text.js';
 import { reproYaml } from '../../search/repro/repro-yaml.js';
-import { isYaml, readText, writeNew, writeWhole } from '../files/files.js';
+import { isYaml, readText, writeNew, writeAtomically } from '../files/files.js';
 import type { CampaignFolder } from './campaign-folder.js';
 
 export interface SavedFailure extends SeedOutcome {
@@ -37,7 +37,7 @@ export class ReproFiles {
 
   write(file: string, repro: Repro): Pick<SavedFailure, 'file' | 'unwritten'> {
     let written = file;
-    const unwritten = this.folder.attempt(() => (written = writeAside(file, repro)));
+    const unwritten = this.folder.attempt(() => (written = writeUnderFreeName(file, repro)));
     return unwritten === undefined ? { file: written } : { file, unwritten };
   }
 }
@@ -48,7 +48,7 @@ export class ReproFiles {
  *
  * @returns the name used
  */
-export function writeAside(file: string, repro: Repro): string {
+export function writeUnderFreeName(file: string, repro: Repro): string {
   const text = fileText(repro, file);
   for (let n = 1; ; n++) {
     const name = n === 1 ? file : file.replace(/(\.\w+)?$/, `-${n}$1`);
@@ -66,7 +66,7 @@ export async function readReproFile(file: string): Promise<Repro> {
 
 /** Writes a repro as YAML if the file name ends in `.yaml`, and as JSON otherwise. */
 export function writeRepro(file: string, repro: Repro): void {
-  writeWhole(file, [fileText(repro, file)]);
+  writeAtomically(file, [fileText(repro, file)]);
 }
 
 function fileText(repro: Repro, file: string): string {

@@ -1,6 +1,6 @@
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import type { SeedOutcome } from '../../search/index.js';
-import { withSourcePlaces } from '../loading/source-locations.js';
+import { withSourceLocations } from '../loading/source-locations.js';
 import { isWorkerLost, RunawayHandler, WorkerFailure, type OutOfMemory } from '../pool/executor.js';
 import type { Task } from '../task.js';
 import type { CampaignKey } from './campaign-key.js';
@@ -64,7 +64,7 @@ export class SeedRunner {
     const isOurs = error instanceof WorkerFailure;
     if (isOurs)
       this.task.log(
-        `splitbrain: internal error in seed ${seed}, please report it:\n${withSourcePlaces(error.stack ?? error.message)}`,
+        `splitbrain: internal error in seed ${seed}, please report it:\n${withSourceLocations(error.stack ?? error.message)}`,
       );
     const message = isOurs ? `internal error: ${error.message}` : error.message;
     const nothing = { property: null, digest: null, events: 0, faults: NO_FAULTS, marks: {}, repro: null };

@@ -3,7 +3,7 @@ import type { ShrinkState } from '../../search/index.js';
 import { SHRINK_RUNS } from '../defaults.js';
 import type { Task } from '../task.js';
 import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js';
-import { nothingIfStray, shrinkOnWorkers } from './shrink.js';
+import { ignoreRunaway, shrinkOnWorkers } from './shrink.js';
 
 export interface SmallFailure extends Omit<ShrinkState, 'repro'> {
   /** The path of the minimized repro. */
@@ -24,7 +24,7 @@ export async function shrinkFailures(
   const ended = failures.filter(({ digest }) => digest !== null);
   for (const [failure] of byCause(ended).slice(0, CAUSES_MAX)) {
     if (failure.repro === null || task.signal.aborted) continue;
-    const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task).catch(nothingIfStray);
+    const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task).catch(ignoreRunaway);
     if (shrunk === null) continue;
     const { file, unwritten } = repros.write(shrunkName(failure.file), shrunk.repro);
     if (unwritten === undefined) small.set(failure, { ...shrunk, repro: file });

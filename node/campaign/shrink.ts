@@ -12,7 +12,7 @@ import { checkOutputs } from '../files/files.js';
 import { checkTestName, writeTest } from '../files/test-file.js';
 import { RunawayHandler, type Executor } from '../pool/executor.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
-import { readReproFile, shrunkName, writeAside, writeRepro } from './repro-files.js';
+import { readReproFile, shrunkName, writeUnderFreeName, writeRepro } from './repro-files.js';
 
 /** Options for {@link shrink}. */
 export interface ShrinkOptions extends TaskOptions {
@@ -51,11 +51,11 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
     if (test !== undefined) checkTestName(test);
     const before = await readReproFile(file);
     const small = await shrinkOnWorkers(before, isMinimized ? 1 : runsMax, task);
-    if (small === null) throw await whyNotSmaller(file, before, task);
+    if (small === null) throw await shrinkError(file, before, task);
 
     const { repro, faults, operations, runs } = small;
     // Overwrite a file only if the user named it.
-    const out = isMinimized || options.out !== undefined ? wanted : writeAside(wanted, repro);
+    const out = isMinimized || options.out !== undefined ? wanted : writeUnderFreeName(wanted, repro);
     if (options.out !== undefined && !isMinimized) writeRepro(out, repro);
     if (test !== undefined) await writeTest(test, repro);
     const files = { repro: out, of: file, ...(test !== undefined && { test }) };
@@ -98,7 +98,7 @@ function confirmed(repro: Repro, executor: Executor): Promise<string | null> {
 }
 
 /** Returns the error that explains why a repro could not be shrunk. */
-async function whyNotSmaller(file: string, repro: Repro, { executor }: Task): Promise<UsageError> {
+async function shrinkError(file: string, repro: Repro, { executor }: Task): Promise<UsageError> {
   if ((await confirmed({ ...repro, property: DETERMINISM }, executor)) === null) return noFailure(file, 'shrink');
   return new UsageError(
     'unsteady',
@@ -122,7 +122,7 @@ export function reproHost({ executor, workers, signal }: Task): ShrinkHost {
       const shares = Array.from({ length: Math.min(workers, repros.length) }, (_, share) =>
         repros.filter((__, i) => i % workers === share),
       );
-      const outcomes = await Promise.all(shares.map((share) => runShare(share, executor)));
+      const outcomes = await Promise.all(shares.map((share) => runBatch(share, executor)));
       return repros.map((_, i) => outcomes[i % workers]![Math.floor(i / workers)]!);
     },
     writeOut: (repro) => executor.submit({ kind: 'write-out', repro }),
@@ -135,20 +135,20 @@ export function reproHost({ executor, workers, signal }: Task): ShrinkHost {
  * Runs a batch of candidates. A hung handler is a different failure and kills the worker, so the batch is then retried
  * one by one.
  */
-async function runShare(repros: readonly Repro[], executor: Executor): Promise<readonly Outcome[]> {
+async function runBatch(repros: readonly Repro[], executor: Executor): Promise<readonly Outcome[]> {
   try {
     return await executor.submit({ kind: 'repros', repros });
   } catch (error) {
     if (!(error instanceof RunawayHandler)) throw error;
     if (repros.length === 1) return [NO_FAILURE];
     const outcomes: Outcome[] = [];
-    for (const repro of repros) outcomes.push(...(await runShare([repro], executor)));
+    for (const repro of repros) outcomes.push(...(await runBatch([repro], executor)));
     return outcomes;
   }
 }
 
 /** Swallows a hung handler during shrinking or explaining, so that the original failure is still reported. */
-export function nothingIfStray(error: unknown): null {
+export function ignoreRunaway(error: unknown): null {
   if (error instanceof RunawayHandler) return null;
   throw error;
 }

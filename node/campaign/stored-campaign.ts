@@ -6,7 +6,7 @@ export const CAMPAIGN_FORMAT = 'splitbrain-campaign';
 export const CAMPAIGN_VERSION = 1;
 
 /** The contents of a campaign file, as read by `--resume` and `merge`. */
-export interface KeptCampaign extends Pick<CampaignState, 'tally' | 'seconds'> {
+export interface StoredCampaign extends Pick<CampaignState, 'tally' | 'seconds'> {
   readonly format: typeof CAMPAIGN_FORMAT;
   readonly version: typeof CAMPAIGN_VERSION;
   readonly key: CampaignKey;

@@ -1,5 +1,5 @@
 /** Synonyms. Each key is a phrase that a user might type; its values are the phrases to search for as well. */
-const ALSO: Readonly<Record<string, readonly string[]>> = {
+const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   '2pc': ['two phase commit'],
   '3pc': ['three phase commit'],
   'atomic broadcast': ['zab'],
@@ -28,12 +28,12 @@ export class Search {
   private readonly wordings: readonly (readonly string[])[];
 
   constructor(private readonly text: string) {
-    const words = plainWords(text);
+    const words = stemmedWords(text);
     const plain = words.join(' ');
-    const others = Object.entries(ALSO)
-      .filter(([called]) => ` ${plain} `.includes(` ${plainWords(called).join(' ')} `))
-      .flatMap(([called, alike]) => alike.map((other) => plain.replace(plainWords(called).join(' '), other)));
-    this.wordings = [words, ...others.map(plainWords)].filter((wording) => wording.length > 0);
+    const others = Object.entries(SYNONYMS)
+      .filter(([called]) => ` ${plain} `.includes(` ${stemmedWords(called).join(' ')} `))
+      .flatMap(([called, alike]) => alike.map((other) => plain.replace(stemmedWords(called).join(' '), other)));
+    this.wordings = [words, ...others.map(stemmedWords)].filter((wording) => wording.length > 0);
   }
 
   inName(name: string): boolean {
@@ -42,13 +42,13 @@ export class Search {
 
   /** True if the texts contain every word of the query, or of one of its synonyms. */
   inTexts(...texts: readonly (string | undefined)[]): boolean {
-    const there = plainWords(texts.join(' '));
+    const there = stemmedWords(texts.join(' '));
     return this.wordings.some((wording) => wording.every((word) => there.some((one) => one.startsWith(word))));
   }
 }
 
 /** Splits text into stemmed words, so that `Sharding` matches `shards`, and `linearisable` matches `linearizable`. */
-function plainWords(text: string): string[] {
+function stemmedWords(text: string): string[] {
   const words = text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
   return words.map((word) => word.replace(/is(?=abl|ation|e|ing)/, 'iz').replace(/(?<=.{3})(ing|ed|es|s|e)$/, ''));
 }

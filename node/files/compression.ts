@@ -2,14 +2,14 @@ import { gunzipSync } from 'node:zlib';
 import { UsageError } from '../../engine/errors.js';
 
 /** The magic bytes of each compression format. */
-const PACKINGS = {
+const MAGIC_BYTES = {
   gzip: Buffer.from([0x1f, 0x8b]),
   xz: Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a]),
   zip: Buffer.from('PK\u0003\u0004'),
   bzip2: Buffer.from('BZh'),
   zstd: Buffer.from([0x28, 0xb5, 0x2f, 0xfd]),
 } as const;
-export type Packing = keyof typeof PACKINGS;
+export type Compression = keyof typeof MAGIC_BYTES;
 
 /**
  * Detects the compression format from a file's first bytes. Returns null if the file is not compressed.
@@ -17,9 +17,9 @@ export type Packing = keyof typeof PACKINGS;
  * @param read the formats that the caller supports
  * @throws UsageError for any other format
  */
-export function packingOf(file: string, bytes: Buffer, read: readonly Packing[]): Packing | null {
-  const found = Object.entries(PACKINGS).find(([, begins]) => bytes.subarray(0, begins.length).equals(begins));
-  const packing = (found?.[0] ?? null) as Packing | null;
+export function compressionOf(file: string, bytes: Buffer, read: readonly Compression[]): Compression | null {
+  const found = Object.entries(MAGIC_BYTES).find(([, begins]) => bytes.subarray(0, begins.length).equals(begins));
+  const packing = (found?.[0] ?? null) as Compression | null;
   if (packing === null || read.includes(packing)) return packing;
   const known = read.length === 1 ? `only ${read[0]!} is supported` : `only ${read.join(' and ')} are supported`;
   throw new UsageError('compressed', `${file} is compressed with ${packing}`, `decompress it first; ${known}`);
@@ -31,11 +31,11 @@ export function packingOf(file: string, bytes: Buffer, read: readonly Packing[])
  * @throws UsageError for any other compression format
  */
 export function isGzip(file: string, bytes: Buffer): boolean {
-  return packingOf(file, bytes, ['gzip']) !== null;
+  return compressionOf(file, bytes, ['gzip']) !== null;
 }
 
 /** Returns the error for compressed data that is truncated or corrupt. */
-export function packingProblem(file: string, packing: Packing, isCutOff: boolean): UsageError {
+export function compressionError(file: string, packing: Compression, isCutOff: boolean): UsageError {
   return isCutOff
     ? new UsageError(
         'compressed',
@@ -57,6 +57,6 @@ export function gunzipped(file: string, bytes: Buffer, bytesMax: number): Buffer
     const code = (error as { readonly code?: string }).code;
     if (code === 'ERR_BUFFER_TOO_LARGE')
       throw new UsageError('file-size', `${file} is too large: it expands to more than the limit of ${bytesMax} bytes`);
-    throw packingProblem(file, 'gzip', code === 'Z_BUF_ERROR');
+    throw compressionError(file, 'gzip', code === 'Z_BUF_ERROR');
   }
 }

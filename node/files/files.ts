@@ -24,7 +24,7 @@ import { TextDecoding } from './text-decoding.js';
 
 /** The size limit for input files. */
 export const READ_MAX_BYTES = 1_000_000_000;
-const WRITE_AT_ONCE = 1 << 16;
+const WRITE_BUFFER_CHARS = 1 << 16;
 
 /**
  * Reads a whole text file.
@@ -55,11 +55,11 @@ export function shown(file: string): string {
 }
 
 export function isYaml(file: string): boolean {
-  return ['.yaml', '.yml'].includes(endingOf(file));
+  return ['.yaml', '.yml'].includes(extensionOf(file));
 }
 
 /** Returns the file extension in lower case, such as `.yaml`. Names like `RUN.YAML` are common on Windows. */
-export function endingOf(file: string): string {
+export function extensionOf(file: string): string {
   return extname(file).toLowerCase();
 }
 
@@ -70,22 +70,22 @@ if (getEnvironmentData(COMMAND) === undefined)
 
 /** Returns the temporary name under which a file is written. For a symbolic link, it is next to the target. */
 export function partialName(file: string): string {
-  return `${wholeName(file)}.${String(getEnvironmentData(COMMAND))}.partial`;
+  return `${resolvedName(file)}.${String(getEnvironmentData(COMMAND))}.partial`;
 }
 
-function wholeName(file: string): string {
+function resolvedName(file: string): string {
   return existsSync(file) ? realpathSync(file) : file;
 }
 
 /** A temporary file that has not been modified for this long is no longer being written. */
-const FORSAKEN_MS = 60_000;
+const ABANDONED_MS = 60_000;
 
 /**
  * Removes temporary copies of this file left by a killed process. The process must be gone and the copy must be old,
  * because in a shared folder the writer could be on another machine.
  */
-export function removeForsaken(file: string): void {
-  const whole = wholeName(file);
+export function removeAbandoned(file: string): void {
+  const whole = resolvedName(file);
   const begins = `${basename(whole)}.`;
   for (const name of namesIn(dirname(whole))) {
     const writer = name.startsWith(begins)
@@ -94,7 +94,7 @@ export function removeForsaken(file: string): void {
     if (writer === undefined || isRunning(Number(writer))) continue;
     const path = join(dirname(whole), name);
     const { mtimeMs } = statSync(path, { throwIfNoEntry: false }) ?? { mtimeMs: Infinity };
-    if (Date.now() - mtimeMs > FORSAKEN_MS) removeIfThere(path);
+    if (Date.now() - mtimeMs > ABANDONED_MS) removeIfThere(path);
   }
 }
 
@@ -121,13 +121,13 @@ function isRunning(pid: number): boolean {
  *
  * @throws UsageError if the file cannot be written
  */
-export function writeWhole(file: string, pieces: Iterable<string> | Uint8Array): void {
+export function writeAtomically(file: string, pieces: Iterable<string> | Uint8Array): void {
   const partial = isSpecial(file) ? undefined : partialName(file);
   try {
     mkdirSync(dirname(file), { recursive: true });
     if (pieces instanceof Uint8Array) writeFileSync(partial ?? file, pieces);
     else writePieces(partial ?? file, pieces);
-    if (partial !== undefined) renameSync(partial, wholeName(file));
+    if (partial !== undefined) renameSync(partial, resolvedName(file));
   } catch (error) {
     if (partial !== undefined) removeIfThere(partial);
     if (error instanceof Error && 'syscall' in error) throw fileProblem('cannot write', file, error);
@@ -141,7 +141,7 @@ export function writeWhole(file: string, pieces: Iterable<string> | Uint8Array):
  * @throws UsageError if the file cannot be written
  */
 export function writeDurably(file: string, text: string): void {
-  placed(file, text, (partial) => renameSync(partial, wholeName(file)));
+  viaTemporaryFile(file, text, (partial) => renameSync(partial, resolvedName(file)));
 }
 
 /**
@@ -151,7 +151,7 @@ export function writeDurably(file: string, text: string): void {
  * @throws UsageError if the file cannot be written
  */
 export function writeNew(file: string, text: string): boolean {
-  return placed(file, text, (partial) => {
+  return viaTemporaryFile(file, text, (partial) => {
     try {
       linkSync(partial, file);
     } catch {
@@ -163,7 +163,7 @@ export function writeNew(file: string, text: string): boolean {
   });
 }
 
-function placed<T>(file: string, text: string, place: (partial: string) => T): T {
+function viaTemporaryFile<T>(file: string, text: string, place: (partial: string) => T): T {
   const partial = partialName(file);
   try {
     mkdirSync(dirname(file), { recursive: true });
@@ -183,7 +183,7 @@ function writePieces(file: string, pieces: Iterable<string>, isDurable = false):
     let waiting = '';
     for (const piece of pieces) {
       waiting += piece;
-      if (waiting.length > WRITE_AT_ONCE) {
+      if (waiting.length > WRITE_BUFFER_CHARS) {
         // Avoid writeSync: when the disk fills up, it makes a partial write and does not throw.
         writeFileSync(handle, waiting);
         waiting = '';

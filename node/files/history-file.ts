@@ -5,11 +5,11 @@ import { jsonlLine } from '../../checkers/formats/jsonl.js';
 import { spelledOut } from '../../checkers/formats/spelled-out.js';
 import type { HistoryEvent } from '../../engine/index.js';
 import { UsageError } from '../../engine/errors.js';
-import { endingOf, writeWhole } from './files.js';
+import { extensionOf, writeAtomically } from './files.js';
 
 type Write = (history: readonly HistoryEvent[], known: ModelOptions) => Iterable<string>;
 
-/** Writers by file extension. Keep `HISTORY_ENDINGS`, the help text, in sync. */
+/** Writers by file extension. Keep `HISTORY_FORMATS_HELP`, the help text, in sync. */
 const WRITERS: ReadonlyMap<string, Write> = new Map<string, Write>([
   ['.edn', (history) => jepsenLines(history)],
   // Porcupine assumes an empty initial state and takes read results literally, so both are made explicit.
@@ -24,9 +24,9 @@ const WRITERS: ReadonlyMap<string, Write> = new Map<string, Write>([
  * @throws UsageError if the format cannot represent the history; nothing is written in that case
  */
 export function writeHistoryFile(file: string, history: readonly HistoryEvent[], known: ModelOptions = {}): void {
-  const write = WRITERS.get(endingOf(file)) ?? jsonLines;
+  const write = WRITERS.get(extensionOf(file)) ?? jsonLines;
   try {
-    writeWhole(file, write(history, known));
+    writeAtomically(file, write(history, known));
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     throw new UsageError('history-format', `${file}: ${error.message}`, 'use .jsonl or .edn, which can represent any history');

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import type { Settings } from '../../scenarios/index.js';
 import type { Executor } from '../pool/executor.js';
-import { endingOf, readText } from './files.js';
+import { extensionOf, readText } from './files.js';
 import { pageHtml } from './page-html.js';
 
 /** Selects the run to show, if the target is a scenario. */
@@ -26,7 +26,7 @@ export async function pageFor(
   executor: Executor,
 ): Promise<() => string> {
   if (target === undefined) return pageHtml;
-  if (endingOf(target) !== '.md') {
+  if (extensionOf(target) !== '.md') {
     const html = await pageOf(target, options, executor);
     return () => html;
   }
@@ -43,7 +43,7 @@ async function pageOf(target: string, options: PageOptions, executor: Executor):
   const htmlFile = join(folder, 'run.html');
   const shape = { htmlFile, colour: false, columns: 100 };
   try {
-    if (TRACES.has(endingOf(target))) await executor.submit({ kind: 'replay', file: target, ...shape });
+    if (TRACES.has(extensionOf(target))) await executor.submit({ kind: 'replay', file: target, ...shape });
     else {
       const bug = options.bug === undefined ? {} : { bug: options.bug };
       await executor.submit({ kind: 'run', target, settings: options.set ?? {}, seed: options.seed, ...bug, ...shape });

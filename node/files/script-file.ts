@@ -2,14 +2,14 @@ import { dirname, resolve } from 'node:path';
 import type { AnyProtocol } from '../../engine/index.js';
 import { protocolNamed, readYamlScenario, type Scenario } from '../../scenarios/index.js';
 import { scenarioText } from '../../scenarios/script/read-script.js';
-import { endingOf, readText, shown } from './files.js';
+import { extensionOf, readText, shown } from './files.js';
 import type { LoadScenario } from '../loading/load.js';
 
 /** A script refers to a user's protocol through a scenario file: `protocol: ./my-register/scenario.ts`. */
 const OWN = /^protocol:\s*(\S+\.(?:ts|mts|js|mjs))\s*(?:#.*)?$/m;
 
 export function isScript(file: string): boolean {
-  return endingOf(file) === '.txt';
+  return extensionOf(file) === '.txt';
 }
 
 /** Finds the protocol that a script names. */

@@ -4,7 +4,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { Repro } from '../../search/index.js';
 import { testCode, type ScenarioCode } from '../../search/repro/test-code.js';
 import { quoted } from '../../search/repro/typescript-text.js';
-import { endingOf, isYaml, readText, writeWhole } from './files.js';
+import { extensionOf, isYaml, readText, writeAtomically } from './files.js';
 
 /** @throws UsageError if vitest would not recognise the file name as a test */
 export function checkTestName(file: string): void {
@@ -17,7 +17,7 @@ export async function writeTest(file: string, repro: Repro): Promise<void> {
   const text = await testFileOf(repro, file);
   if (existsSync(file) && readText(file) !== text)
     throw new UsageError('exists', `${file} already exists with different content`, 'choose another name, or remove it');
-  writeWhole(file, [text]);
+  writeAtomically(file, [text]);
 }
 
 /** @param file the path of the test; a user's scenario is imported relative to it */
@@ -42,6 +42,6 @@ async function fromFile(source: string, file: string): Promise<ScenarioCode> {
   const [exported] = await exportedScenario(source);
   const imported = exported === 'scenario' ? exported : `${exported} as scenario`;
   // TypeScript files are imported by their compiled name.
-  const module = `${path.slice(0, -endingOf(path).length)}${endingOf(path).replace('ts', 'js')}`;
+  const module = `${path.slice(0, -extensionOf(path).length)}${extensionOf(path).replace('ts', 'js')}`;
   return { named: [], local: [`import { ${imported} } from ${quoted(module)};`], before: '' };
 }

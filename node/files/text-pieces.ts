@@ -4,7 +4,7 @@ import { checkSize, fileProblem, READ_MAX_BYTES } from './files.js';
 import { TextDecoding, type StrayBytes } from './text-decoding.js';
 
 /** The chunk size. Reading in chunks supports files larger than V8's longest string (512 MB). */
-const PIECE_BYTES = 1 << 20;
+const CHUNK_BYTES = 1 << 20;
 
 /**
  * Iterates over a text file in chunks, decompressing gzip if necessary. It can be iterated more than once.
@@ -14,7 +14,7 @@ const PIECE_BYTES = 1 << 20;
 export class TextPieces implements Iterable<string> {
   constructor(
     private readonly file: string,
-    private readonly pieceBytes = PIECE_BYTES,
+    private readonly pieceBytes = CHUNK_BYTES,
     private readonly strayBytes: StrayBytes = 'refuse',
   ) {}
 
@@ -50,7 +50,7 @@ export class TextPieces implements Iterable<string> {
 /** Decompresses and decodes a gzip file. */
 function* textIn(file: string, packed: Buffer, decoding: TextDecoding): Generator<string, void> {
   const bytes = gunzipped(file, packed, READ_MAX_BYTES);
-  for (let at = 0; at < bytes.length; at += PIECE_BYTES) yield decoding.next(bytes.subarray(at, at + PIECE_BYTES));
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield decoding.next(bytes.subarray(at, at + CHUNK_BYTES));
   yield decoding.end();
 }
 

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { packingOf, packingProblem, type Packing } from './compression.js';
+import { compressionOf, compressionError, type Compression } from './compression.js';
 import { fileProblem } from './files.js';
 import { TextDecoding } from './text-decoding.js';
 
@@ -31,7 +31,7 @@ export async function* textStream(file: string): AsyncGenerator<string, void> {
 async function* unpacked(file: string, source: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
   const pieces = source[Symbol.asyncIterator]();
   const { value: first = Buffer.alloc(0) } = (await pieces.next()) as { readonly value?: Buffer };
-  const packing = packingOf(file, first, ['gzip', 'xz']);
+  const packing = compressionOf(file, first, ['gzip', 'xz']);
   const all = beginningWith(first, pieces);
   if (packing === null) yield* all;
   else yield* unpackedBy(packing, file, Readable.from(all, { objectMode: false }));
@@ -42,7 +42,7 @@ async function* beginningWith(first: Buffer, rest: AsyncIterator<Buffer>): Async
   for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value;
 }
 
-async function* unpackedBy(packing: Packing, file: string, packed: Readable): AsyncGenerator<Buffer, void> {
+async function* unpackedBy(packing: Compression, file: string, packed: Readable): AsyncGenerator<Buffer, void> {
   try {
     if (packing === 'gzip') yield* packed.pipe(createGunzip({ chunkSize: PIECE_BYTES })) as AsyncIterable<Buffer>;
     else {
@@ -52,6 +52,6 @@ async function* unpackedBy(packing: Packing, file: string, packed: Readable): As
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     // xz-decompress puts its error code in the message. Code 8 means that the input is truncated.
-    throw packingProblem(file, packing, code === 'Z_BUF_ERROR' || message.endsWith('code 8'));
+    throw compressionError(file, packing, code === 'Z_BUF_ERROR' || message.endsWith('code 8'));
   }
 }

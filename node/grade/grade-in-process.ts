@@ -2,7 +2,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import type { Assignment, Finding, Findings, GoalResult } from './assignment.js';
 import { HANG_MS, HEAP_MAX_MB, SILENCE_MS } from './limits.js';
 
-const LOOK_EVERY_MS = 100;
+const POLL_MS = 100;
 
 /** Grades a submission in its own process. Resolves to null if it is cancelled first. */
 export function gradeInProcess(assignment: Assignment, interrupted: () => boolean): Promise<Findings | null> {
@@ -13,7 +13,7 @@ export function gradeInProcess(assignment: Assignment, interrupted: () => boolea
     const watch = setInterval(() => {
       if (interrupted()) end(null);
       else if (performance.now() - heard > SILENCE_MS) end({ ...found, refused: 'makes its process unresponsive' });
-    }, LOOK_EVERY_MS);
+    }, POLL_MS);
     const end = (findings: Findings | null): void => {
       clearInterval(watch);
       child.removeAllListeners().kill('SIGKILL');

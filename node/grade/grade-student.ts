@@ -22,7 +22,7 @@ export async function gradeSubmission(
   if (why !== null) return send({ kind: 'refused', why });
   const results: GoalResult[] = [];
   for (const goal of goals) {
-    const judged = await judgeGoal(goal, seeds, executor);
+    const judged = await gradeGoal(goal, seeds, executor);
     if ('refused' in judged) return send({ kind: 'refused', why: judged.refused });
     results.push(judged);
     send({ kind: 'goal', result: judged });
@@ -46,12 +46,12 @@ function refusal(error: unknown): string {
 }
 
 /** Ignores a run that kills its worker, since the goal results already report it. */
-function nothingIfLost(error: unknown): null {
+function ignoreLostWorker(error: unknown): null {
   if (isWorkerLost(error) || error instanceof UsageError) return null;
   throw error;
 }
 
-async function judgeGoal(
+async function gradeGoal(
   goal: GoalFile,
   seeds: readonly string[],
   executor: Executor,
@@ -59,7 +59,7 @@ async function judgeGoal(
   const { outcomes, lost } = await outcomesOf(goal.scenario, seeds, executor);
   const missed = outcomes.filter(({ verdict }) => verdict !== 'ok').map(missOf);
   if (lost !== null) return { ...goal, runs: outcomes.length + 1, missed: missed.length + 1, first: missed[0] ?? lost };
-  const refused = await dependence(goal.scenario, outcomes.at(-1)!, executor);
+  const refused = await externalState(goal.scenario, outcomes.at(-1)!, executor);
   if (refused !== null) return { refused };
   return { ...goal, runs: outcomes.length, missed: missed.length, first: missed[0] ?? null };
 }
@@ -68,11 +68,11 @@ async function judgeGoal(
  * Detects state outside the nodes. With such state, a seed runs differently alone than after other seeds, and nodes can
  * learn things without messages. Side effects that do not change the run, such as debug output, are allowed.
  */
-async function dependence(target: string, { seed, digest }: SeedOutcome, executor: Executor): Promise<string | null> {
+async function externalState(target: string, { seed, digest }: SeedOutcome, executor: Executor): Promise<string | null> {
   const given = { target, settings: {}, seed };
-  const alone = await executor.submit({ kind: 'run', ...given, colour: false, columns: 80 }).catch(nothingIfLost);
+  const alone = await executor.submit({ kind: 'run', ...given, colour: false, columns: 80 }).catch(ignoreLostWorker);
   if (alone?.kind !== 'scenario' || alone.digest === digest) return null;
-  const found = await executor.submit({ kind: 'verify', ...given }).catch(nothingIfLost);
+  const found = await executor.submit({ kind: 'verify', ...given }).catch(ignoreLostWorker);
   if (found?.rule === DETERMINISM && !found.difference!.startsWith('console')) return found.difference;
   return 'keeps state outside its nodes, in a module-level variable, so each run affects the next';
 }
@@ -123,9 +123,9 @@ async function batchOf(target: string, seeds: readonly string[], executor: Execu
 }
 
 async function explain(found: NonNullable<Miss['repro']>, task: Task, send: (finding: Finding) => void): Promise<void> {
-  const small = await shrinkOnWorkers(found, SHRINK_RUNS, task).catch(nothingIfLost);
+  const small = await shrinkOnWorkers(found, SHRINK_RUNS, task).catch(ignoreLostWorker);
   if (small === null) return;
 
-  const explanation = await explainRepro('', small.repro, QUICK_EVENTS, task).catch(nothingIfLost);
+  const explanation = await explainRepro('', small.repro, QUICK_EVENTS, task).catch(ignoreLostWorker);
   if (explanation !== null) send({ kind: 'explained', repro: small.repro, explanation });
 }

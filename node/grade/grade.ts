@@ -11,7 +11,7 @@ import { writeRepro } from '../campaign/repro-files.js';
 import { seedsFrom } from '../campaign/seeds.js';
 import { checkArgument, rules } from '../check-options.js';
 import { GRADE_FOLDER } from '../defaults.js';
-import { checkFolder, checkOutputs, readText, removeIfThere, shown, writeWhole } from '../files/files.js';
+import { checkFolder, checkOutputs, readText, removeIfThere, shown, writeAtomically } from '../files/files.js';
 import { mapInParallel, runTask, type Task, type TaskOptions } from '../task.js';
 import type { Findings, GoalFile, GoalResult } from './assignment.js';
 import { gradeCsv } from './csv.js';
@@ -83,7 +83,7 @@ export function grade(folder: string, options: GradeOptions = {}): Promise<Grade
       seconds: (performance.now() - begun) / 1_000,
       interrupted: task.signal.aborted,
     };
-    if (csv !== undefined) writeWhole(csv, [gradeCsv(report)]);
+    if (csv !== undefined) writeAtomically(csv, [gradeCsv(report)]);
     return { ...report, submissions: total };
   });
 }
@@ -127,7 +127,7 @@ async function gradeStudent(
   const feedback = join(folder, 'feedback.txt');
   // Remove the repro left by an earlier version of the submission.
   removeIfThere(repro);
-  const problem = file === null ? 'has no protocol.ts or index.ts' : problemAtSight(file, exercise);
+  const problem = file === null ? 'has no protocol.ts or index.ts' : staticProblem(file, exercise);
   const found: Findings | null =
     file === null || problem !== null
       ? { refused: problem, goals: [], explained: null }
@@ -144,17 +144,17 @@ async function gradeStudent(
       ...{ goal, reached: missed === 0, runs, missed },
       ...{ seed: first?.seed ?? null, message: first?.message ?? null, scenario },
     })),
-    look: explained === null ? lookAt(goals) : fileLines(repro).look,
+    look: explained === null ? viewCommand(goals) : fileLines(repro).look,
     explanation: explained && { ...explained.explanation, file: repro },
     feedback,
   };
   const again = file === null ? null : `npx splitbrain grade ${shellWord(basename(file))}${flags}`;
-  writeWhole(feedback, [feedbackText(student, exercise.title, again)]);
+  writeAtomically(feedback, [feedbackText(student, exercise.title, again)]);
   return student;
 }
 
 /** Detects the problems that do not require running the file. */
-function problemAtSight(file: string, { start }: Exercise): string | null {
+function staticProblem(file: string, { start }: Exercise): string | null {
   let text: string;
   try {
     text = plain(readText(file));
@@ -182,7 +182,7 @@ function writeGoals(file: string, exercise: Exercise, folder: string): readonly 
   });
 }
 
-function lookAt(goals: readonly GoalResult[]): string | null {
+function viewCommand(goals: readonly GoalResult[]): string | null {
   const missed = tellingGoal(goals);
   if (missed === undefined) return null;
   const { repro, seed } = missed.first!;
@@ -198,7 +198,7 @@ function lookAt(goals: readonly GoalResult[]): string | null {
 async function checkGoals(exercise: Exercise, out: string, { executor }: Task): Promise<void> {
   const folder = join(out, '.start');
   const file = join(folder, 'protocol.ts');
-  writeWhole(file, [exercise.start]);
+  writeAtomically(file, [exercise.start]);
   try {
     const why = await executor.submit({ kind: 'submission', file });
     if (why !== null) throw new UsageError('exercise', `the starter file of ${exercise.name} ${why}`);

@@ -1,9 +1,9 @@
 /** The total CPU time allowed for one submission. */
-export const GIVE_UP_MS = 120_000;
+export const CPU_MS_MAX = 120_000;
 /** The memory limits of a grading process: resident size in bytes, and heap per thread in megabytes. */
 export const MEMORY_MAX = 1.5e9;
 export const HEAP_MAX_MB = 500;
 /** A handler that runs longer than this is considered hung. `SPLITBRAIN_HANG_MS` overrides the limit. */
 export const HANG_MS = 3_000;
 /** A process that is silent for this long is too stuck to enforce its own limits, and is killed. */
-export const SILENCE_MS = 20 * GIVE_UP_MS;
+export const SILENCE_MS = 20 * CPU_MS_MAX;

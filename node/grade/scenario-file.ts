@@ -2,7 +2,7 @@ import { dirname, relative, resolve } from 'node:path';
 import { inputOfGoal, type Exercise, type Goal } from '../../teaching/exercises/index.js';
 import { oneLine } from '../../search/repro/repro-text.js';
 import { quoted, typescriptOf } from '../../search/repro/typescript-text.js';
-import { writeWhole } from '../files/files.js';
+import { writeAtomically } from '../files/files.js';
 
 /** Writes a scenario file that combines a goal with a student's protocol, for use with any command. */
 export function writeScenario(path: string, exercise: Exercise, goal: Goal, protocol: string): void {
@@ -18,5 +18,5 @@ export const scenario = defineScenario({
   protocol,
 ${fields.join('')}});
 `;
-  writeWhole(path, [text]);
+  writeAtomically(path, [text]);
 }

@@ -1,14 +1,14 @@
 import { runTask } from '../task.js';
 import type { Assignment, Finding } from './assignment.js';
 import { gradeSubmission } from './grade-student.js';
-import { GIVE_UP_MS, MEMORY_MAX } from './limits.js';
+import { CPU_MS_MAX, MEMORY_MAX } from './limits.js';
 
 /**
  * The entry point of the process that grades one submission, isolated from all others. It sends each result to its
  * parent immediately, and the parent kills it after the last one.
  */
 
-const LOOK_EVERY_MS = 250;
+const POLL_MS = 250;
 
 function send(finding: Finding): void {
   process.send!(finding);
@@ -17,8 +17,8 @@ function send(finding: Finding): void {
 /** Abandons a submission that exceeds its CPU or memory limit. */
 function watch(): void {
   const { user, system } = process.cpuUsage();
-  const seconds = GIVE_UP_MS / 1_000;
-  if ((user + system) / 1_000 > GIVE_UP_MS) giveUp(`uses more than ${seconds} s of CPU time`);
+  const seconds = CPU_MS_MAX / 1_000;
+  if ((user + system) / 1_000 > CPU_MS_MAX) giveUp(`uses more than ${seconds} s of CPU time`);
   else if (process.memoryUsage.rss() > MEMORY_MAX) giveUp(`uses more than ${MEMORY_MAX / 1e9} GB of memory`);
 }
 
@@ -28,7 +28,7 @@ function giveUp(why: string): void {
   send({ kind: 'done' });
 }
 
-const watching = setInterval(watch, LOOK_EVERY_MS);
+const watching = setInterval(watch, POLL_MS);
 // The parent process handles Ctrl-C.
 process.on('SIGINT', () => {});
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));

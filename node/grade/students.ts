@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, extname, join, resolve } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import { endingOf, fileProblem, isFolder } from '../files/files.js';
+import { extensionOf, fileProblem, isFolder } from '../files/files.js';
 
 export interface Student {
   readonly name: string;
@@ -60,12 +60,12 @@ function namesIn(folder: string): readonly string[] {
 }
 
 function isCode(file: string): boolean {
-  return CODE.includes(endingOf(file)) && !/\.d\.m?ts$/i.test(file) && !isFolder(file);
+  return CODE.includes(extensionOf(file)) && !/\.d\.m?ts$/i.test(file) && !isFolder(file);
 }
 
 function nameOf(file: string): string {
   return (
-    isFolder(file) || !CODE.includes(endingOf(file)) ? basename(file) : basename(file, extname(file))
+    isFolder(file) || !CODE.includes(extensionOf(file)) ? basename(file) : basename(file, extname(file))
   ).normalize();
 }
 

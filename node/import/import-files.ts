@@ -19,7 +19,7 @@ import {
 import { unitNamed } from '../../scenarios/import/units.js';
 import { scenarioNamed, type ScenarioInput } from '../../scenarios/index.js';
 import { withTargetKey } from '../../scenarios/schema/fault-target.js';
-import { shown, withLineEnds, writeWhole } from '../files/files.js';
+import { shown, withLineEnds, writeAtomically } from '../files/files.js';
 import { readRecordStream } from '../files/record-file.js';
 import { linesOf } from '../files/text-pieces.js';
 import { textStream } from '../files/text-stream.js';
@@ -76,11 +76,11 @@ export async function writeImported(
   if (flags.generate !== undefined) {
     if (imported.generate === undefined)
       throw new UsageError('option', '--generate needs a failure log to fit distributions to');
-    writeWhole(out, withLineEnds(imported.generate(flags.generate)));
+    writeAtomically(out, withLineEnds(imported.generate(flags.generate)));
     return null;
   }
   const scenario = imported.toScenario();
-  writeWhole(out, [scenarioText(flags.scenario, scenario.comment, scenario.changes)]);
+  writeAtomically(out, [scenarioText(flags.scenario, scenario.comment, scenario.changes)]);
   return scenario;
 }
 

@@ -19,10 +19,10 @@ const RUN_US = 60 * US_PER_SECOND;
 /** Extra time at the end, so that the last operations can complete. */
 const GRACE_US = US_PER_SECOND;
 /** The spacing of events in a history that has no timestamps. */
-const APART_US = 10_000;
+const SPACING_US = 10_000;
 /** No test waits an hour for its first event, so a later first timestamp must be an absolute time. */
 const LATE_US = 3_600 * US_PER_SECOND;
-const UNTOLD_MAX = 5;
+const SKIPPED_SHOWN_MAX = 5;
 
 /** Imports a Jepsen history. The resulting scenario replays its faults and operations. */
 export async function importHistory(
@@ -58,7 +58,7 @@ export async function importHistory(
         `${shown(file)}   ${read.format}`,
         `  operations   ${script.length} from ${clients} clients, over ${formatDuration(length)}`,
         `  faults       ${kindsOf(faults)}`,
-        ...untoldLines(untold),
+        ...skippedLines(untold),
       ].join('\n'),
     toScenario: () => ({
       comment: nodes.filter(([ours, its]) => ours !== its).map(([ours, its]) => `${ours} is ${its}`),
@@ -84,7 +84,7 @@ export async function importHistory(
 function withTimes(history: History): History {
   const [first] = history as readonly [History[number]];
   if (history.at(-1)!.time <= history.length)
-    return history.map((event, place) => ({ ...event, time: place * APART_US }));
+    return history.map((event, place) => ({ ...event, time: place * SPACING_US }));
   return first.time < LATE_US ? history : history.map((event) => ({ ...event, time: event.time - first.time }));
 }
 
@@ -94,8 +94,8 @@ function kindsOf(faults: RelivedHistory['faults']): string {
   return counts.size === 0 ? 'none' : [...counts].map(([kind, count]) => `${kind} ×${count}`).join(', ');
 }
 
-function untoldLines(untold: readonly { readonly line: number; readonly why: string }[]): string[] {
-  const shownOnes = untold.slice(0, UNTOLD_MAX).map(({ line, why }) => `  skipped      line ${line}: ${why}`);
+function skippedLines(untold: readonly { readonly line: number; readonly why: string }[]): string[] {
+  const shownOnes = untold.slice(0, SKIPPED_SHOWN_MAX).map(({ line, why }) => `  skipped      line ${line}: ${why}`);
   const more = untold.length - shownOnes.length;
   return more === 0 ? shownOnes : [...shownOnes, `               and ${more} more`];
 }

@@ -5,7 +5,7 @@ import { UsageError } from '../../engine/errors.js';
 import { certify, evidenceOf, judgeHistory, knownModel } from '../../scenarios/check/check-history.js';
 import { readHistoryText } from '../../scenarios/check/history-text.js';
 import { nearest } from '../../scenarios/schema/nearest.js';
-import { checkOutputs, writeWhole } from '../files/files.js';
+import { checkOutputs, writeAtomically } from '../files/files.js';
 import { writeHistoryFile } from '../files/history-file.js';
 import type { CheckedHistory, CheckFlags, Job } from '../pool/jobs.js';
 import { verdictProgram } from '../files/page-html.js';
@@ -93,11 +93,11 @@ export async function executeCheck(
   const data = isDrawn ? evidenceOf(found, read.history) : undefined;
   if (data !== undefined && flags.html !== undefined) {
     const { verdictPage } = await import('../../report/html/verdict-page.js');
-    writeWhole(flags.html, [verdictPage(data, verdictProgram())]);
+    writeAtomically(flags.html, [verdictPage(data, verdictProgram())]);
   }
   if (data !== undefined && flags.svg !== undefined) {
     const { evidenceSvg } = await import('../../report/html/evidence-svg.js');
-    writeWhole(flags.svg, [evidenceSvg(data)]);
+    writeAtomically(flags.svg, [evidenceSvg(data)]);
   }
   const { takenForPairs } = read;
   const { judgement: judged } = found;

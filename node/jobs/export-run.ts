@@ -10,7 +10,7 @@ import { nearest } from '../../scenarios/schema/nearest.js';
 import { choicesByKey, reproOfTrace } from '../../search/repro/repro-of-trace.js';
 import { reproText } from '../../search/repro/repro-text.js';
 import { readRepro, type Repro } from '../../search/repro/repro.js';
-import { checkOutputs, readText, shown, writeWhole } from '../files/files.js';
+import { checkOutputs, readText, shown, writeAtomically } from '../files/files.js';
 import { pngOf } from '../files/png.js';
 import { checkTestName, testFileOf, writeTest } from '../files/test-file.js';
 import { linesOf, TextPieces } from '../files/text-pieces.js';
@@ -28,7 +28,7 @@ export interface ExportFlags {
 const WHOLE = ['html', 'repro'];
 const FORMS = [...Object.keys(EXPORTS), 'png', ...WHOLE, 'test'];
 /** The base of the replay jobs for an export. Their text output is discarded. */
-const UNSEEN = { kind: 'replay', colour: false, columns: 100 } as const;
+const QUIET_REPLAY = { kind: 'replay', colour: false, columns: 100 } as const;
 
 /**
  * Exports a trace or a repro. A repro is run first if the format needs its events.
@@ -46,13 +46,13 @@ export async function exportRun(
   checkOutputs([out], [file]);
   const write = (text: string | readonly string[]): void => {
     if (out === undefined) for (const piece of [text].flat()) print(piece.trimEnd());
-    else writeWhole(out, [text].flat());
+    else writeAtomically(out, [text].flat());
   };
   if (to === 'html') await writePage(file, out!, executor);
   else if (to === 'repro') write(reproText(await reproIn(file, executor)));
   else if (to === 'test' && out !== undefined) await writeTest(out, await reproIn(file, executor));
   else if (to === 'test') write(await testFileOf(await reproIn(file, executor), 'failure.test.ts'));
-  else if (to === 'png') writeWhole(out!, await pngOf((await runAs(EXPORTS.svg, file, flags, executor)) as string));
+  else if (to === 'png') writeAtomically(out!, await pngOf((await runAs(EXPORTS.svg, file, flags, executor)) as string));
   else write(await runAs(EXPORTS[to as keyof typeof EXPORTS], file, flags, executor));
 }
 
@@ -78,7 +78,7 @@ function isRepro(file: string): boolean {
 }
 
 async function writePage(file: string, htmlFile: string, executor: Executor): Promise<void> {
-  const { run } = await executor.submit({ ...UNSEEN, file, htmlFile });
+  const { run } = await executor.submit({ ...QUIET_REPLAY, file, htmlFile });
   if (run.notWritten !== undefined) throw new UsageError('too-large', `cannot export ${shown(file)} as HTML`);
 }
 
@@ -92,7 +92,7 @@ async function runAs(
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
   const traceFile = join(folder, 'run.jsonl');
   try {
-    await executor.submit({ ...UNSEEN, file, traceFile, traceLevel: 'states' });
+    await executor.submit({ ...QUIET_REPLAY, file, traceFile, traceLevel: 'states' });
     if (!existsSync(traceFile)) throw new UsageError('too-large', `cannot record a trace of ${shown(file)}`);
     return traceAs(form, traceFile, file, flags);
   } finally {
@@ -134,11 +134,11 @@ async function reproIn(file: string, executor: Executor): Promise<Repro> {
   if (isRepro(file)) return readRepro(readText(file), file);
   const trace = readTraceEvents(linesOf(new TextPieces(file)), () => {});
   // An older trace of a failing run can replay identically and still have a different digest today.
-  const replayed = await executor.submit({ ...UNSEEN, file });
+  const replayed = await executor.submit({ ...QUIET_REPLAY, file });
   const digest = (replayed.same ? replayed.digest : null) ?? trace.footer.digest;
   const drawn = { ...reproOfTrace(trace), digest };
   const isSame = async (repro: Repro): Promise<boolean> =>
-    (await executor.submit({ ...UNSEEN, file, source: [reproText(repro)] })).digest === digest;
+    (await executor.submit({ ...QUIET_REPLAY, file, source: [reproText(repro)] })).digest === digest;
   if (await isSame(drawn)) return drawn;
   const chosen = trace.choices && { ...drawn, overrides: choicesByKey(trace.choices) };
   if (chosen !== null && (await isSame(chosen))) return chosen;

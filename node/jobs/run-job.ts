@@ -1,9 +1,14 @@
 import { deflateRawSync } from 'node:zlib';
-import { addedReport } from '../../report/json/added-report.js';
-import { writeHistoryFile } from '../files/history-file.js';
-import { nemesisOf, withNemesis } from './nemesis.js';
 import { evidenceData, type EvidenceData } from '../../checkers/index.js';
 import { UsageError, writeTrace, type HostServices, type Micros, type TraceLevel } from '../../engine/index.js';
+import { embedLongRun } from '../../report/embed/embed-run.js';
+import type { LatencyPageProps } from '../../report/html/latency-page.js';
+import { addedReport } from '../../report/json/added-report.js';
+import { checksReport } from '../../report/json/checks-report.js';
+import { publishedReport } from '../../report/json/published-report.js';
+import type { ExperimentRunReport, RunReport } from '../../report/json/reports.js';
+import { storyOf, storyOfFaults, STORY_KINDS } from '../../report/model/story.js';
+import { commandLine, runLines } from '../../report/reproduce.js';
 import {
   runScenario,
   summaryOf,
@@ -16,27 +21,22 @@ import {
   type ScenarioRun,
   type Settings,
 } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
 import { notesOf } from '../../scenarios/run/notes.js';
 import { planNotes } from '../../scenarios/run/plan-notes.js';
 import { clientsOf } from '../../scenarios/run/run.js';
-import { modelOf } from '../../scenarios/schema/scenario.js';
 import { timeSpent } from '../../scenarios/run/time-spent.js';
-import type { Repro } from '../../search/index.js';
-import type { PageParts } from '../../search/fuzz/page-parts.js';
+import { nearest } from '../../scenarios/schema/nearest.js';
+import { modelOf } from '../../scenarios/schema/scenario.js';
 import { lastCauses } from '../../search/explain/last-causes.js';
-import type { LatencyPageProps } from '../../report/html/latency-page.js';
-import { embedLongRun } from '../../report/embed/embed-run.js';
-import { checksReport } from '../../report/json/checks-report.js';
-import { checkOutputs, withLineEnds, writeWhole } from '../files/files.js';
-import { whyNoPage } from './drawable.js';
+import type { PageParts } from '../../search/fuzz/page-parts.js';
+import type { Repro } from '../../search/index.js';
+import { checkOutputs, withLineEnds, writeAtomically } from '../files/files.js';
+import { writeHistoryFile } from '../files/history-file.js';
 import { pageHtml, verdictProgram } from '../files/page-html.js';
-import type { Job, JobResults } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';
-import { publishedReport } from '../../report/json/published-report.js';
-import type { ExperimentRunReport, RunReport } from '../../report/json/reports.js';
-import { commandLine, runLines } from '../../report/reproduce.js';
-import { storyOf, storyOfFaults, STORY_KINDS } from '../../report/story.js';
+import type { Job, JobResults } from '../pool/jobs.js';
+import { whyNoPage } from './drawable.js';
+import { nemesisOf, withNemesis } from './nemesis.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
 
@@ -74,7 +74,7 @@ export async function executeRun(
   const run = inFile(() =>
     runScenario(scenario, {
       ...given,
-      host: { ...host, reached: everySoOften(host, (time) => progress(time / scenario.until, time)) },
+      host: { ...host, reached: throttled(host, (time) => progress(time / scenario.until, time)) },
       trace: level,
       speed: level === 'states' ? 'recorded' : (job.speed ?? 'direct'),
       // A trace records every choice, so that it can be replayed exactly.
@@ -89,14 +89,14 @@ export async function executeRun(
 }
 
 /** Progress is throttled, because a message between threads costs as much as dozens of steps. */
-const TOLD_EVERY_MS = 200;
+const PROGRESS_EVERY_MS = 200;
 
-function everySoOften({ now }: HostServices, tell: (time: Micros) => void): (time: Micros) => void {
-  let told = now?.() ?? 0;
+function throttled({ now }: HostServices, tell: (time: Micros) => void): (time: Micros) => void {
+  let warn = now?.() ?? 0;
   return (time) => {
     const at = now?.() ?? 0;
-    if (at - told < TOLD_EVERY_MS) return;
-    told = at;
+    if (at - warn < PROGRESS_EVERY_MS) return;
+    warn = at;
     tell(time);
   };
 }
@@ -129,11 +129,11 @@ export function drawableOutputs(
   const { htmlFile, ...others } = outputs;
   const why = htmlFile === undefined ? null : whyNoPage(scenario, options, eventsMax);
   if (why === null) return outputs;
-  return { ...others, notWritten: [told(`cannot write ${htmlFile!}: ${why}`)] };
+  return { ...others, notWritten: [warn(`cannot write ${htmlFile!}: ${why}`)] };
 }
 
 /** Warns about a missing output file immediately, since the report may come much later. */
-function told(message: string): string {
+function warn(message: string): string {
   process.stderr.write(`splitbrain: ${message}\n`);
   return message;
 }
@@ -214,7 +214,7 @@ export function reportOf(
     availability: workload.phases,
     messages: { sent, delivered, dropped, bytes, notUnderstood: Object.fromEntries(result.notUnderstood) },
     syncs,
-    faults: faultsStruck(run),
+    faults: faultsInjected(run),
     ...(added === undefined ? {} : { added }),
     story: result.trace === null ? storyOfFaults(result) : storyOf(result.trace.events(STORY_KINDS)),
     ...(scenario.teaches === undefined ? {} : { teaches: scenario.teaches }),
@@ -223,7 +223,7 @@ export function reportOf(
     drawing: isTold ? judgement.text({ colour: outputs.colour, columnsMax: outputs.columns }) : null,
     ...lines,
     ...written,
-    notes: [...quietBug(run), ...planNotes(run), ...notesOf(result)],
+    notes: [...harmlessBugNote(run), ...planNotes(run), ...notesOf(result)],
   };
 }
 
@@ -239,7 +239,7 @@ function causesOf(run: ScenarioRun): Pick<RunReport, 'causes'> {
 }
 
 /** If a planted bug caused no violation, returns a note that names the scenario that exposes it. */
-function quietBug({ scenario, verdict, bug }: ScenarioRun): string[] {
+function harmlessBugNote({ scenario, verdict, bug }: ScenarioRun): string[] {
   if (bug === undefined || verdict !== 'ok') return [];
   const planted = scenario.protocol.bugs[bug];
   if (planted === undefined || planted.scenario === scenario.name) return [];
@@ -259,7 +259,7 @@ async function errorsLocatedIn(file: string | undefined, source: string | undefi
   };
 }
 
-function faultsStruck({ result }: ScenarioRun): number {
+function faultsInjected({ result }: ScenarioRun): number {
   if (result.trace === null) return result.struckFaults.length;
   let count = 0;
   for (const { name } of result.trace.events(['fault'])) if (name === 'begin') count++;
@@ -287,12 +287,12 @@ function writeOutputs(
       // The output exceeded the maximum string length.
       const tooLong = error instanceof RangeError;
       if (!tooLong && !(error instanceof UsageError)) throw error;
-      notWritten.push(told(tooLong ? `cannot write ${file}: it is too large` : error.message));
+      notWritten.push(warn(tooLong ? `cannot write ${file}: it is too large` : error.message));
     }
   };
   attempt(outputs.traceFile, (file) => {
     const lines = writeTrace(header, run.result.trace!.events(), run.result.choices, footer);
-    writeWhole(file, withLineEnds(lines));
+    writeAtomically(file, withLineEnds(lines));
   });
   attempt(outputs.historyFile, (file) =>
     writeHistoryFile(
@@ -301,17 +301,17 @@ function writeOutputs(
     ),
   );
   attempt(outputs.evidenceFile, (file) =>
-    writeWhole(file, [outputs.verdictPage!(evidenceOfRun(run), verdictProgram())]),
+    writeAtomically(file, [outputs.verdictPage!(evidenceOfRun(run), verdictProgram())]),
   );
   attempt(outputs.htmlFile, (file) => {
     if (outputs.latencyPage !== undefined) {
-      writeWhole(file, [outputs.latencyPage(latenciesOfRun(run, reproduce))]);
+      writeAtomically(file, [outputs.latencyPage(latenciesOfRun(run, reproduce))]);
       return;
     }
     // The visualizer reconstructs the history from the events.
     const parts = outputs.partsOf!(run, settings, outputs.choices);
     const record = { header, events: run.result.trace!.events(), footer, reproduce, ...parts };
-    writeWhole(
+    writeAtomically(
       file,
       embedLongRun(pageHtml(), record, (text) => deflateRawSync(text).toString('base64')),
     );

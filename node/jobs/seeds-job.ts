@@ -11,7 +11,7 @@ import { loadOnce } from '../loading/loaded-scenarios.js';
 type SeedsJob = Extract<Job, { kind: 'seeds' }>;
 
 /** A fuzzing batch returns after this long, which bounds the work lost if the process is killed. */
-const TELL_AFTER_MS = 250;
+const BATCH_MS_MAX = 250;
 
 /**
  * Runs seeds in order until the job is cancelled. A fuzzing batch also returns early on a failure or after 250 ms; the
@@ -37,7 +37,7 @@ export async function executeSeeds(
       job.swarm ? fuzzSeed(one, seed, { settings: job.settings, host, ...bug }) : plainSeed(one, seed, job, host),
     );
     await awaitLateHandlers();
-    if (job.swarm && (outcomes.at(-1)!.verdict === 'violation' || now() - begun > TELL_AFTER_MS)) break;
+    if (job.swarm && (outcomes.at(-1)!.verdict === 'violation' || now() - begun > BATCH_MS_MAX)) break;
   }
   return outcomes;
 }

@@ -36,11 +36,11 @@ export async function executeVerify(
     same: difference === null && finding === undefined,
     ...(finding === undefined ? {} : { rule: finding.property }),
     difference:
-      finding === undefined ? tell(difference) : `${finding.message} (at ${formatDuration(finding.time ?? 0)})`,
+      finding === undefined ? describeDifference(difference) : `${finding.message} (at ${formatDuration(finding.time ?? 0)})`,
   };
 }
 
-function tell(difference: Difference | null): string | null {
+function describeDifference(difference: Difference | null): string | null {
   if (difference === null) return null;
   const { between, event, left, right, state, digests } = difference;
   if (state !== null) {

@@ -10,7 +10,7 @@ import { packageModules } from './package-modules.js';
 export function codeProblem(file: string, error: unknown): UsageError {
   if (!(error instanceof Error))
     return new UsageError('scenario-code', `${shown(file)} cannot be loaded: it threw ${String(error)}`);
-  const place = placeOf(error);
+  const place = locationOf(error);
   const where = `${shown(place?.file ?? file)}${place?.at ?? ''}`;
   if (error instanceof UsageError) return new UsageError(error.code, `${where}: ${error.message}`, error.hint);
   const [message = ''] = error.message.split('\n', 1);
@@ -21,21 +21,21 @@ export function codeProblem(file: string, error: unknown): UsageError {
   return new UsageError('scenario-code', `${where}: cannot be loaded${importing}: ${what}`);
 }
 
-function whatHappened(error: Error, firstLine: string, place: CodePlace | null): string {
+function whatHappened(error: Error, firstLine: string, place: CodeLocation | null): string {
   if (firstLine.startsWith('ParseError: ')) return firstLine.replace('ParseError: ', 'syntax error: ');
   // The JSON parser's message starts with the path and may span several lines, because it quotes the input.
   if (place?.at === '') return error.message.slice(place.file.length + 2);
   return `it threw ${error.name}: ${firstLine}`;
 }
 
-interface CodePlace {
+interface CodeLocation {
   readonly file: string;
   /** For example `:3:7`, or empty if only the file is known. */
   readonly at: string;
 }
 
 /** Finds an error's position: on the line after the message for a parse error, and in the stack otherwise. */
-function placeOf(error: Error): CodePlace | null {
+function locationOf(error: Error): CodeLocation | null {
   if (error.message.startsWith('ParseError: ')) {
     const found = /\n\s*(\S.*?):(\d+):(\d+)\s*$/.exec(error.message);
     // The parser's columns are zero-based.
@@ -45,16 +45,16 @@ function placeOf(error: Error): CodePlace | null {
   if (json !== undefined && existsSync(json)) return { file: json, at: '' };
   for (const line of (error.stack ?? '').split('\n')) {
     const frame = /^\s+at (?:.*\()?(?:file:\/\/)?(\/.*?|[A-Za-z]:\\.*?)(:\d+:\d+)\)?$/.exec(line);
-    if (frame !== null && isForeign(frame[1]!)) return { file: frame[1]!, at: frame[2]! };
+    if (frame !== null && isUserFile(frame[1]!)) return { file: frame[1]!, at: frame[2]! };
   }
   return null;
 }
 
-const OURS = fileURLToPath(new URL('../', import.meta.url));
+const PACKAGE_FOLDER = fileURLToPath(new URL('../', import.meta.url));
 
 /** True for a user's file, as opposed to one in splitbrain or another package. */
-function isForeign(path: string): boolean {
-  return !path.startsWith(OURS) && !path.includes('/node_modules/') && !path.includes('\\node_modules\\');
+function isUserFile(path: string): boolean {
+  return !path.startsWith(PACKAGE_FOLDER) && !path.includes('/node_modules/') && !path.includes('\\node_modules\\');
 }
 
 /** Returns the file that imported a missing module. */

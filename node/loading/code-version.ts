@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 /** The paths that an import can resolve to, as in the scenario loader. For example, `./vote.js` can mean `vote.ts`. */
-const MEANT = [
+const CANDIDATES = [
   (path: string) => path,
   (path: string) => path.replace(/\.([cm]?)js$/, '.$1ts'),
   ...['.ts', '.mts', '.js', '.mjs', '.json', '/index.ts', '/index.js'].map((ending) => (path: string) => path + ending),
@@ -17,7 +17,7 @@ const MEANT = [
 export function codeVersion(file: string): string | undefined {
   const texts = new Map<string, string>();
   const add = (path: string): void => {
-    const found = MEANT.map((meant) => meant(path)).find((one) => texts.has(one) || textOf(one) !== undefined);
+    const found = CANDIDATES.map((meant) => meant(path)).find((one) => texts.has(one) || textOf(one) !== undefined);
     if (found === undefined || texts.has(found)) return;
     const text = textOf(found)!;
     texts.set(found, text);

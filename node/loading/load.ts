@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { UsageError } from '../../engine/errors.js';
 import type { Experiment, Scenario } from '../../scenarios/index.js';
-import { endingOf, isYaml, readText, shown } from '../files/files.js';
+import { checkArgument, rules } from '../check-options.js';
+import { extensionOf, isYaml, readText, shown } from '../files/files.js';
 import { shippedScenario } from './shipped-scenario.js';
 
 const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
@@ -25,13 +26,14 @@ export type LoadScenario = (target: string, source?: string) => Promise<Scenario
  * ```
  */
 export async function loadScenario(target: string, source?: string): Promise<Scenario | Experiment> {
+  checkArgument('target', target, rules.string);
   if (target === STDIN || isYaml(target)) {
     const { readYamlScenario } = await import('../../scenarios/schema/yaml.js');
     return target === STDIN
       ? readYamlScenario(source ?? '', 'standard input')
       : readYamlScenario(readText(target), shown(target));
   }
-  if (CODE.has(endingOf(target))) return (await import('./load-code.js')).loadCode(target);
+  if (CODE.has(extensionOf(target))) return (await import('./load-code.js')).loadCode(target);
   try {
     return await shippedScenario(target);
   } catch (error) {

@@ -16,7 +16,7 @@ interface BugFlags {
 export async function withPlantedBug<Flags extends BugFlags>(target: string, flags: Flags): Promise<Flags> {
   const { bug: asked, ...others } = flags;
   if (asked === NO_BUG) {
-    if (!(await saysItsBug(target))) return others as Flags;
+    if (!(await hasBugField(target))) return others as Flags;
     return { ...others, set: { ...flags.set, bug: NO_BUG } } as unknown as Flags;
   }
   if (asked !== undefined || !isBugScenario(target)) return flags;
@@ -30,7 +30,7 @@ export async function withPlantedBug<Flags extends BugFlags>(target: string, fla
  * True if the scenario has its own `bug` field. Such a bug is disabled by a setting, so that traces and repros record
  * it.
  */
-async function saysItsBug(target: string): Promise<boolean> {
+async function hasBugField(target: string): Promise<boolean> {
   if (isBugScenario(target)) return false;
   if (target === '-') return true;
   const { loadScenario } = await import('./load.js');

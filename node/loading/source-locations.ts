@@ -3,7 +3,7 @@ import { SourceMap, type SourceMapPayload } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 /** Maps a stack trace to source positions, if `dist` has source maps. The published package has none. */
-export function withSourcePlaces(stack: string): string {
+export function withSourceLocations(stack: string): string {
   return stack.replace(
     /(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g,
     (place, script: string, line: string, column: string) => {

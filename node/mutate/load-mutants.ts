@@ -9,7 +9,7 @@ import { alter } from '../../search/mutate/alter.js';
 import type { Mutant } from '../../search/mutate/mutant.js';
 import { switched, Switches, SWITCHES } from '../../search/mutate/switches.js';
 import type { SyntaxNode } from '../../search/mutate/syntax.js';
-import { endingOf, shown } from '../files/files.js';
+import { extensionOf, shown } from '../files/files.js';
 import { codeProblem } from '../loading/code-problem.js';
 import { loadCode } from '../loading/load-code.js';
 import { packageModules } from '../loading/package-modules.js';
@@ -33,10 +33,10 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
   const switches = new Switches();
   Object.assign(globalThis, { [SWITCHES]: switches });
   const mutants: Mutant[] = [];
-  const load = await alteringLoader(targets, mutants);
+  const load = await instrumentingLoader(targets, mutants);
   const scenarios: Scenario[] = [];
   for (const target of targets) {
-    if (!CODE.has(endingOf(target))) scenarios.push(...shippedScenarios(target, load));
+    if (!CODE.has(extensionOf(target))) scenarios.push(...shippedScenarios(target, load));
     else {
       const found = await loadCode(target, load);
       if (found.kind === 'experiment')
@@ -83,8 +83,8 @@ function sourceOf(protocol: string): string {
 }
 
 /** Creates a loader that instruments the protocol's own files with mutation switches. */
-async function alteringLoader(targets: readonly string[], mutants: Mutant[]): Promise<(path: string) => unknown> {
-  const shipped = targets.filter((target) => !CODE.has(endingOf(target))).map((target) => dirname(sourceOf(target)));
+async function instrumentingLoader(targets: readonly string[], mutants: Mutant[]): Promise<(path: string) => unknown> {
+  const shipped = targets.filter((target) => !CODE.has(extensionOf(target))).map((target) => dirname(sourceOf(target)));
   const belongs = (file: string): boolean =>
     shipped.length > 0 ? shipped.includes(dirname(file)) : !/[\\/]node_modules[\\/]/.test(file);
   const options: JitiOptions = {
@@ -99,7 +99,7 @@ async function alteringLoader(targets: readonly string[], mutants: Mutant[]): Pr
     const { filename = '', source } = given;
     let code = known.get(filename);
     if (code === undefined) {
-      const plugins = belongs(filename) ? [alteringPlugin(source, shown(filename), mutants)] : [];
+      const plugins = belongs(filename) ? [instrumentingPlugin(source, shown(filename), mutants)] : [];
       code = plain.transform({ ...given, babel: { ...given.babel, plugins } });
       known.set(filename, code);
     }
@@ -113,7 +113,7 @@ async function alteringLoader(targets: readonly string[], mutants: Mutant[]): Pr
 type Parse = (code: string, options: unknown) => SyntaxNode;
 
 /** Returns a Babel plugin that instruments the syntax tree as it is parsed. */
-function alteringPlugin(source: string, file: string, mutants: Mutant[]): object {
+function instrumentingPlugin(source: string, file: string, mutants: Mutant[]): object {
   return {
     parserOverride(code: string, options: unknown, parse: Parse): SyntaxNode {
       const tree = parse(code, options);

@@ -22,7 +22,7 @@ export interface Place {
 /**
  * Runs mutation testing on a catalogue protocol or on scenario files.
  *
- * @throws NotClean if the protocol fails without any mutation
+ * @throws BaselineFailure if the protocol fails without any mutation
  */
 export function mutate(targets: readonly string[], plan: MutationPlan, options: TaskOptions): Promise<MutateReport> {
   const begun = performance.now();

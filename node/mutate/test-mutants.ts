@@ -26,8 +26,8 @@ export interface Killer {
 }
 
 /** Thrown when the unmodified protocol fails, which makes mutation testing meaningless. */
-export class NotClean extends Error {
-  override readonly name = 'NotClean';
+export class BaselineFailure extends Error {
+  override readonly name = 'BaselineFailure';
   constructor(readonly killer: Killer) {
     super(`${killer.scenario} fails with seed ${killer.seed} without any mutation: ${killer.message}`);
   }
@@ -47,7 +47,7 @@ export interface TestOptions {
  * A mutant that needs this many times the events or steps of the original, plus a margin, is treated as
  * non-terminating.
  */
-const PATIENCE = 20;
+const SLOWDOWN_MAX = 20;
 const EVENTS_SPARE = 10_000;
 const STEPS_SPARE = 1_000_000;
 
@@ -78,9 +78,9 @@ export async function testMutants(
     if (outcome === undefined) return [];
     runs++;
     const { verdict, property, message, digest, events, steps } = outcome;
-    if (verdict === 'violation') throw new NotClean(killerOf(trial, property!, message!));
+    if (verdict === 'violation') throw new BaselineFailure(killerOf(trial, property!, message!));
     outcome.seen!.forEach((bits, i) => (seen[i]! |= bits));
-    const limits = { eventsMax: PATIENCE * events + EVENTS_SPARE, stepsMax: PATIENCE * steps + STEPS_SPARE };
+    const limits = { eventsMax: SLOWDOWN_MAX * events + EVENTS_SPARE, stepsMax: SLOWDOWN_MAX * steps + STEPS_SPARE };
     return [{ ...trial, ...limits, digest, seen: outcome.seen! }];
   };
   const tryMutant = async (mutant: number, trials: readonly Baseline[]): Promise<void> => {

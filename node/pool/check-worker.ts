@@ -1,8 +1,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { carried } from './serialize-error.js';
+import { serializeError } from './serialize-error.js';
 import { executeCheck } from '../jobs/check-job.js';
 import { SHARED, type Job, type WorkerMessage } from './jobs.js';
-import { threadNumber } from './thread-time.js';
+import { threadId } from './thread-time.js';
 
 /**
  * The worker thread for history checks. It loads no protocols or scenarios, which would take longer than most checks.
@@ -12,10 +12,10 @@ const { progress } = workerData as { readonly progress: Int32Array };
 const port = parentPort!;
 const say = (message: WorkerMessage): void => port.postMessage(message);
 
-Atomics.store(progress, SHARED.thread, threadNumber());
+Atomics.store(progress, SHARED.thread, threadId());
 port.on('message', (job: Extract<Job, { kind: 'check' }>) => {
   executeCheck(job, () => Atomics.load(progress, SHARED.stop) === 1).then(
     (result) => say({ type: 'result', result }),
-    (error: unknown) => say({ type: 'error', error: carried(error) }),
+    (error: unknown) => say({ type: 'error', error: serializeError(error) }),
   );
 });

@@ -213,10 +213,10 @@ export type WorkerMessage =
   /** Output from protocol code. */
   | { readonly type: 'printed'; readonly text: string }
   | { readonly type: 'result'; readonly result: unknown }
-  | { readonly type: 'error'; readonly error: CarriedError };
+  | { readonly type: 'error'; readonly error: SerializedError };
 
 /** An error, serialized for transfer between threads. */
-export interface CarriedError {
+export interface SerializedError {
   /** `late` means that asynchronous code started by a handler threw after the run had ended. */
   readonly kind: 'usage' | 'late' | 'internal';
   readonly code: string;

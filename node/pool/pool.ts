@@ -5,28 +5,28 @@ import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
 import type { Micros } from '../../engine/time.js';
-import { partialName, removeForsaken, removeIfThere } from '../files/files.js';
+import { partialName, removeAbandoned, removeIfThere } from '../files/files.js';
 import { OutOfMemory, RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './executor.js';
-import { LOADING, SHARED, type CarriedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
-import { ShareOfProcess, StepWatch, useOfThread, type Lost } from './thread-time.js';
+import { LOADING, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
+import { ShareOfProcess, StepWatch, threadUsage, type Hang } from './thread-time.js';
 
 /** A handler that uses this much CPU time in one step is considered hung. */
-const HANG_MS_USUAL = 10_000;
+const HANG_MS_DEFAULT = 10_000;
 const HANG_MS = hangMs(process.env['SPLITBRAIN_HANG_MS']);
 /** Loading gets a longer limit, because it may compile TypeScript. */
 const LOADING_MS = 5 * HANG_MS;
 /** How long to wait for a thread to terminate. A thread in a native call cannot stop until the call returns. */
-const ENDING_MS = 500;
+const TERMINATE_MS = 500;
 /** The CPU time that a cancelled history check has to return its partial result. */
 const STOPPING_MS = 500;
-const LOOK_EVERY_MS = Math.min(250, HANG_MS / 4);
+const POLL_MS = Math.min(250, HANG_MS / 4);
 
 function hangMs(text: string | undefined): number {
   const value = Number(text);
-  return text !== undefined && value >= 1 && Number.isFinite(value) ? value : HANG_MS_USUAL;
+  return text !== undefined && value >= 1 && Number.isFinite(value) ? value : HANG_MS_DEFAULT;
 }
 
-function neverReturned(handler: string, lost: Lost, steps: number, seedIndex: number): RunawayHandler {
+function neverReturned(handler: string, lost: Hang, steps: number, seedIndex: number): RunawayHandler {
   const seconds = `${HANG_MS / 1_000} s`;
   const what =
     lost === 'loops'
@@ -80,8 +80,8 @@ class WatchedWorker {
       const watch = setInterval(() => {
         const now = performance.now();
         // If this process was suspended or the timer fired late, do not count the unobserved time.
-        const lookedMs = Math.min(now - looked, LOOK_EVERY_MS);
-        const use = useOfThread(this.at(SHARED.thread)) ?? this.share.use(this.pool.busy, now - looked);
+        const lookedMs = Math.min(now - looked, POLL_MS);
+        const use = threadUsage(this.at(SHARED.thread)) ?? this.share.use(this.pool.busy, now - looked);
         looked = now;
         const [step, handler] = [this.at(SHARED.steps), this.at(SHARED.handler)];
         memory.look(step);
@@ -99,13 +99,13 @@ class WatchedWorker {
         const error =
           handler === LOADING ? stillLoading(job) : neverReturned(this.running(), lost, step, this.at(SHARED.seed));
         abandon(error);
-      }, LOOK_EVERY_MS);
+      }, POLL_MS);
       const onMessage = (message: WorkerMessage): void => {
         if (message.type === 'announce') this.handlers.set(message.key, message.handler);
         else if (message.type === 'progress') ({ done, time } = message);
         else if (message.type === 'printed') this.pool.log(message.text);
         else if (message.type === 'result') finish(() => resolve(message.result as ResultOf<J>));
-        else finish(() => reject(asThrown(message.error, this.at(SHARED.seed))));
+        else finish(() => reject(deserializeError(message.error, this.at(SHARED.seed))));
       };
       const onError = (error: unknown): void => {
         const running = this.at(SHARED.handler) > 0 ? this.running() : null;
@@ -159,7 +159,7 @@ class WatchedWorker {
     if (worker !== null) {
       this.pool.terminating++;
       const ended = worker.terminate().then(() => void this.pool.terminating--);
-      this.ended = Promise.race([ended, sleep(ENDING_MS, undefined, { ref: false })]);
+      this.ended = Promise.race([ended, sleep(TERMINATE_MS, undefined, { ref: false })]);
     }
     await this.ended;
   }
@@ -210,7 +210,7 @@ function stillLoading(job: Job): UsageError {
   );
 }
 
-function asThrown({ kind, code, message, hint, stack }: CarriedError, seedIndex: number): Error {
+function deserializeError({ kind, code, message, hint, stack }: SerializedError, seedIndex: number): Error {
   if (kind === 'usage') return new UsageError(code, message, hint);
   return kind === 'late' ? new RunawayHandler(message, 'no-waiting', seedIndex) : failure(message, stack, seedIndex);
 }
@@ -295,7 +295,7 @@ export class WorkerPool implements Executor {
     if (worker === undefined) this.all.push((worker = new WatchedWorker(this.state, file)));
     if (options.isolated === true) await worker.end();
     for (const output of outputsOf(job)) {
-      removeForsaken(output);
+      removeAbandoned(output);
       this.outputs.add(output);
     }
     try {

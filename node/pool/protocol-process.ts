@@ -7,7 +7,7 @@ import { Buffer } from 'node:buffer';
  * @param isRunning returns true while protocol code is running; at other times Node itself may end the thread
  * @param print receives output immediately, so that it is not lost if the handler hangs
  */
-export function keepFromTheProcess(isRunning: () => boolean, print: (text: string) => void): void {
+export function restrictProcess(isRunning: () => boolean, print: (text: string) => void): void {
   for (const name of ['exit', 'abort', 'kill'] as const) {
     const own = process[name] as (...given: unknown[]) => unknown;
     Object.defineProperty(process, name, {

@@ -10,7 +10,7 @@ import type { RunawayHandler } from './executor.js';
  * Builds the outcome of a seed with a runaway handler. This runs on the main thread, because the worker has been
  * terminated.
  */
-export async function strayOutcome(
+export async function runawayOutcome(
   target: string,
   settings: Settings,
   seed: string,

@@ -1,10 +1,10 @@
 import { CheckError } from '../../checkers/index.js';
 import { UsageError } from '../../engine/errors.js';
 import { LateHandler } from './late-handlers.js';
-import type { CarriedError } from './jobs.js';
+import type { SerializedError } from './jobs.js';
 
 /** Serializes an error for transfer to the main thread. */
-export function carried(error: unknown): CarriedError {
+export function serializeError(error: unknown): SerializedError {
   if (error instanceof UsageError || error instanceof CheckError) {
     const { code, message, hint } = error;
     return { kind: 'usage', code, message, ...(hint === undefined ? {} : { hint }) };

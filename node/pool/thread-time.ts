@@ -1,7 +1,7 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 
 /** A thread's CPU usage since it started. */
-export interface ThreadUse {
+export interface ThreadUsage {
   /** CPU time, which on a busy machine is much less than elapsed time. */
   readonly cpuMs: number;
   /** True if the thread is blocked, rather than waiting to be scheduled. */
@@ -12,7 +12,7 @@ export interface ThreadUse {
 const TICK_MS = 10;
 
 /** Returns the operating system's id for the calling thread, or 0 on systems other than Linux. */
-export function threadNumber(): number {
+export function threadId(): number {
   try {
     return Number(/\/task\/(\d+)$/.exec(readlinkSync('/proc/thread-self'))?.[1] ?? 0);
   } catch {
@@ -23,9 +23,9 @@ export function threadNumber(): number {
 /**
  * Returns another thread's CPU usage, or null if it is unavailable. `worker.cpuUsage()` would need Node 24.6.
  *
- * @param thread the result of `threadNumber` in that thread
+ * @param thread the result of `threadId` in that thread
  */
-export function useOfThread(thread: number): ThreadUse | null {
+export function threadUsage(thread: number): ThreadUsage | null {
   if (thread === 0) return null;
   try {
     // The name is in parentheses and may contain any character. After it come the state and, at offsets 11 and 12, the
@@ -39,7 +39,7 @@ export function useOfThread(thread: number): ThreadUse | null {
 }
 
 /**
- * A fallback for `useOfThread` that estimates a thread's usage as a fraction of the whole process's. It errs on the low
+ * A fallback for `threadUsage` that estimates a thread's usage as a fraction of the whole process's. It errs on the low
  * side, to allow for garbage collection and compiler threads.
  */
 export class ShareOfProcess {
@@ -50,7 +50,7 @@ export class ShareOfProcess {
    * @param busy the number of threads that are running a job
    * @param sinceMs the time since the previous call
    */
-  use(busy: number, sinceMs: number): ThreadUse {
+  use(busy: number, sinceMs: number): ThreadUsage {
     const { user, system } = process.cpuUsage(this.before);
     this.before = process.cpuUsage();
     const usedMs = (user + system) / 1_000;
@@ -60,7 +60,7 @@ export class ShareOfProcess {
 }
 
 /** How a step is hung: it either spins on the CPU or is blocked. */
-export type Lost = 'loops' | 'waits';
+export type Hang = 'loops' | 'waits';
 
 /**
  * Detects a hung step by sampling its thread. Only the thread's own time counts, so a busy machine or a suspended
@@ -78,7 +78,7 @@ export class StepWatch {
    * @param step the number of the current step, or 0 if there is none
    * @param lookedMs the time observed since the previous sample
    */
-  look(step: number, { cpuMs, asleep }: ThreadUse, lookedMs: number): Lost | null {
+  look(step: number, { cpuMs, asleep }: ThreadUsage, lookedMs: number): Hang | null {
     if (step === 0 || step !== this.step) {
       this.step = step;
       this.cpuMsBefore = cpuMs;

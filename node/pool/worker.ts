@@ -4,9 +4,9 @@ import { executeRun } from '../jobs/run-job.js';
 import { loadScenario } from '../loading/load.js';
 import { LOADING, SHARED, type Job, type WorkerMessage } from './jobs.js';
 import { awaitLateHandlers, listenForLateHandlers } from './late-handlers.js';
-import { keepFromTheProcess } from './protocol-process.js';
-import { carried } from './serialize-error.js';
-import { threadNumber } from './thread-time.js';
+import { restrictProcess } from './protocol-process.js';
+import { serializeError } from './serialize-error.js';
+import { threadId } from './thread-time.js';
 
 /** History checks use `check-worker.ts`, which starts faster. Grading uses a process of its own. */
 type RunningJob = Exclude<Job, { kind: 'check' | 'grade' }>;
@@ -46,8 +46,8 @@ async function underWatch<T>(loaded: () => Promise<T>): Promise<T> {
 
 const load: typeof loadScenario = (target, source) => underWatch(() => loadScenario(target, source));
 
-Atomics.store(progress, SHARED.thread, threadNumber());
-keepFromTheProcess(
+Atomics.store(progress, SHARED.thread, threadId());
+restrictProcess(
   () => Atomics.load(progress, SHARED.handler) !== 0,
   (text) => say({ type: 'printed', text }),
 );
@@ -55,7 +55,7 @@ listenForLateHandlers();
 port.on('message', (job: RunningJob) => {
   void finished(job).then(
     (result) => say({ type: 'result', result }),
-    (error: unknown) => say({ type: 'error', error: carried(error) }),
+    (error: unknown) => say({ type: 'error', error: serializeError(error) }),
   );
 });
 

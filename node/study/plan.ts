@@ -35,7 +35,7 @@ export interface Configuration {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-const SEEDS_USUAL = 20;
+const SEEDS_DEFAULT = 20;
 const RUNS_MAX = 1_000_000;
 
 /** @throws UsageError with the file, line and column of every problem */
@@ -52,12 +52,12 @@ export function readStudy(text: string, file: string): Study {
   if (document.errors.length > 0) fail(document.errors);
   const parsed = parseWith(studySchema, document.content);
   if ('problems' in parsed) return fail(parsed.problems.map((problem) => document.located(problem)));
-  const { name, scenarios = [], experiments = [], set = {}, seeds = SEEDS_USUAL } = parsed.data;
+  const { name, scenarios = [], experiments = [], set = {}, seeds = SEEDS_DEFAULT } = parsed.data;
   const wrong = (key: string, message: string): never => fail([document.located({ path: [key], message })]);
   if (scenarios.length + experiments.length === 0)
-    wrong('scenarios', 'is missing: a study needs a list of scenarios or experiments');
+    wrong('scenarios', 'missing; a study needs a list of scenarios or experiments');
   if (scenarios.length === 0 && parsed.data.set !== undefined)
-    wrong('set', 'applies only to scenarios; for an experiment, write { name: quorum/pbs, set: { writes: 2000 } }');
+    wrong('set', 'this applies only to scenarios; for an experiment, write { name: quorum/pbs, set: { writes: 2000 } }');
   let settings: readonly Configuration['settings'][] = [{}];
   for (const [setting, values] of Object.entries(set))
     settings = settings.flatMap((before) => values.map((value) => ({ ...before, [setting]: value })));

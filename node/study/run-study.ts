@@ -7,7 +7,7 @@ import type { FigureTable } from '../../report/html/figures.js';
 import type { ExperimentRunReport, RunReport } from '../../report/json/reports.js';
 import { VERSION } from '../../scenarios/version.js';
 import { checkArgument, rules } from '../check-options.js';
-import { checkFolder, readText, shown, writeWhole } from '../files/files.js';
+import { checkFolder, readText, shown, writeAtomically } from '../files/files.js';
 import { codeVersion } from '../loading/code-version.js';
 import { mapInParallel, runTask, type Task, type TaskOptions } from '../task.js';
 import { figuresCsv, figuresOf, sumUpFigures } from './figures.js';
@@ -139,14 +139,14 @@ function inputsOf({ name, configurations }: Study, text: string): Inputs {
   const own = createHash('sha256').update(text).digest('hex');
   return {
     version: VERSION,
-    build: buildOfOurs(),
+    build: buildId(),
     node: process.version,
     checksums: { [name]: own, ...Object.fromEntries(files) },
   };
 }
 
 /** Hashes the names of the bundle's chunks, each of which contains a hash of its code. */
-function buildOfOurs(): string {
+function buildId(): string {
   const names = readdirSync(new URL('../chunks/', import.meta.url)).filter((name) => name.endsWith('.js'));
   return createHash('sha256').update(names.sort().join()).digest('hex').slice(0, 16);
 }
@@ -181,7 +181,7 @@ function resume(folder: string, inputs: Inputs, study: Study): Measured[] {
   const first = JSON.stringify({ version: inputs.version, build: inputs.build, scenarios });
   if (!existsSync(file)) {
     mkdirSync(folder, { recursive: true });
-    writeWhole(file, [`${first}\n`]);
+    writeAtomically(file, [`${first}\n`]);
     return [];
   }
   const [before, ...lines] = readText(file).split('\n');
@@ -191,7 +191,7 @@ function resume(folder: string, inputs: Inputs, study: Study): Measured[] {
   }
   // The last line may be truncated. In that case, its run is repeated.
   const whole = lines.filter((line, place) => line !== '' && (place < lines.length - 1 || isJson(line)));
-  writeWhole(file, [`${first}\n`, ...whole.map((line) => `${line}\n`)]);
+  writeAtomically(file, [`${first}\n`, ...whole.map((line) => `${line}\n`)]);
   const places = new Map(study.configurations.map((configuration, place) => [configurationText(configuration), place]));
   return whole.flatMap((line) => {
     const { of: text, ...run } = JSON.parse(line) as Omit<Measured, 'configuration'> & { readonly of: string };
@@ -232,6 +232,6 @@ async function writeResults(
     'manifest.json': [`${JSON.stringify(manifest, null, 2)}\n`],
     'index.html': [studyPage({ ...manifest, metrics: METRICS, rows: summed, figures })],
   };
-  for (const [name, pieces] of Object.entries(parts)) writeWhole(join(folder, name), pieces);
+  for (const [name, pieces] of Object.entries(parts)) writeAtomically(join(folder, name), pieces);
   return Object.keys(parts).map((name) => shown(join(folder, name)));
 }

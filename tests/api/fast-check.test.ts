@@ -6,20 +6,20 @@ import { expectHolds, type OneRun } from '../../api/testing.js';
 import { catalogue, scenarioNamed, type Scenario } from '../../scenarios/index.js';
 import { store } from './stores.js';
 
-/** How many faults and operations there are to read. */
+/** Counts the faults and operations in a run. */
 function sizeOf({ plan }: Pick<OneRun, 'plan'>): number {
   return (plan?.faults?.length ?? 0) + (plan?.script?.length ?? 0);
 }
 
 describe('runs', () => {
-  it('hold where the protocol does', () => {
+  it('pass if the protocol is correct', () => {
     fc.assert(
       fc.property(runs(store), (run) => expectHolds(store, run)),
       { seed: 1, numRuns: 20 },
     );
   });
 
-  it('make sense for every scenario of the catalogue', () => {
+  it('are valid for every scenario in the catalogue', () => {
     const scenarios = catalogue.filter((one) => one.kind === 'scenario');
     expect(scenarios.length).toBeGreaterThan(50);
     for (const scenario of scenarios) {
@@ -30,7 +30,7 @@ describe('runs', () => {
     }
   });
 
-  it('are shrunk by fast-check to about what `shrink` leaves of the same bug', { timeout: 300_000 }, async () => {
+  it('are shrunk by fast-check to about the size that `shrink` reaches for the same bug', { timeout: 300_000 }, async () => {
     const scenario = scenarioNamed('raft/leader-crash') as Scenario;
     const bug = 'counts-votes-not-voters';
     const { failed, counterexample } = fc.check(
@@ -49,7 +49,7 @@ describe('runs', () => {
       { runsMax: 600 },
     );
     const [theirs] = counterexample!;
-    // It shows this bug, and no other.
+    // The run must fail because of this bug and no other.
     expectHolds(scenario, theirs);
     expect(Math.abs(sizeOf(theirs) - (ours!.faults + ours!.operations))).toBeLessThanOrEqual(2);
   });

@@ -31,7 +31,7 @@ const checkAll = (scenario: Scenario): string => {
   return String(fc.check(property, { seed: 1, endOnFailure: true }).errorInstance);
 };
 
-describe('fast-check refutes a store that forgets every write', () => {
+describe('fast-check catches a store that forgets every write', () => {
   const script = [
     { at: 0, client: 'c1', request: 'write', args: { key: 'x', value: 1 } },
     { at: '100ms', client: 'c1', request: 'read', args: { key: 'x' } },
@@ -47,7 +47,7 @@ describe('fast-check refutes a store that forgets every write', () => {
   ])('%s', (_, more) => expect(checkAll(store(more))).toContain('not linearizable'));
 });
 
-describe('a store that answers nothing', () => {
+describe('a store that never replies', () => {
   const silent = (): Scenario => store({ clients, options: { answers: false } });
   const message = 'undecided: linearizable was not checked in any run';
   it('fails a property test', () => expect(checkAll(silent())).toContain(message));

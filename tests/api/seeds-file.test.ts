@@ -15,7 +15,7 @@ function fileWith(text: string): [SeedsFile, string] {
   return [new SeedsFile(path), path];
 }
 
-it('keeps each seed once, in the order of seeds, whatever text it is', () => {
+it('stores each seed once, in sorted order, whatever characters it contains', () => {
   const path = join(folder, 'new.seeds');
   const file = new SeedsFile(path);
   expect(file.seeds()).toEqual([]);
@@ -28,19 +28,19 @@ it('keeps each seed once, in the order of seeds, whatever text it is', () => {
   expect(readdirSync(folder)).toEqual(['new.seeds']);
 });
 
-it('leaves alone what a person has written', () => {
+it('preserves manual edits', () => {
   const [file, path] = fileWith('# Ours.\r\n\r\n7\r\n  12   # an old one\r\n');
   expect(file.seeds()).toEqual(['7', '12']);
   file.add('8', 'why');
   expect(readFileSync(path, 'utf8')).toBe('# Ours.\r\n\r\n7\r\n8  # why\n  12   # an old one\n');
 });
 
-it('says which line is no seed', () => {
-  expect(() => fileWith(`1\n${'x'.repeat(300)}\n`)[0].seeds()).toThrow(/\.seeds:2: a seed was expected, found xxx/);
+it('reports the line of an invalid seed', () => {
+  expect(() => fileWith(`1\n${'x'.repeat(300)}\n`)[0].seeds()).toThrow(/\.seeds:2: expected a seed, got xxx/);
   expect(() => fileWith('"half\\q"\n')[0].seeds()).toThrow(/\.seeds:1: /);
 });
 
-it('is merged by git, and read even where git asks', () => {
+it('merges cleanly in git, and can be read even with conflict markers', () => {
   const base = '1  # a\n10  # a\n20  # a\n30  # a\n';
   const [ours, oursPath] = fileWith(base);
   const [theirs, theirsPath] = fileWith(base);

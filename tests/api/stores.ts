@@ -2,11 +2,11 @@ import { defineProtocol, invariant, ms, type Invariant, type NodeId } from '../.
 import { abd } from '../../protocols/abd/protocol.js';
 import { defineScenario } from '../../scenarios/index.js';
 
-/** A hundred operations in two seconds, and any fault. */
+/** A store with 100 operations in two seconds, and every kind of fault. */
 export const store = defineScenario({
   protocol: abd,
   name: 'store',
-  summary: 'Three nodes that any fault may strike.',
+  summary: 'Three nodes, with every kind of fault.',
   nodes: 3,
   until: '2s',
   clients: { count: 3, operations: [{ request: 'read' }, { request: 'write' }], target: 'random', stop: '1500ms' },
@@ -30,7 +30,7 @@ const neverFalls: Invariant<Forgetful> = invariant({
   },
 });
 
-/** Broken by every crash, and quickly made small. */
+/** A counter that fails on any crash and shrinks quickly. */
 export const counter = defineScenario({
   protocol: defineProtocol<Forgetful>({
     name: 'forgetful',

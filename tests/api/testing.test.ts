@@ -13,22 +13,22 @@ const folder = mkdtempSync(join(tmpdir(), 'splitbrain-testing-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const bug = 'writes-without-query';
-/** Fails with the bug, as the documents show. */
+/** Runs a test that is expected to fail, and returns its error. */
 const seeds = ['29'];
 
 async function failureOf(options: SeedOptions, scenario = store): Promise<Error> {
   return expectNoFailure(scenario, options).then(
-    () => expect.unreachable('it holds'),
+    () => expect.unreachable('the test passed'),
     (error: unknown) => error as Error,
   );
 }
 
 describe('expectNoFailure', () => {
-  it('passes where all seeds hold', async () => {
+  it('passes if every seed passes', async () => {
     await expect(expectNoFailure(store, { seeds: 5 })).resolves.toBeUndefined();
   });
 
-  it('shows the smallest run, as docs/guides/testing.md does, and no stack of ours', async () => {
+  it("shows the minimized run, as in docs/guides/testing.md, without splitbrain's stack frames", async () => {
     const error = await failureOf({ bug, seeds });
     expect(error).toBeInstanceOf(ScenarioFailure);
     const [, ...frames] = error.stack!.split(error.message);
@@ -38,7 +38,7 @@ describe('expectNoFailure', () => {
     expect(missing(text.split('\n'), `${error.name}: ${error.message}`), error.message).toEqual([]);
   });
 
-  it('runs the seeds of a file first, and adds the one that failed unless it runs in CI', async () => {
+  it('runs saved seeds first, and saves a failing seed except in CI', async () => {
     const seedsFile = join(folder, 'counter.seeds');
     const before = process.env['CI'];
     const run = (options: SeedOptions): Promise<Error> => failureOf({ seedsFile, ...options }, counter);
@@ -54,7 +54,7 @@ describe('expectNoFailure', () => {
       expect(readFileSync(seedsFile, 'utf8')).toMatch(
         new RegExp(`^${first} {2}# counter: Never Falls\n2\\d {2}#`, 'm'),
       );
-      // That seed comes first, wherever the others begin.
+      // The saved seed runs first, whatever `first` is.
       expect((await run({ first: '30' })).message).toContain(`{ seeds: ['${first}'] }`);
     } finally {
       if (before === undefined) delete process.env['CI'];
@@ -62,12 +62,12 @@ describe('expectNoFailure', () => {
     }
   });
 
-  it('fails where a seed cannot be judged', async () => {
+  it('fails if a seed is undecided', async () => {
     const hurried = defineScenario({ ...store.input, protocol: store.protocol, budget: { events: 50 } });
     expect((await failureOf({ seeds: 2 }, hurried)).message).toMatch(/^\? store {3}seed 1 {3}undecided: /);
   });
 
-  it('takes a violation that the scenario expects for no failure', async () => {
+  it('accepts a violation that the scenario expects', async () => {
     const known = defineScenario({
       ...store.input,
       protocol: store.protocol,
@@ -79,8 +79,8 @@ describe('expectNoFailure', () => {
   it.each<[string, SeedOptions]>([
     ['no seeds', { seeds: 0 }],
     ['an unknown bug', { seeds: 1, bug: 'sleeps' }],
-    ['a folder instead of a file of seeds', { seeds: 1, seedsFile: folder }],
-  ])('refuses %s', async (_, options) => {
+    ['a folder as the seeds file', { seeds: 1, seedsFile: folder }],
+  ])('rejects %s', async (_, options) => {
     const error = await failureOf(options);
     expect(error).toBeInstanceOf(UsageError);
     expect(error.stack).not.toContain('api/testing.ts');
@@ -92,7 +92,7 @@ describe('expectHolds', () => {
   const script = [{ at: '10ms', client: 'c1', request: 'write', args: { key: 'x', value: 1 } }];
   const plan = { nodes: 3, until: '5s', script, faults: [lost] };
 
-  it('judges what an event breaks, and what did not happen only if the run is about that', () => {
+  it('checks safety always, and liveness only if the run names that property', () => {
     const served = defineScenario({ ...store.input, protocol: store.protocol, progress: '1s' });
     const stuck = { ...plan, clients: { count: 1, operations: [{ request: 'write' }] } };
     const healed = { ...stuck, faults: [{ ...lost, for: '1s' }], network: { loss: 0.99 } };
@@ -100,7 +100,7 @@ describe('expectHolds', () => {
     expect(() => expectHolds(served, { seed: '1', plan: healed, property: 'progress' })).toThrow(/violation: progress/);
   });
 
-  it('names what makes no sense in a run', () => {
+  it('names the invalid field of a run', () => {
     expect(() => expectHolds(store, { seed: '1', plan: { ...plan, until: 'soon' } })).toThrow(
       /plan\.until: .*duration/,
     );

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { toyScenario, Workplace } from './workplace.js';
 
-// Before the command is loaded, which looks at it once.
+// The pool reads this variable once, so set it before the command is loaded.
 vi.hoisted(() => (process.env['SPLITBRAIN_HANG_MS'] = '1000'));
 
 let place: Workplace;
@@ -15,7 +15,7 @@ const FOR_EVER_ASLEEP = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 
 const LOOP = 'for (;;) ;';
 const anInvariant = (body: string): string => `invariants: [{ name: "L", says: "x", ${body} }],`;
 
-describe('protocols that go wrong', () => {
+describe('misbehaving protocols', () => {
   const outcome = async (change: Parameters<typeof toyScenario>[0], verb: readonly string[] = ['run']) => {
     place.write('toy.ts', toyScenario(change));
     const { status, stdout } = await place.run([...verb, 'toy.ts']);
@@ -24,7 +24,7 @@ describe('protocols that go wrong', () => {
   it.each([
     ['throw', { onMessage: 'throw new Error("boom");' }, /no-exceptions .*onMessage\.Ping at n\d threw Error: boom/],
     ['loop at one instant', { onTimer: 'return void node.setTimer("tick", 0);' }, /no-livelock .*onTimer\.tick/],
-    ['send to nobody', { onMessage: 'node.send("n9", { type: "Ping" });' }, /known-receivers .*"n9"/],
+    ['send to an unknown node', { onMessage: 'node.send("n9", { type: "Ping" });' }, /known-receivers .*"n9"/],
     [
       'send a function',
       { onMessage: 'node.send(from, { type: "Ping", f: () => 1 });' },
@@ -35,46 +35,46 @@ describe('protocols that go wrong', () => {
       {
         more: 'invariants: [invariant({ name: "L", says: "x", memory: () => ({}), afterStep() { for (;;) ; } })],',
       },
-      /✗ toy.* the invariant "L" loops for ever/,
+      /✗ toy.* the invariant "L" is stuck in a loop/,
     ],
     [
-      'loop where a volatile state is made',
+      'loop while creating volatile state',
       { more: `volatile: () => { ${LOOP} },` },
-      /toy's volatile\(\) loops for ever/,
+      /toy's volatile\(\) is stuck in a loop/,
     ],
-    ['loop where a durable state is made', { more: `durable: () => { ${LOOP} },` }, /toy's durable\(\) loops for ever/],
+    ['loop while creating durable state', { more: `durable: () => { ${LOOP} },` }, /toy's durable\(\) is stuck in a loop/],
     [
-      'loop in a role that a fault asks for',
+      'loop in role() while a fault selects its target',
       {
         more: `role: () => { ${LOOP} },`,
         world: "faults: [{ do: 'crash', whom: 'leader', at: '50ms', for: '10ms' }],",
       },
-      /toy's role loops for ever/,
+      /toy's role is stuck in a loop/,
     ],
     [
       "loop in an invariant's memory",
       { more: anInvariant(`memory() { ${LOOP} }, afterStep() {}`) },
-      /the invariant "L" loops for ever/,
+      /the invariant "L" is stuck in a loop/,
     ],
     [
       'loop in an invariant at the end',
       { more: anInvariant(`memory: () => ({}), afterStep() {}, atEnd() { ${LOOP} }`) },
-      /the invariant "L" loops for ever/,
+      /the invariant "L" is stuck in a loop/,
     ],
     [
       "throw in an invariant's memory",
       { more: anInvariant('memory() { throw new Error("boom"); }, afterStep() {}') },
       /no-exceptions the invariant "L" threw Error: boom/,
     ],
-    ['throw what has no text', { onMessage: 'throw Object.create(null);' }, /onMessage\.Ping .* has no text/],
+    ['throw a value that cannot be printed', { onMessage: 'throw Object.create(null);' }, /onMessage\.Ping .* has no text/],
     [
-      'end the process',
+      'exit the process',
       { onMessage: 'process.exit(0);' },
-      /onMessage\.Ping at n\d threw Error: process\.exit was called/,
+      /onMessage\.Ping at n\d threw Error: protocol code must not call process\.exit/,
     ],
-    ['wait', { onMessage: FOR_EVER_ASLEEP }, /onMessage\.Ping .* waits for ever/],
+    ['wait', { onMessage: FOR_EVER_ASLEEP }, /onMessage\.Ping .* is blocked/],
     [
-      'leave a refusal of their own behind',
+      'leave an unhandled rejection behind',
       { onMessage: 'Promise.reject(Object.create(null));' },
       /no-waiting .* has no text/,
     ],
@@ -82,25 +82,25 @@ describe('protocols that go wrong', () => {
 
   it.each([
     [
-      'chance of their own',
+      'ambient randomness',
       { onMessage: 'node.durable.seen += Math.random();' },
-      /Math\.random was used.*onMessage\.Ping/,
+      /Math\.random is not deterministic.*onMessage\.Ping/,
     ],
-    ['a clock of their own', { onMessage: 'node.durable.seen = Date.now();' }, /Date was used.*onMessage\.Ping/],
+    ['the real clock', { onMessage: 'node.durable.seen = Date.now();' }, /Date is not deterministic.*onMessage\.Ping/],
     [
-      'a place of their own',
+      'the process id',
       { onMessage: 'node.volatile.last = process.pid;' },
-      /process\.pid was used.*onMessage\.Ping/,
+      /process\.pid is not deterministic.*onMessage\.Ping/,
     ],
     [
-      'settings of the machine',
+      'environment variables',
       { onMessage: 'node.volatile.last = process.env.HOME;' },
-      /process\.env\.HOME was used.*Ping/,
+      /process\.env\.HOME is not deterministic.*Ping/,
     ],
     [
-      "the machine's name",
+      'the host name',
       { outside: 'import { hostname } from "node:os";', onMessage: 'node.volatile.last = hostname();' },
-      /os\.hostname was used.*onMessage\.Ping/,
+      /os\.hostname is not deterministic.*onMessage\.Ping/,
     ],
     [
       'waiting',
@@ -110,28 +110,28 @@ describe('protocols that go wrong', () => {
     [
       'state outside the node',
       { outside: 'let n = 0;', onMessage: 'node.durable.seen = ++n;' },
-      /run twice differ from event \d+/,
+      /run twice diverge at event \d+/,
     ],
     [
       'state outside the node that no event shows',
       { outside: 'let n = 0;', onMessage: 'node.volatile.hidden = ++n;' },
-      /run twice: the same events, but n\d ends with volatile\.hidden = \d+ and \d+/,
+      /run twice: the events are identical, but n\d ends with volatile\.hidden = \d+ versus \d+/,
     ],
     [
-      'what is inherited, which a copy leaves behind',
+      'inherited properties, which are lost in a copy',
       { onMessage: 'if (message.value.n < 3) node.send(from, { type: "Ping", value: Object.create({ n: 9 }) });' },
       /speed differ from event \d+ on: .*n\d's message holds an object with a prototype of its own at value/,
     ],
     [
-      'a message changed after it came',
+      'a message modified after delivery',
       { onMessage: 'message.value.n++; node.durable.seen += message.value.n;' },
-      /differ from event \d+|read only/,
+      /diverge at event \d+|read only/,
     ],
   ])('are caught by verify: %s', async (_, change, message) => {
     expect(await outcome(change, ['verify', '--seeds', '1'])).toEqual([1, expect.stringMatching(message)]);
   });
 
-  it('that hold a cycle are told so with a page, too', async () => {
+  it('with a cycle in their state get the same error with --html', async () => {
     place.write('toy.ts', toyScenario({ onMessage: 'const a: any = {}; a.a = a; a.b = a; node.volatile.last = a;' }));
     const plain = await place.run(['run', 'toy.ts', '--json']);
     const drawn = await place.run(['run', 'toy.ts', '--json', '--html', 'cycle.html', '--trace', 'cycle.jsonl']);
@@ -142,25 +142,25 @@ describe('protocols that go wrong', () => {
     expect((await place.run(['replay', 'cycle.jsonl'])).status).toBe(0);
   });
 
-  it('that allocate without end are named', () => {
+  it('that allocate without limit are reported with the handler', () => {
     place.write('toy.ts', toyScenario({ onMessage: 'const all = []; for (;;) all.push(new Array(1000).fill(0));' }));
     const { status, stdout } = place.spawn(['run', 'toy.ts'], { env: { NODE_OPTIONS: '--max-old-space-size=150' } });
     const text = stdout.replace(/\s+/g, ' ');
-    expect([status, text]).toEqual([1, expect.stringMatching(/onMessage\.Ping at n\d .*it allocates without end/)]);
+    expect([status, text]).toEqual([1, expect.stringMatching(/onMessage\.Ping at n\d .*it allocates without limit/)]);
   });
 
-  it('that loop while they load are named by their file', async () => {
+  it('that loop while loading are reported with their file', async () => {
     place.write('toy.ts', toyScenario({ outside: LOOP }));
-    expect(await place.refusal(['run', 'toy.ts'])).toMatch(/toy\.ts has not finished loading .*does it loop/);
+    expect(await place.refusal(['run', 'toy.ts'])).toMatch(/toy\.ts has not finished loading .*infinite loop/);
   });
 
-  it('that never return from a native call do not keep the command', () => {
+  it('that are stuck in a native call do not stop the command from exiting', () => {
     place.write('toy.ts', toyScenario({ onTimer: 'new Array(2 ** 32 - 1).fill(0);' }));
     const { status, stdout, stderr } = place.spawn(['run', 'toy.ts'], { env: { SPLITBRAIN_HANG_MS: '500' } });
-    expect([status, stdout, stderr]).toEqual([1, expect.stringMatching(/onTimer\.tick at n\d loops for ever/), '']);
+    expect([status, stdout, stderr]).toEqual([1, expect.stringMatching(/onTimer\.tick at n\d is stuck in a loop/), '']);
   });
 
-  it('that print do so on standard error, however they print', () => {
+  it('have all their output redirected to standard error', () => {
     const printing = 'if (node.durable.seen++ === 0) { console.log("one"); process.stdout.write("two\\n"); }';
     place.write('toy.ts', toyScenario({ onMessage: printing }));
     const { stdout, stderr } = place.spawn(['run', 'toy.ts', '--json']);
@@ -168,10 +168,10 @@ describe('protocols that go wrong', () => {
     expect(stderr).toBe('one\ntwo\n'.repeat(3));
   });
 
-  it('loop in a timer, and a line that is replaced again and again says that the run goes on', async () => {
+  it('that loop in a timer show a progress line until they are stopped', async () => {
     place.write('toy.ts', toyScenario({ onTimer: 'for (;;) ;' }));
     const { status, stdout, stderr } = await place.run(['run', 'toy.ts'], { columns: 24 });
-    expect([status, stdout]).toEqual([1, expect.stringMatching(/toy's onTimer\.tick at n\d .*loops for ever/)]);
+    expect([status, stdout]).toEqual([1, expect.stringMatching(/toy's onTimer\.tick at n\d .*is stuck in a loop/)]);
     const [before, ...lines] = stderr.split('\r\u001b[2K');
     expect([before, lines.at(-1)]).toEqual(['', '']);
     expect(lines[0]).toMatch(/^toy\.ts {3}(starting|\d+ steps) {3}\d/);
@@ -180,8 +180,8 @@ describe('protocols that go wrong', () => {
 
   it.each([
     ['uses its node', 'node.broadcast({ type: "Ping" });', /no-waiting a handler used its node after it had returned/],
-    ['throws', 'null.x;', /no-waiting code that went on after its handler had returned threw TypeError/],
-  ])('that leave code behind, which %s when the run is over', async (_, later, message) => {
+    ['throws', 'null.x;', /no-waiting code that kept running after its handler had returned threw TypeError/],
+  ])('that start asynchronous code which %s after the run', async (_, later, message) => {
     const change = { onMessage: `Promise.resolve().then(() => { ${later} });` };
     expect(await outcome(change)).toEqual([1, expect.stringMatching(message)]);
     const [status, text] = await outcome(change, ['fuzz', '--runs', '2', '--workers', '1', '--out', 'late']);
@@ -189,7 +189,7 @@ describe('protocols that go wrong', () => {
     expect(text).toMatch(/reproduce: npx splitbrain replay late\/toy-ts-1\.json/);
   });
 
-  it('that loop are found by fuzz, with a repro that shows it', async () => {
+  it('that loop are found by fuzz, with a repro', async () => {
     const [status, text] = await outcome({ onMessage: 'if (node.durable.seen++ > 20) for (;;) ;' }, [
       'fuzz',
       '--runs',

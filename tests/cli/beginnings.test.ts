@@ -28,7 +28,7 @@ function judge(
   return judgeWithout(history, model, known, (one) => judgeOperations(history, one, level));
 }
 
-/** One event a word group: `0 read`, `0 ok 5`, `1 write 5`, `1 info`; a name behind a `.` is the key. */
+/** Builds a history with one event per string: `0 read`, `0 ok 5`, `1 write 5`, `1 info`. `read.x` uses the key x. */
 function events(...lines: readonly string[]): HistoryEvent[] {
   const open = new Map<number, HistoryEvent>();
   return lines.map((line, index) => {
@@ -55,7 +55,7 @@ function told(history: readonly HistoryEvent[], model: AnyModel, known?: ModelOp
   return [judgement.verdict, ...says].join('; ');
 }
 
-describe('what registers held at first, as reads show', () => {
+describe('inferring the initial value of a register from its reads', () => {
   const says = (value: string, by: string): string => `starts at ${value}, as ${by} shows; --initial says otherwise`;
 
   test('a value that no operation writes', () => {
@@ -65,20 +65,20 @@ describe('what registers held at first, as reads show', () => {
     expect(told(appended, kv)).toBe(`ok; x ${says('""', 'read x → ""')}`);
     expect(told(appended, kvText)).toBe('ok');
   });
-  test('is said by nobody where the model is right, or where it is given', () => {
+  test("is not mentioned if it matches the model's default or was given explicitly", () => {
     expect(told(events('0 read', '0 ok null', '1 write 1', '1 ok'), register)).toBe('ok');
     const history = events('0 read', '0 ok 0');
     expect(told(history, register, { initial: 0 })).toBe('ok');
     expect(told(history, register, { initial: null })).toBe('violation');
   });
-  test('two such values are a violation', () => {
+  test('two different unwritten values are a violation', () => {
     const two = events('0 read', '0 ok 0', '1 read', '1 ok 7');
     expect(told(two, register)).toBe(`violation; ${says('0', 'read → 0')}`);
     expect(judge(two, register).judgement.text()).toContain('saw 7, which nobody wrote');
     const nothing = events('0 read', '0 ok null', '1 read', '1 ok 7');
     expect(told(nothing, register)).toBe('violation');
   });
-  test('nor is one that comes late, or comes again', () => {
+  test('a value that is read late, or reappears, is a violation', () => {
     expect(told(events('0 write 1', '0 ok', '1 read', '1 ok 0'), register)).toBe(
       'violation; 0 was never written, and read → 0 came after an acknowledged write: it is not taken for the initial value (--initial 0 says that it is)',
     );
@@ -88,19 +88,19 @@ describe('what registers held at first, as reads show', () => {
     expect(told(again, register)).toBe(`violation; ${says('0', 'read → 0')}`);
     expect(judge(again, register).judgement.text()).toContain('returned after write=1 was acknowledged');
   });
-  test('what only a failed write would have written is a dirty read', () => {
+  test('a value that only a failed write wrote is a dirty read', () => {
     expect(told(events('0 write 5', '0 fail', '1 read', '1 ok 5'), register)).toBe('violation');
     expect(told(events('0 write 5', '0 fail', '1 read', '1 ok 5', '0 cas [5, 6]', '0 ok'), casRegister)).toBe(
       'violation',
     );
   });
-  test('a value that is written once is read from that write, even where it is read too early', () => {
+  test('a value that is written once is attributed to that write, even if it is read too early', () => {
     expect(told(events('0 read', '0 ok 5', '1 write 5', '1 ok'), register)).toBe('violation');
-    // Jepsen's register: 0 is written again and again, so that it tells nothing who wrote it.
+    // As in Jepsen's register test, 0 is written repeatedly, so reading it does not identify a write.
     const jepsen = events('0 read', '0 ok 0', '1 write 0', '1 ok', '1 write 3', '1 ok', '1 write 0', '1 ok');
     expect(told(jepsen, register)).toBe(`ok; ${says('0', 'read → 0')}`);
   });
-  test('each key has its own, and those that show nothing the common one', () => {
+  test('each key has its own initial value, and keys without evidence use the common one', () => {
     const both = events('0 read.x', '0 ok 1', '0 read.y', '0 ok 2');
     expect(told(both, kv)).toMatch(/^undecided; pass --initial null if the store starts empty/);
     const lost = ['0 write.y 0', '1 read.y', '1 ok 0', '1 write.y 2', '1 ok', '0 ok', '1 read.y', '1 ok 0'];
@@ -109,7 +109,7 @@ describe('what registers held at first, as reads show', () => {
     const txn = events('0 txn [["r", "x", null], ["w", "y", 1]]', '0 ok [["r", "x", 0], ["w", "y", 1]]');
     expect(told(txn, transactionalRegister)).toContain('ok; x starts at 0');
   });
-  test('a start other than empty or 0 for all keys is a guess, and cannot give ok', () => {
+  test('an initial value other than empty, or 0 for all keys, is a guess and cannot give ok', () => {
     expect(told(events('0 read', '0 ok 4', '1 write 1', '1 ok'), register)).toMatch(/^undecided; pass --initial 4 /);
     expect(told(events('0 read.x', '0 ok 0', '0 read.y', '0 ok 4'), kv)).toMatch(/^undecided/);
     const overlapping = (value: number): HistoryEvent[] =>
@@ -135,21 +135,21 @@ describe('what registers held at first, as reads show', () => {
     const { judgement } = judgeTransactionsWithout(txn, undefined, (initial) => judgeTransactions(txn, { initial }));
     expect([judgement.verdict, judgement.text()]).toEqual(['violation', expect.stringContaining('garbage-read')]);
   });
-  test.each(['sequential', 'causal', 'eventual', 'regular'])('%s takes the same', (level) => {
+  test.each(['sequential', 'causal', 'eventual', 'regular'])('%s infers the same value', (level) => {
     const history = events('0 read', '0 ok 0', '1 write 1', '1 ok', '0 read', '0 ok 1');
     expect(told(history, register, {}, level)).toBe(`ok; ${says('0', 'read → 0')}`);
   });
 });
 
-describe('compared with the definition, whatever the register held at first', () => {
+describe('compared with the definition of linearizability, for any initial value', () => {
   const shape: HistoryShape = { operations: 7, processes: 3, names: ['read', 'write', 'cas'], values: 2, lost: 0.2 };
   const anyInitial: readonly Value[] = [null, 0, 1, 2];
 
-  test('a violation is one from every initial value, and ok is so from the one that is named', () => {
+  test('a violation holds for every initial value, and ok holds for the reported one', () => {
     const tally = { ok: 0, assumed: 0, violation: 0 };
     for (let seed = 0; seed < 600 * SOAK; seed++) {
       const history = randomHistory({ ...shape, initial: seed % 3, lies: 0.15 }, seed);
-      // Only where it is known whose write a read saw may a value from too early a read be refused.
+      // A value that is read too early may be rejected only if the write that it came from is known.
       if (!history.some(({ f }) => f === 'cas')) continue;
       const { judgement, model } = judge(history, casRegister);
       const isAssumed = judgement.report()['assumed'] !== undefined;
@@ -166,7 +166,7 @@ describe('compared with the definition, whatever the register held at first', ()
     }
     expect(Math.min(tally.ok, tally.assumed, tally.violation)).toBeGreaterThan(30 * SOAK);
   });
-  test('the quick look misses nothing', () => {
+  test('the fast pre-check has no false negatives', () => {
     let shown = 0;
     for (let seed = 0; seed < 500 * SOAK; seed++) {
       const names = seed % 2 === 0 ? (['read', 'write'] as const) : (['read', 'write', 'append', 'cas'] as const);
@@ -177,7 +177,7 @@ describe('compared with the definition, whatever the register held at first', ()
     }
     expect(shown).toBeGreaterThan(100 * SOAK);
   });
-  test('no sound history of a Jepsen register is refused', () => {
+  test('no valid history of a Jepsen register is rejected', () => {
     for (let seed = 0; seed < 300 * SOAK; seed++) {
       const history = randomHistory({ ...shape, operations: 30, processes: 5, values: 5, initial: 0 }, seed);
       expect(judge(history, casRegister).judgement.verdict, `seed ${seed}`).toBe('ok');
@@ -185,11 +185,11 @@ describe('compared with the definition, whatever the register held at first', ()
   });
 });
 
-describe('registers under transactions', () => {
+describe('transactional registers', () => {
   const shape = { kind: 'rw-register', processes: 4, transactions: 12, keys: 3, stepsMax: 3 } as const;
   const modes = ['serial', 'snapshots', 'careless'] as const;
 
-  test('are judged alike, whatever they hold at first', () => {
+  test('get the same verdict whatever their initial value', () => {
     const tally = { ok: 0, violation: 0 };
     for (let seed = 0; seed < 90 * SOAK; seed++) {
       const history = simulate({ ...shape, mode: modes[seed % 3]!, seed });
@@ -204,8 +204,8 @@ describe('registers under transactions', () => {
       if (verdict !== 'undecided') tally[verdict]++;
       expect(judgeFrom(started)('first').verdict, `seed ${seed}`).toBe(verdict);
       const { judgement } = judgeTransactionsWithout(started, undefined, judgeFrom(started));
-      // A serial store shows no first value late; others may, and then it is taken for none.
-      // Such a start is a guess, which leaves the verdict undecided.
+      // A serial store never returns an initial value late. Other stores may, and then it is not treated as initial. A
+      // guessed initial value leaves the verdict undecided.
       const isGuessed = judgeFrom(started)(undefined).verdict === 'violation';
       if (seed % 3 === 0) expect(judgement.verdict, `seed ${seed}`).toBe(isGuessed ? 'undecided' : verdict);
       else if (verdict === 'violation') expect(judgement.verdict, `seed ${seed}`).toBe(verdict);
@@ -214,9 +214,9 @@ describe('registers under transactions', () => {
   });
 });
 
-describe('an answer of null', () => {
+describe('a read that returns null', () => {
   const stale = events('0 write 1', '0 ok', '1 read', '1 ok null');
-  test('is said to be taken for absent, or for unknown, where that matters', () => {
+  test('is reported as meaning absent or unknown, if that affects the verdict', () => {
     expect(told(stale, register)).toBe(
       'violation; a read that was answered with null is taken to have found nothing there; --nil unknown: it tells nothing',
     );

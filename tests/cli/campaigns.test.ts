@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { FuzzReport, MergeReport } from '../../report/json/campaign-reports.js';
 import { ended, toyScenario, Workplace } from './workplace.js';
 
-/** Some seeds in a hundred break it. */
+/** A protocol that fails with a few percent of seeds. */
 const TOY = toyScenario({
   onTimer: 'if (node.random.integer("luck", 1, 2000) === 1) node.volatile.last = -1;',
   more: `marks: ['made', 'never-made'],
@@ -25,13 +25,13 @@ const fuzz = (line: string): string[] => [
   ...line.split(' '),
 ];
 
-/** What a campaign says, but for how long it took and where its files are. */
+/** Parses a campaign's report, dropping its duration and the folder of its files. */
 function told(stdout: string, folder: string): object {
   const report = JSON.parse(stdout.replaceAll(`${folder}/`, '')) as object;
   return { ...report, seconds: 0 };
 }
 
-describe('a campaign that is gone on with', () => {
+describe('a resumed campaign', () => {
   const runs = '--runs 500 --workers 2';
   let whole: object;
   beforeAll(async () => {
@@ -39,7 +39,7 @@ describe('a campaign that is gone on with', () => {
     expect((whole as FuzzReport).failures.length).toBeGreaterThan(1);
   });
 
-  it('after kill -9 tells what one tells that was never interrupted', async () => {
+  it('reports the same after kill -9 as an uninterrupted one', async () => {
     const child = place.start(fuzz(`${runs} --out killed`));
     const done = ended(child);
     const file = place.path('killed/toy-ts.campaign');
@@ -51,14 +51,14 @@ describe('a campaign that is gone on with', () => {
     child.kill('SIGKILL');
     await done;
     const { isOver, tally } = kept();
-    // Where it was quicker than the signal it is over.
+    // The campaign may have finished before the signal arrived.
     expect(isOver).toBe(tally.runs === 500);
     expect(tally.runs).toBeGreaterThan(0);
     const { status, stdout } = await place.run(fuzz(`${runs} --out killed --resume`));
     expect([status, told(stdout, 'killed')]).toEqual([1, whole]);
   });
 
-  it('after Ctrl-C, too, and may be given more to do', async () => {
+  it('also works after Ctrl-C, and can be given more runs', async () => {
     const { status, stdout } = await place.interrupted(fuzz('--runs 1000000 --out cut'), 'SIGINT', { tells: true });
     const { interrupted, runs: before } = JSON.parse(stdout) as FuzzReport;
     expect([status, interrupted]).toEqual([130, true]);
@@ -67,34 +67,34 @@ describe('a campaign that is gone on with', () => {
     expect(told(more.stdout, 'cut')).toEqual(told(all.stdout, 'all'));
   });
 
-  it('is refused where it would be another one', async () => {
+  it('is rejected if its options or code have changed', async () => {
     await place.run(fuzz('--runs 5 --out other --set until=100ms'));
     const refusal = (line: string): Promise<string> => place.refusal(fuzz(`--out other --resume ${line}`));
     expect(await refusal('--runs 9')).toMatch(/toy-ts-until-100ms\.campaign has --set until=100ms, not no --set\n/);
-    expect(await refusal('--set until=100ms --shard 1/2')).toMatch(/is no shard, not shard 1\/2\n/);
-    expect(await refusal('--set until=100ms --seed 7')).toMatch(/begins with seed 1, not 7\n/);
+    expect(await refusal('--set until=100ms --shard 1/2')).toMatch(/is unsharded, not shard 1\/2\n/);
+    expect(await refusal('--set until=100ms --seed 7')).toMatch(/starts at seed 1, not 7\n/);
 
     const file = place.path('other/toy-ts-until-100ms.campaign');
     const kept = readFileSync(file, 'utf8');
     writeFileSync(file, kept.replace(/"version":"[^"]*"/, '"version":"0.0.9"'));
-    expect(await refusal('--set until=100ms')).toMatch(/was made by splitbrain 0\.0\.9, and this is /);
+    expect(await refusal('--set until=100ms')).toMatch(/was written by splitbrain 0\.0\.9, but this is /);
     writeFileSync(file, kept.replace('"runs":5', '"runs":"many"'));
     expect(await refusal('--set until=100ms')).toMatch(/\.campaign: tally\.runs: .*"many"/);
     writeFileSync(file, kept.slice(0, 100));
-    expect(await refusal('--set until=100ms')).toMatch(/\.campaign is no campaign\n/);
+    expect(await refusal('--set until=100ms')).toMatch(/\.campaign is not a campaign file\n/);
 
     writeFileSync(file, kept);
     place.write('toy.ts', `${TOY}// changed\n`);
     expect(await refusal('--set until=100ms')).toMatch(
-      /was made before toy\.ts, or a file that it imports, was changed/,
+      /was written before a change to toy\.ts or a file that it imports/,
     );
     place.write('toy.ts', TOY);
     expect(await place.refusal(fuzz('--out nowhere --resume'))).toMatch(
-      /cannot resume: nowhere has no such campaign\n/,
+      /cannot resume: no matching campaign in nowhere\n/,
     );
   });
 
-  it('stays where another one begins anew and comes less far', async () => {
+  it('is not overwritten by a new campaign that makes less progress', async () => {
     const file = place.path('kept/toy-ts.campaign');
     await place.run(fuzz('--runs 20 --out kept'));
     const interrupted = readFileSync(file, 'utf8').replace('"isOver":true', '"isOver":false');
@@ -115,7 +115,7 @@ describe('merge', () => {
   });
   const file = (shard: number): string => `${shard}of3/toy-ts-${shard}-of-3.campaign`;
 
-  it('tells of shards what one machine tells, and writes the repros of all', async () => {
+  it('reports the same for shards as a single machine would, and writes all repros', async () => {
     const whole = await place.run(fuzz('--runs 150 --out one'));
     const merged = await place.run(['merge', file(3), file(1), file(2), '--out', 'merged', '--json']);
     const { campaign: _, ...alone } = told(whole.stdout, 'one') as FuzzReport;
@@ -127,7 +127,7 @@ describe('merge', () => {
     expect(repros('merged')).toEqual(repros('one'));
   });
 
-  it('names shards that are missing, there twice, or of another campaign', async () => {
+  it('reports shards that are missing, duplicated, or from another campaign', async () => {
     const { status, stdout } = await place.run(['merge', file(1), file(3), '--out', 'part']);
     expect([status, stdout]).toEqual([
       1,
@@ -135,16 +135,16 @@ describe('merge', () => {
     ]);
     place.write('copy.campaign', readFileSync(place.path(file(1))));
     expect(await place.refusal(['merge', file(1), 'copy.campaign'])).toMatch(
-      /shard 1\/3 is there twice: 1of3\/.* and copy\.campaign/,
+      /shard 1\/3 appears twice: 1of3\/.* and copy\.campaign/,
     );
     await place.run(fuzz('--runs 1 --shard 2/3 --seed 5 --out else'));
     const other = 'else/toy-ts-from-5-2-of-3.campaign';
-    expect(await place.refusal(['merge', file(1), other])).toMatch(/cannot merge .*: it begins with seed 5, not 1\n/);
-    expect(await place.refusal(['merge', 'toy.ts'])).toMatch(/toy\.ts is no campaign\n/);
+    expect(await place.refusal(['merge', file(1), other])).toMatch(/cannot merge .*: it starts at seed 5, not 1\n/);
+    expect(await place.refusal(['merge', 'toy.ts'])).toMatch(/toy\.ts is not a campaign file\n/);
   });
 });
 
-it('two campaigns in one folder keep what each of them finds', async () => {
+it("campaigns that share a folder do not overwrite each other's repros", async () => {
   const lines = ['--set until=150ms', '--set until=190ms', '--set until=150ms'];
   const done = await Promise.all(lines.map((line) => ended(place.start(fuzz(`--runs 150 --out both ${line}`)))));
   const reports = done.map(({ stdout }) => JSON.parse(stdout) as FuzzReport);
@@ -158,22 +158,22 @@ it('two campaigns in one folder keep what each of them finds', async () => {
   expect(readdirSync(place.path('both')).filter((name) => name.endsWith('.partial'))).toEqual([]);
 });
 
-it('a folder that cannot be written to any more ends no campaign, and is told of once', async () => {
+it('a campaign continues, with one warning, if its folder becomes unwritable', async () => {
   const child = place.start(fuzz('--runs 500 --out lost'));
   const done = ended(child);
   while (!existsSync(place.path('lost')) && child.exitCode === null)
     await new Promise((resolve) => setTimeout(resolve, 5));
-  // A file in the place of the folder refuses everybody, root included.
+  // Replacing the folder with a file makes writes fail even for root.
   rmSync(place.path('lost'), { recursive: true, force: true });
   writeFileSync(place.path('lost'), '');
   const { status, stdout, stderr } = await done;
   const { runs, failures } = JSON.parse(stdout) as FuzzReport;
   expect([status, runs]).toEqual([1, 500]);
   expect(stderr).toMatch(
-    /^splitbrain: cannot write to lost: a part of its path is no folder\n {2}the campaign goes on.*\n$/,
+    /^splitbrain: cannot write to lost: part of its path is not a folder\n {2}the campaign continues.*\n$/,
   );
   const last = failures.at(-1)!;
-  expect(last.unwritten).toBe('a part of its path is no folder');
+  expect(last.unwritten).toBe('part of its path is not a folder');
   const again = await place.run([...last.reproduce.split(' ').slice(2), '--out', 'found-again', '--json']);
   expect(JSON.parse(again.stdout)).toMatchObject({ failures: [{ seed: last.seed, digest: last.digest }] });
 });

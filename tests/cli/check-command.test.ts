@@ -34,15 +34,15 @@ function check(...argv: string[]): Promise<Done> {
 }
 
 describe('check --certify', () => {
-  it('has either verdict confirmed', async () => {
-    // As independent tests have it, which is recognised, and said.
+  it('confirms both verdicts', async () => {
+    // The format of Jepsen's independent tests is detected and reported.
     place.write('pairs.edn', OPPOSITE.replaceAll(/:key :x :value (\w+)/g, ':value [:x $1]'));
     const argv = ['pairs.edn', '--model', 'kv', '--certify'];
     const bad = await check(...argv);
     expect(bad.status).toBe(1);
     expect(bad.stdout).toContain('not linearizable (key x)');
-    expect(bad.stdout).toContain('certified: a second, separate checker confirms it');
-    expect(bad.stdout).toMatch(/values were taken for pairs.*--no-independent\n$/);
+    expect(bad.stdout).toContain('certified: confirmed by an independent checker');
+    expect(bad.stdout).toMatch(/values were read as \[key value\] pairs.*--no-independent if they are not\n$/);
     const json = JSON.parse((await check(...argv, '--json')).stdout) as { takenForPairs?: boolean };
     expect(checkShape.parse(json)).toEqual(json);
     expect(json).toMatchObject({ verdict: 'violation', certified: true, takenForPairs: true });
@@ -50,9 +50,9 @@ describe('check --certify', () => {
     expect(whole.takenForPairs).toBeUndefined();
     expect(whole).toMatchObject({ verdict: 'violation', keys: [{ operations: 4 }] });
   });
-  it('has it confirmed that a level of transactions holds, by an order of commits', async () => {
+  it('confirms an isolation level with a commit order', async () => {
     const holds = await check('skew.edn', '-c', 'snapshot-isolation', '--certify');
-    expect([holds.status, holds.stdout]).toEqual([0, expect.stringContaining('certified: a second, separate checker')]);
+    expect([holds.status, holds.stdout]).toEqual([0, expect.stringContaining('certified: confirmed by an independent checker')]);
     const json: unknown = JSON.parse((await check('skew.edn', '--certify', '--json')).stdout);
     expect(checkShape.parse(json)).toEqual(json);
     expect(json).toMatchObject({ verdict: 'violation', certified: false });
@@ -69,7 +69,7 @@ describe('check --explain', () => {
       expect.stringContaining('what was seen\n    x: write x=1; write x=2; read x → 2; read x → 2\n'),
     ]);
     expect((await check(...argv, '-c', 'causal')).stdout).toContain(
-      'causal is not shown by one order of all operations',
+      'causal is not defined by a single order of all operations',
     );
     expect((await check('skew.edn', '-c', 'snapshot-isolation', '--explain')).stdout).toMatch(
       /seen\n {4}T\d: .*; T\d: /,
@@ -77,8 +77,8 @@ describe('check --explain', () => {
   });
 });
 
-describe('what a history does not say', () => {
-  it('is given, or told by its reads, and the verdict says so', async () => {
+describe('information that a history lacks', () => {
+  it('is given explicitly or inferred from reads, and the verdict says which', async () => {
     place.write(
       'zero.edn',
       '{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value 0}\n',
@@ -96,18 +96,18 @@ describe('what a history does not say', () => {
     expect((await check(...argv, '--initial', 'nil')).status).toBe(1);
     expect((await check(...argv, '--initial', '"0"')).status).toBe(1);
   });
-  it('null is what --nil says', async () => {
+  it('--nil sets the meaning of null', async () => {
     place.write('null.edn', OPPOSITE.replace(/value 1}\n$/, 'value nil}\n').replaceAll(':key :x ', ''));
     const argv = ['null.edn', '--model', 'register'];
     expect((await check(...argv)).stdout).toContain('--nil unknown: it tells nothing');
     expect((await check(...argv, '--nil', 'unknown')).status).toBe(0);
-    expect((await check(...argv, '--nil', 'none')).stderr).toContain('"none" (absent or unknown was expected)');
+    expect((await check(...argv, '--nil', 'none')).stderr).toContain('expected absent or unknown, got "none"');
   });
-  it('a model may not start otherwise', async () => {
+  it('--initial is rejected for a model without an initial value', async () => {
     const { status, stderr } = await check('opposite.edn', '--model', 'queue', '--initial', '0');
     expect([status, stderr]).toEqual([2, expect.stringContaining('model queue has no initial value')]);
   });
-  it('without answers there is nothing to judge, of a run neither', async () => {
+  it('a history or a run without any replies is not checked', async () => {
     place.write(
       'lost.edn',
       '{:process 0 :type :invoke :f :write :value 5}\n{:process 0 :type :info :f :write :value 5}\n',
@@ -126,14 +126,14 @@ describe('what a history does not say', () => {
 });
 
 describe('check --history', () => {
-  it.each(['.jsonl', '.edn', '.txt'])('writes it anew, as the name ends in %s', async (ending) => {
+  it.each(['.jsonl', '.edn', '.txt'])('converts the history to %s', async (ending) => {
     const file = `anew${ending}`;
     expect((await check('opposite.edn', '--model', 'kv', '--history', file)).status).toBe(1);
     const again = await check(file, '--model', 'kv', '--no-independent');
     expect([again.status, again.stdout]).toEqual([1, expect.stringContaining('4 operations')]);
   });
 
-  it('writes the log of one register, and no file for what that cannot say', async () => {
+  it('writes an etcd log for one register, and no file for a history that the format cannot represent', async () => {
     place.write('one.edn', OPPOSITE.replaceAll(':key :x ', ''));
     expect((await check('one.edn', '--model', 'register', '--history', 'one.log')).status).toBe(1);
     expect(readFileSync(place.path('one.log'), 'utf8')).toMatch(/^INFO {2}jepsen\.util - 1\t:invoke\t:write\t1\n/);
@@ -147,14 +147,14 @@ describe('check --history', () => {
 });
 
 describe('check --consistency', () => {
-  it('one level that holds, one that does not', async () => {
+  it('checks one level that holds and one that does not', async () => {
     const causal = await check('opposite.edn', '--model', 'kv', '-c', 'causal');
     expect([causal.status, causal.stdout]).toEqual([0, '✓ causal   4 operations, model kv\n']);
     const convergent = await check('opposite.edn', '--model', 'kv', '-c', 'causal-convergence');
     expect(convergent.status).toBe(1);
     expect(convergent.stdout).toContain('CyclicCF');
   });
-  it('all of them, as text and as JSON', async () => {
+  it('checks all levels, as text and as JSON', async () => {
     const all = await check('opposite.edn', '--model', 'kv', '-c', 'all');
     expect(all.status).toBe(1);
     expect(all.stdout).toMatch(/\n {2}✓ causal {15}/);
@@ -178,8 +178,8 @@ describe('check --consistency', () => {
     [['opposite.edn', '-m', 'kv', '-c', 'serializable'], /serializable is a level of transactions/],
     [['skew.edn', '-c', 'causal-memory'], /causal-memory is a level of single operations/],
     [['opposite.edn'], /the model of the operations is missing/],
-    [['opposite.edn', '-m', 'kv', '--staleness', 'some'], /a number of versions or a time such as 200ms was expected/],
-  ])('wrong use: %s', async (argv, message) => {
+    [['opposite.edn', '-m', 'kv', '--staleness', 'some'], /expected a number of versions or a duration such as 200ms/],
+  ])('rejects %s', async (argv, message) => {
     const { status, stdout, stderr } = await check(...argv);
     expect([status, stdout]).toEqual([2, '']);
     expect(stderr).toMatch(message);
@@ -192,7 +192,7 @@ describe('check --model with a workload', () => {
 {:type :invoke, :process 0, :f :read}
 {:type :ok, :process 0, :f :read, :value {0 5, 1 90}}
 `;
-  it('tells what is broken, as text, JSON and a picture', async () => {
+  it('reports a violation as text, JSON and a diagram', async () => {
     place.write('bank.edn', READS);
     const found = await check('bank.edn', '--model', 'bank:100', '--svg', 'bank.svg');
     expect([found.status, found.stdout]).toEqual([
@@ -204,7 +204,7 @@ describe('check --model with a workload', () => {
     expect(checkShape.parse(json)).toEqual(json);
     expect(json).toMatchObject({ verdict: 'violation', workload: { counts: { 'wrong-total': 1 } } });
   });
-  it('knows one by operations that no other has', async () => {
+  it('detects the workload from its characteristic operations', async () => {
     const transfer = ':process 1, :f :transfer, :value {:from 0, :to 1, :amount 5}}\n';
     place.write('known.edn', `${READS}{:type :invoke, ${transfer}{:type :ok, ${transfer}`);
     expect((await check('known.edn')).stdout).toMatch(/^✗ bank: wrong-total/);
@@ -214,7 +214,7 @@ describe('check --model with a workload', () => {
     [['--model', 'bank', '-c', 'serializable'], /bank is a workload, and has no levels/],
     [['--model', 'bnak'], /Did you mean bank/],
     [['--model', 'kafka'], /bank.edn:1: read is no operation of kafka; expected send, poll, txn/],
-  ])('wrong use: %s', async (argv, message) => {
+  ])('rejects %s', async (argv, message) => {
     place.write('bank.edn', READS);
     const { status, stderr } = await check('bank.edn', ...argv);
     expect(status).toBe(2);
@@ -223,7 +223,7 @@ describe('check --model with a workload', () => {
 });
 
 describe('check --steps and --memory', () => {
-  it('end it undecided, with what was spent, as text and as JSON', async () => {
+  it('give an undecided result with the budget used, as text and as JSON', async () => {
     const few = await check('opposite.edn', '--model', 'kv', '-c', 'all', '--steps', '3');
     expect(few.status).toBe(3);
     expect(few.stdout).toContain('? undecided; nothing is known to hold   4 operations, model kv');
@@ -237,7 +237,7 @@ describe('check --steps and --memory', () => {
     expect((await check(...argv)).stdout).toBe(open.stdout);
     expect((await check('opposite.edn', '--model', 'kv', '--steps', '1k', '--memory', '1MB')).status).toBe(1);
   });
-  it('are whole numbers', async () => {
+  it('must be integers', async () => {
     for (const wrong of [
       ['--steps', '1.5M'],
       ['--steps', '-1'],
@@ -248,7 +248,7 @@ describe('check --steps and --memory', () => {
   });
 });
 
-it('check ends also while it still reads', async () => {
+it('check can be interrupted while it is reading', async () => {
   const lines = ['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f: 'read', value: null })}\n`);
   let pieces = 0;
   const source = {
@@ -257,11 +257,11 @@ it('check ends also while it still reads', async () => {
     },
   } as unknown as readonly string[];
   const job = { kind: 'check', file: '-', source, flags: { format: 'jsonl' }, colour: false, columns: 80 } as const;
-  await expect(executeCheck(job, () => pieces === 100)).rejects.toThrow('interrupted while it read');
+  await expect(executeCheck(job, () => pieces === 100)).rejects.toThrow('interrupted while reading');
 });
 
 describe('check of a folder', () => {
-  it('takes a test of Jepsen or Maelstrom, and the newest one of a store', async () => {
+  it('accepts a Jepsen or Maelstrom run, or a store, from which it takes the newest run', async () => {
     place.write('store/lin-kv/run/history.edn', OPPOSITE);
     place.write('store/latest/history.edn', SKEW);
     expect((await check('store/lin-kv/run', '-m', 'kv', '-c', 'causal')).status).toBe(0);
@@ -271,10 +271,10 @@ describe('check of a folder', () => {
     place.write('nothing/x.txt', '');
     expect(await check('nothing')).toMatchObject({
       status: 2,
-      stderr: expect.stringMatching(/no history in the folder.*\n.*looked for: history\.edn/),
+      stderr: expect.stringMatching(/no history found in the folder.*\n.*looked for: history\.edn/),
     });
   });
-  it('takes the newest run where the links are lost', async () => {
+  it('finds the newest run if the links are missing', async () => {
     place.write('packed/lin-kv/20240820T082634.633-0500/history.edn', OPPOSITE);
     place.write('packed/append/20240821T090000.000-0500/history.edn', SKEW);
     place.write('packed/append/20240820T090000.000-0500/history.edn', OPPOSITE);
@@ -282,44 +282,44 @@ describe('check of a folder', () => {
     expect((await check('packed/append')).stdout).toContain('G2-item');
     expect((await check('packed/lin-kv', '-m', 'kv', '-c', 'causal')).status).toBe(0);
   });
-  it('says what Jepsen alone can read', async () => {
+  it("rejects Jepsen's binary format", async () => {
     place.write('binary/test.jepsen', 'JEPSEN');
     expect((await check('binary')).stderr).toMatch(
-      /test\.jepsen is in a binary format.*\n.*its history\.edn is needed/,
+      /test\.jepsen is in a binary format.*\n.*pass the run's history\.edn/,
     );
     place.write('binary/history.edn', SKEW);
-    expect((await check('binary/test.jepsen')).stderr).toContain('give history.edn, which lies beside it');
+    expect((await check('binary/test.jepsen')).stderr).toContain('pass the history.edn in the same folder');
     expect((await check('binary')).stdout).toContain('G2-item');
   });
 });
 
 describe('check --html and --svg', () => {
-  it('write a page and a picture of what was found', async () => {
+  it('write a report and a diagram of the violations', async () => {
     const argv = ['opposite.edn', '-m', 'kv', '-c', 'all', '--html', 'page.html', '--svg', 'picture.svg'];
     expect((await check(...argv)).status).toBe(1);
     const page = readFileSync(place.path('page.html'), 'utf8');
     expect(page).toContain('not causal-convergence: CyclicCF');
     expect(readFileSync(place.path('picture.svg'), 'utf8')).toContain('not causal-convergence: CyclicCF');
   });
-  it('two outputs in one file are refused', async () => {
+  it('cannot both write to the same file', async () => {
     expect((await check('skew.edn', '--html', 'one', '--svg', 'one')).status).toBe(2);
   });
 });
 
 describe('check of transactions', () => {
-  it('knows them by their operations, and judges by isolation level', async () => {
+  it('detects transactions from their operations, and checks an isolation level', async () => {
     const strict = await check('skew.edn');
     expect(strict.status).toBe(1);
     expect(strict.stdout).toContain('G2-item, write skew   SQL: write skew (A5B)');
     expect((await check('skew.edn', '--consistency', 'snapshot-isolation')).status).toBe(0);
     expect((await check('skew.edn', '--model', 'list-append', '-c', 'serializable')).status).toBe(1);
   });
-  it('as JSON', async () => {
+  it('prints JSON', async () => {
     const json: unknown = JSON.parse((await check('skew.edn', '--json')).stdout);
     expect(checkShape.parse(json)).toEqual(json);
     expect(json).toMatchObject({ model: 'list-append', isolation: { strongest: ['strong-snapshot-isolation'] } });
   });
-  it('causal, of registers', async () => {
+  it('checks causal consistency for registers', async () => {
     const missed = ['[[:w :x 1]]', '[[:r :x 1] [:w :y 1]]', '[[:r :y 1]]', '[[:r :x nil]]'].map((value, i) => {
       const process = Math.min(i, 2);
       return `{:type :invoke :process ${process} :f :txn :value ${value}}\n{:type :ok :process ${process} :f :txn :value ${value}}\n`;
@@ -331,7 +331,7 @@ describe('check of transactions', () => {
     expect(stdout).toContain('T6 read x = null without T0’s write of 1');
     expect((await check('causal.edn', '-c', 'read-committed')).status).toBe(0);
   });
-  it('all levels of isolation, with the smallest evidence for what breaks', async () => {
+  it('checks all isolation levels, with minimal evidence for each violation', async () => {
     const { status, stdout } = await check('skew.edn', '-c', 'all');
     expect(status).toBe(1);
     expect(stdout).toMatch(/^✗ may still be: strong-snapshot-isolation {3}2 transactions, list-append\n/);
@@ -353,18 +353,18 @@ describe('check of transactions', () => {
     const picture = readFileSync(place.path('skew.svg'), 'utf8');
     expect(picture).toContain('may still be: strong-snapshot-isolation');
     expect(picture).toContain('G2-item, write skew, SQL: write skew (A5B), phantom (P3)');
-    // A bar for each of the two, and an arrow each way, with its kind.
+    // Expect one bar per transaction, and a labelled arrow in each direction.
     expect(picture.match(/marker-end/g)).toHaveLength(2);
     expect(picture.match(/>rw</g)).toHaveLength(2);
     expect(readFileSync(place.path('skew.html'), 'utf8')).toContain('T1 read y = [] without T0’s append of 1');
   });
-  it('says where a transaction makes no sense', async () => {
+  it('reports the position of an invalid transaction', async () => {
     const bad = place.write('bad.edn', SKEW.replace('[:append :x 2]]}]', '[:push :x 2]]}]'));
     expect((await check(bad)).stderr).toMatch(/bad\.edn:4: /);
   });
 });
 
-it('a scenario is judged by the level that it names', async () => {
+it('a scenario is checked against the level that it names', async () => {
   const run = async (level: string): Promise<number | null> =>
     (await place.run(['run', 'raft/bug-stale-read', '--bug', 'reads-local', '--set', `check.consistency=${level}`]))
       .status;
@@ -373,8 +373,8 @@ it('a scenario is judged by the level that it names', async () => {
   expect([typo.status, typo.stderr]).toEqual([2, expect.stringContaining('check.consistency')]);
 });
 
-describe('check reads histories of others', () => {
-  it('of sessions without times, by what can be told of them', async () => {
+describe('check reads histories from other tools', () => {
+  it('and checks sessions without timestamps against the levels that apply', async () => {
     place.write('SESSIONS.TXT', 'w(1,1,0,0)\nr(1,0,1,1)\nr(1,1,1,2)\nr(1,0,1,3)\n');
     const found = await check('SESSIONS.TXT');
     expect([found.status, found.stdout]).toEqual([1, expect.stringMatching(/^✗ not strong session serializable/)]);
@@ -384,7 +384,7 @@ describe('check reads histories of others', () => {
     );
   });
 
-  it('or says what is wrong, a line a cause', async () => {
+  it('and reports each kind of format error on one line', async () => {
     const ok = '{:type :ok :process 0 :f :read :value 1}\n';
     place.write('alone.edn', ok.repeat(50));
     const told = await place.refusal(['check', 'alone.edn', '--model', 'register']);

@@ -77,7 +77,7 @@ describe('a read of a value before its write', () => {
 });
 
 describe('the folder of a run', () => {
-  it('supplies the workload by its name, unless the operations or the options ask for another', async () => {
+  it('supplies the workload from its name, unless the operations or the options indicate another', async () => {
     const counted = edn(['add', '2'], ['read', 'nil', '0'], ['read', 'nil', '2']);
     const folder = run('g-counter', { 'history.edn': counted });
     expect(await check(folder)).toEqual(has(0, '✓ pn-counter'));
@@ -103,7 +103,7 @@ describe('the folder of a run', () => {
     ['db', '{:model {:value 3}}', '', 'write', 'cas-register'],
     ['db', '{:model #knossos.model.Mutex{:locked? true}}', '', 'acquire', 'mutex'],
     ['db bank', '', ' :total-amount 100\n :negative-balances? true', 'transfer', 'bank:100,overdraft'],
-  ])('of the test %s with the results %j', (name, results, log, f, model) => {
+  ])('supplies the model for the test %s with the results %j', (name, results, log, f, model) => {
     expect(settingsFrom({ name, results, log }, inTurn([0, f, null])).model?.value).toBe(model);
   });
   it('supplies the initial values of a multi-register', async () => {
@@ -156,16 +156,16 @@ describe('history.txt beside history.edn', () => {
     expect(await check(kafka(txt(...sends, poll('[2 2]'))))).toEqual(has(1, 'lost-write'));
     expect(await check(run('kafka', { 'history.edn': bare }))).toEqual(has(3, 'only in history.txt'));
   });
-  it('is ignored if it is of another run or unreadable, and never replaces a result', async () => {
+  it('is ignored if it is unreadable or from another run, and never replaces a result', async () => {
     expect(await check(kafka(txt(poll('[1 1] [2 2]'))))).toEqual(has(3, 'history.txt was ignored'));
     expect((await check(kafka('0\t:invoke\t:send\t[[')))[0]).toBe(3);
     expect((await check(kafka(txt(...sends, poll('[1 1] [2 2]')), edn(...sends, poll('[2 2]')))))[0]).toBe(1);
   });
-  it('is checked instead if history.edn was cut off', async () => {
+  it('is checked instead if history.edn is truncated', async () => {
     for (const cut of ['', edn(...sends), bare.slice(0, -10)])
       expect(await check(kafka(txt(...sends, poll('[2 2]')), cut))).toEqual(has(1, 'history.edn is incomplete'));
   });
-  it('a poll without a result makes no message lost or skipped', async () => {
+  it('a poll without a result does not make messages count as lost or skipped', async () => {
     const third: Operation = ['send', '[[:send "k" 3]]', '[[:send "k" [3 3]]]'];
     const history = edn(...sends, third, poll('[1 1]'), ['poll', '[[:poll]]'], poll('[3 3]'));
     expect(await check(place.write('gap.edn', history))).toEqual(has(3, '1 unseen'));
@@ -217,9 +217,9 @@ describe('bytes that are not UTF-8', () => {
     }
     expect(place.spawn(['check', '-', '-m', 'register'], { input: log }).status).toBe(0);
   });
-  it('are refused in a value, and in a file of no known format', async () => {
+  it('are rejected in a value, and in a file of unknown format', async () => {
     const file = place.write('b.log', latin1(`WARN \xff\n${logged('"\xe9"')}`));
-    expect(await check(file, '-m', 'register')).toEqual(has(2, 'b.log:5:50: the byte 0xe9 is no UTF-8'));
+    expect(await check(file, '-m', 'register')).toEqual(has(2, 'b.log:5:50: the byte 0xe9 is not valid UTF-8'));
     expect(await check(place.write('c.bin', latin1('\x89PNG')))).toEqual(has(2, 'c.bin:1:1: the byte 0x89'));
   });
   it('are escaped without loss', () => {

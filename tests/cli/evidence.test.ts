@@ -21,7 +21,7 @@ function named(bands: readonly EvidenceBand[], text: RegExp): EvidenceBand {
 }
 
 describe('the evidence of a run', () => {
-  it('shows who led and what was broken while the operation was answered that fits nowhere', async () => {
+  it('shows the leaders and faults at the time of the offending operation', async () => {
     const argv = ['run', 'raft/bug-stale-read', '--seed', '2', '--bug', 'reads-local', '--evidence', 'e.html'];
     expect((await place.run([...argv, '--history', 'h.jsonl'])).status).toBe(1);
     const { verdict, bands, bars, findings } = dataOf('e.html');
@@ -36,14 +36,14 @@ describe('the evidence of a run', () => {
     expect(dataOf('h.html').bands).toEqual(bands);
   });
 
-  it('needs a history that is judged', async () => {
+  it('needs a history check', async () => {
     const done = await place.run(['run', 'two-phase-commit/coordinator-crash', '--evidence', 'none.html']);
     expect(done.status).toBe(2);
-    expect(done.stderr).toContain('two-phase-commit/coordinator-crash judges no history');
+    expect(done.stderr).toContain('needs a history check, but two-phase-commit/coordinator-crash has none');
   });
 });
 
-describe('what a nemesis would have written', () => {
+describe('nemesis events', () => {
   const event = (time: number, parts: Partial<TraceEvent>): TraceEvent => ({
     id: time,
     time,
@@ -55,7 +55,7 @@ describe('what a nemesis would have written', () => {
   const lines = (...events: TraceEvent[]): string[] =>
     nemesisOf(events).map(({ time, f, value }) => `${time} ${f} ${(value as { says: string }).says}`);
 
-  it('a leader ends with another role, another term, a crash or a halt', () => {
+  it('leadership ends with a new role, a new term, a crash or a halt', () => {
     const leader = { name: 'leader', term: 1 };
     expect(
       lines(
@@ -81,7 +81,7 @@ describe('what a nemesis would have written', () => {
     ]);
   });
 
-  it('goes between what clients did, counted anew', () => {
+  it("are merged with the clients' events and renumbered", () => {
     const asked = (index: number, time: number): HistoryEvent => ({
       index,
       time,

@@ -10,25 +10,25 @@ beforeAll(async () => {
 });
 afterAll(() => place.remove());
 
-it('states of any protocol go to the tools of Apalache and Quint', async () => {
+it('exports the states of any protocol for Apalache and Quint', async () => {
   const { status, stdout } = await place.run(['export', 'states.jsonl', '--to', 'itf']);
   expect(status).toBe(0);
   expect((JSON.parse(stdout) as { states: unknown[] }).states.length).toBeGreaterThan(3);
 });
 
-it('names the trace that does not do', async () => {
+it('rejects an unsuitable trace by name', async () => {
   expect(await place.refusal(['export', 'events.jsonl', '--to', 'itf'])).toContain(
-    'events.jsonl has no states of nodes',
+    'events.jsonl does not contain node states',
   );
   expect(await place.refusal(['export', 'states.jsonl', '--to', 'etcd-trace'])).toContain(
-    'states.jsonl is a run of bully (raft was expected)',
+    'states.jsonl: expected a run of raft, got a run of bully',
   );
 });
 
 const digestOf = async (file: string): Promise<string> =>
   (JSON.parse((await place.run(['replay', file, '--json'])).stdout) as { digest: string }).digest;
 
-it('a trace becomes a repro of the same run, and that repro a picture with the roles of nodes', async () => {
+it('converts a trace to a repro of the same run, and the repro to a diagram with node roles', async () => {
   await place.run(['export', 'events.jsonl', '--to', 'repro', '--out', 'run.json']);
   expect(readFileSync(place.path('run.json'), 'utf8')).not.toContain('overrides');
   expect(await digestOf('run.json')).toBe(await digestOf('events.jsonl'));
@@ -40,7 +40,7 @@ it('a trace becomes a repro of the same run, and that repro a picture with the r
   expect(ofRepro.stdout).toBe(ofTrace.stdout);
 });
 
-it('the repro of a trace whose choices were not drawn names them', async () => {
+it('lists every choice in the repro if the trace had overrides', async () => {
   const dull = {
     format: 'splitbrain-repro',
     version: 1,
@@ -55,7 +55,7 @@ it('the repro of a trace whose choices were not drawn names them', async () => {
   expect(await digestOf('again.json')).not.toBe(await digestOf('events.jsonl'));
 });
 
-it('writes a picture in dots, twice as wide as the drawn one, and the page', async () => {
+it('writes a PNG at twice the size of the SVG, and the visualizer', async () => {
   const { stdout } = await place.run(['export', 'states.jsonl', '--to', 'svg']);
   await place.run(['export', 'states.jsonl', '--to', 'png', '--out', 'run.png']);
   const png = readFileSync(place.path('run.png'));
@@ -66,11 +66,11 @@ it('writes a picture in dots, twice as wide as the drawn one, and the page', asy
 });
 
 it.each([
-  [['--to', 'png'], '--to png needs a file'],
-  [['--to', 'repro', '--from', '1s'], '--to repro has the whole run'],
+  [['--to', 'png'], '--to png needs an output file'],
+  [['--to', 'repro', '--from', '1s'], '--to repro always exports the whole run'],
   [['--to', 'htm'], 'html'],
   [['--to', 'perfetto', '--from', '2s', '--until', '1s'], 'is later than --until'],
   [['--to', 'shiviz', '--from', '1h'], 'events.jsonl has no events in this time range'],
-])('refuses %j', async (flags, says) => {
+])('rejects %j', async (flags, says) => {
   expect(await place.refusal(['export', 'events.jsonl', ...flags])).toContain(says);
 });

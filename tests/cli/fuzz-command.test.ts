@@ -9,7 +9,7 @@ beforeAll(() => {
 afterAll(() => place.remove());
 
 describe('fuzz', () => {
-  it('finds the same with one worker and with two', async () => {
+  it('finds the same failures with one worker and with two', async () => {
     const line = 'fuzz raft/bug-stale-read --bug reads-local --set until=1s --seed a --runs 40 --keep-going --json';
     const outputs: object[] = [];
     for (const workers of ['1', '2']) {
@@ -18,7 +18,7 @@ describe('fuzz', () => {
     }
     expect(outputs[0]).toEqual(outputs[1]);
   });
-  it('ends in good order when interrupted', async () => {
+  it('shuts down gracefully when interrupted', async () => {
     const argv = ['fuzz', 'raft/leader-crash', '--time', '60s', '--out', 'cut', '--json'];
     const { status, stdout } = await place.interrupted(argv);
     expect(status).toBe(130);
@@ -27,7 +27,7 @@ describe('fuzz', () => {
 });
 
 describe('shrink', () => {
-  it('writes a small repro beside the one that was found, which is explained and replayed, with a trace that is', async () => {
+  it('writes a minimized repro next to the original, which can be explained, replayed and traced', async () => {
     const fuzzed = await place.run(
       'fuzz raft/bug-stale-read --seed a --runs 1 --out found --no-shrink --json'.split(' '),
     );
@@ -43,7 +43,7 @@ describe('shrink', () => {
     expect([replayed.status, JSON.parse(replayed.stdout)]).toMatchObject([1, { failure: 'there' }]);
     expect((await place.run(['replay', 'small.jsonl'])).stdout).toContain('the same run, event by event');
   });
-  it('refuses a repro that does not fail', async () => {
+  it('rejects a repro that does not fail', async () => {
     place.write(
       'fine.json',
       '{ "format": "splitbrain-repro", "version": 1, "scenario": "abd/happy-path", "seed": "1" }',

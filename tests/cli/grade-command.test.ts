@@ -4,7 +4,7 @@ import { gradeShape, type GradedStudent, type GradeReport } from '../../report/j
 import { tellingGoal } from '../../report/decisive-goal.js';
 import { Workplace, type Done } from './workplace.js';
 
-/** A protocol in which each node greets the others; `first` says what it does when it starts. */
+/** A protocol in which each node greets the others. `first` is the body of its start handler. */
 function greeting(first = "node.broadcast({ type: 'Hello' });", above = ''): string {
   return `${above}import { defineProtocol } from 'splitbrain';
 export const protocol = defineProtocol<{ messages: { Hello: {} } }>({
@@ -32,7 +32,7 @@ const files: Readonly<Record<string, string | Uint8Array>> = {
   'loops.ts': greeting('for (;;) ;'),
   'patches.ts': greeting(undefined, 'Array.prototype.map = () => [];\n'),
   'shares.ts': greeting("if (known++ === 0) node.broadcast({ type: 'Hello' });", 'let known = 0;\n'),
-  // It also prints, as one does to find a mistake.
+  // This submission also prints debug output.
   'windows.js':
     `\ufeff${greeting("console.log(node.id); node.broadcast({ type: 'Hello' });").replace(/<.*>/, '')}`.replaceAll(
       '\n',
@@ -63,7 +63,7 @@ beforeAll(async () => {
 afterAll(() => place.remove());
 
 describe('grade', () => {
-  it('judges all, whatever one of them does', () => {
+  it('grades every submission, whatever the others do', () => {
     expect([done.status, done.stderr]).toEqual([1, '']);
     expect(gradeShape.parse(report)).toEqual(report);
     const passed = report.students.filter((student) => student.passed).map(({ name }) => name);
@@ -71,32 +71,32 @@ describe('grade', () => {
     expect(report.leftOut).toEqual(['notes.txt']);
   });
 
-  it('sorts names as people do', () => {
+  it('sorts names in natural order', () => {
     const names = report.students.map(({ name }) => name);
     expect(names.slice(0, 6)).toEqual(['=1+1', 'anna', 'Ben', 'class 2', 'class 10', 'fills']);
   });
 
   it.each([
     ['Ben', /^is empty$/],
-    ['class 2', /^is the file that everybody begins with, unchanged$/],
+    ['class 2', /^is the unchanged starter file$/],
     ['class 10', /^has no protocol\.ts or index\.ts$/],
-    ['fills', /^more memory is needed than there is/],
-    ['patches', /^changes Array\.prototype\.map,/],
-    ['shares', /^keeps something outside of its nodes/],
+    ['fills', /^out of memory \(the limit is/],
+    ['patches', /^modifies the built-in Array\.prototype\.map,/],
+    ['shares', /^keeps state outside its nodes/],
     ['wide', /is saved as UTF-16: save it as UTF-8$/],
     ['writes', /it writes a file or starts a program/],
-  ])('says why %s cannot be judged', (name, why) => expect(graded(name).problem).toMatch(why));
+  ])('says why %s cannot be graded', (name, why) => expect(graded(name).problem).toMatch(why));
 
   it.each([
-    ['loops', /onStart at n1 loops for ever/],
+    ['loops', /onStart at n1 is stuck in a loop/],
     ['=1+1', /onStart at n1 threw Error: a "word"/],
-  ])('says what %s misses, and with which seed', (name, message) => {
+  ])('reports the goal that %s misses, and the seed', (name, message) => {
     expect(graded(name).goals).toMatchObject([
       { goal: 'greets', reached: false, seed: '1', message: expect.stringMatching(message) as string },
     ]);
   });
 
-  it('writes a table in which a text is no formula', () => {
+  it('escapes CSV cells that look like formulas', () => {
     const table = readFileSync(place.path('grades.csv'), 'utf8');
     expect(table).toMatch(
       /^\ufeff"student","goals reached","greets",.*\r\n"'=1\+1","0","missed with 3 of 3 seeds",".*a ""word"""/,
@@ -104,7 +104,7 @@ describe('grade', () => {
     expect(table).toContain('\r\n"anna","1","reached","",""\r\n');
   });
 
-  it('tells a student how to see the failure, and to be judged again', async () => {
+  it('tells a student how to view the failure and repeat the grading', async () => {
     const { feedback, look } = graded('=1+1');
     const text = readFileSync(place.path(feedback), 'utf8');
     expect(text).toContain(`look: ${look!}\n`);
@@ -127,10 +127,10 @@ describe('grade', () => {
       'safe',
     ]);
     expect([status, stdout]).toEqual([1, expect.stringContaining('one leader a term was not checked')]);
-    expect(stdout).not.toContain('without end');
+    expect(stdout).not.toContain('keep triggering further messages');
   });
 
-  it('judges a file alone as it does among others', async () => {
+  it('grades a file the same alone as in a class', async () => {
     const { status, stdout } = await place.run([
       'grade',
       'class/=1+1.ts',
@@ -148,19 +148,19 @@ it.each([
   [[1, 100, 6, 100], 1],
   [[0, 0, 60, 77], 2],
   [[0, 0, 0, 0], -1],
-])('of goals missed with %j of 100 seeds, it explains the one at %i', (missed, at) => {
+])('if goals are missed with %j of 100 seeds, explains the one at index %i', (missed, at) => {
   const goals = missed.map((count) => ({ runs: 100, missed: count }));
   expect(tellingGoal(goals)).toBe(goals[at]);
 });
 
-describe('grade refuses', () => {
+describe('grade rejects', () => {
   it.each([
-    ['a folder that is not there', ['grade', 'nowhere'], /cannot read nowhere: there is no such file/],
-    ['a folder without protocols', ['grade', 'notes'], /no student's file in notes/],
+    ['a missing folder', ['grade', 'nowhere'], /cannot read nowhere: no such file/],
+    ['a folder without protocols', ['grade', 'notes'], /no submissions found in notes/],
     [
-      'an exercise that there is not',
+      'an unknown exercise',
       ['grade', 'class', '--exercise', 'electoin'],
-      /no exercise "electoin"[^]*election/,
+      /unknown exercise "electoin"[^]*election/,
     ],
     ['a file without an exercise', ['grade', 'class', '--exercise', 'class/Ben.ts'], /Ben\.ts exports no exercise/],
   ])('%s', async (_, words, message) => expect(await place.refusal(words)).toMatch(message));
@@ -170,7 +170,7 @@ describe('grade refuses', () => {
     expect(await place.refusal(['grade', 'class', '--exercise', 'empty.ts'])).toContain('goal "greets" checks nothing');
   });
 
-  it('a goal that its own start cannot take', async () => {
+  it('a goal with an invalid scenario', async () => {
     place.write('wrong.ts', exercise.replace('nodes: 3', 'knots: 3'));
     expect(await place.refusal(['grade', 'class', '--exercise', 'wrong.ts'])).toMatch(/goal "greets": .*knots/);
   });

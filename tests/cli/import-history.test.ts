@@ -6,7 +6,7 @@ import { Workplace } from './workplace.js';
 const place = new Workplace();
 afterAll(() => place.remove());
 
-it('a run whose history is imported has the same faults at the same times', async () => {
+it("importing a run's history gives the same faults at the same times", async () => {
   await place.run(['run', 'raft/leader-crash', '--seed', '42', '--set', 'until=7500ms', '--history', 'first.edn']);
   const imported = await place.run(['import', 'first.edn', '--speed', '1', '--out', 'again.yaml']);
   expect([imported.status, imported.stderr]).toEqual([0, '']);

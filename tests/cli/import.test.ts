@@ -8,7 +8,7 @@ import { Workplace } from './workplace.js';
 const place = new Workplace();
 afterAll(() => place.remove());
 
-it('a record becomes a scenario that runs', async () => {
+it('a failure log becomes a runnable scenario', async () => {
   const text = ['# hours of a small cluster', '0 a up', '0 b up', '0 c up', '3600 b down', '7200 b up', '36000 c up'];
   writeFileSync(join(place.folder, 'small.log'), text.join('\n'));
   const wishes = ['--nodes', 'a,b,c', '--speed', '3600', '--out', 'relived.yaml'];
@@ -20,7 +20,7 @@ it('a record becomes a scenario that runs', async () => {
   expect([run.status, run.stdout]).toEqual([0, expect.stringContaining('1.000 s  crash n2')]);
 });
 
-it('each group of a scenario with groups has a client', async () => {
+it('each group of nodes gets a client', async () => {
   const names = Array.from({ length: 18 }, (_, i) => `0 node${i} up`);
   place.write('many.log', [...names, '3600 node7 down', '7200 node7 up', '36000 node0 up'].join('\n'));
   const wishes = ['--nodes', '18', '--speed', '1', '--scenario', 'primary-backup/fleet', '--out', 'many.yaml'];
@@ -37,7 +37,7 @@ it('measured latencies become a network', async () => {
   expect(JSON.parse(run.stdout)).toMatchObject({ nodes: 3, verdict: 'ok' });
 });
 
-describe('a record in a file', () => {
+describe('a failure log file', () => {
   const text = '0 a up\n0 b up\n3600 b down\n7200 b up\n36000 a up\n';
   const xz = Buffer.from(
     '/Td6WFoAAATm1rRGAgAhARwAAAAQz1jM4AAuACFdABgICKL7gaorTCl3MCDqn0A9+POe6s5908ny/8utazjAAAAAAABOOnxibgjAkgABPS/MwL/hH7bzfQEAAAAABFla',
@@ -55,18 +55,18 @@ describe('a record in a file', () => {
   });
 
   it.each([
-    ['xz data that end too early', xz.subarray(0, 60), /packed is cut off: its xz data end too early/],
-    ['gzip data that end too early', gzipSync(text).subarray(0, 30), /packed is cut off: its gzip data end too early/],
-    ['damaged gzip data', Buffer.from([0x1f, 0x8b, 1, 2, 3]), /packed is damaged: its gzip data make no sense/],
-    ['another packing', Buffer.from('BZh91AY'), /packed is compressed with bzip2/],
-  ])('is refused with %s', async (_, bytes, message) => {
+    ['truncated xz data', xz.subarray(0, 60), /packed is truncated: the xz data ends too early/],
+    ['truncated gzip data', gzipSync(text).subarray(0, 30), /packed is truncated: the gzip data ends too early/],
+    ['corrupt gzip data', Buffer.from([0x1f, 0x8b, 1, 2, 3]), /packed is corrupt: it is not valid gzip data/],
+    ['an unsupported compression format', Buffer.from('BZh91AY'), /packed is compressed with bzip2/],
+  ])('is rejected if it has %s', async (_, bytes, message) => {
     await expect(readRecordFile(place.path(place.write('packed', bytes)))).rejects.toThrow(message);
   });
 
-  it('has to be there', () => expect(readRecordFile(place.path('none'))).rejects.toThrow(/there is no such file/));
+  it('must exist', () => expect(readRecordFile(place.path('none'))).rejects.toThrow(/no such file/));
 });
 
-it('a number says how many nodes there are, also where it is the name of one', async () => {
+it('--nodes treats a number as a count, even if a node has that name', async () => {
   place.write('some.avt', '5 2 0 50 70 100\n6 1 0 100\n7 1 0 100\n');
   await place.run(['import', 'some.avt', '--out', 'all.yaml']);
   expect(readFileSync(place.path('all.yaml'), 'utf8')).toMatch(/^# n1 is 5\n# n2 is 6\n# n3 is 7\n/);

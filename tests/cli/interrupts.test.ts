@@ -15,16 +15,16 @@ afterAll(() => place.remove());
 
 describe('Ctrl-C', () => {
   it.each([
-    ['a run that writes', ['run', 'raft/leader-crash', ...HOURS, '--trace', 'a.jsonl', '--html', 'a.html']],
-    ['many seeds', ['run', 'raft/leader-crash', ...HOURS, '--seeds', '4']],
-    ['a search for nondeterminism', ['verify', 'raft/leader-crash', ...HOURS]],
-  ])('ends %s without a word, a verdict or a file', async (_, argv) => {
+    ['a run with output files', ['run', 'raft/leader-crash', ...HOURS, '--trace', 'a.jsonl', '--html', 'a.html']],
+    ['run --seeds', ['run', 'raft/leader-crash', ...HOURS, '--seeds', '4']],
+    ['verify', ['verify', 'raft/leader-crash', ...HOURS]],
+  ])('stops %s without output, a verdict or leftover files', async (_, argv) => {
     expect(await place.interrupted(argv)).toEqual({ status: 130, stdout: '', stderr: '' });
     expect(readdirSync(place.folder)).toEqual([]);
   });
 });
 
-/** Compare-and-sets that nobody answered, and reads that need ever more of them: no search through them ends. */
+/** Returns a history too hard to check: pending compare-and-sets, with reads that depend on more and more of them. */
 function endless(): string {
   const lines: string[] = [];
   let drawn = 11;
@@ -49,7 +49,7 @@ function endless(): string {
 }
 
 describe('a check that is interrupted', () => {
-  it.each(['SIGINT', 'SIGTERM'] as const)('tells what it knows (%s)', async (signal) => {
+  it.each(['SIGINT', 'SIGTERM'] as const)('reports its partial result (%s)', async (signal) => {
     const input = place.write('endless.jsonl', endless());
     const budget = ['--steps', '100000M', '--memory', '3GB'];
     const argv = ['check', input, '--model', 'cas-register', ...budget];
@@ -58,18 +58,18 @@ describe('a check that is interrupted', () => {
     expect([status, stderr]).toEqual([130, '']);
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'undecided', exhausted: 'stopped', interrupted: true });
   });
-  it('ends while it waits for its input', async () => {
+  it('exits while waiting for input', async () => {
     expect(await place.interrupted(['check', '-', '--model', 'kv'])).toMatchObject({ status: 130, stdout: '' });
   });
 });
 
-describe('a terminal that is closed', () => {
-  it('ends a run that writes, and leaves nothing', async () => {
+describe('closing the terminal', () => {
+  it('stops a run with output files, and leaves nothing behind', async () => {
     const argv = ['run', 'raft/leader-crash', ...HOURS, '--trace', 'a.jsonl'];
     expect(await place.interrupted(argv, 'SIGHUP')).toEqual({ status: 130, stdout: '', stderr: '' });
     expect(readdirSync(place.folder)).toEqual([]);
   });
-  it('ends a page that is being made, and leaves nothing', async () => {
+  it('stops the rendering of a page, and leaves nothing behind', async () => {
     const argv = ['open', 'raft/leader-crash', ...HOURS];
     expect(await place.interrupted(argv, 'SIGHUP', { env: { TMPDIR: place.folder } })).toMatchObject({
       status: 0,
@@ -79,14 +79,14 @@ describe('a terminal that is closed', () => {
   });
 });
 
-it('a violation keeps its exit status where nobody reads on', async () => {
+it('a violation keeps its exit status if the output pipe is closed', async () => {
   const child = place.start(['run', 'raft/bug-stale-read', '--bug', 'reads-local']);
   child.stdout!.destroy();
   expect((await ended(child)).status).toBe(1);
 });
 
 describe.runIf(process.platform === 'linux')('standard output', () => {
-  it('that is full leaves one line and no verdict', () => {
+  it('on a full disk gives a one-line error instead of a verdict', () => {
     const full = openSync('/dev/full', 'w');
     const { status, stderr } = spawnSync(process.execPath, [bin, 'list'], {
       stdio: ['ignore', full, 'pipe'],

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { importShape } from '../../node/import/import-report.js';
 import { fuzzShape, mergeShape } from '../../report/json/campaign-reports.js';
 import { explainShape } from '../../report/json/explain-report.js';
 import { capShape } from '../../report/json/cap-report.js';
@@ -34,20 +35,21 @@ const shapes = {
   grade: gradeShape,
   script: scriptShape,
   follow: followShape,
+  import: importShape,
 } as const;
 
-/** Fields may be added, so nothing is closed. */
+/** Later versions may add fields, so the schemas allow additional properties. */
 function schemaOf(name: keyof typeof shapes): string {
   const schema = z.toJSONSchema(shapes[name], {
     io: 'input',
     unrepresentable: 'any',
     override: ({ jsonSchema }) => delete jsonSchema.readOnly,
   });
-  return `${JSON.stringify({ title: `What splitbrain ${name} --json prints`, ...schema }, null, 2)}\n`;
+  return `${JSON.stringify({ title: `The output of splitbrain ${name} --json`, ...schema }, null, 2)}\n`;
 }
 
 describe.each(Object.keys(shapes) as (keyof typeof shapes)[])('the JSON Schema of %s', (name) => {
-  it('is the one in docs/json (npx vitest run tests/cli/json-schemas.test.ts -u writes it)', async () => {
+  it('matches docs/json (update with: npx vitest run tests/cli/json-schemas.test.ts -u)', async () => {
     await expect(schemaOf(name)).toMatchFileSnapshot(`../../docs/json/${name}.schema.json`);
   });
 });
@@ -61,7 +63,7 @@ describe('real outputs', () => {
   });
   afterAll(() => place.remove());
 
-  /** One JSON value on stdout and nothing else, all of it described. */
+  /** Runs a command and checks that stdout is a single JSON value that the schema fully describes. */
   async function output(
     name: keyof typeof shapes,
     argv: readonly string[],
@@ -72,13 +74,13 @@ describe('real outputs', () => {
     const done = env === undefined ? await place.run(line) : place.spawn(line, { env });
     expect([done.status, done.stderr]).toEqual([status, '']);
     const value: unknown = JSON.parse(done.stdout);
-    // What the shape does not name, it leaves out.
+    // Parsing strips any field that the schema lacks.
     expect(shapes[name].parse(value)).toEqual(value);
     return value;
   }
 
   it('list', async () => void (await output('list', ['list'], 0)));
-  it('follow: a protocol like its model, and one that is not', async () => {
+  it('follow: a protocol that matches its model, and one that diverges', async () => {
     place.write('steps.txt', 'stand(n1)\nstand(n9)\n');
     place.write('map.yaml', 'protocol: raft\nactions:\n  stand: tick {1} until candidate\n');
     place.write('shy.yaml', 'protocol: raft\nactions:\n  stand: deliver {1}>n2\n');
@@ -104,7 +106,7 @@ describe('real outputs', () => {
       violations: [],
     });
   });
-  it('run: a violation, whose history check refuses too', async () => {
+  it('run: a violation, which check also finds in the history', async () => {
     const files = ['--history', 'v.edn', '--trace', 'v.jsonl'];
     const report = await output('run', ['run', 'raft/bug-stale-read', '--bug', 'reads-local', '--online', ...files], 1);
     expect(report).toMatchObject({ verdict: 'violation', violations: [{ property: 'linearizable' }] });
@@ -129,9 +131,26 @@ describe('real outputs', () => {
     const report = (await output('run', ['run', 'hang.ts'], 1, env)) as { violations: { message: string }[] };
     expect(report.violations[0]?.message).toMatch(/^toy's onMessage\.Ping at n\d .*has not returned after 1 s/);
   });
+  it('import: a failure log, a latency matrix and a history', async () => {
+    const outages = Array.from(
+      { length: 30 },
+      (_, i) => `web${i % 2},${i * i * 100},${i * i * 100 + 7 * (i + 1)},disk`,
+    );
+    place.write('outages.csv', ['node,start,end,cause', ...outages].join('\n'));
+    expect(await output('import', ['import', 'outages.csv'], 0)).toMatchObject({
+      nodes: 2,
+      outages: 30,
+      downSeconds: { law: { name: expect.any(String) as string } },
+      causes: [['disk', 30]],
+    });
+    place.write('far.csv', 'from,a,b,c\na,0,10,90\nb,10,0,10\nc,90,10,0\n');
+    expect(await output('import', ['import', 'far.csv'], 0)).toMatchObject({ format: 'latencies', worst: { by: 'b' } });
+    await place.run(['run', 'raft/bug-stale-read', '--history', 'imported.edn']);
+    expect(await output('import', ['import', 'imported.edn'], 0)).toMatchObject({ faults: 1, operations: 2 });
+  });
   it('verify', async () => void (await output('verify', ['verify', 'raft/bug-stale-read', '--seeds', '2'], 0)));
   it('mutate', async () => void (await output('mutate', ['mutate', 'toy.ts', '--seeds', '1'], 1)));
-  it('cap: only what was asked for, the control aside', async () => {
+  it('cap: only the requested store, without the control', async () => {
     expect(await output('cap', ['cap', 'abd', '--seeds', '1'], 0)).toMatchObject({
       control: true,
       rows: [{ store: 'abd', class: 'CP', pacelc: 'PC/EC' }],

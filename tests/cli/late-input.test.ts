@@ -13,13 +13,13 @@ beforeAll(() => {
 });
 afterAll(() => place.remove());
 
-describe('standard input that comes late', () => {
-  // Another program that shares the input makes reads of it return at once, with nothing (EAGAIN).
+describe('standard input that arrives late', () => {
+  // Another process that shares the pipe makes it non-blocking, so reads fail with EAGAIN.
   const sharing = '"$NODE" -e "process.stdin.pause(); setInterval(() => {}, 1000)" <&0 & sleep 1';
   it.each([
     ['run -', 'mine.yaml'],
     ['replay -', 'repro.json'],
-  ])('is waited for by %s', (command, file) => {
+  ])('%s waits for it', (command, file) => {
     const line = `(sleep 3; cat ${file}) | { ${sharing}; "$NODE" "$BIN" ${command}; status=$?; kill $!; exit $status; }`;
     const env = { ...process.env, NODE: process.execPath, BIN: bin };
     const { status, stderr } = spawnSync('bash', ['-c', line], { cwd: place.folder, encoding: 'utf8', env });

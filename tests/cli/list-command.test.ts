@@ -32,33 +32,33 @@ describe('list', () => {
     [['Lost Updates'], 'transactions/lost-update'],
     [['RabbitMQ'], 'message-queue/consumer-crash'],
     [['Kafka', 'poison'], 'partitioned-log/poison'],
-  ])('%j finds what the summaries say, in other words too', async (text, name) => {
+  ])('%j matches summaries, including synonyms', async (text, name) => {
     const { scenarios } = await list(...text);
     expect(scenarios.map((one) => one.name)).toContain(name);
     expect(scenarios.length).toBeLessThan(30);
   });
 
-  it('of a name has what is called so, and nothing that only speaks of it', async () => {
+  it('with a name matches only names, not descriptions that mention it', async () => {
     const { scenarios } = await list('raft');
     expect(scenarios.filter(({ name }) => !name.includes('raft'))).toEqual([]);
     expect(scenarios.length).toBe(catalogue.filter(({ name }) => name.includes('raft')).length);
   });
 
-  it('of what is nowhere says where to look', async () =>
+  it('with no match suggests listing everything', async () =>
     expect(await place.refusal(['list', 'qqqq'])).toBe(
-      'splitbrain: nothing has "qqqq" in its name or its summary\n  `splitbrain list` has all there is\n',
+      'splitbrain: no name or summary matches "qqqq"\n  run `splitbrain list` to see everything\n',
     ));
 });
 
 describe('list bug', () => {
-  it('has every planted bug, with a command that shows it', async () => {
+  it('lists every planted bug, with a command that exposes it', async () => {
     const listed = (await list('bug')).protocols.flatMap(({ name, bugs }) => bugs.map((bug) => ({ ...bug, of: name })));
     expect(listed.length).toBe(protocols.reduce((sum, { bugs }) => sum + Object.keys(bugs).length, 0));
     const { stdout } = await place.run(['list', 'bug']);
     for (const { name, of, reproduce } of listed) {
       expect(stdout).toContain(`    ${reproduce}\n`);
       const [, scenarioName, bug] = /^npx splitbrain run (\S+)(?: --bug (\S+))?$/.exec(reproduce!)!;
-      // Without a name the command takes the first bug that names the scenario.
+      // Without --bug, the command enables the first bug that refers to the scenario.
       const bugs = Object.entries(protocols.find((protocol) => protocol.name === of)!.bugs);
       expect(bug ?? bugs.find(([, { scenario }]) => scenario === scenarioName)?.[0]).toBe(name);
       const scenario = catalogue.find((one) => one.name === scenarioName) as Scenario;

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { MutateReport } from '../../report/json/mutate-report.js';
 import { Workplace } from './workplace.js';
 
-/** n1 counts to 9 and tells the others; the larger number wins. The rule is in a file of its own. */
+/** n1 counts to 9 and broadcasts each number; the larger number wins. The comparison is in a separate file. */
 const rule = `export const isNewer = (told, known) => told > known;\n`;
 
 const scenario = (more = ''): string => `import { defineProtocol, invariant } from 'splitbrain';
@@ -76,7 +76,7 @@ const told = ({ mutants }: MutateReport): string[] =>
   mutants.map(({ file, line, fate, from, to }) => `${file}:${line} ${fate}: ${from} → ${to}`);
 
 describe('mutate', () => {
-  it('tells what became of each mutant of the handlers, and of nothing else', async () => {
+  it('reports the result for each mutant in handler code, and for no other code', async () => {
     const report = await reportOf('js/scenario.js');
     expect(told(report)).toMatchInlineSnapshot(`
       [
@@ -110,7 +110,7 @@ describe('mutate', () => {
     expect(readdirSync(place.path('js'))).toEqual(['rule.js', 'scenario.js']);
   });
 
-  it('takes a protocol in TypeScript, and only the lines and alterations that it is asked for', async () => {
+  it('accepts TypeScript, and applies only the requested lines and kinds of mutation', async () => {
     place.write('ts/rule.ts', 'export const isNewer = (told: number, known: number): boolean => told > known;\n');
     place.write('ts/scenario.ts', scenario());
     const report = await reportOf(
@@ -130,7 +130,7 @@ describe('mutate', () => {
     expect(report).toMatchObject({ status: 1, total: 3, killed: 1, surviving: 2, explained: 0, stale: [] });
   });
 
-  it('shows survivors with their line, and ends with 1', async () => {
+  it('shows survivors with their source line, and exits with status 1', async () => {
     const { status, stdout } = await place.run(['mutate', 'js/scenario.js', '--only', 'rule.js', '--seeds', '2']);
     expect([status, stdout.replace(/\d+ s$/m, 'N s')]).toMatchInlineSnapshot(`
       [
@@ -146,21 +146,21 @@ describe('mutate', () => {
     `);
   });
 
-  it('says so where the protocol fails as it is', async () => {
+  it('reports a protocol that fails without mutations', async () => {
     place.write('js/broken.js', scenario('node.durable.known = 3;'));
     const { status, stdout, stderr } = await place.run(['mutate', 'js/broken.js']);
     expect([status, stdout]).toEqual([1, '']);
     expect(stderr).toMatch(
-      /^✗ js\/broken.js fails with seed 1 as it is: it fell\n.* splitbrain fuzz js\/broken.js --seed 1$/m,
+      /^✗ js\/broken.js fails with seed 1 without any mutation: it fell\n.* splitbrain fuzz js\/broken.js --seed 1$/m,
     );
   });
 
   it.each([
-    [['raff'], 'there is no protocol "raff"'],
-    [['js/none.js'], 'there is no such file'],
-    [['js/scenario.js', '--kinds', 'compare,swap'], '"swap" (some of negate,'],
-    [['js/scenario.js', '--only', 'rule.js:7'], 'there is nothing to alter'],
-  ])('refuses %j', async (argv, message) => {
+    [['raff'], 'unknown protocol "raff"'],
+    [['js/none.js'], 'no such file'],
+    [['js/scenario.js', '--kinds', 'compare,swap'], '--kinds: expected one or more of negate,'],
+    [['js/scenario.js', '--only', 'rule.js:7'], 'no code to mutate'],
+  ])('rejects %j', async (argv, message) => {
     expect(await place.refusal(['mutate', ...argv])).toContain(message);
   });
 });
@@ -178,7 +178,7 @@ describe('mutants.yaml', () => {
     expect(report.mutants[0]!.why).toBe(explained[0]!.why);
   });
 
-  it('is told where it is stale: a mutant that is killed, or code that is gone', async () => {
+  it('is reported as stale if its mutant is killed or its code is gone', async () => {
     const [first] = explained;
     const killed = { file: 'scenario.js', code: 'node.durable.known = told', why: 'Wrong.' };
     place.write('js/mutants.yaml', asYaml([first!, killed, { ...first, code: 'told < known' }]));
@@ -187,12 +187,12 @@ describe('mutants.yaml', () => {
       1,
       [
         { file: 'js/scenario.js', code: killed.code, problem: 'js/scenario.js kills it with seed 1' },
-        { file: 'js/rule.js', code: 'told < known', becomes: first!.becomes, problem: 'there is no such mutant' },
+        { file: 'js/rule.js', code: 'told < known', becomes: first!.becomes, problem: 'no mutant matches it' },
       ],
     ]);
   });
 
-  it('is refused where it makes no sense', async () => {
+  it('is rejected if it is invalid', async () => {
     place.write('js/mutants.yaml', '- file: rule.js\n  reason: none\n');
     expect(await place.refusal(['mutate', 'js/scenario.js'])).toContain('js/mutants.yaml: 0');
   });

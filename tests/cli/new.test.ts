@@ -11,9 +11,9 @@ beforeAll(() => {
 afterAll(() => place.remove());
 
 describe('new', () => {
-  it('makes a protocol that holds, until its value is kept in memory only', { timeout: 180_000 }, async () => {
+  it('creates a protocol that passes until its value is moved to volatile state', { timeout: 180_000 }, async () => {
     expect((await place.run(['new', 'my-register'])).status).toBe(0);
-    expect(await place.refusal(['new', 'my-register'])).toMatch(/there is a file or folder my-register already/);
+    expect(await place.refusal(['new', 'my-register'])).toMatch(/my-register already exists/);
     expect((await place.run(['run', 'my-register/scenario.ts'])).status).toBe(0);
     expect((await place.run(['fuzz', 'my-register/scenario.ts', '--runs', '20', '--workers', '1'])).status).toBe(0);
     expect((await place.run(['verify', 'my-register/scenario.ts', '--seeds', '1'])).status).toBe(0);
@@ -34,7 +34,7 @@ describe('new', () => {
     expect(existsSync(place.path('.splitbrain'))).toBe(true);
   });
 
-  // What `tsc --init` writes: since TypeScript 5.9, and before.
+  // The settings that `tsc --init` writes, from TypeScript 5.9 on and before it.
   const strict = { strict: true, skipLibCheck: true, noEmit: true };
   const { ESNext, ES2016 } = ts.ScriptTarget;
   const { NodeNext, CommonJS } = ts.ModuleKind;
@@ -52,7 +52,7 @@ describe('new', () => {
         ignoreDeprecations: '6.0',
       },
     ],
-  ])('writes files that compile in a project of `npm init` and `tsc --init`, %s', async (when, options) => {
+  ])('writes files that compile in a project created with `npm init` and `tsc --init`, %s', async (when, options) => {
     const name = `typed-${when.replaceAll(/\W/g, '')}`;
     place.write('package.json', '{ "name": "user", "type": "commonjs" }');
     place.write('node_modules/.keep', '');

@@ -19,7 +19,7 @@ describe('open', () => {
         .on('error', reject)
         .end();
     });
-  it('serves the page to this machine, and ends with Ctrl-C', async () => {
+  it('serves the visualizer to localhost only, and exits on Ctrl-C', async () => {
     const child = place.start(['open', 'raft/bug-stale-read']);
     const over = ended(child);
     const url = await new Promise<string>((resolve, reject) => {

@@ -23,9 +23,9 @@ afterAll(() => place.remove());
 
 const refusal = (...argv: string[]): Promise<string> => place.refusal(argv);
 
-describe('an output', () => {
-  it.runIf(process.platform === 'linux')('that does not fit is not left behind in part', () => {
-    // The shell's limit on files does what a full disk does: it cuts a write short, and refuses the next one.
+describe('an output file', () => {
+  it.runIf(process.platform === 'linux')('is not left half written if the disk is full', () => {
+    // The shell's file size limit acts like a full disk: it truncates one write and fails the next.
     const limited = spawnSync(
       'sh',
       ['-c', `ulimit -f 100; exec "$0" "$@"`, process.execPath, bin, 'run', 'mine.yaml', '--html', 'cut.html'],
@@ -36,13 +36,13 @@ describe('an output', () => {
     );
     expect(limited.status).toBe(2);
     expect(limited.stderr).toContain('cannot write cut.html: it is too large');
-    // What the run found is told all the same.
+    // The result of the run is still reported.
     expect(limited.stdout).toMatch(/^✓ mine {3}seed 1 {3}ok\n/);
     expect(readdirSync(place.folder).filter((name) => name.startsWith('cut'))).toEqual([]);
   });
 
-  it('that two commands write at once is that of one of them', () => {
-    // Each grows under a name of its own, which all threads of a command share.
+  it('written by two commands at once comes entirely from one of them', () => {
+    // Each process writes to its own temporary name, which all of its threads share.
     place.write(
       'names.mjs',
       `import { isMainThread, parentPort, Worker } from 'node:worker_threads';
@@ -62,7 +62,7 @@ describe('an output', () => {
     expect(names[0]).not.toBe(names[1]);
   });
 
-  it('of a run that is too large for a page is refused before the run, which tells its verdict', async () => {
+  it('is skipped up front if the run is too large for the visualizer, and the verdict is still reported', async () => {
     const told = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     const job = {
       kind: 'run',
@@ -74,7 +74,7 @@ describe('an output', () => {
       columns: 100,
     } as const;
     const run = (eventsMax?: number): Promise<unknown> => executeRun(job, loadScenario, {}, () => {}, eventsMax);
-    const what = 'the run has more than 50 events, too many to draw: shorten it (--set until=…), or plot its latencies';
+    const what = 'the run has more than 50 events, too many for the visualizer: shorten it (--set until=…), or plot its latencies';
     const why = `cannot write ${job.htmlFile}: ${what} (--set history=measured)`;
     expect(await run(50)).toMatchObject({ verdict: 'ok', files: [], notWritten: [why] });
     expect(told.mock.calls).toEqual([[`splitbrain: ${why}\n`]]);
@@ -85,7 +85,7 @@ describe('an output', () => {
     expect(drawn).not.toHaveProperty('notWritten');
   });
 
-  it('of a run that ends where it is refuted is a page, however long the run would have gone on', async () => {
+  it('is written if --online stops the run early enough, however long the full run would be', async () => {
     const job = {
       kind: 'run',
       target: 'raft/bug-stale-read',
@@ -97,17 +97,17 @@ describe('an output', () => {
       colour: false,
       columns: 100,
     } as const;
-    // The run has 108 events until then, and 233 in all.
+    // The run has 108 events up to the violation, and 233 in total.
     const report = await executeRun(job, loadScenario, {}, () => {}, 150);
     expect(report).toMatchObject({ verdict: 'violation', files: [job.htmlFile] });
   });
 
-  it('that is a device stays one', async () => {
+  it('that is a device is written to, not replaced', async () => {
     expect((await place.run(['run', 'mine.yaml', '--trace', '/dev/null'])).status).toBe(0);
     expect(statSync('/dev/null').isCharacterDevice()).toBe(true);
   });
 
-  it('that is a link is written where the link leads', async () => {
+  it('that is a symbolic link is written to its target', async () => {
     place.write('real.jsonl', 'old');
     symlinkSync(place.path('real.jsonl'), place.path('link.jsonl'));
     expect((await place.run(['run', 'mine.yaml', '--trace', 'link.jsonl'])).status).toBe(0);
@@ -115,35 +115,35 @@ describe('an output', () => {
     expect(readFileSync(place.path('real.jsonl'), 'utf8')).toContain('"footer"');
   });
 
-  it('never takes the place of what is read', async () => {
-    expect(await refusal('run', 'mine.yaml', '--trace', './mine.yaml')).toContain('the command reads this file');
+  it('never overwrites an input', async () => {
+    expect(await refusal('run', 'mine.yaml', '--trace', './mine.yaml')).toContain('it is also an input');
     expect(await refusal('check', 'h.jsonl', '--model', 'kv', '--html', 'h.jsonl')).toContain(
-      'the command reads this file',
+      'it is also an input',
     );
     expect(readFileSync(place.path('mine.yaml'), 'utf8')).toBe(yaml);
     expect(readFileSync(place.path('h.jsonl'), 'utf8')).toBe(history);
   });
 
-  it('is no dash, which elsewhere means standard output', async () => {
-    expect(await refusal('run', 'mine.yaml', '--trace', '-')).toContain('a file was expected, found -');
+  it('cannot be -, which usually means standard output', async () => {
+    expect(await refusal('run', 'mine.yaml', '--trace', '-')).toContain('expected a file name, got -');
     expect(existsSync(place.path('-'))).toBe(false);
   });
 
-  it('of fuzz needs a folder before the search begins', async () => {
+  it('must be in a valid folder, which is checked before the work starts', async () => {
     expect(await refusal('fuzz', 'mine.yaml', '--runs', '5', '--out', 'h.jsonl')).toContain(
-      'h.jsonl: a part of its path is no folder',
+      'h.jsonl: part of its path is not a folder',
     );
     expect(await refusal('fuzz', 'mine.yaml', '--runs', '5', '--out', 'h.jsonl/below')).toContain(
-      'a part of its path is no folder',
+      'part of its path is not a folder',
     );
   });
 });
 
-describe('a number that was meant otherwise', () => {
-  it('is refused where it would fill the memory', async () => {
-    expect(await refusal('run', 'mine.yaml', '--seeds', '99999999999')).toContain('at most 1000000 were expected');
-    expect(await refusal('verify', 'mine.yaml', '--seeds', '99999999999')).toContain('at most 1000000 were expected');
-    expect(await refusal('cap', 'abd', '--seeds', '99999999999')).toContain('--seeds: "99999999999" (at most 10000');
+describe('an unreasonably large number', () => {
+  it('is rejected if it would exhaust the memory', async () => {
+    expect(await refusal('run', 'mine.yaml', '--seeds', '99999999999')).toContain('expected at most 1000000,');
+    expect(await refusal('verify', 'mine.yaml', '--seeds', '99999999999')).toContain('expected at most 1000000,');
+    expect(await refusal('cap', 'abd', '--seeds', '99999999999')).toContain('--seeds: expected at most 10000, got "99999999999"');
     expect(await refusal('run', 'mine.yaml', '--set', 'nodes=1e9')).toContain(
       'at most 10000 was expected, found 1000000000',
     );

@@ -8,37 +8,37 @@ beforeAll(() => {
 });
 afterAll(() => place.remove());
 
-/** The command that a screen tells to copy, as arguments. */
+/** Extracts a suggested command from the output, as arguments. */
 function told(stdout: string, label: 'reproduce' | 'look'): string[] {
   const [, words = ''] = new RegExp(`${label}: npx splitbrain (.*?)(?: {6}|\\n|$)`).exec(stdout) ?? [];
   return words.split(' ');
 }
 
 describe('a scenario that shows a planted bug', () => {
-  it('is named by one, in all of the catalogue', () => {
+  it('is referred to by a planted bug, throughout the catalogue', () => {
     const named = new Set(protocols.flatMap(({ bugs }) => Object.values(bugs).map(({ scenario }) => scenario)));
     const unnamed = catalogue.map(({ name }) => name).filter((name) => name.includes('/bug-') && !named.has(name));
     expect(unnamed).toEqual([]);
   });
 
-  it('is run with it, says so, and tells a command that reproduces it', async () => {
+  it('runs with the bug, says so, and prints a command that reproduces the run', async () => {
     const { status, stdout } = await place.run(['run', 'raft/bug-stale-read']);
     expect(status).toBe(1);
     expect(stdout).toMatch(/^✗ raft\/bug-stale-read {3}seed 1 {3}bug reads-local {3}violation: not linearizable/);
-    expect(stdout.replace(/\s+/g, ' ')).toContain('shows the planted bug reads-local; --bug none runs it without');
+    expect(stdout.replace(/\s+/g, ' ')).toContain('enables the planted bug reads-local; use --bug none to run without it');
     const digest = /digest (\w+)/.exec(stdout)![1]!;
     expect((await place.run(told(stdout, 'reproduce'))).stdout).toContain(digest);
     expect(told(stdout, 'look')).toEqual(['open', 'raft/bug-stale-read', '--seed', '1', '--bug', 'reads-local']);
   });
 
-  it('is run without it where --bug is none, and tells a command that does the same', async () => {
+  it('runs without the bug with --bug none, and prints a command that does the same', async () => {
     const { status, stdout } = await place.run(['run', 'raft/bug-stale-read', '--bug', 'none']);
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^✓ raft\/bug-stale-read {3}seed 1 {3}ok/)]);
     expect((await place.run(told(stdout, 'reproduce'))).stdout).toBe(stdout);
     expect(told(stdout, 'look').slice(-2)).toEqual(['--bug', 'none']);
   });
 
-  it('is run without the bug that it names itself where --bug is none, and so is what repeats the run', async () => {
+  it('has its own bug field disabled by --bug none, also when the run is repeated', async () => {
     const { stdout } = await place.run(['run', 'outages/zookeeper-2845', '--bug', 'none', '--json']);
     const { bug, verdict, digest, reproduce } = JSON.parse(stdout) as Record<string, string>;
     expect([bug, verdict]).toEqual([undefined, 'ok']);
@@ -46,7 +46,7 @@ describe('a scenario that shows a planted bug', () => {
     expect(JSON.parse(again.stdout)).toMatchObject({ verdict, digest });
   });
 
-  it('is named with its bug in the JSON, of one run and of many', async () => {
+  it('reports its bug in the JSON for one seed and for many', async () => {
     const json = async (...more: string[]): Promise<unknown> =>
       JSON.parse((await place.run(['run', 'raft/bug-stale-read', '--json', ...more])).stdout);
     expect(await json()).toMatchObject({ bug: 'reads-local', verdict: 'violation' });
@@ -54,7 +54,7 @@ describe('a scenario that shows a planted bug', () => {
     expect(await json('--bug', 'none')).not.toHaveProperty('bug');
   });
 
-  it('is fuzzed and recorded with it: trace and repro hold its name', async () => {
+  it('records the bug in traces and in repros from fuzz', async () => {
     expect((await place.run(['run', 'raft/bug-stale-read', '--trace', 'bug.jsonl'])).status).toBe(1);
     const replayed = await place.run(['replay', 'bug.jsonl', '--json']);
     expect([replayed.status, JSON.parse(replayed.stdout)]).toMatchObject([0, { run: { bug: 'reads-local' } }]);
@@ -62,13 +62,13 @@ describe('a scenario that shows a planted bug', () => {
     expect([fuzzed.status, JSON.parse(fuzzed.stdout)]).toMatchObject([1, { bug: 'reads-local' }]);
   });
 
-  it('shows the first of several that name it, and another one when asked', async () => {
+  it('uses the first of several bugs that refer to it, unless another is requested', async () => {
     expect((await place.run(['run', 'raft/bug-stale-candidate'])).stdout).toContain('bug skips-log-check');
     const other = ['run', 'raft/bug-stale-candidate', '--bug', 'refuses-only-if-both-higher'];
     expect((await place.run(other)).stdout).toContain('bug refuses-only-if-both-higher');
   });
 
-  it('is run as it is where it teaches something without the bug', async () => {
+  it('runs unchanged if it is also useful without the bug', async () => {
     const { status, stdout } = await place.run(['run', 'message-queue/consumer-crash']);
     expect([status, stdout]).toEqual([0, expect.not.stringContaining('planted bug')]);
   });

@@ -17,12 +17,12 @@ describe('traces', () => {
   it.each([
     ['cut', (all: string[]) => all.slice(0, 50), /bad\.jsonl:50:1: the file ends without a footer/],
     [
-      'cut within a line',
+      'truncated within a line',
       (all: string[]) => [...all.slice(0, 49), all[49]!.slice(0, 30)],
       /bad\.jsonl:50:1: .* is no JSON .*\n {2}the line has no end: was the file cut off there\?/,
     ],
     [
-      'of another version',
+      'with another version',
       (all: string[]) => [all[0]!.replace('"version":1', '"version":9'), ...all.slice(1)],
       /bad\.jsonl:1:1: the trace has version 9/,
     ],
@@ -32,33 +32,33 @@ describe('traces', () => {
       /bad\.jsonl:51:1:/,
     ],
     [
-      'of a version that is no number but a book',
+      'with a very long string as the version',
       (all: string[]) => [all[0]!.replace('"version":1', `"version":"${'9'.repeat(100_000)}"`), ...all.slice(1)],
       /^.*bad\.jsonl:1:1: the trace has version "9{60}…", this splitbrain reads version 1\n/,
     ],
     [
-      'of one line that never ends',
+      'with a line that is too long',
       () => [`{"format":"splitbrain-trace","version":1,"more":"${'x'.repeat(17_000_000)}`],
       /bad\.jsonl:1:1: 170000\d\d characters, from "\{\\"format.*…" on \(at most 16777216 in a line were expected\)/,
     ],
     ['with a line removed', (all: string[]) => all.filter((_, i) => i !== 50), /bad\.jsonl:51:1:/],
-    ['with a tail', (all: string[]) => [...all, 'more'], /something follows the footer/],
-    ['that are rubbish', () => ['\u0000\u0001\u0002'], /bad\.jsonl:1:1:/],
+    ['with trailing text', (all: string[]) => [...all, 'more'], /something follows the footer/],
+    ['with binary garbage', () => ['\u0000\u0001\u0002'], /bad\.jsonl:1:1:/],
     ['that are empty', () => [], /bad\.jsonl is empty/],
-  ])('%s are refused at the line', async (_, change, message) => {
+  ])('%s are rejected with a line number', async (_, change, message) => {
     place.write('bad.jsonl', change(lines).join('\n'));
     expect(await place.refusal(['replay', 'bad.jsonl'])).toMatch(message);
   });
   it.each([
-    ["Windows' line ends", (text: string) => text.replaceAll('\n', '\r\n')],
+    ['Windows line endings', (text: string) => text.replaceAll('\n', '\r\n')],
     ['a byte order mark', (text: string) => `\ufeff${text}`],
   ])('with %s are read', async (_, change) => {
     place.write('changed.jsonl', change(lines.join('\n')));
     const { status, stdout } = await place.run(['replay', 'changed.jsonl']);
-    expect([status, stdout]).toEqual([0, expect.stringContaining('the same run, event by event')]);
+    expect([status, stdout]).toEqual([0, expect.stringContaining('identical to the recorded run')]);
   });
-  it('of another run are told apart at the event', async () => {
-    // A scenario that has changed meanwhile.
+  it('that no longer match report the first differing event', async () => {
+    // The scenario changes after the trace is recorded.
     const yaml = (latency: string): string =>
       `name: mine\nsummary: Short.\nprotocol: raft\nnodes: 3\nuntil: 1s\nnetwork: { latency: ${latency} }\n`;
     place.write('mine.yaml', yaml('1ms'));
@@ -79,11 +79,11 @@ describe('histories', () => {
   const event = (index: number, type: string, process: number, more = ''): string =>
     `{"index":${index},"time":${index},"type":"${type}","process":${process},"f":"read","value":null${more}}`;
   it.each([
-    ['an answer to nothing', event(0, 'ok', 0)],
+    ['a response without an invocation', event(0, 'ok', 0)],
     ['two open operations of one process', `${event(0, 'invoke', 0)}\n${event(1, 'invoke', 0)}`],
-    ['an index twice', `${event(0, 'invoke', 0)}\n${event(0, 'ok', 0)}`],
+    ['a duplicate index', `${event(0, 'invoke', 0)}\n${event(0, 'ok', 0)}`],
     ['rubbish', '\u0000\u0001\u0002'],
-  ])('with %s are refused with their place', async (_, text) => {
+  ])('with %s are rejected with a position', async (_, text) => {
     place.write('bad.jsonl', text);
     expect(await place.refusal(['check', 'bad.jsonl', '--model', 'register'])).toMatch(/bad\.jsonl:\d+(:\d+)?: /);
   });

@@ -15,7 +15,7 @@ beforeAll(() => {
 });
 afterAll(() => place.remove());
 
-it('shows the first difference, writes the answers, and finds them again', async () => {
+it('shows the first difference, updates the expected output, and then passes', async () => {
   const before = await place.run(['script', 'election.txt']);
   expect(before.status).toBe(1);
   expect(before.stdout).toContain(
@@ -27,7 +27,7 @@ it('shows the first difference, writes the answers, and finds them again', async
     SCRIPT.replace('candidate\n', 'candidate\n    n1 is candidate, term 1\n') + '    n1 is leader, term 1\n',
   );
   const after = await place.run(['script', 'election.txt']);
-  expect(after).toMatchObject({ status: 0, stdout: '✓ election.txt   2 actions, all answered as written\n' });
+  expect(after).toMatchObject({ status: 0, stdout: '✓ election.txt   2 actions, all output as expected\n' });
 });
 
 it('is undecided if a script compares nothing, unless another script fails', async () => {
@@ -41,13 +41,13 @@ it('is undecided if a script compares nothing, unless another script fails', asy
   expect(await place.run(['script', 'silent.txt', 'own.txt'])).toMatchObject({ status: 1 });
 });
 
-it('runs a protocol of one’s own, which a scenario file beside the script names', async () => {
+it("runs a user's protocol from a scenario file next to the script", async () => {
   const { status, stdout } = await place.run(['script', 'own.txt', '--json']);
   expect(status).toBe(1);
   expect(JSON.parse(stdout)).toMatchObject({ scripts: [{ file: 'own.txt', actions: 1, difference: { line: 4 } }] });
 });
 
-it('writes its run, which is the same once it goes by itself', async () => {
+it('writes a trace that replays identically without the script', async () => {
   place.write(
     'vote.txt',
     'protocol: raft\n\ntick n1 until candidate\nlose n1>n3\nsettle\nask n1 write key: x, value: 1\njudge\n',
@@ -58,14 +58,14 @@ it('writes its run, which is the same once it goes by itself', async () => {
   expect(readFileSync(place.path('vote.html'), 'utf8')).toContain('npx splitbrain script vote.txt');
   const replay = await place.run(['replay', 'vote.jsonl']);
   expect(replay).toMatchObject({ status: 0, stderr: '' });
-  expect(replay.stdout).toContain('the same run, event by event');
-  expect(await place.refusal(['script', 'vote.txt', 'own.txt', ...outputs])).toContain('there are 2 scripts');
-  expect(await place.refusal(['run', 'vote.txt'])).toContain('a script is run by: splitbrain script vote.txt');
+  expect(replay.stdout).toContain('identical to the recorded run');
+  expect(await place.refusal(['script', 'vote.txt', 'own.txt', ...outputs])).toContain('apply to a single script, but 2 were given');
+  expect(await place.refusal(['run', 'vote.txt'])).toContain('to run a script, use: splitbrain script vote.txt');
 });
 
-it('names the line that cannot be done', async () => {
+it('reports the line of an invalid action', async () => {
   expect(await place.refusal(['script', 'wrong.txt'])).toContain(
     'wrong.txt:4:1: there is no action settel; did you mean settle?',
   );
-  expect(await place.refusal(['script', 'none.txt'])).toContain('cannot read none.txt: there is no such file');
+  expect(await place.refusal(['script', 'none.txt'])).toContain('cannot read none.txt: no such file');
 });

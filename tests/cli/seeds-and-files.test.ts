@@ -15,9 +15,9 @@ describe('seeds', () => {
     expect(status).toBe(0);
     return (JSON.parse(stdout) as { readonly digest: string }).digest;
   };
-  it('below zero are texts like any other', async () =>
+  it('can be negative numbers', async () =>
     expect(await digest('--seed', '-5')).toBe(await digest('--seed=-5')));
-  it('written in two ways of Unicode are one', async () =>
+  it('are equal if they differ only in Unicode normalisation', async () =>
     expect(await digest('--seed', 'caf\u00e9')).toBe(await digest('--seed', 'cafe\u0301')));
 });
 
@@ -41,7 +41,7 @@ ${more}`;
   it.each([
     ['syntax', 'export const a = ;\n', /^splitbrain: syntax\.ts:1:\d+: .*syntax error/],
     ['throws', '\nthrow new Error("boo");\n', /^splitbrain: throws\.ts:2:\d+: .*it threw Error: boo/],
-    ['none', 'export const a = 1;\n', /none\.ts exports no scenario\n.*found a/],
+    ['none', 'export const a = 1;\n', /none\.ts exports no scenario\n.*got a/],
     [
       'two',
       typescript('export const other = { ...mine, name: "other" };'),
@@ -56,7 +56,7 @@ ${more}`;
     place.write(`${name}.ts`, text);
     expect(await place.refusal(['run', `${name}.ts`])).toMatch(message);
   });
-  it('name nodes that exist', async () => {
+  it('must name nodes that exist', async () => {
     place.write('whom.yaml', `${yaml}faults:\n  - {do: crash, whom: n9, at: 10ms}\n`);
     expect(await place.refusal(['run', 'whom.yaml'])).toMatch(/whom\.yaml:7:23: .*"n9"/);
   });

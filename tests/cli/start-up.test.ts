@@ -4,10 +4,10 @@ import { expect, it } from 'vitest';
 
 const bin = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
 
-// The bundler names each source in a comment before its code.
+// The bundler puts a comment with the source path before each module's code.
 const HOOKS = `export async function load(url, context, next) {
   const loaded = await next(url, context);
-  const [heavy] = /^.. (scenarios.schema|engine.simulation|protocols.raft|node_modules.(?:zod|preact)).*/m.exec(loaded.source ?? '') ?? [];
+  const [heavy] = /^.. (scenarios.schema.(?!nearest)|engine.simulation|protocols.raft|node_modules.(?:zod|preact)).*/m.exec(loaded.source ?? '') ?? [];
   if (heavy !== undefined) throw new Error('loads ' + url + ' with ' + heavy);
   return loaded;
 }`;
@@ -19,7 +19,7 @@ const HISTORY = ['invoke', 'ok'].map(
 );
 
 it.each([['--help'], ['check', '-', '--model', 'register']])(
-  '%s does without scenarios, protocols and the engine, which take longer to load than all the rest, and without what draws pages',
+  '%s does not load the slow modules: scenarios, protocols, the engine and HTML rendering',
   (...words) => {
     const register = `import { register } from 'node:module'; register(${JSON.stringify(asModule(HOOKS))});`;
     const options = { encoding: 'utf8', input: HISTORY.join('\n') } as const;
@@ -29,8 +29,8 @@ it.each([['--help'], ['check', '-', '--model', 'register']])(
   },
 );
 
-it('a program that names one scenario does not make the others of the catalogue', () => {
-  const scenarios = new URL('../../dist/package/scenarios.js', import.meta.url);
+it('looking up one scenario does not build the rest of the catalogue', () => {
+  const scenarios = new URL('../../dist/api/scenarios.js', import.meta.url);
   const program = `import { catalogue, scenarioNamed } from ${JSON.stringify(scenarios.href)};
     scenarioNamed('raft/leader-crash');
     const made = Object.values(Object.getOwnPropertyDescriptors(catalogue)).filter((entry) => entry.value?.kind === 'scenario');

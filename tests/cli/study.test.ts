@@ -15,7 +15,7 @@ const study = (seeds: number): string =>
   `name: =1+1\nscenarios: [two-generals/lossy-messengers]\nset: { network.loss: [0, 1] }\nseeds: ${seeds}\n`;
 
 describe('a study', () => {
-  it('runs every configuration with every seed, and goes on where it was', async () => {
+  it('runs every configuration with every seed, and resumes where it stopped', async () => {
     place.write('small.yaml', study(3));
     const first = await place.run(['study', 'small.yaml']);
     expect([first.status, first.stderr]).toEqual([0, '']);
@@ -26,14 +26,14 @@ describe('a study', () => {
     expect(file('index.html')).toContain('<h1>=1+1</h1>');
     expect(file('index.html')).toContain((JSON.parse(manifest) as { digest: string }).digest.slice(0, 16));
 
-    // As if it had been killed while it wrote.
+    // Simulate being killed in the middle of a write.
     writeFileSync(join(place.folder, 'small', 'runs.jsonl'), file('runs.jsonl').slice(0, -30));
     const again = await place.run(['study', 'small.yaml']);
-    expect(again.stdout).toContain('5 runs were there already');
+    expect(again.stdout).toContain('5 runs reused');
     expect([file('manifest.json'), file('runs.csv')]).toEqual([manifest, runs]);
 
     place.write('small.yaml', study(4));
-    expect((await place.run(['study', 'small.yaml'])).stdout).toContain('6 runs were there already');
+    expect((await place.run(['study', 'small.yaml'])).stdout).toContain('6 runs reused');
   });
 
   it('keeps the results of another build in a subfolder, and repeats the runs', async () => {
@@ -45,10 +45,10 @@ describe('a study', () => {
     const kept = readdirSync(join(place.folder, 'small')).find((name) => name.startsWith('earlier-'))!;
     expect([status, file(`${kept}/runs.jsonl`)]).toEqual([0, old]);
     expect(stdout).toContain(kept);
-    expect(stdout).not.toContain('were there already');
+    expect(stdout).not.toContain('runs reused');
   });
 
-  it('measures the figures of experiments again', async () => {
+  it('measures the metrics of experiments', async () => {
     place.write('figures.yaml', 'name: x\nexperiments: [{ name: lcr/complexity, set: { placements: 3 } }]\nseeds: 2\n');
     const { stdout, stderr } = await place.run(['study', 'figures.yaml']);
     expect(stderr).toBe('');
@@ -60,10 +60,10 @@ describe('a study', () => {
     expect(lines).toContain(
       '"lcr/complexity placements=3","worst placement, n = 32: n(n + 1)/2","messages",528,528,528,528,528,528,"within"',
     );
-    expect((await place.run(['study', 'figures.yaml'])).stdout).toContain('2 runs were there already');
+    expect((await place.run(['study', 'figures.yaml'])).stdout).toContain('2 runs reused');
   });
 
-  it('tells which figures lie outside of their tolerance', () => {
+  it('reports which metrics are out of tolerance', () => {
     const study = readStudy('name: x\nexperiments: [{ name: a/b }]\nseeds: 2', 'x.yaml');
     const figure = (name: string, measured: number | null) => ({
       ...{ name, measured, expected: 10, from: 9, to: 11, unit: 'ms' },
@@ -85,25 +85,25 @@ describe('a study', () => {
     ]);
   });
 
-  it('ships with one of published figures, whose experiments exist', () => {
+  it('of published results is included, and its experiments exist', () => {
     const name = 'examples/published-figures.yaml';
     const { configurations } = readStudy(readFileSync(name, 'utf8'), name);
     expect(configurations.map(({ scenario }) => scenarioNamed(scenario).kind)).toEqual(Array(5).fill('experiment'));
   });
 
-  it('gives means with intervals of Student’s t', () => {
+  it('gives means with Student’s t confidence intervals', () => {
     const { mean, low, high } = estimateOf([1, 2, 3])!;
     expect([mean, low, high].map((value) => value.toFixed(3))).toEqual(['2.000', '-0.484', '4.484']);
     expect(estimateOf([])).toBeNull();
   });
 
   it.each([
-    ['name: x', 'x.yaml:1:1: scenarios: is missing (a list was expected)'],
+    ['name: x', 'x.yaml:1:1: scenarios: missing; a study needs a list of scenarios or experiments'],
     ['name: x\nscenarios: [a]\nseed: 3', 'x.yaml:3:1: seed: unknown key "seed"; did you mean seeds?'],
-    ['name: x\nexperiments: [a]\nset: { b: 1 }', 'x.yaml:3:6: set: is for scenarios; an experiment has its own'],
+    ['name: x\nexperiments: [a]\nset: { b: 1 }', 'x.yaml:3:6: set: this applies only to scenarios; for an experiment, write'],
     ['name: x\nexperiments: [{ name: a, sets: {} }]', 'did you mean set?'],
     ['name: x\nscenarios: [a]\nseeds: 1', 'x.yaml:3:8: seeds: at least 2 was expected, found 1'],
-  ])('names the place of a mistake', (text, message) => {
+  ])('reports the position of an error', (text, message) => {
     expect(() => readStudy(text, 'x.yaml')).toThrow(message);
   });
 });

@@ -14,7 +14,7 @@ const repro: Repro = {
   digest: '0123456789abcdef',
 };
 
-it('writes a test that a person can read', async () => {
+it('writes a readable test', async () => {
   expect(await testFileOf(repro, 'tests/calm.test.ts'))
     .toBe(`import { scenarioNamed, type Scenario, withSettings } from 'splitbrain/scenarios';
 import { expectHolds } from 'splitbrain/testing';
@@ -38,7 +38,7 @@ test("raft/calm, seed it's: no failure", () => {
 `);
 });
 
-it('reads a scenario in YAML from its file, wherever the test lies', async () => {
+it('loads a YAML scenario by a path relative to the test', async () => {
   const text = await testFileOf({ ...repro, file: 'worlds/calm.yaml' }, 'tests/calm.test.ts');
   expect(text).toContain(`import { readYamlScenario, withSettings } from 'splitbrain/scenarios';`);
   expect(text).toContain(`readYamlScenario(readFileSync(new URL('../worlds/calm.yaml', import.meta.url), 'utf8')`);
@@ -48,7 +48,7 @@ let place: Workplace;
 beforeAll(() => void (place = new Workplace()));
 afterAll(() => place.remove());
 
-it('export --to test prints it, or writes it where no person has written', async () => {
+it('export --to test prints the test, or writes it unless that would overwrite edits', async () => {
   const json = JSON.stringify({ ...repro, scenario: 'raft/leader-crash' });
   const written = await testFileOf(readRepro(json, 'calm.json'), 'calm.test.ts');
   place.write('calm.json', json);
@@ -58,5 +58,5 @@ it('export --to test prints it, or writes it where no person has written', async
   expect(readFileSync(place.path('calm.test.ts'), 'utf8')).toBe(written);
   place.write('calm.test.ts', 'mine');
   const refused = await place.run(['export', 'calm.json', '--to', 'test', '--out', 'calm.test.ts']);
-  expect([refused.status, refused.stderr]).toEqual([2, expect.stringContaining('is there already')]);
+  expect([refused.status, refused.stderr]).toEqual([2, expect.stringContaining('already exists')]);
 });

@@ -19,17 +19,17 @@ export interface Done {
 interface Surroundings {
   readonly input?: string | Uint8Array;
   readonly env?: Readonly<Record<string, string>>;
-  /** Of the terminal that standard error then is. */
+  /** If set, standard error acts as a terminal of this width. */
   readonly columns?: number;
 }
 
 /**
- * A folder of its own in which the command runs, as users run it, where there is no terminal. A process takes a second to
- * start, so `run` does without one: tests of the process itself, of its standard input and of signals `spawn` it.
+ * A temporary folder in which to run the command, without a terminal. A process takes a second to start, so `run` works
+ * in-process. Use `spawn` to test the process itself, standard input or signals.
  */
 export class Workplace {
   readonly folder: string;
-  /** What the command that runs has said. */
+  /** The output of the running command so far. */
   private done = { stdout: '', stderr: '' };
   private readonly pool = this.newPool();
 
@@ -42,10 +42,10 @@ export class Workplace {
     return new WorkerPool({ onLog: (text) => (this.done.stderr += text) });
   }
 
-  /** Runs the command to its end: in this process, unless it reads standard input. */
+  /** Runs the command to completion, in this process unless it reads standard input. */
   async run(argv: readonly string[], options: Surroundings = {}): Promise<Done> {
     if (argv.includes('-')) return this.spawn(argv, options);
-    // A thread that ran many seeds remembers their scenario, which a test may have written anew.
+    // Workers cache the scenario of a multi-seed job, and a test may have rewritten the file since.
     const pool = argv[0] === 'fuzz' || argv.includes('--seeds') ? this.newPool() : this.pool;
     const done = (this.done = { stdout: '', stderr: '' });
     const tty = options.columns === undefined ? {} : { isTTY: true, columns: options.columns };
@@ -66,7 +66,7 @@ export class Workplace {
     }
   }
 
-  /** Runs the command to its end, in a process of its own. */
+  /** Runs the command to completion in a separate process. */
   spawn(argv: readonly string[], options: Surroundings = {}): Done {
     const { status, stdout, stderr } = spawnSync(process.execPath, [bin, ...argv], {
       cwd: this.folder,
@@ -79,7 +79,7 @@ export class Workplace {
     return { status, stdout, stderr };
   }
 
-  /** What is told where the command is refused: status 2, nothing on stdout, a message without a stack. */
+  /** Checks that the command is rejected (status 2, no stdout, no stack trace), and returns its error message. */
   async refusal(argv: readonly string[], options: Surroundings = {}): Promise<string> {
     const { status, stdout, stderr } = await this.run(argv, options);
     expect([status, stdout]).toEqual([2, '']);
@@ -93,8 +93,8 @@ export class Workplace {
   }
 
   /**
-   * How the command ends that is interrupted in its work: later, where it had not begun yet and the signal itself ended it, or where it has
-   * nothing to tell and `tells` asks for something.
+   * Sends a signal to the running command and returns its result. Retries with a longer delay if the signal arrived
+   * before the handlers were installed, or if `tells` is set and the command printed nothing.
    */
   async interrupted(
     argv: readonly string[],
@@ -125,13 +125,13 @@ export class Workplace {
   }
 }
 
-/** Without what this terminal may have set. */
+/** Returns the environment without the variables that would change the command's output. */
 function environment(): NodeJS.ProcessEnv {
   const { FORCE_COLOR: _, NO_COLOR: __, SPLITBRAIN_HANG_MS: ___, ...rest } = process.env;
   return rest;
 }
 
-/** Waits for a child and gathers what it says. */
+/** Waits for a child process and collects its output. */
 export async function ended(child: ChildProcess): Promise<Done> {
   let stdout = '';
   let stderr = '';
@@ -141,13 +141,13 @@ export async function ended(child: ChildProcess): Promise<Done> {
   return { status, stdout, stderr };
 }
 
-/** A protocol in one file, whose handlers a test gets wrong on purpose. */
+/** Returns the source of a one-file protocol and scenario, into which a test can insert faulty handlers. */
 export function toyScenario(change: {
   readonly onMessage?: string;
   readonly onTimer?: string;
   readonly outside?: string;
   readonly more?: string;
-  /** More of the scenario. */
+  /** Additional scenario fields. */
   readonly world?: string;
 }): string {
   return `import { defineProtocol, invariant } from 'splitbrain';

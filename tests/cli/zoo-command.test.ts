@@ -17,7 +17,7 @@ async function zoo(line: string, status = 0): Promise<ZooReport> {
 }
 
 describe('zoo', () => {
-  it('tells of each bug of a protocol how many seeds it takes, and that nothing fails without one', async () => {
+  it('reports how many seeds each bug takes, and that the protocol passes without bugs', async () => {
     const { rows } = await zoo('lcr --budget 3 --campaigns 2 --no-shrink');
     expect(rows.map(({ bug }) => bug)).toEqual([null, 'relays-smaller', 'halts-before-relaying']);
     expect(rows[0]).toMatchObject({ found: false, seedsMedian: null, property: null, undecided: 0 });
@@ -25,21 +25,21 @@ describe('zoo', () => {
     expect(rows[1]).toMatchObject({ found: true, seedsMedian: 1, scenario: 'lcr/stormy', withoutBug: false });
     expect(rows[1]!.says).toMatch(/^n\d \(\d+\) takes itself for the leader/);
   });
-  it('begins each campaign at another seed', async () => {
+  it('starts each campaign at a different seed', async () => {
     const seedsOf = async (line: string): Promise<(number | null)[]> =>
       (await zoo(`halts-lowest-first --no-shrink --budget 4 ${line}`)).rows[0]!.campaigns.map(({ seeds }) => seeds);
     const apart = [...(await seedsOf('--campaigns 1')), ...(await seedsOf('--campaigns 1 --seed 5'))];
     expect(await seedsOf('--campaigns 2')).toEqual(apart);
     expect(apart[0]).not.toBe(apart[1]);
   });
-  it('shows a bug that no storm has hit where it is laid out, and makes it small', async () => {
+  it("falls back to a bug's own scenario if no storm finds it, and shrinks the failure", async () => {
     const { rows } = await zoo('forgets-next-check --budget 1 --campaigns 1');
     expect(rows).toMatchObject([
       { found: false, seedsMedian: null, scenario: 'bully/bug-forgotten-check', property: 'one coordinator' },
     ]);
     expect(rows[0]!.sizeAfter).toBeLessThanOrEqual(rows[0]!.sizeBefore!);
   });
-  it('tells people the same, and pages', async () => {
+  it('reports the same as text and as Markdown', async () => {
     const line = ['zoo', 'relays-smaller', '--budget', '1', '--campaigns', '1', '--no-shrink'];
     const { stdout } = await place.run(line);
     expect(stdout).toMatch(
@@ -50,10 +50,10 @@ describe('zoo', () => {
       /^\| lcr \| `relays-smaller` \| 1 of 1 \| 1 \| `lcr\/stormy` \| n\d /m,
     );
   });
-  it('refuses a name that is no protocol and no bug', async () => {
+  it('rejects a name that is neither a protocol nor a bug', async () => {
     expect(await place.refusal(['zoo', 'relays-smallest'])).toContain('did you mean relays-smaller?');
   });
-  it('tells with Ctrl-C what is known', async () => {
+  it('reports partial results on Ctrl-C', async () => {
     const argv = ['zoo', 'relays-smaller', 'forgets-next-check', '--budget', '100000', '--json'];
     const { status, stdout } = await place.interrupted([...argv, '--workers', '1'], 'SIGINT', { tells: true });
     expect(status).toBe(130);
@@ -61,7 +61,7 @@ describe('zoo', () => {
   });
 });
 
-describe('what is wrong', () => {
+describe('a row counts as wrong for', () => {
   const row: ZooRow = {
     ...{ protocol: 'lcr', bug: null, found: false, seedsMedian: null, secondsMedian: null, campaigns: [] },
     ...{ undecided: 0, scenario: null, seed: null, property: null, says: null },
@@ -70,16 +70,16 @@ describe('what is wrong', () => {
   const broken = { property: 'one leader', says: 'n1 | n2' };
   it.each([
     ['a protocol that fails without a bug', { ...row, ...broken }, true],
-    ['a bug that does no harm anywhere', { ...row, bug: 'relays-smaller' }, true],
+    ['a bug that never causes a failure', { ...row, bug: 'relays-smaller' }, true],
     [
-      'a small run that fails without the bug, too',
+      'a minimized run that also fails without the bug',
       { ...row, ...broken, bug: 'relays-smaller', withoutBug: true },
       true,
     ],
-    ['not a protocol that does not fail', row, false],
-    ['not a bug that shows', { ...row, ...broken, bug: 'relays-smaller' }, false],
+    ['not for a protocol that passes', row, false],
+    ['not for a bug that is found', { ...row, ...broken, bug: 'relays-smaller' }, false],
   ])('%s', (_, one, wrong) => expect(isWrong(one)).toBe(wrong));
-  it('keeps a bar in a sentence out of the columns of Markdown', () => {
+  it('escapes | in Markdown table cells', () => {
     const report = { budget: 1, campaigns: 1, seconds: 0, interrupted: false };
     expect(zooMarkdown({ ...report, rows: [{ ...row, ...broken, bug: 'b' }] })).toContain('| n1 \\| n2 |');
   });

@@ -14,7 +14,7 @@ beforeAll(() => {
 });
 afterAll(() => place.remove());
 
-/** What is told of a file that imports the given one, paths cut to names. */
+/** Returns the error for a scenario that imports the given file, with paths reduced to file names. */
 async function told(imported: string, by = `import './${imported}';\n`): Promise<string> {
   const file = place.path(place.write('mine.ts', by));
   const jiti = createJiti(import.meta.url, { moduleCache: false, fsCache: false });
@@ -24,19 +24,19 @@ async function told(imported: string, by = `import './${imported}';\n`): Promise
   return problem.message.replaceAll(`${place.folder}/`, '');
 }
 
-describe('what is wrong in a file that a scenario imports', () => {
+describe('an error in a file that a scenario imports', () => {
   it.each([
-    ['broken.ts', 'broken.ts:2:18: cannot be loaded (mine.ts imports it): syntax error: Unexpected token'],
-    ['throws.ts', 'throws.ts:3:7: cannot be loaded (mine.ts imports it): it threw Error: boo'],
-    ['lost.ts', 'lost.ts:2:16: there is no module "./nowhere.js"'],
-    ['broken.json', 'broken.json: cannot be loaded (mine.ts imports it): Unexpected token'],
-  ])('is told with its place: %s', async (file, message) => expect(await told(file)).toContain(message));
+    ['broken.ts', 'broken.ts:2:18: cannot be loaded (imported by mine.ts): syntax error: Unexpected token'],
+    ['throws.ts', 'throws.ts:3:7: cannot be loaded (imported by mine.ts): it threw Error: boo'],
+    ['lost.ts', 'lost.ts:2:16: cannot find module "./nowhere.js"'],
+    ['broken.json', 'broken.json: cannot be loaded (imported by mine.ts): Unexpected token'],
+  ])('is reported with its position: %s', async (file, message) => expect(await told(file)).toContain(message));
 
-  it('is told through files between', async () => {
+  it('is reported through indirect imports', async () => {
     place.write('between.ts', "import './broken.ts';\n");
     expect(await told('between.ts')).toContain('broken.ts:2:18: ');
   });
-  it('names no other file where it is the file itself', async () => {
+  it('names no importer if it is in the scenario file itself', async () => {
     expect(await told('', 'export const z = ;\n')).toMatch(/^mine\.ts:1:18: cannot be loaded: syntax error/);
     expect(await told('', 'throw "a text";\n')).toBe('mine.ts cannot be loaded: it threw a text');
   });

@@ -11,7 +11,7 @@ afterAll(() => place.remove());
 const SOME = '--seed 122 --runs 6 --workers 2';
 const LITTLE_MEMORY = { NODE_OPTIONS: '--max-old-space-size=100' };
 
-/** Of these seeds, in 124. */
+/** Among the seeds in `SOME`, this triggers only in seed 124. */
 const atTimes = (what: string): string => `if (node.random.integer("luck", 1, 6000) === 1) { ${what} }`;
 
 function fuzz(
@@ -26,24 +26,24 @@ function fuzz(
   return { status, report: JSON.parse(stdout) as FuzzReport, stderr };
 }
 
-it('a worker that dies is told with its seed, and the campaign goes on', () => {
+it('a worker that dies is reported with its seed, and the campaign continues', () => {
   const { status, report, stderr } = fuzz(atTimes('(process as any).reallyExit(5);'), SOME);
   expect([status, report.runs, report.failures]).toEqual([3, 6, []]);
-  const reason = 'a bug of splitbrain: the worker thread ended with status 5';
+  const reason = 'internal error: the worker thread exited with status 5';
   expect(report.undecidedFor).toEqual([{ reason, runs: 1, first: '124' }]);
-  expect(stderr).toContain('a bug of ours in seed 124');
+  expect(stderr).toContain('internal error in seed 124');
 });
 
 it.each([
   ['never returns', 'for (;;) ;', { SPLITBRAIN_HANG_MS: '500' }],
-  ['allocates without end', 'const all = []; for (;;) all.push(new Array(1000).fill(0));', LITTLE_MEMORY],
-])('a handler that %s is a failure with its seed, and the campaign goes on', (_, what, env) => {
+  ['allocates without limit', 'const all = []; for (;;) all.push(new Array(1000).fill(0));', LITTLE_MEMORY],
+])('a handler that %s is reported as a failure with its seed, and the campaign continues', (_, what, env) => {
   const { status, report } = fuzz(atTimes(what), SOME, env);
   expect([status, report.runs, report.causes.length]).toEqual([1, 6, 1]);
   expect(report.causes[0]).toMatchObject({ property: 'handlers-return', seeds: ['124'] });
 });
 
-it('a protocol that leaks from run to run fails in no seed, and is told of', () => {
+it('a protocol that leaks memory across runs gets a warning, but no seed fails', () => {
   const { status, report, stderr } = fuzz(
     'all.push(new Array(20_000).fill(0));',
     '--runs 16 --workers 1',
@@ -51,5 +51,5 @@ it('a protocol that leaks from run to run fails in no seed, and is told of', () 
     'const all: any[] = [];',
   );
   expect([status, report.runs, report.undecided]).toEqual([0, 16, 0]);
-  expect(stderr).toMatch(/a worker ended in seed \d+, which runs without the seeds before it: does the protocol keep /);
+  expect(stderr).toMatch(/a worker died in seed \d+, which passes in a fresh worker; the protocol may be leaking memory/);
 });

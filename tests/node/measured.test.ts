@@ -8,7 +8,7 @@ beforeAll(() => {
 });
 afterAll(() => place.remove());
 
-it('a history that is only measured gives latencies over time, plots, and the faults', async () => {
+it('a run with history: measured reports latencies over time, plots and faults', async () => {
   const argv = ['run', 'raft/leader-crash', '--seed', '42', '--set', 'history=measured', '--html', 'plots.html'];
   const { stdout, status } = await place.run([...argv, '--json']);
   expect(status).toBe(0);

@@ -14,7 +14,7 @@ const failure = (seed: string, digest: string): SeedOutcome =>
   ({ seed, verdict: 'violation', property: 'p', repro: { seed, digest } }) as unknown as SeedOutcome;
 const silent = { err: () => {} };
 
-it('repros of a campaign write over no file that has other content', () => {
+it("a campaign's repros never overwrite a file with different content", () => {
   const campaign = (digest: string): string =>
     new ReproFiles(new CampaignFolder(place.path('kept'), silent), 'mine').save(failure('a7', digest)).file;
   const first = campaign('1');
@@ -38,7 +38,7 @@ it('each failure is written once, when it is first seen', () => {
   expect(readFileSync(saved.file, 'utf8')).toBe('// edited while the campaign goes on');
 });
 
-it('names tell scenarios, bugs and settings apart, and are never too long', () => {
+it('file names distinguish scenarios, bugs and settings, and are never too long', () => {
   const name = (target: string, set: Record<string, string>, bug?: string): string =>
     campaignName(campaignKey(target, { seed: '1', set, ...(bug === undefined ? {} : { bug }) }));
   expect(name('./mine.ts', {}, 'sleeps')).toBe('mine-ts-sleeps');
@@ -49,7 +49,7 @@ it('names tell scenarios, bugs and settings apart, and are never too long', () =
   expect(files.save(failure('s'.repeat(200), 'a')).unwritten).toBeUndefined();
 });
 
-it('a full disk is told of once, and a failure is written later', () => {
+it('a full disk is reported once, and the repro is written on a later attempt', () => {
   const told: string[] = [];
   const folder = new CampaignFolder('full', { err: (text) => void told.push(text) });
   const full = (): never => {
@@ -65,7 +65,7 @@ it('a full disk is told of once, and a failure is written later', () => {
   writeFileSync(place.path('later'), 'no folder');
   const files = new ReproFiles(new CampaignFolder(place.path('later'), silent), 'x');
   const one = failure('1', 'a');
-  expect(files.save(one).unwritten).toBe('a part of its path is no folder');
+  expect(files.save(one).unwritten).toBe('part of its path is not a folder');
   rmSync(place.path('later'));
   expect(files.save(one)).toEqual({ ...one, file: place.path('later/x-1.json') });
 });

@@ -5,7 +5,7 @@ import { Workplace } from '../cli/workplace.js';
 const place = new Workplace();
 afterAll(() => place.remove());
 
-it('a campaign that was kept by an earlier release opens, whole', async () => {
+it('a campaign saved by an earlier release is read completely', async () => {
   const kept = fileURLToPath(new URL('../golden/lcr-stormy.campaign', import.meta.url));
   const { status, stdout } = await place.run(['merge', kept, '--json']);
   const { runs, failures } = JSON.parse(stdout) as { runs: number; failures: { seed: string; property: string }[] };

@@ -5,12 +5,12 @@ import type * as Main from '../../cli/main.js';
 import type { Repro } from '../../search/index.js';
 import { toyScenario, Workplace } from '../cli/workplace.js';
 
-// Before the pool is loaded, which looks at it once.
+// The pool reads this variable once, so set it before the pool is loaded.
 vi.hoisted(() => (process.env['SPLITBRAIN_HANG_MS'] = '1000'));
 
-it('a worker tells the name of a handler once, however many seeds it runs', async () => {
+it("a worker sends each handler's name only once, however many seeds it runs", async () => {
   const progress = new Int32Array(new SharedArrayBuffer(4 * SHARED.length));
-  const worker = new Worker(new URL('../../dist/cli/worker.js', import.meta.url), { workerData: { progress } });
+  const worker = new Worker(new URL('../../dist/workers/worker.js', import.meta.url), { workerData: { progress } });
   const job: Job = { kind: 'seeds', target: 'raft/leader-crash', settings: {}, seeds: ['1', '2', '3'], swarm: true };
   const announced: string[] = [];
   const told = await new Promise<WorkerMessage>((resolve) => {
@@ -27,14 +27,14 @@ it('a worker tells the name of a handler once, however many seeds it runs', asyn
   expect(new Set(announced).size).toBe(announced.length);
 });
 
-it('a job that writes a run down ends if a handler never returns', async () => {
-  const { Pool } = (await import(new URL('../../dist/cli/main.js', import.meta.url).href)) as typeof Main;
+it('jobs that record a run are stopped if a handler never returns', async () => {
+  const { WorkerPool } = (await import(new URL('../../dist/cli/main.js', import.meta.url).href)) as typeof Main;
   const place = new Workplace();
-  const pool = new Pool();
+  const pool = new WorkerPool();
   const file = place.path(place.write('hang.ts', toyScenario({ onMessage: 'for (;;) ;' })));
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: 'toy', file, seed: '1' };
   for (const kind of ['write-out', 'chain'] as const)
-    await expect(pool.run({ kind, repro })).rejects.toThrow(/onMessage\.Ping at n\d loops for ever/);
+    await expect(pool.submit({ kind, repro })).rejects.toThrow(/onMessage\.Ping at n\d is stuck in a loop/);
   await pool.close();
   await place.remove();
 });

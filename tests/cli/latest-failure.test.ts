@@ -1,0 +1,43 @@
+import { rmSync } from 'node:fs';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { Workplace } from './workplace.js';
+
+let place: Workplace;
+beforeEach(() => void (place = new Workplace()));
+afterEach(() => place.remove());
+
+const STALE_READ = 'raft/bug-stale-read';
+
+it.each(['explain', 'replay', 'shrink'])('%s says how to get a failure if there is none', async (command) => {
+  expect(await place.refusal([command])).toBe(
+    `splitbrain: nothing to ${command}: no failure has been saved in this folder\n` +
+      '  name a repro file, or find a failure first: splitbrain fuzz SCENARIO\n',
+  );
+});
+
+it('a failing run becomes the latest failure, and a passing run does not replace it', async () => {
+  const failed = JSON.parse((await place.run(['run', STALE_READ, '--seed', '5', '--json'])).stdout) as {
+    digest: string;
+  };
+  expect((await place.run(['run', STALE_READ, '--bug', 'none'])).status).toBe(0);
+  const { status, stdout, stderr } = await place.run(['replay', '--json']);
+  expect([status, stderr]).toEqual([1, 'using the latest failure: .splitbrain/last-run.json\n']);
+  expect(JSON.parse(stdout)).toMatchObject({ failure: 'there', digest: failed.digest });
+});
+
+it('fuzz and shrink each replace it, wherever --out points', async () => {
+  await place.run(['fuzz', STALE_READ, '--no-shrink', '--out', 'found']);
+  const found = 'found/raft-bug-stale-read-reads-local-1';
+  const shrunk = await place.run(['shrink', '--runs', '50', '--json']);
+  expect([shrunk.status, shrunk.stderr]).toEqual([0, `using the latest failure: ${found}.json\n`]);
+  const explained = await place.run(['explain', '--json']);
+  expect([explained.status, explained.stderr]).toEqual([0, `using the latest failure: ${found}-small.json\n`]);
+
+  rmSync(place.path('found'), { recursive: true });
+  expect(await place.refusal(['replay'])).toContain(`the latest failure, ${found}-small.json, no longer exists`);
+});
+
+it('a run reports its failure as usual if the repro cannot be saved', async () => {
+  place.write('.splitbrain', 'a file, not a folder');
+  expect(await place.run(['run', STALE_READ])).toMatchObject({ status: 1, stderr: '' });
+});

@@ -43,12 +43,12 @@ Examples:
 async function runMutate(targets: readonly string[], flags: MutateFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
   const { mutate } = await import('../../node/mutate/mutate.js');
-  const { NotClean } = await import('../../node/mutate/test-mutants.js');
+  const { BaselineFailure } = await import('../../node/mutate/test-mutants.js');
   let report: MutateReport;
   try {
     report = await mutate(targets, flags, taskOptions(context, flags.workers));
   } catch (error) {
-    if (!(error instanceof NotClean)) throw error;
+    if (!(error instanceof BaselineFailure)) throw error;
     const { scenario, seed } = error.killer;
     terminal.err(`${terminal.paint('red', '✗')} ${error.message}`);
     terminal.err(`  Fix this failure before testing mutants: splitbrain fuzz ${scenario} --seed ${seed}`);

@@ -55,8 +55,8 @@ export class SeedRunner {
 
   private async recordRunaway(seed: string, error: RunawayHandler): Promise<void> {
     const { scenario, settings, bug } = this.key;
-    const { strayOutcome } = await import('../pool/runaway-seed.js');
-    this.lost.set(seed, await strayOutcome(scenario, settings, seed, bug, error));
+    const { runawayOutcome } = await import('../pool/runaway-seed.js');
+    this.lost.set(seed, await runawayOutcome(scenario, settings, seed, bug, error));
   }
 
   private recordCrash(seed: string, error: OutOfMemory | WorkerFailure): void {

@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Workplace } from '../cli/workplace.js';
 
 /*
- * What a user sees of a protocol that forgets its value: a test that fails, the seed beside it, the failure as a test of its own; and that all
- * pass once the protocol is mended.
+ * An end-to-end test with a protocol that loses its value. The test fails, the seed is saved next to it, and the failure
+ * is written as a separate test. All of them pass once the protocol is fixed.
  */
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -19,7 +19,7 @@ const PATIENCE_MS = 300_000;
 const read = (file: string): string => readFileSync(place.path(file), 'utf8');
 const original = (): string => read('my-register/protocol.ts');
 
-/** Runs all tests there are, in a vitest of their own. */
+/** Runs all tests in the folder in a separate vitest process. */
 function vitest(env: Readonly<Record<string, string>> = {}): {
   readonly status: number | null;
   readonly output: string;
@@ -47,7 +47,7 @@ beforeAll(async () => {
 });
 
 it(
-  'shows a failure, keeps its seed, and writes it as a test that passes once the bug is mended',
+  'reports a failure, saves its seed, and writes a test that passes once the bug is fixed',
   { timeout: PATIENCE_MS },
   async () => {
     const inCi = vitest({ CI: 'true' });
@@ -68,11 +68,11 @@ it(
     expect(read('store/store.test.seeds')).toMatch(/^1 {2}# my-register: Versions Grow$/m);
 
     place.write('store/protocol.ts', original());
-    const mended = vitest();
-    expect([mended.status, mended.output]).toEqual([0, expect.stringMatching(/Tests {2}3 passed/)]);
+    const fixed = vitest();
+    expect([fixed.status, fixed.output]).toEqual([0, expect.stringMatching(/Tests {2}3 passed/)]);
 
     place.write('store/crash.test.ts', `${test}// Mine.\n`);
-    expect(await place.refusal(write)).toMatch(/store\/crash\.test\.ts is there already, with other content/);
-    expect(await place.refusal([...write.slice(0, -1), 'crash.ts'])).toMatch(/vitest takes crash\.ts for no test/);
+    expect(await place.refusal(write)).toMatch(/store\/crash\.test\.ts already exists with different content/);
+    expect(await place.refusal([...write.slice(0, -1), 'crash.ts'])).toMatch(/vitest will not recognise crash\.ts as a test/);
   },
 );

@@ -12,7 +12,7 @@ afterAll(() => place.remove());
 
 const failure = (seed: string, digest: string): SeedOutcome =>
   ({ seed, verdict: 'violation', property: 'p', repro: { seed, digest } }) as unknown as SeedOutcome;
-const silent = { err: () => {} };
+const silent = (): void => {};
 
 it("a campaign's repros never overwrite a file with different content", () => {
   const campaign = (digest: string): string =>
@@ -51,7 +51,7 @@ it('file names distinguish scenarios, bugs and settings, and are never too long'
 
 it('a full disk is reported once, and the repro is written on a later attempt', () => {
   const told: string[] = [];
-  const folder = new CampaignFolder('full', { err: (text) => void told.push(text) });
+  const folder = new CampaignFolder('full', (text) => void told.push(text));
   const full = (): never => {
     throw new FileProblem('cannot write full/x.json', 'the disk is full');
   };

@@ -53,7 +53,7 @@ it(
     const inCi = vitest({ CI: 'true' });
     expect(inCi.output).toMatch(/ScenarioFailure: ✗ my-register {3}seed .* {3}violation: Versions Grow\n/);
     expect(inCi.output).toContain(`reproduce: testScenario(scenario, { seeds: ['1'] })`);
-    expect(inCi.output).not.toMatch(/dist\/|api/test-support/);
+    expect(inCi.output).not.toMatch(/dist\/|api\/test-support/);
     expect(existsSync(place.path('store/store.test.seeds'))).toBe(false);
 
     expect((await place.run(['fuzz', 'store/scenario.ts', '--runs', '1'])).status).toBe(1);

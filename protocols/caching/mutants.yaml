@@ -46,7 +46,7 @@
   code: node.cancelTimer('leaseIsOver', key)
   why: The timer's handler ignores a lease that has ended.
 - file: cache.ts
-  code: under?.lease !== lease
+  code: pending?.lease !== lease
   becomes: "false"
   why: The timer is cancelled or replaced when its lease ends.
 - file: entries.ts

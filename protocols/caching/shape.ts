@@ -48,7 +48,7 @@ export interface Fetch {
    * The oldest valid lease; default: `lease`. It is lower after a lease has timed out, and higher if no lease is valid.
    */
   validFrom?: number;
-  /** The latest lease timed out while no reader was waiting, so the next reader gets a lease at once. */
+  /** The latest lease timed out while no reader was waiting, so the next reader gets a lease immediately. */
   isOverdue?: true;
 }
 

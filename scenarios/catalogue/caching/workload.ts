@@ -18,7 +18,7 @@ export const baseScenario = {
   check: { consistency: 'linearizable', model: 'kv' },
 } as const satisfies Partial<ScenarioInput>;
 
-/** Like `course`, but all clients use the same key. */
+/** Like `baseScenario`, but all clients use the same key. */
 export const oneKey = { ...baseScenario, clients: { ...clients, keys: 1 } } as const;
 
 /** Delays the messages with which application servers fill the cache. */

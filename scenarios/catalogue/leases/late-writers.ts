@@ -1,6 +1,6 @@
 import { leases } from '../../../protocols/leases/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { adding, aThenB, CLUSTER, whenChecked } from './course.js';
+import { adding, aThenB, CLUSTER, whenChecked } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: leases,

@@ -1,7 +1,7 @@
 import { leases } from '../../../protocols/leases/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { marksOnce } from '../liveness-properties.js';
-import { adding } from './course.js';
+import { adding } from './workload.js';
 
 const holders = ['a', 'b', 'c'];
 

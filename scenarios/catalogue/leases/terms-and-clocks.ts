@@ -1,7 +1,7 @@
 import { leases } from '../../../protocols/leases/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
-import { aThenB, busy, CLUSTER, whenChecked } from './course.js';
+import { aThenB, busy, CLUSTER, whenChecked } from './workload.js';
 
 export const clockJump: ScenarioDefinition = {
   protocol: leases,

@@ -39,8 +39,8 @@ describe('quorum/pbs', () => {
       { ...disk, legs: LNKD_SSD },
     ];
     const wrong = failing(pbsReport(others, context({ writes: 1_000 })));
-    expect(wrong.some((name) => name.startsWith('LNKD-SSD R=1 W=1: write latency'))).toBe(true);
-    expect(wrong.some((name) => name.startsWith('LNKD-DISK R=1 W=1: reads at once'))).toBe(true);
+    expect(wrong.some((name) => name.startsWith('LNKD-SSD R=1 W=1: p99.9 write latency'))).toBe(true);
+    expect(wrong.some((name) => name.startsWith('LNKD-DISK R=1 W=1: immediate reads'))).toBe(true);
   });
 
   it('the model predicts fresh reads for constant latencies and for intersecting quorums', () => {

@@ -96,6 +96,7 @@ export class InternalError extends Error {
   override readonly name = 'InternalError';
 }
 
+/** Throws an `InternalError` unless the condition holds. */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new InternalError(message);
 }

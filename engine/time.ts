@@ -3,7 +3,9 @@ declare const micros: unique symbol;
 /** Virtual time or a duration: an integer number of microseconds. */
 export type Micros = number & { readonly [micros]?: true };
 
+/** Microseconds per millisecond. */
 export const US_PER_MS = 1_000;
+/** Microseconds per second. */
 export const US_PER_SECOND = 1_000_000;
 export const US_PER_HOUR = 3_600 * US_PER_SECOND;
 export const US_PER_DAY = 24 * US_PER_HOUR;

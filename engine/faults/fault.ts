@@ -145,6 +145,7 @@ export const FAULT_FAMILIES = ['crash', 'pause', 'partition', 'link', 'clock', '
 /** A group of related fault kinds. For example, `crash` covers both `crash` and `restart`. */
 export type FaultFamily = (typeof FAULT_FAMILIES)[number];
 
+/** Returns the family that a fault belongs to. */
 export function familyOf(action: Action): FaultFamily {
   switch (action.do) {
     case 'crash':

@@ -39,6 +39,7 @@ export class Digest {
     this.pair(wordView[littleEndian]!, wordView[1 - littleEndian]!);
   }
 
+  /** Mixes in a string. */
   text(value: string): void {
     const length = value.length;
     let first = length;

@@ -177,8 +177,13 @@ interface ProtocolCore<P> {
   onStart?(node: Node<P>, start: Start): Nothing;
   /** Define this to control disk syncs explicitly with `node.sync`. */
   onDisk?: DiskHandlers<P>;
-  /** Called when the connection to a peer is reset or re-established. Requires `transport: 'connection'`. */
-  onConnection?: { reset?(node: Node<P>, peer: NodeId): Nothing; open?(node: Node<P>, peer: NodeId): Nothing };
+  /** Handlers for changes in the connection to a peer. Requires `transport: 'connection'`. */
+  onConnection?: {
+    /** Called when the connection breaks. Messages in flight on it are lost. */
+    reset?(node: Node<P>, peer: NodeId): Nothing;
+    /** Called when the connection has been re-established. */
+    open?(node: Node<P>, peer: NodeId): Nothing;
+  };
   /** Returns a running node's current role. */
   role?(node: NodeView<P>): Role;
   /** The protocol's name for `Role.term` in reports, such as `ballot`, `epoch` or `view`. Default `term`. */

@@ -93,6 +93,7 @@ function streamName(label: string, scope: string): string {
   return scope === '' ? label : `${label} ${scope}`;
 }
 
+/** The source of all randomness in a run. It draws, records, replays and overrides choices. */
 export class Choices {
   readonly log: ChoiceLog | null;
   readonly rarely: number;

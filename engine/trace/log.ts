@@ -170,10 +170,12 @@ export class TraceLog implements Restorable {
     this.latest.explanations.set(this.length, why);
   }
 
+  /** Attaches a step's state changes, and the node's new role if it changed, to an event. */
   detail(id: number, changes: readonly Change[], role?: Role): void {
     this.chunkOf(id).details.set(id, role === undefined ? { changes } : { changes, role });
   }
 
+  /** Stores the digest's state after the last event, for `firstDifference`. */
   addLanes(high: number, low: number): void {
     this.latest.lanes.push(high, low);
   }

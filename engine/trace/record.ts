@@ -3,8 +3,9 @@ import type { Role } from '../protocol/protocol.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 
-/** The format name and version in the first line of a trace file. Readers reject other versions. */
+/** The value of `format` in the first line of a trace file. */
 export const TRACE_FORMAT = 'splitbrain-trace';
+/** The version of the trace format. Readers reject other versions. */
 export const TRACE_VERSION = 1;
 
 /**

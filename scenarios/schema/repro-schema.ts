@@ -5,7 +5,9 @@ import { plain } from './schema-parts.js';
 import { network } from './network-schema.js';
 import { disk, nodeCount, planSchema, scripted, type ScenarioInput } from './schema.js';
 
+/** The value of `format` in a repro file. */
 export const REPRO_FORMAT = 'splitbrain-repro';
+/** The current version of the repro format. */
 export const REPRO_VERSION = 1;
 
 /**

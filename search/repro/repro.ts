@@ -53,6 +53,7 @@ export function makeRepro(run: ScenarioRun, settings: Settings): Repro {
   return reproOf({ scenario, seed, bug, ...shown }, settings, added);
 }
 
+/** Creates a repro from the facts about a run, its settings and its additions to the scenario. */
 export function reproOf(
   { scenario, seed, bug, property, digest, online }: FailedRun,
   settings: Settings,

@@ -8,34 +8,34 @@ beforeAll(() => {
 });
 afterAll(() => place.remove());
 
-/** A repro as a person writes one: a read that is stale with the planted bug, and only with it. */
+/** Writes a repro as a user would. Its scenario has a stale read only if the planted bug is enabled. */
 function repro(fields: object): string {
   const about = { format: 'splitbrain-repro', version: 1, scenario: 'raft/bug-stale-read', seed: '1' };
   return place.write('repro.json', JSON.stringify({ ...about, ...fields }));
 }
 
 const stale = { bug: 'reads-local', property: 'linearizable' };
-// One crash that the scenario is there to show: with disks that sync nothing, a majority forgets.
+// This scenario expects a violation: its disks never sync, so a crash makes a majority lose data.
 const careless = { scenario: 'raft/unsynced-disk-careless' };
 
 describe('a repro', () => {
   it.each([
-    ['still has its failure', stale, 1, 'there', '✗ the failure is still there'],
+    ['still fails', stale, 1, 'there', '✗ the failure is still there'],
+    ['no longer fails', { property: 'linearizable' }, 0, 'gone', '✓ the failure is gone: the repro is there to show'],
+    ['fails differently', { ...stale, property: 'Log Matching' }, 1, 'another', '✗ another failure: '],
+    ['names no property and fails', { bug: 'reads-local' }, 1, 'there', '✗ the failure is still there'],
+    ['names no property and passes', {}, 0, 'gone', '✓ the failure is gone'],
+    ['was saved from a passing run', { digest: 'b3a1d879810a4c71' }, 0, 'gone', '✓ the run that was saved'],
+    ['ends undecided', { ...stale, settings: { 'budget.events': '20' } }, 3, null, '? this run does not tell'],
     [
-      'has lost its failure',
-      { property: 'linearizable' },
-      0,
-      'gone',
-      '✓ the failure is gone: the repro is there to show',
+      'names the violation that its scenario expects',
+      { ...careless, property: 'Leader Completeness' },
+      1,
+      'there',
+      '✗ the failure',
     ],
-    ['has another failure', { ...stale, property: 'Log Matching' }, 1, 'another', '✗ another failure: '],
-    ['names no property, and fails', { bug: 'reads-local' }, 1, 'there', '✗ the failure is still there'],
-    ['names no property, and holds', {}, 0, 'gone', '✓ the failure is gone'],
-    ['was saved from a run that holds', { digest: 'b3a1d879810a4c71' }, 0, 'gone', '✓ the run that was saved'],
-    ['ends too early to tell', { ...stale, settings: { 'budget.events': '20' } }, 3, null, '? this run does not tell'],
-    ['names what its scenario expects', { ...careless, property: 'Leader Completeness' }, 1, 'there', '✗ the failure'],
-    ['shows what its scenario expects', careless, 0, 'gone', '✓ the failure is gone'],
-  ])('that %s says so, also by its status', async (_, fields, status, failure, says) => {
+    ['hits the violation that its scenario expects', careless, 0, 'gone', '✓ the failure is gone'],
+  ])('that %s is reported in the output and the exit status', async (_, fields, status, failure, says) => {
     const file = repro(fields);
     const replayed = await place.run(['replay', file]);
     expect([replayed.status, replayed.stdout]).toEqual([status, expect.stringContaining(`\n  ${says}`)]);
@@ -43,10 +43,10 @@ describe('a repro', () => {
   });
 });
 
-describe('the page of a run from a file', () => {
+describe('the HTML page of a replayed file', () => {
   const offered = (page: string): unknown => /"reproduce":"[^"]*"/.exec(readFileSync(place.path(page), 'utf8'))?.[0];
 
-  it('offers the replay of that file, of a repro and of a trace', async () => {
+  it('shows the command that replays the repro or the trace', async () => {
     await place.run(['replay', repro(stale), '--html', 'repro.html']);
     expect(offered('repro.html')).toBe('"reproduce":"npx splitbrain replay repro.json"');
     await place.run(['run', 'raft/bug-stale-read', '--bug', 'none', '--trace', 'run.jsonl', '--html', 'run.html']);

@@ -1,7 +1,7 @@
 import { ms } from '../../engine/index.js';
 import { probe, type ProbeNode } from './probe.js';
 
-/** A protocol whose n2 does `action` at 5 ms. */
+/** Returns a protocol in which n2 calls `action` at 5 ms. */
 export const doing = (action: (node: ProbeNode) => unknown, more: Parameters<typeof probe>[0] = {}) =>
   probe({
     durable: () => ({ log: [] }),

@@ -9,8 +9,8 @@ import {
 } from '../../engine/index.js';
 
 /**
- * A register that spreads by gossip: not a good protocol, but one that uses everything the engine has (maps, sets, nested
- * arrays, keyed timers, chance, clocks, marks, requests that wait in the state), for tests of the engine alone.
+ * A register replicated by gossip. It is not a good protocol, but it exercises every engine feature: maps, sets, nested
+ * arrays, keyed timers, randomness, clocks, marks, and requests stored in the state.
  */
 export interface Gossip {
   options: { everyMs: number; historyMax: number };
@@ -127,7 +127,7 @@ export const gossip: AnyProtocol = defineProtocol<Gossip>({
   ],
   bugs: {
     'acks-early': {
-      summary: 'Acknowledges before anybody else has it.',
+      summary: 'Acknowledges a write before any other node has it.',
       property: 'linearizable',
       source: 'tests',
       scenario: '',

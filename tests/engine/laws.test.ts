@@ -64,11 +64,11 @@ const configs: readonly (readonly [string, SimulationConfig])[] = [
 ];
 
 describe.each(configs)('a %s run', (_, config) => {
-  it('is the same at both speeds', () => assertSameAtBothSpeeds(config, SEEDS));
+  it('is the same in both execution modes', () => assertSameAtBothSpeeds(config, SEEDS));
   it('replays identically', () => SEEDS.forEach((seed) => assertReplaysIdentically({ ...config, seed })));
-  it('can go back to any place', () => assertTravelsInTime(config));
-  it('needs nothing of its machine', () => assertRunsPoisoned(config));
-  it('changes only what follows when one choice is overridden', () => {
+  it('can be rewound to any position', () => assertTravelsInTime(config));
+  it('uses no nondeterministic globals', () => assertRunsPoisoned(config));
+  it('changes only later events when one choice is overridden', () => {
     const choices = recordChoices(config).choices!.values.length;
     fc.assert(
       fc.property(fc.nat(choices - 1), fc.double({ min: 0, max: 0.999, noNaN: true }), (position, value) => {
@@ -79,7 +79,7 @@ describe.each(configs)('a %s run', (_, config) => {
   });
 });
 
-describe('the laws bite', () => {
+describe('the laws detect mistakes', () => {
   let outside = 0;
   const ticking = (
     onTimer: NonNullable<Parameters<typeof probe>[0]['onTimer']>['tick'],
@@ -102,7 +102,7 @@ describe('the laws bite', () => {
     until: ms(100),
   });
 
-  it('state outside the node differs between two runs, at the first event that carries it', () => {
+  it('state outside the node makes two runs differ at the first event that uses it', () => {
     const protocol = ticking((node) => {
       node.broadcast({ type: 'Hello', n: outside++ });
       node.setTimer('tick', ms(10));
@@ -111,7 +111,7 @@ describe('the laws bite', () => {
     expect(() => assertReplaysIdentically(config(protocol))).toThrow(/two runs of one configuration differ at event/);
   });
 
-  it('nodes that share memory differ between the speeds', () => {
+  it('memory shared between nodes makes the execution modes differ', () => {
     const shared = { list: [] as number[] };
     const protocol = ticking(
       (node) => {
@@ -124,14 +124,14 @@ describe('the laws bite', () => {
     expect(() => assertSameAtBothSpeeds(config(protocol), ['1'])).toThrow(/direct and recorded differ at event/);
   });
 
-  it('a door for chance beside the choices is found by the replay', () => {
+  it('randomness that bypasses the choices is detected by the replay', () => {
     const protocol = ticking((node) => {
       node.broadcast({ type: 'Hello', n: outside++ % 7 });
     });
     expect(() => assertReplaysIdentically(config(protocol))).toThrow(/differ at event/);
   });
 
-  it('the machine shows through Date and Math.random', () => {
+  it('uses of Date and Math.random are detected', () => {
     for (const look of [() => Date.now(), () => Math.random(), () => [2, 1].sort().length, () => performance.now()]) {
       const protocol = ticking((node) => {
         node.volatile['n'] = look() * 0;

@@ -11,7 +11,7 @@ import {
   type TraceKind,
 } from '../../engine/index.js';
 
-/* Tests of the engine want protocols of a few lines, each doing one thing, right or wrong; their shapes are not the point. */
+/* Engine tests use tiny protocols, some of them deliberately wrong, so their types are left loose. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 type Loose = any;
 
@@ -24,13 +24,13 @@ export interface ProbeShape {
   requests: Record<string, { args: Record<string, Loose>; result: Loose }>;
 }
 
-/** A node whose types let wrong things through. */
+/** A node whose types allow invalid calls. */
 export interface ProbeNode extends Omit<Node<ProbeShape>, 'setTimer' | 'mark'> {
   setTimer(name: string, after: number, payload?: Loose, key?: string): void;
   mark(name: string, detail?: Loose): void;
 }
 
-/** A protocol made of whatever is given, right or wrong. */
+/** Builds a protocol from the given parts without type checking. */
 export function probe(parts: {
   name?: string;
   transport?: 'datagram' | 'connection';
@@ -55,7 +55,7 @@ export function probe(parts: {
   return defineProtocol<ProbeShape>(untyped);
 }
 
-/** Defaults that leave nothing to chance: true clocks, every message takes a millisecond. */
+/** Adds defaults that need no random choices: true clocks and a constant latency of 1 ms. */
 export function quiet(config: Partial<SimulationConfig> & Pick<SimulationConfig, 'protocol'>): SimulationConfig {
   return {
     nodes: 3,
@@ -80,13 +80,13 @@ export function eventsOf(result: Pick<RunResult, 'trace'>, ...kinds: readonly Tr
   return [...result.trace!.events()].filter((event) => kinds.length === 0 || kinds.includes(event.kind));
 }
 
-/** One line an event, for comparing: `1000 n2 deliver Ping from n1`. */
+/** Formats an event on one line for comparison, such as `1000 n2 deliver Ping n1`. */
 export function told(event: TraceEvent): string {
   const parts = [event.time, event.node ?? '-', event.kind, event.name ?? '', event.peer ?? '', event.why ?? ''];
   return parts.filter((part) => part !== '').join(' ');
 }
 
-/** Details of the marks of this name, in order, with the node and the time. */
+/** Returns the node, time and detail of each mark with this name, in order. */
 export function marks(result: Pick<RunResult, 'trace'>, name: string): { node: string; time: number; detail: Loose }[] {
   return eventsOf(result, 'mark')
     .filter((event) => event.name === name)

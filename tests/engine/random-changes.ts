@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-/* Random plain data, and random programs that read and change it in every way that JavaScript has. */
+/* Generates random plain data, and random programs that read and modify it using all of JavaScript's methods. */
 
 export type Data = unknown;
 type Container = Record<string, Data> | Data[] | Map<Data, Data> | Set<Data>;
@@ -27,13 +27,13 @@ export const randomState = fc.record({
 });
 
 export interface Step {
-  /** Which members lead to what is changed. */
+  /** The path to the container that is modified. */
   readonly path: readonly number[];
   readonly what: number;
   readonly at: number;
   readonly key: string;
   readonly value: Data;
-  /** Puts an object that an earlier step met into the place of `value`. */
+  /** Uses an object seen in an earlier step instead of `value`. */
   readonly kept: boolean;
 }
 const step: fc.Arbitrary<Step> = fc.record({
@@ -53,7 +53,7 @@ function members(whole: Container): Data[] {
 
 export const randomProgram = fc.array(step, { maxLength: 8 });
 
-/** Runs a program, and tells what it has read. */
+/** Runs a program and returns the values that it read. */
 export function run(root: Container, program: readonly Step[]): string[] {
   const seen: string[] = [];
   const kept: Container[] = [];
@@ -112,14 +112,14 @@ function changeList(list: Data[], { what, at, key }: Step, value: Data): Data {
     () => list.some((item, i) => i > 0 && isContainer(item)),
     () => list.every((item) => !isContainer(item)),
     () => {
-      // Items that are taken away on the way are not met.
+      // Items removed during iteration are not visited.
       const met: Data[] = [];
       list.forEach((item, i, whole) => met.push([i, item, whole.length, list.pop()]));
       return met;
     },
     () => list.map((item, i) => (i === 0 ? list.shift() : item)),
     () => {
-      // What is added on the way is met, too.
+      // Items added during iteration are visited.
       const met = [];
       for (const item of list) {
         met.push(item);
@@ -217,7 +217,7 @@ function changeSet(set: Set<Data>, { what, at, key }: Step): Data {
   return ways[what % ways.length]!();
 }
 
-/** All of a content, in its order. */
+/** Serializes a value completely, preserving order. */
 export function text(value: Data): string {
   if (value instanceof Map) return `Map(${[...value].map(([k, v]) => `${text(k)}: ${text(v)}`).join()})`;
   if (value instanceof Set) return `Set(${[...value].map(text).join()})`;

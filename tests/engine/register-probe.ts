@@ -2,7 +2,7 @@ import { ms } from '../../engine/index.js';
 import type { ClientsConfig } from '../../engine/index.js';
 import { probe } from './probe.js';
 
-/** n1 holds the keys; the others send clients to it. */
+/** n1 stores the keys, and the other nodes redirect clients to it. */
 export const register = probe({
   durable: () => ({ values: {} }),
   onRequest: {

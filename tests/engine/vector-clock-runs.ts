@@ -11,7 +11,7 @@ interface Chatter {
 const chatter = defineProtocol<Chatter>({
   name: 'chatter',
   source: 'for tests',
-  summary: 'Everybody talks to everybody',
+  summary: 'Every node talks to every other node',
   volatile: () => ({ n: 0 }),
   onStart: (node) => node.setTimer('talk', ms(100)),
   onTimer: {
@@ -26,7 +26,7 @@ const chatter = defineProtocol<Chatter>({
   },
 });
 
-/** Clocks of a run of three nodes that can all talk, or of which none can. */
+/** Returns the vector clocks of a three-node run that is either fully connected or fully partitioned. */
 export function runsOf(how: 'together' | 'apart'): {
   clocks: { node: string; clock: VectorClock }[];
   deliveries: { sent: VectorClock; delivered: VectorClock }[];

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../docs/schema/scenario.schema.json
-# Every distribution at once: their logarithms, exponentials and powers are the engine's own, and must be the same everywhere.
+# Uses every kind of distribution, to check that the engine's ln, exp and pow give the same results everywhere.
 name: golden/latencies
 summary: Raft over links of every kind of latency.
 protocol: raft

@@ -1,12 +1,13 @@
-// Records the golden traces anew: `npm run golden`. To be run when a change is meant to change digests, and only then; the
-// commit says why. Every supported Node must replay them to the same digests, which the continuous integration checks.
+// Regenerates the golden traces: `npm run golden`. Run it only when a change is meant to alter digests, and explain why
+// in the commit. CI checks that every supported Node version replays the traces to the same digests. The files in
+// legacy/ come from earlier releases and must not be regenerated.
 
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
-/** What runs, short enough for the files to stay small. */
+/** The runs are short so that the files stay small. */
 const RUNS = [
   ['leader-crash', 'raft/leader-crash', '--seed', '42', '--set', 'until=2500ms', '--set', 'clients.stop=2s'],
   ['latencies', 'tests/golden/latencies.yaml', '--seed', 'ünïcode 7'],
@@ -20,7 +21,7 @@ for (const [name, target, ...options] of RUNS) {
   const file = `tests/golden/${name}.jsonl`;
   const command = ['bin/splitbrain.js', 'run', target, ...options, '--trace', file, '--json'];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: root, encoding: 'utf8' });
-  // 1 is a violation, which some of them are there to hold.
+  // Exit status 1 means a violation, which some of these traces are meant to contain.
   if (status !== 0 && status !== 1) throw new Error(`${name}: exit status ${status}\n${stderr}`);
   const { digest, events, verdict } = JSON.parse(stdout);
   process.stdout.write(`${name.padEnd(20)} ${digest}   ${String(events).padStart(6)} events   ${verdict}\n`);

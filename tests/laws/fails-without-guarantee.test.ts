@@ -21,7 +21,7 @@ describe('assertFailsWithoutGuarantee', () => {
     );
   });
 
-  it('refuses a handler that does not exist', () => {
+  it('rejects a handler that does not exist', () => {
     expect(() => assertFailsWithoutGuarantee('abd/stormy', dropsMessages('Commit'))).toThrow(
       'abd has no handler onMessage.Commit',
     );

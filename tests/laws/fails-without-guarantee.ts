@@ -13,14 +13,13 @@ type Handler = (node: Node<never>, ...rest: never[]) => void;
 type Handlers = Readonly<Record<string, Handler>>;
 
 /**
- * Law: a storm fails if its protocol lacks the guarantee that the storm is meant to test. The seeds run as in a campaign,
- * each with its own swarm, until one of them finds a violation.
- *
+ * Law: a storm fails if its protocol lacks the guarantee that the storm is meant to test. The seeds run as in a
+ * campaign, each with its own swarm, until one finds a violation. For example, `paxos/stormy` with
+ * `dropsMessages('Accept')` violates `Termination`.
  * @param storm a scenario, or its name in the catalogue
  * @returns the name of the first violated property
- * @throws Error if no seed finds a violation. An exception in a sabotaged handler is rethrown: it proves nothing about the checks.
- * @example
- * expect(assertFailsWithoutGuarantee('paxos/stormy', dropsMessages('Accept'))).toBe('Termination');
+ * @throws Error if no seed finds a violation. An exception in a sabotaged handler is rethrown, because it proves
+ *   nothing about the checks.
  */
 export function assertFailsWithoutGuarantee(
   storm: Scenario | string,
@@ -45,7 +44,10 @@ export function dropsMessages(...types: readonly string[]): Sabotage {
   return replacesHandlers({ onMessage: Object.fromEntries(types.map((type) => [type, () => {}])) });
 }
 
-/** Replaces the named handlers. @throws Error if the protocol has no handler of such a name. */
+/**
+ * Replaces the named handlers.
+ * @throws Error if the protocol has no handler with one of the names
+ */
 export function replacesHandlers(handlers: {
   readonly onMessage?: Handlers;
   readonly onTimer?: Handlers;
@@ -66,7 +68,7 @@ export function replacesHandlers(handlers: {
   };
 }
 
-/** Requests of these names are processed as usual, but `reply` does nothing for them. */
+/** Requests with these names are processed as usual, but `reply` does nothing for them. */
 export function swallowsReplies(...requests: readonly string[]): Sabotage {
   return (protocol) => {
     // Runs reuse references. Each run overwrites an entry before it reads it, so runs stay independent.

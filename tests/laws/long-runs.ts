@@ -1,7 +1,7 @@
 import type { ClientsConfig, Fault, Micros, SimulationConfig } from '../../engine/index.js';
 import { catalogue, simulationConfig, type Scenario } from '../../scenarios/index.js';
 
-/** Logs are cut soon, and as soon everywhere; and nothing that is judged from a moment on at which a scenario has no more faults. */
+/** Overrides that compact logs early and uniformly, and avoid checks that assume a final period without faults. */
 const OPTIONS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   raft: { snapshotAfter: 20 },
   'multi-paxos': { snapshotAfter: 20 },
@@ -17,13 +17,13 @@ const OPTIONS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   bully: { repairedAfterMs: null },
 };
 
-/** Each fault of a storm so many times as rare. */
+/** Each fault of a storm is made rarer by this factor. */
 const CALMER = 5;
 
-/** Storms by another name. */
+/** Storms that are not named `stormy`. */
 const ALSO = ['quorum/always-writeable', 'quorum/last-writer-wins'];
 
-/** Every storm of the catalogue that has something to do all the time: for clients, or for who is the coordinator. */
+/** The catalogue's storms that stay busy throughout, with client load or with coordinator elections. */
 export const storms: readonly Scenario[] = catalogue.filter(
   (entry): entry is Scenario =>
     entry.kind === 'scenario' && (/\/stormy(-|$)/.test(entry.name) || ALSO.includes(entry.name)) && isBusy(entry),
@@ -33,7 +33,7 @@ function isBusy({ clients, protocol }: Scenario): boolean {
   return clients !== undefined || protocol.name === 'bully';
 }
 
-/** A storm that lasts, somewhat calmer: its load and its faults are the same from the beginning to the end. */
+/** Extends a storm into a long, somewhat calmer run whose load and fault rate are constant. */
 export function longRun(scenario: Scenario, until: Micros, seed: string): SimulationConfig {
   const config = simulationConfig(scenario, { seed });
   const { name } = scenario.protocol;
@@ -55,7 +55,7 @@ function lasting(fault: Fault, until: Micros): readonly Fault[] {
 }
 
 function steady({ stop: _, ...clients }: ClientsConfig, protocol: string): ClientsConfig {
-  // Lists that are appended to are meant to grow.
+  // Appends would make the stored lists grow by design.
   return protocol === 'transactions'
     ? { ...clients, operations: clients.operations.map(({ args, ...one }) => ({ ...one, args: written(args) })) }
     : clients;

@@ -3,11 +3,10 @@ import { choicesByKey, keysInOrder, recordChoices } from './replays-identically.
 import { describeEvent } from './describe.js';
 
 /**
- * Law: overriding one choice moves no other. Up to the changed choice the run is the same, event by event; after it, every
- * choice that both runs make has the same value in both, as it depends on its own stream and number only.
- *
- * @param position which choice is changed, in the order of drawing
- * @throws Error that names the event or the choice.
+ * Law: overriding one choice does not affect any other. The run is identical up to the changed choice. After it, every
+ * choice that both runs make has the same value, because a choice depends only on its stream and position.
+ * @param position the index of the choice to change, in drawing order
+ * @throws Error that names the differing event or choice
  */
 export function assertOverrideIsLocal(config: SimulationConfig, position: number, value: number): void {
   const usual = recordChoices(config);

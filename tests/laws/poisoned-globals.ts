@@ -2,9 +2,8 @@ import { withPoisonedGlobals } from '../../node/jobs/poison.js';
 import { Simulation, type SimulationConfig } from '../../engine/index.js';
 
 /**
- * Law: a run needs nothing of the machine it runs on.
- *
- * @throws what the poison throws, or an Error when the digest changes.
+ * Law: a run uses no nondeterministic globals.
+ * @throws the error from a disabled global, or an Error if the digest changes
  */
 export function assertRunsPoisoned(config: SimulationConfig): void {
   const usual = new Simulation(config).run().digest;

@@ -2,10 +2,9 @@ import { choiceKey, Simulation, type ChoiceLog, type RunResult, type SimulationC
 import { assertSameRun } from './same-at-both-speeds.js';
 
 /**
- * Law: the choices are the run. Replayed strictly they give it again; so they do by their keys, with every choice that is
- * not named taking the dull way: no two choices share a key, and no chance comes in by another door.
- *
- * @throws Error, or the engine's own `ReplayMismatch`.
+ * Law: the choices determine the run. A strict replay reproduces it, and so does a replay by key in which all other
+ * choices take their defaults. This shows that keys are unique and that there is no other source of randomness.
+ * @throws Error, or the engine's `ReplayMismatch`
  */
 export function assertReplaysIdentically(config: SimulationConfig): void {
   const once = recordChoices(config);
@@ -27,20 +26,19 @@ export function assertReplaysIdentically(config: SimulationConfig): void {
     choices: { overrides, missing: 'dull' },
   }).run();
   assertSameRun(once, byKey, 'a run and its replay by key');
-  if (byKey.unusedOverrides.length > 0)
-    throw new Error(`choices that nobody asked for: ${byKey.unusedOverrides.join(', ')}`);
+  if (byKey.unusedOverrides.length > 0) throw new Error(`unused overrides: ${byKey.unusedOverrides.join(', ')}`);
 }
 
 export function recordChoices(config: SimulationConfig): RunResult {
   return new Simulation({ ...config, compare: true, choices: { ...config.choices, record: true } }).run();
 }
 
-/** Every choice of a log under its key. */
+/** Returns every choice in a log by its key. */
 export function choicesByKey(log: ChoiceLog): Map<string, number> {
   return new Map(keysInOrder(log).map((key, i) => [key, log.values[i]!]));
 }
 
-/** The keys of a log's choices, as a repro names them: by stream, numbered from 1. */
+/** Returns the keys of a log's choices in drawing order. */
 export function keysInOrder(log: ChoiceLog): string[] {
   const counts = new Map<string, number>();
   return log.which.map((which) => {

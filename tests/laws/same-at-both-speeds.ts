@@ -2,10 +2,9 @@ import { Simulation, type RunResult, type SimulationConfig, type TraceEvent } fr
 import { describeEvent, shown } from './describe.js';
 
 /**
- * Law: the speed of a run changes nothing. Both speeds give the same events, one by one, the same history, marks,
- * violations and final states; and watching a run (trace, event digests) does not change it either.
- *
- * @throws Error that names the seed and the first event that differs.
+ * Law: the execution mode does not affect a run. Both modes give the same events, history, marks, violations and final
+ * states. Tracing and per-event digests do not affect the run either.
+ * @throws Error that names the seed and the first differing event
  */
 export function assertSameAtBothSpeeds(config: SimulationConfig, seeds: readonly string[]): void {
   for (const seed of seeds) {
@@ -15,7 +14,7 @@ export function assertSameAtBothSpeeds(config: SimulationConfig, seeds: readonly
     const { trace: _, ...unwatched } = config;
     const bare = new Simulation({ ...unwatched, seed, speed: 'direct' }).run();
     if (bare.digest !== direct.digest) {
-      throw new Error(`seed ${seed}: watching changes the run: digest ${bare.digest} without, ${direct.digest} with`);
+      throw new Error(`seed ${seed}: tracing changes the run: digest ${bare.digest} without, ${direct.digest} with`);
     }
     const states = new Simulation({ ...config, seed, speed: 'recorded', trace: 'states' }).run();
     if (states.digest !== direct.digest) {
@@ -34,7 +33,7 @@ export function assertSameRun(one: RunResult, other: RunResult, what: string): v
       differs <= run.trace!.length ? describeEvent(run.trace!.event(differs)) : 'nothing (the run has ended)';
     throw new Error(`${what} differ at event ${differs}: ${event(one)}, against ${event(other)}`);
   }
-  // The digests of the events agree: what is left are the final states, which only the last digest covers.
+  // All events match, so the difference must be in the final states, which only the last digest covers.
   if (one.digest !== other.digest)
     throw new Error(`${what} differ in the final states: ${one.digest}, ${other.digest}`);
   for (const part of ['ending', 'history', 'marks', 'violations', 'virtualTime', 'statistics'] as const) {

@@ -4,15 +4,21 @@ import { scenarioNamed } from '../../scenarios/index.js';
 import { assertStateStaysBounded, type Measured } from './state-stays-bounded.js';
 import { longRun, storms } from './long-runs.js';
 
-/** `VIRTUAL_TIME=3600 npx vitest run tests/laws/state-stays-bounded.test.ts`: an hour of each, and a line that tells of it. */
+/**
+ * `VIRTUAL_TIME=3600 npx vitest run tests/laws/state-stays-bounded.test.ts` runs each storm for an hour and prints a
+ * summary line.
+ */
 const asked = process.env['VIRTUAL_TIME'];
-/** Few entries of a log are configurations, whose number evens out slowly; and updates for backups that lag behind fill their table late. */
+/**
+ * These sizes settle slowly: configuration entries are rare in a log, and the table of updates for lagging backups
+ * fills late.
+ */
 const LONGER = ['raft/stormy-membership', 'primary-backup/stormy-local'];
 const untilOf = (name: string) => seconds(Number(asked ?? (LONGER.includes(name) ? 180 : 60)));
 
 describe('state stays bounded', () => {
   it.each(storms.map((storm) => [storm.name, storm] as const))(
-    'in %s, which goes on and on',
+    'in a long run of %s',
     (name, storm) => {
       const measured = assertStateStaysBounded(longRun(storm, untilOf(name), '1'));
       expect(measured.result.events).toBeGreaterThan(5_000);
@@ -27,7 +33,7 @@ describe('state stays bounded', () => {
     ['viewstamped-replication', { checkpointAfter: 1e9 }, /^volatile\.log\./m],
     ['zab', { snapshotAfter: 1e9 }, /^durable\.history\./m],
     ['transactions', { checkpointEvery: 1e9 }, /^durable\.log\./m],
-  ])('of %s no more with %o', (protocol, options, what) => {
+  ])('is violated by %s with %o', (protocol, options, what) => {
     const config = longRun(stormOf(protocol), seconds(16), '1');
     const unbounded = { ...config, options: { ...config.options, ...options } };
     expect(() => assertStateStaysBounded(unbounded)).toThrow(what);
@@ -56,7 +62,7 @@ describe('assertStateStaysBounded', () => {
   const hoarder = defineProtocol<Hoarder>({
     name: 'hoarder',
     source: 'this page',
-    summary: 'Keeps something of every moment.',
+    summary: 'Accumulates data on every tick.',
     options: { hoards: 'nothing' },
     durable: () => ({ list: [] }),
     volatile: () => ({ deep: { map: new Map(), text: '' } }),
@@ -89,15 +95,15 @@ describe('assertStateStaysBounded', () => {
     ['map', /^volatile\.deep\.map\.\*: /],
     ['text', /^volatile\.deep\.text: /],
     ['timers', /^pending: /],
-  ] as const)('names what grows: a %s', (hoards, what) => {
+  ] as const)('names a growing %s', (hoards, what) => {
     expect(() => assertStateStaysBounded(hoarding(hoards))).toThrow(what);
   });
 
-  it('has nothing to say of who keeps nothing', () => {
+  it('passes a protocol that accumulates nothing', () => {
     expect(assertStateStaysBounded(hoarding('nothing')).growths).toContainEqual({ path: 'pending', early: 1, late: 1 });
   });
 
-  it('takes no plan of faults for something that gets less, or more', () => {
+  it('is not misled by pending faults', () => {
     const crash = { do: 'crash', whom: 'n1', at: ms(5), for: ms(1), times: 700, every: ms(11) } as const;
     const config = { ...hoarding('timers'), faults: [crash] };
     expect(() => assertStateStaysBounded({ ...config, options: { hoards: 'nothing' } })).not.toThrow();

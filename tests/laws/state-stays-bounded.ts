@@ -1,8 +1,8 @@
 import { Simulation, type Fault, type Micros, type RunResult, type SimulationConfig } from '../../engine/index.js';
 
-/** How much there is of something: in the second quarter of a run and in its last one, on average. */
+/** The average size of something in the second and in the last quarter of a run. */
 export interface Growth {
-  /** Such as `volatile.waiting.*`: all nodes together, and whatever is beneath. */
+  /** A path such as `volatile.waiting.*`. Sizes are summed over all nodes and include nested values. */
   readonly path: string;
   readonly early: number;
   readonly late: number;
@@ -13,26 +13,25 @@ export interface Measured {
   readonly growths: readonly Growth[];
 }
 
-/** Chance moves an average a little, and a table that is bounded by its options may not be full in the second quarter. */
+/** Averages vary randomly, and a table that is bounded by its options may not be full yet in the second quarter. */
 const RATIO_MAX = 1.25;
 const SLACK = 12;
 const SAMPLES = 400;
-/** Keys of records that say what something is; others say which one. */
+/** Matches keys that are field names, as opposed to identifiers in a dictionary. */
 const FIELD = /^[a-zA-Z]+$/;
 
 /**
- * Law: what nodes keep does not depend on how long they have run. The size of everything in their states (values of any kind,
- * counted), and what is under way beside it (messages, timers, syncs: `pending`), is the same in the last quarter of the run as in the second,
- * but for chance. So load and faults must be the same all the time.
- *
- * @throws Error that names what grows, and how much, such as `volatile.waiting.*: 120.5 values, and 280.3 later`.
+ * Law: the size of a node's state does not depend on how long it has run. The number of values in every part of the
+ * state, and the number of `pending` events, must be about the same in the last quarter of the run as in the second.
+ * This requires a constant load and fault rate.
+ * @throws Error that names what grows and by how much, such as `volatile.waiting.*: 120.5 values, and 280.3 later`
  */
 export function assertStateStaysBounded(config: SimulationConfig): Measured {
   const measured = measureState(config);
   const { result, growths } = measured;
   if (result.ending !== 'finished') throw new Error(`${result.ending}: ${result.endingMessage}${said(result)}`);
   const growing = growths.filter(grows);
-  // What is above something that grows does so as well.
+  // The ancestors of a growing value grow too.
   const told = growing.filter(({ path }) => !growing.some((other) => other.path.startsWith(`${path}.`)));
   if (told.length > 0) {
     throw new Error(
@@ -52,7 +51,7 @@ function said({ violations }: RunResult): string {
   return violations.map(({ message }) => ` ${message}`).join('');
 }
 
-/** Runs it, and looks at all states at regular times (at the first mark, fault or operation that comes then). */
+/** Runs the configuration and samples all states at regular times, at the first mark, fault or operation after each. */
 export function measureState(config: SimulationConfig): Measured {
   const early = new Tally();
   const late = new Tally();
@@ -65,7 +64,7 @@ export function measureState(config: SimulationConfig): Measured {
       next = time + config.until / SAMPLES;
       const quarter = Math.floor((4 * time) / config.until);
       if (quarter !== 1 && quarter !== 3) return;
-      // What the plan of faults has in store waits in the same queue, and gets less.
+      // Future faults are in the same queue, and their number decreases over the run.
       const planned = strikes.filter((strike) => strike > time).length;
       (quarter === 1 ? early : late).look(simulation, simulation.pending - planned);
     },
@@ -101,7 +100,7 @@ class Tally {
     this.sums.set(path, (this.sums.get(path) ?? 0) + size);
   }
 
-  /** Counts a value and all that is in it, under its path and those of its parts. */
+  /** Counts a value and its contents, and adds each count to the corresponding path. */
   private measure(path: string, value: unknown): number {
     let size = 1;
     if (typeof value === 'string') size += Math.floor(value.length / 64);

@@ -18,7 +18,7 @@ import { assertKeepsStructuredValues, structuredValues, type StoreSetup } from '
 
 const stores = protocols.filter(({ onRequest }) => 'read' in onRequest && 'write' in onRequest);
 
-/** Differences from three nodes with default options. Logs are compacted early, so that values pass through snapshots. */
+/** Deviations from three nodes with default options. Logs are compacted early so that values pass through snapshots. */
 const SETUPS: Readonly<Record<string, Partial<StoreSetup>>> = {
   raft: { options: { snapshotAfter: 3 } },
   'multi-paxos': { options: { snapshotAfter: 3 } },
@@ -33,11 +33,11 @@ function setupOf({ name, onRequest }: AnyProtocol): StoreSetup {
 }
 
 describe('lists and maps as values', () => {
-  it.each(stores.map((store) => [store.name, store] as const))('are kept by %s', (_, store) => {
+  it.each(stores.map((store) => [store.name, store] as const))('are preserved by %s', (_, store) => {
     assertKeepsStructuredValues(store, setupOf(store));
   });
 
-  it('are missed in a store that flattens them', () => {
+  it('are detected as lost in a store that flattens them', () => {
     const abd = protocolNamed('abd');
     const flattening = overridesNode((node) => ({
       reply: (ref, result: unknown) => node.reply(ref, (Array.isArray(result) ? result.flat() : result) as never),
@@ -82,7 +82,7 @@ describe('lists and maps as values', () => {
     expect(violation?.message).toMatch(/^\{"id":\[0\]\} was chosen .* \{"id":\[1\]\} is chosen/);
   });
 
-  it('do not include null for Paxos, which refuses it', () => {
+  it('do not include null for Paxos, which rejects it', () => {
     const script = [{ at: '10ms', client: 'c1', request: 'propose', args: { value: null } }];
     const scenario = defineScenario({
       protocol: protocolNamed('paxos'),
@@ -127,7 +127,7 @@ describe('lists and maps as values', () => {
     },
   );
 
-  it('are copied in depth', () => {
+  it('are copied deeply', () => {
     const original = { list: [[1]], map: new Map([['a', [2]]]), set: new Set([3]) };
     const copy = copyValue(original);
     expect(copy).toEqual(original);

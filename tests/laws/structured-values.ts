@@ -2,7 +2,9 @@ import { ms, plainEquals, type AnyProtocol, type Plain } from '../../engine/inde
 import { defineScenario, runScenario, type Scenario } from '../../scenarios/index.js';
 import { shown } from './describe.js';
 
-/** The requests that a store serves, and the options under which it keeps acknowledged writes and reads the latest one. */
+/**
+ * The requests that a store serves, and the options under which it keeps acknowledged writes and reads the latest one.
+ */
 export interface StoreSetup {
   readonly nodes: number;
   readonly options: Readonly<Record<string, Plain>>;
@@ -26,10 +28,10 @@ const STEP_MS = 200;
 const START_MS = 1_000;
 
 /**
- * Law: a store treats lists and maps as values. It returns them unchanged, also after every node has restarted from a slow
- * disk; compare-and-set compares them by content; no invariant objects; and both execution modes give the same run.
- *
- * @throws Error that names the first violation or wrong answer.
+ * Law: a store treats lists and maps as values. It returns them unchanged, even after every node has restarted from a
+ * slow disk, and compare-and-set compares them by content. No invariant is violated, and both execution modes give the
+ * same run.
+ * @throws Error that names the first violation or wrong answer
  */
 export function assertKeepsStructuredValues(protocol: AnyProtocol, setup: StoreSetup): void {
   const keys = structuredValues().map((_, i) => `k${i}`);
@@ -70,7 +72,7 @@ function compareAndSets(): Step[] {
   ];
 }
 
-/** Nodes restart one at a time, since a store without disks survives no more. */
+/** Nodes restart one at a time, because a store without disks cannot survive more. */
 function scenarioOf(
   protocol: AnyProtocol,
   { nodes, options }: StoreSetup,

@@ -1,7 +1,7 @@
 import { Simulation, type SimulationConfig } from '../../engine/index.js';
 import { shown } from './describe.js';
 
-/** Everything that can be seen of a run at the place where it stands. */
+/** Serializes everything that can be observed of a run at its current position. */
 export function look(simulation: Simulation): string {
   const { digest, events, now, ending, history, violations, world } = simulation;
   const nodes = world.nodes.map(({ id, up, members, durable, synced, volatile }) => {
@@ -26,7 +26,7 @@ export function look(simulation: Simulation): string {
   });
 }
 
-/** Numbers from 0 to `below`, the same ones each time. */
+/** Returns a deterministic sequence of numbers from 0 to `below`. */
 export function places(below: number, count: number): number[] {
   let seed = 12_345;
   return Array.from({ length: count }, () => {
@@ -36,10 +36,9 @@ export function places(below: number, count: number): number[] {
 }
 
 /**
- * Law: a live run is the run. Looking at it changes nothing; wherever it goes back to, everything is as it was there the first time; and
- * from there it comes to the same end.
- *
- * @throws Error that names the place.
+ * Law: a live run behaves like a normal one. Inspecting it changes nothing, rewinding restores exactly the earlier
+ * state, and continuing from there gives the same result.
+ * @throws Error that names the position
  */
 export function assertTravelsInTime(config: SimulationConfig, visits = 12): void {
   const usual = new Simulation(config).run();
@@ -53,12 +52,12 @@ export function assertTravelsInTime(config: SimulationConfig, visits = 12): void
   const expectSame = (what: string, came: string, expected: string): void => {
     if (came !== expected) throw new Error(`${what}: ${difference(came, expected)}`);
   };
-  expectSame('the end of a run that was looked at', live.run().digest, usual.digest);
+  expectSame('the end of a run that was inspected', live.run().digest, usual.digest);
   for (const target of targets) {
     live.goTo({ event: target });
     expectSame(`event ${target}, seen again`, look(live), first.get(target)!);
   }
-  expectSame('the end of a run that went back', live.run().digest, usual.digest);
+  expectSame('the end of a run that was rewound', live.run().digest, usual.digest);
 }
 
 function difference(came: string, expected: string): string {

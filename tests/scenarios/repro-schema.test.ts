@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { reproSchema } from '../../scenarios/schema/repro-schema.js';
 
-const schema = { title: 'A repro of splitbrain', ...z.toJSONSchema(reproSchema, { io: 'input' }) };
+const schema = { title: 'A splitbrain repro', ...z.toJSONSchema(reproSchema, { io: 'input' }) };
 
-it('the JSON Schema of repros is the one in docs/schema (-u writes it)', async () => {
+it('docs/schema has the current JSON Schema of repros (-u updates it)', async () => {
   await expect(`${JSON.stringify(schema, null, 2)}\n`).toMatchFileSnapshot('../../docs/schema/repro.schema.json');
 });
 
@@ -14,7 +14,7 @@ interface Field {
   readonly const?: unknown;
 }
 
-it('says of each field what it is, wherever it stands', () => {
+it('describes every field, at any depth', () => {
   const silent: string[] = [];
   const walk = (part: unknown, path: readonly string[]): void => {
     if (typeof part !== 'object' || part === null) return;

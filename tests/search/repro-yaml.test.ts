@@ -27,7 +27,7 @@ const repro: Repro = {
 };
 
 describe('a repro in YAML', () => {
-  it('is read as the same in JSON, and says what its choices mean', () => {
+  it('parses to the same repro as JSON and explains its choices', () => {
     const yaml = reproYaml(repro, '../docs/schema/repro.schema.json');
     expect(yaml).toBe(`# yaml-language-server: $schema=../docs/schema/repro.schema.json
 format: splitbrain-repro
@@ -54,7 +54,7 @@ overrides: # but for these choices, each a number in [0, 1) or dull
     expect(readRepro(reproText(repro), 'r.json')).toEqual(repro);
   });
 
-  it('keeps any text as it is', () => {
+  it('preserves any string', () => {
     const parts = fc.constantFrom(
       'a',
       '1',
@@ -87,7 +87,7 @@ overrides: # but for these choices, each a number in [0, 1) or dull
     );
   });
 
-  it('has its errors located, beside comments of either kind', () => {
+  it('reports error locations correctly with either kind of comment', () => {
     const wrong = reproYaml(repro).replace('do: crash', 'do: crsh');
     expect(() => readRepro(wrong, 'r.yaml')).toThrow(/^r\.yaml:13:20: plan\.faults\.0\.do: .* found "crsh"/);
     const json = reproText(repro).replace('"seed": "7"', '// the 7th "seed"\n  "seed": 7');

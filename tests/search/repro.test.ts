@@ -25,36 +25,32 @@ function problem(content: string): string {
 }
 
 describe('a repro', () => {
-  it('is read with times as a scenario writes them', () => {
+  it('accepts times in scenario syntax', () => {
     const { faults, network } = readRepro(text, 'r.json');
     expect([faults?.[0]?.at, faults?.[0]?.for]).toEqual([1_000_000, 500_000]);
     expect(network).toEqual({ loss: 0.1, latency: { constant: 5_000 } });
   });
 
   it.each([
-    ['another version', { version: 2 }, /^r\.json:3:14: version: 1 was expected, found 2$/],
-    ['a seed that is no text', { seed: 7 }, /^r\.json:5:11: seed: a text was expected, found 7$/],
+    ['an unsupported version', { version: 2 }, /^r\.json:3:14: version: 1 was expected, found 2$/],
+    ['a seed that is not a string', { seed: 7 }, /^r\.json:5:11: seed: a text was expected, found 7$/],
     ['an unknown field', { sed: '7' }, /: sed: unknown key "sed"; did you mean seed\?$/],
     [
       'an unknown fault',
       { faults: [{ do: 'crsh' }] },
       /: faults\.0\.do: one of .* found "crsh"; did you mean crash\?$/,
     ],
-    [
-      'an unknown rule of the network',
-      { network: { los: 1 } },
-      /: network\.los: unknown key "los"; did you mean loss\?$/,
-    ],
-    ['a choice that is none', { overrides: { x: 1 } }, /: overrides\.x: .* found 1$/],
+    ['an unknown network field', { network: { los: 1 } }, /: network\.los: unknown key "los"; did you mean loss\?$/],
+    ['a choice out of range', { overrides: { x: 1 } }, /: overrides\.x: .* found 1$/],
     ['overrides that are a list', { overrides: [1] }, /: overrides: a mapping was expected, found \[1\]$/],
-    ['settings that are no texts', { settings: { nodes: 7 } }, /: settings\.nodes: a text was expected, found 7$/],
-    ['another format', { format: 'x' }, /^r\.json:1:1: this is no repro/],
-    ['what nobody wrote', { seed: 'x'.repeat(1e7) }, /^r\.json:1:1: the file has \d+ characters \(at most 10000000/],
-  ])('refuses %s, with its place', (_, change, message) => {
+    ['settings that are not strings', { settings: { nodes: 7 } }, /: settings\.nodes: a text was expected, found 7$/],
+    ['an unknown format', { format: 'x' }, /^r\.json:1:1: this is no repro/],
+    ['an oversized file', { seed: 'x'.repeat(1e7) }, /^r\.json:1:1: the file has \d+ characters \(at most 10000000/],
+  ])('rejects %s and reports its location', (_, change, message) => {
     expect(problem(JSON.stringify({ ...whole, ...change }, null, 2))).toMatch(message);
   });
 
-  it('never fails but with a place, whatever was done to it', () => {
+  it('reports a location for any corruption of the file', () => {
     const edits = fc.record({
       at: fc.nat(text.length),
       cut: fc.nat(30),

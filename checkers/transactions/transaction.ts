@@ -175,7 +175,7 @@ class TransactionReader implements EndVisitor {
     if (asked.length !== done.length) {
       this.problem(
         at,
-        `the completion has ${done.length} steps, but the invocation has ${asked.length}`,
+        `the completion has ${done.length} step${done.length === 1 ? '' : 's'}, but the invocation has ${asked.length}`,
         'the same steps in the same order',
       );
       return;

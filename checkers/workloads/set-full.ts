@@ -95,8 +95,9 @@ function judgeElement(element: Element, linearizable: boolean, findings: Workloa
     findings.add('lost', [add.id, missed.id], () => {
       const { by } = known as Known;
       const surely = by === add ? 'was acknowledged' : `was seen by read ${by.id}`;
-      const last = present === undefined ? 'and never seen afterwards' : `and last seen by read ${present.id}`;
-      return `${named(add)} ${surely} ${last}; it is missing from read ${missed.id}`;
+      const last =
+        present === undefined ? ' but never read' : present === by ? '' : ` and last seen by read ${present.id}`;
+      return `${named(add)} ${surely}${last}; it is missing from read ${missed.id}`;
     });
   } else if (known !== undefined) tally.neverRead++;
 }

@@ -3,7 +3,10 @@ import { chance } from './random-history.js';
 
 export const NODES: readonly string[] = ['a', 'b', 'c'];
 
-/** What a few nodes may do. `care`: how often one delivers what it should next, and not anything. */
+/**
+ * Generates a random broadcast trace for a few nodes. `care` is the probability that a node delivers the correct next
+ * message rather than an arbitrary one.
+ */
 export function randomBroadcasts(seed: number, care = 0): BroadcastEvent[] {
   const random = chance(seed);
   const below = (n: number): number => Math.floor(random() * n);
@@ -25,7 +28,7 @@ export function randomBroadcasts(seed: number, care = 0): BroadcastEvent[] {
   });
 }
 
-/** Hadzilacos and Toueg's sentences, one after the other, over all pairs. */
+/** Evaluates Hadzilacos and Toueg's definitions directly, over all pairs of messages. */
 export function keptByDefinition(events: readonly BroadcastEvent[], property: BroadcastProperty): boolean {
   const firstAt = (type: string, message: string, node?: string): number =>
     events.findIndex((e) => e.type === type && e.message === message && (node === undefined || e.node === node));
@@ -35,7 +38,7 @@ export function keptByDefinition(events: readonly BroadcastEvent[], property: Br
   const correct = NODES.filter(isCorrect);
   const among = property.startsWith('uniform') ? NODES : correct;
   const sender = (message: string): string | undefined => events[firstAt('broadcast', message)]?.node;
-  // m → m': its sender had broadcast or delivered m before, or so in several steps.
+  // m → m' if the sender of m' had broadcast or delivered m before, or by transitivity.
   const direct = (m: string, n: string): boolean => {
     const at = firstAt('broadcast', n);
     return at !== -1 && m !== n && events.some((e, i) => i < at && e.node === sender(n) && e.message === m);

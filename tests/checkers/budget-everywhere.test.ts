@@ -34,11 +34,11 @@ interface Answer {
 interface Checked {
   readonly name: string;
   readonly check: (budget: Partial<Budget>) => Answer;
-  /** What of it is looked at before there is anything to be counted, or may be over when the limit is noticed. */
+  /** The steps by which the check may exceed its limit, through uncounted setup or by noticing the limit late. */
   readonly slackSteps: number;
-  /** Does reading alone refute it? */
+  /** True if the violation is found while the history is read. */
   readonly bySight?: boolean;
-  /** Is nothing built for it but lists of what was read? */
+  /** True if the check builds nothing beyond lists of the events read. */
   readonly byLists?: boolean;
 }
 
@@ -66,7 +66,7 @@ const levels = (['atomic', 'replicas'] as const).flatMap((store) => {
   });
 });
 
-/** Of `kvText`, whose keys are empty at first. */
+/** Uses `kvText`, whose keys start empty. */
 const texts = (shaped: HistoryShape): HistoryEvent[] =>
   randomHistory(shaped, 3).map((event) =>
     event.type === 'ok' && event.f === 'read' ? { ...event, value: event.value ?? '' } : event,
@@ -78,7 +78,7 @@ const asTexts = (wrong: boolean): HistoryEvent[] =>
 const anyModel = [false, true].map((wrong): Checked => {
   const history = asTexts(wrong);
   const check = (budget: Partial<Budget>): Answer => consistency(history, kvText, { levels: ['sequential'], budget });
-  return { name: `sequential, of texts, ${wrong ? 'wrong' : 'right'}`, check, slackSteps: 200 };
+  return { name: `sequential on strings, ${wrong ? 'invalid' : 'valid'}`, check, slackSteps: 200 };
 });
 
 const shape = { seed: 3, processes: 4, transactions: 16, keys: 3, stepsMax: 3 } as const;
@@ -106,7 +106,7 @@ const isolation = (['list-append', 'rw-register'] as const).flatMap((kind) =>
 const traces = properties.map((one): Checked => ({ ...one, slackSteps: 10 }));
 
 const GROWING = [0, 1, 30, 200, 1_000, 8_000, 100_000, 16_777_216];
-// Small tables are made whole before they are counted.
+// Small tables are built in full before they are charged to the budget.
 const SLACK_BYTES = 24_000;
 
 describe.each([...objects, ...levels, ...anyModel, ...isolation, ...traces])(
@@ -114,7 +114,7 @@ describe.each([...objects, ...levels, ...anyModel, ...isolation, ...traces])(
   ({ check, slackSteps, bySight = false, byLists = bySight }) => {
     const whole = check({});
 
-    test('few steps leave it undecided, more never change the answer, and enough reach it', () => {
+    test('is undecided with few steps, and keeps the same verdict once it has enough', () => {
       for (const steps of GROWING) {
         const found = check({ steps });
         expect([whole.verdict, 'undecided']).toContain(found.verdict);
@@ -124,7 +124,7 @@ describe.each([...objects, ...levels, ...anyModel, ...isolation, ...traces])(
       expect(check({ steps: GROWING.at(-1) as number })).toEqual(whole);
     });
 
-    test('so it is with memory', () => {
+    test('is undecided with little memory, and keeps the same verdict once it has enough', () => {
       for (const memoryBytes of GROWING) {
         const found = check({ memoryBytes });
         expect([whole.verdict, 'undecided']).toContain(found.verdict);
@@ -136,29 +136,29 @@ describe.each([...objects, ...levels, ...anyModel, ...isolation, ...traces])(
   },
 );
 
-test('the checks above answer both ways', () => {
+test('the checks above include both ok and violation', () => {
   for (const all of [objects, levels, anyModel, isolation, traces]) {
     const verdicts = new Set(all.map(({ check }) => check({}).verdict));
     expect(verdicts.has('ok') && verdicts.has('violation')).toBe(true);
   }
 });
 
-test('a property of traces is kept or broken as planned, and where its budget ends it says so', () => {
+test('each trace property gets the expected verdict, and reports when its budget runs out', () => {
   for (const { name, check } of properties) {
     expect([name, check({}).verdict]).toEqual([name, name.endsWith('kept') ? 'ok' : 'violation']);
     const found = check({ steps: 20 });
     expect(found).toMatchObject({ verdict: 'undecided', exhausted: 'steps', events: [] });
-    expect(found.says).toMatch(/^the budget of steps ended after \d+ steps and 0\.0 MB$/);
+    expect(found.says).toMatch(/^the step budget ran out after \d+ steps and 0\.0 MB$/);
   }
-  // Also where it is the last event that finds no room.
+  // The budget may also run out on the very last event.
   const last = leaderUniqueness([{ node: 'a', term: 1 }], { budget: { memoryBytes: 0 } });
   expect(last).toMatchObject({ verdict: 'undecided', exhausted: 'memory' });
 });
 
-describe('what was spent, and how far it got', () => {
+describe('reported resource use and progress', () => {
   const hard = weakHistory({ operations: 60, processes: 6, keys: 3, store: 'atomic' }, 1);
 
-  test('a level is judged alike alone and among others', () => {
+  test('a level gets the same verdict alone as together with others', () => {
     for (const steps of [100, 1_000, 10_000]) {
       const all = consistency(hard, kv, { budget: { steps } });
       for (const one of all.levels) {
@@ -169,19 +169,19 @@ describe('what was spent, and how far it got', () => {
     }
   });
 
-  test('the view of each client is counted, for each of its rounds', () => {
+  test("every saturation round of every client's view is charged", () => {
     const processes = 3;
     const history = weakHistory({ operations: 30, processes, keys: 2, store: 'atomic', lastReads: 1 }, 7);
     for (const level of ['pram', 'causal'] as const) {
       const { verdict, steps } = consistency(history, kv, { levels: [level] });
       expect([level, verdict]).toEqual([level, 'ok']);
       expect(steps).toBeGreaterThan(processes * 2 * 30);
-      // Beside it, weak causal looks at the whole once.
+      // By comparison, weak-causal makes a single pass over the history.
       expect(steps).toBeGreaterThan(2 * consistency(history, kv, { levels: ['weak-causal'] }).steps);
     }
   });
 
-  test('one key that has no order settles it, where the whole would be searched for ever', () => {
+  test('one key without a valid order decides a history that is too hard to search whole', () => {
     const events: HistoryEvent[] = [];
     const add = (process: number, f: string, key: string, input: Value, output: Value): void => {
       const at = events.length;
@@ -196,18 +196,18 @@ describe('what was spent, and how far it got', () => {
     expect(level?.evidence?.operations).toHaveLength(2);
   });
 
-  test('what is linearizable is sequential, and soon known to be', () => {
+  test('a linearizable history is quickly found to be sequential', () => {
     const shaped = { operations: 200, processes: 8, names: ['read', 'append'], values: 0, keys: 4 } as const;
     const budget = { steps: 100_000 };
     expect(consistency(texts(shaped), kvText, { levels: ['sequential'], budget }).verdict).toBe('ok');
   });
 
-  test('the clocks of many sessions count', () => {
+  test('vector clocks for many sessions are charged to the budget', () => {
     const history = simulate({ ...shape, processes: 200, transactions: 200, kind: 'rw-register', mode: 'serial' });
     expect(weakIsolation(history, 'causal').memoryBytes).toBeGreaterThan(100_000);
   });
 
-  test('a search for an order tells the longest that it found, and what each client waits for', () => {
+  test("an undecided search reports its longest order and each client's next operation", () => {
     const history = asTexts(true);
     const result = consistency(history, kvText, { levels: ['sequential'], budget: { steps: 400 } });
     const [level] = result.levels;
@@ -215,20 +215,20 @@ describe('what was spent, and how far it got', () => {
     expect(level?.longest?.operations).toBeGreaterThan(0);
     expect(level?.longest?.waiting.every((id) => history[id]?.type === 'invoke')).toBe(true);
     expect(formatConsistency(result)).toMatch(
-      /^\? sequential undecided: the budget of steps ended after \d+ steps and 0\.0 MB; the longest order found has \d+ of 40/,
+      /^\? sequential undecided: the step budget ran out after \d+ steps and 0\.0 MB; the longest order found has \d+ of 40/,
     );
   });
 
-  test('transactions have no beginning that was fine: what was looked at, and which levels were settled', () => {
+  test('an undecided transaction check reports the graph size and the decided levels', () => {
     const history = simulate({ ...shape, kind: 'list-append', mode: 'serial' });
     const result = transactions(history, { budget: { memoryBytes: 2_000 } });
     expect(result).toMatchObject({ verdict: 'undecided', exhausted: 'memory', graph: { complete: false } });
     expect(formatTransactions(result)).toContain(
-      `in the graph: 16 transactions and ${result.graph.edges} edges; others found no room\n  open: `,
+      `dependency graph: 16 transactions and ${result.graph.edges} edges; more edges did not fit in the memory budget\n  undecided: `,
     );
   });
 
-  test('the search has no table before there is room for it', () => {
+  test('the search allocates no table that exceeds the memory budget', () => {
     const history = randomHistory({ operations: 2_000, processes: 5, names: ['read', 'write', 'cas'], values: 3 }, 1);
     for (const memoryBytes of [1_000, 100_000]) {
       const result = linearizable(history, kv, { budget: { memoryBytes } });
@@ -237,7 +237,7 @@ describe('what was spent, and how far it got', () => {
     }
   });
 
-  test('an explanation is as large as the budget leaves it, and sound', () => {
+  test('evidence is minimized as far as the budget allows, and stays sound', () => {
     const world = worlds['queue, unique values']!;
     const history = crowdHistory(world, { operations: 300, clients: 4, lieAt: 200 }, 1);
     const sizes = [300, 700, 50_000].map((steps) => {

@@ -21,11 +21,11 @@ import {
 } from '../../checkers/index.js';
 import { NODES } from './broadcast-oracle.js';
 
-/** A property of traces, of one that keeps it and of one that breaks it. */
+/** A trace property, checked on one trace that satisfies it and one that violates it. */
 export interface CheckedProperty {
   readonly name: string;
   readonly check: (budget: Partial<Budget>) => PropertyVerdict;
-  /** Does it remember nothing? */
+  /** True if the check uses constant memory. */
   readonly byLists: boolean;
 }
 
@@ -83,7 +83,7 @@ const judges: readonly (readonly [name: string, judge: Judge, byLists?: boolean]
       broadcastProperties(right ? inOrder : torn, NODES, { ...options, properties: [property], complete: true })[0]!,
   ]),
   ...[0, 1, 2].map((which): [string, Judge] => [
-    `how often, ${which}`,
+    `delivery counts, ${which}`,
     (right, options) =>
       deliveryCounts(deliveries(right ? 1 : which === 1 ? 0 : 2), { ...options, complete: true })[which]!,
   ]),
@@ -149,7 +149,7 @@ const judges: readonly (readonly [name: string, judge: Judge, byLists?: boolean]
 
 export const properties: readonly CheckedProperty[] = judges.flatMap(([name, judge, byLists = false]) =>
   [true, false].map((right) => ({
-    name: `${name}, ${right ? 'kept' : 'broken'}`,
+    name: `${name}, ${right ? 'satisfied' : 'violated'}`,
     check: (budget: Partial<Budget>) => judge(right, { budget }),
     byLists,
   })),

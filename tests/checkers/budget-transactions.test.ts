@@ -5,7 +5,7 @@ import { simulate } from './transactions-stores.js';
 const GROWING = Array.from({ length: 45 }, (_, i) => Math.round(10 * 1.25 ** i));
 
 test.each(['list-append', 'rw-register'] as const)(
-  '%s: what a budget finds out of a level, a larger one does, and the same',
+  '%s: a larger budget reaches every verdict that a smaller one does',
   (kind) => {
     const settled = { ok: 0, violation: 0, undecided: 0 };
     for (const mode of ['serial', 'careless', 'snapshots'] as const) {

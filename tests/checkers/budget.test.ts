@@ -9,25 +9,25 @@ import { worlds } from './worlds.js';
 
 const SHAPE: HistoryShape = { operations: 2_000, processes: 10, names: ['read', 'write', 'cas'], values: 5 };
 
-describe('undecided rather than endless', () => {
+describe('budgets bound the search', () => {
   const history = randomHistory(SHAPE, 1);
 
-  test('when the steps are used up', () => {
+  test('is undecided when the steps run out', () => {
     const result = linearizable(history, casRegister, { budget: { steps: 500 } });
     expect(result.verdict).toBe('undecided');
     expect(result.exhausted).toBe('steps');
     expect(result.steps).toBeLessThan(700);
     expect(result.keys[0]?.returnedBefore).toBeGreaterThan(0);
-    expect(formatVerdict(result)).toContain('undecided: the budget of steps ended');
+    expect(formatVerdict(result)).toContain('undecided: the step budget ran out');
   });
 
-  test('when the memory is used up', () => {
+  test('is undecided when the memory runs out', () => {
     const result = linearizable(history, casRegister, { budget: { memoryBytes: 100_000 } });
     expect(result.verdict).toBe('undecided');
     expect(result.exhausted).toBe('memory');
   });
 
-  test('when the tables of a monitor, and then the search, find no room', () => {
+  test('is undecided when neither the monitor nor the search fits in memory', () => {
     const items = crowdHistory(worlds['queue, unique values']!, { operations: 400, clients: 8 }, 1);
     const tableBytes = 400 * MONITOR_BYTES_PER_OPERATION;
     const roomy = linearizable(items, queue, { budget: { memoryBytes: tableBytes } });
@@ -41,7 +41,7 @@ describe('undecided rather than endless', () => {
     expect(tight.keys[0]?.frontier).toBeDefined();
   });
 
-  test('registers at a glance are for who has room for their columns', () => {
+  test('the register fast path is only used if its arrays fit in memory', () => {
     const unique = randomHistory({ operations: 300, processes: 4, names: ['read', 'write'], values: 0 }, 1);
     const columnsBytes = unique.length * ZONES_BYTES_PER_EVENT;
     const spent = (memoryBytes: number): number =>
@@ -51,7 +51,7 @@ describe('undecided rather than endless', () => {
     expect(spent(columnsBytes - 1)).toBeLessThan(columnsBytes);
   });
 
-  test('when the caller says so, who is asked every few thousand steps', () => {
+  test('polls shouldStop every few thousand steps and stops when it returns true', () => {
     let asked = 0;
     const result = linearizable(randomHistory({ ...SHAPE, operations: 5_000 }, 2), casRegister, {
       shouldStop: () => ++asked > 3,
@@ -66,7 +66,7 @@ describe('undecided rather than endless', () => {
     expect(linearizable(history, casRegister, { budget: { steps: 5_000 } })).toEqual(once);
   });
 
-  test('a hard key does not hide the violation of an easy one', () => {
+  test('a hard key does not hide a violation in an easy one', () => {
     const hard = randomHistory(SHAPE, 3).map((event) => ({ ...event, key: 'hard' }));
     const start = hard.length;
     const easy = [
@@ -78,7 +78,7 @@ describe('undecided rather than endless', () => {
     expect(result.keys.map((key) => key.verdict)).toEqual(['undecided', 'violation']);
   });
 
-  test('a key that runs out of memory does not keep others from being decided', () => {
+  test('a key that runs out of memory does not prevent deciding the others', () => {
     const hard = randomHistory(SHAPE, 3).map((event) => ({ ...event, key: 'hard' }));
     const easy = [
       { index: hard.length, time: 0, type: 'invoke', process: 9_000, f: 'read', key: 'easy', value: null } as const,
@@ -89,7 +89,7 @@ describe('undecided rather than endless', () => {
     expect(result.verdict).toBe('undecided');
   });
 
-  test('many lost answers that nobody noticed cost nothing', () => {
+  test('unobserved indeterminate writes add no search cost', () => {
     const lost = Array.from({ length: 400 }, (_, i) => ({
       index: i,
       time: i,
@@ -105,7 +105,7 @@ describe('undecided rather than endless', () => {
     expect(result.steps).toBeLessThan(10_000);
   });
 
-  test('many alike that never returned are as good as a number', () => {
+  test('identical indeterminate operations are only counted, not permuted', () => {
     const lost = Array.from({ length: 200 }, (_, i) => ({
       index: i,
       time: i,

@@ -41,7 +41,7 @@ function altered(
   return { ...result, keys: result.keys.map((key) => ({ ...key, ...change(key) })) };
 }
 
-describe('a certificate that does not prove its verdict is refused', () => {
+describe('a certificate that does not prove its verdict is rejected', () => {
   const sound = randomHistory({ operations: 60, processes: 4, names: ['read', 'write'], values: 0 }, 1);
   const ok = linearizable(sound, register, { evidence: true });
   const order = ok.keys[0]?.linearisation ?? [];
@@ -52,13 +52,13 @@ describe('a certificate that does not prove its verdict is refused', () => {
     return history.findLastIndex((event) => event.type === 'ok' && event.f === 'read');
   }
 
-  test('the untouched ones are accepted', () => {
+  test('unmodified certificates are accepted', () => {
     expect(ok.verdict).toBe('ok');
     expect(certificateFault(sound, register, ok)).toBeUndefined();
     expect(violation.verdict).toBe('violation');
     expect(certificateFault(stale, register, violation)).toBeUndefined();
   });
-  test('an order that lacks an operation, has one twice, or goes against time', () => {
+  test('an order that omits an operation, repeats one or contradicts real time', () => {
     const fault = (linearisation: number[]): string | undefined =>
       certificateFault(
         sound,
@@ -66,12 +66,12 @@ describe('a certificate that does not prove its verdict is refused', () => {
         altered(ok, () => ({ linearisation })),
       );
     expect(fault(order.slice(0, -1))).toContain('is not in the order');
-    expect(fault([...order, order[0] as number])).toContain('there twice');
-    expect(fault([...order].reverse())).toMatch(/had returned before|does not fit/);
-    expect(fault([...order.slice(1), order[0] as number])).toMatch(/had returned before|does not fit/);
+    expect(fault([...order, order[0] as number])).toContain('appears twice');
+    expect(fault([...order].reverse())).toMatch(/returned before an earlier one|is not legal/);
+    expect(fault([...order.slice(1), order[0] as number])).toMatch(/returned before an earlier one|is not legal/);
   });
   test('an order that the model does not allow', () => {
-    expect(certificateFault(stale, register, ok)).toContain('does not fit there');
+    expect(certificateFault(stale, register, ok)).toContain('is not legal at its position');
   });
 
   const faultOfPart = (change: (evidence: Evidence) => Partial<Evidence>): string | undefined =>
@@ -81,39 +81,41 @@ describe('a certificate that does not prove its verdict is refused', () => {
       altered(violation, ({ evidence }) => ({ evidence: { ...evidence!, ...change(evidence!) } })),
     );
 
-  test('a part that leaves out what may be the reason', () => {
+  test('a counterexample that omits a needed operation', () => {
     expect(faultOfPart(({ part }) => ({ part: part.filter(({ f }) => f === 'read') }))).toContain(
-      'may not be left out',
+      'omitted although it is needed',
     );
   });
-  test('a part that has an operation twice, or one that is not of the history', () => {
-    expect(faultOfPart(({ part }) => ({ part: [...part, part[0]!] }))).toContain('not as it was');
-    expect(faultOfPart(({ part }) => ({ part: [...part, { ...part[0]!, id: 100_000 }] }))).toContain('not as it was');
-    expect(faultOfPart(({ part }) => ({ free: [part[0]!] }))).toContain('not as it was');
+  test('a counterexample with a duplicate or unknown operation', () => {
+    expect(faultOfPart(({ part }) => ({ part: [...part, part[0]!] }))).toContain('was altered');
+    expect(faultOfPart(({ part }) => ({ part: [...part, { ...part[0]!, id: 100_000 }] }))).toContain('was altered');
+    expect(faultOfPart(({ part }) => ({ free: [part[0]!] }))).toContain('was altered');
   });
-  test('a part that shows another answer, input or call than the history', () => {
+  test('a counterexample whose output, input or invocation differs from the history', () => {
     for (const wrong of [{ output: 77 }, { input: 77 }, { f: 'write' }, { call: 0 }])
       expect(
         faultOfPart(({ part }) => ({ part: part.map((one) => (one.f === 'read' ? { ...one, ...wrong } : one)) })),
-      ).toContain('not as it was');
+      ).toContain('was altered');
   });
-  test('a part of which the answers that matter are taken back', () => {
-    expect(faultOfPart(({ part }) => ({ part: [], free: part }))).toBe('the part is linearizable');
+  test('a counterexample whose essential responses are erased', () => {
+    expect(faultOfPart(({ part }) => ({ part: [], free: part }))).toBe('the counterexample is linearizable');
     expect(faultOfPart(({ part }) => ({ part: part.slice(1), free: part.slice(0, 1) }))).toBe(
-      'the part is linearizable',
+      'the counterexample is linearizable',
     );
   });
-  test('a part that is linearizable up to its cut', () => {
-    expect(faultOfPart(() => ({ cut: 0 }))).toBe('the part is linearizable');
-    expect(faultOfPart(({ cut }) => ({ cut: cut - 1 }))).toBe('the part is linearizable');
+  test('a counterexample that is linearizable up to its cut', () => {
+    expect(faultOfPart(() => ({ cut: 0 }))).toBe('the counterexample is linearizable');
+    expect(faultOfPart(({ cut }) => ({ cut: cut - 1 }))).toBe('the counterexample is linearizable');
   });
-  test('a part that is linearizable', () => {
+  test('a counterexample that is linearizable', () => {
     const evidence = violation.keys[0]?.evidence;
     if (evidence === undefined) throw new Error('no evidence');
     const claimed: LinearizabilityResult = { ...violation };
-    expect(certificateFault(sound, register, claimed)).toMatch(/the part is linearizable|may not be left out/);
+    expect(certificateFault(sound, register, claimed)).toMatch(
+      /the counterexample is linearizable|omitted although it is needed/,
+    );
   });
-  test('a part of which there are too many orders to go through', () => {
+  test('a counterexample with too many orders to enumerate', () => {
     const adds = Array.from({ length: 10 }, (_, at): HistoryEvent[] => [
       event(at, 'invoke', at, 'add', 2 ** at),
       event(10 + at, 'ok', at, 'add', 2 ** at),
@@ -122,16 +124,16 @@ describe('a certificate that does not prove its verdict is refused', () => {
     const history = [...adds.map(([call]) => call!), ...adds.map(([, ended]) => ended!), ...read];
     const all = operationsOf(history);
     const evidence = { part: all, free: [], cut: 21 };
-    expect(partFault(counter, all, { evidence }, 100)).toBe('the part is too large');
+    expect(partFault(counter, all, { evidence }, 100)).toBe('the counterexample is too large');
     expect(partFault(counter, all, { evidence }, 1_000)).toBeUndefined();
   });
   test('an undecided verdict, or one without evidence', () => {
     const open = linearizable(sound, register, { budget: { steps: 10 } });
     expect(certificateFault(sound, register, open)).toBeDefined();
     expect(certificateFault(stale, register, linearizable(stale, register))).toContain('no certificate');
-    expect(certificateFault(sound, casRegister, { ...ok, keys: [] })).toBe('not a verdict on every key');
+    expect(certificateFault(sound, casRegister, { ...ok, keys: [] })).toBe('the result does not cover every key');
   });
-  test('a verdict on another key, or not on every key', () => {
+  test('a result for the wrong key, or for only some keys', () => {
     const keys = ['a', 'b'].flatMap((key, i) => [
       event(4 * i, 'invoke', i, 'write', 1, key),
       event(4 * i + 1, 'ok', i, 'write', 1, key),
@@ -143,16 +145,16 @@ describe('a certificate that does not prove its verdict is refused', () => {
     const [a, b] = [both.keys[0]!, both.keys[1]!];
     const fault = (...claimed: KeyVerdict[]): string | undefined =>
       certificateFault(keys, kv, { ...both, keys: claimed });
-    expect(fault(a)).toBe('not a verdict on every key');
-    expect(fault(a, { ...b, verdict: 'undecided' })).toBe('not a verdict on every key');
-    expect(fault({ ...a, key: 'b' }, b)).toBe('not a verdict on every key');
-    expect(fault(a, { ...b, linearisation: a.linearisation! })).toContain('is not there');
+    expect(fault(a)).toBe('the result does not cover every key');
+    expect(fault(a, { ...b, verdict: 'undecided' })).toBe('the result does not cover every key');
+    expect(fault({ ...a, key: 'b' }, b)).toBe('the result does not cover every key');
+    expect(fault(a, { ...b, linearisation: a.linearisation! })).toContain('is unknown');
     expect(fault(a, { key: 'b', verdict: 'ok', operations: 2 })).toContain('is not in the order');
   });
 });
 
-describe('evidence that proves nothing is not shown', () => {
-  // Shows less than it should.
+describe('invalid evidence is never reported', () => {
+  // A faulty monitor whose counterexamples are incomplete.
   const careless: Monitor = {
     name: 'careless',
     judge(model, operations, cut) {
@@ -164,8 +166,8 @@ describe('evidence that proves nothing is not shown', () => {
 
   test.each([
     ['the monitor', lease],
-    ['a careless one', defineModel({ ...lease, monitors: [careless] })],
-  ])('of a lease, by %s: a write that somebody must have read, without the read', (_by, model) => {
+    ['a faulty monitor', defineModel({ ...lease, monitors: [careless] })],
+  ])('a lease checked by %s keeps the read that proves a write happened', (_by, model) => {
     const history = [
       event(0, 'invoke', 0, 'write', [3, 'a']),
       event(1, 'ok', 0, 'write', [3, 'a']),
@@ -180,7 +182,7 @@ describe('evidence that proves nothing is not shown', () => {
     expect(certificateFault(history, model, result)).toBeUndefined();
   });
 
-  test('of a set: a read that is wrong, without what it read', () => {
+  test('a set keeps the adds that an invalid read depends on', () => {
     const adds = Array.from({ length: 8 }, (_, i) => [
       event(2 * i, 'invoke', 0, 'add', 'a'),
       event(2 * i + 1, 'ok', 0, 'add', 'a'),
@@ -192,7 +194,7 @@ describe('evidence that proves nothing is not shown', () => {
   });
 });
 
-test('it is short enough to confirm by eye, and nothing that it stands on is a search', () => {
+test('the certificate checker is short enough to review and imports no search code', () => {
   const root = path.resolve(import.meta.dirname, '../../checkers');
   const start = path.join(root, 'linearizability/certificate.ts');
   expect(readFileSync(start, 'utf8').split('\n').length - 1).toBeLessThanOrEqual(60);

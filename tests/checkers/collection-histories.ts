@@ -7,21 +7,21 @@ export interface CollectionShape {
   readonly processes: number;
   readonly keys: number;
   /**
-   * `any`: a read shows whatever it likes of what was called by then, or now and then later. `replicas`: each process has its replica, which
-   * the updates of others reach later, those of a link in their order or not. `atomic`: one store.
+   * `any`: a read returns an arbitrary subset of the updates invoked so far, and occasionally a later one. `replicas`:
+   * each process has a replica that receives other updates late, in link order or not. `atomic`: a single store.
    */
   readonly store: 'any' | 'replicas' | 'fifo' | 'atomic';
-  /** Does a replica keep a list in one order, whatever came first? */
+  /** Whether replicas keep a list in one common order, regardless of arrival order. */
   readonly sorted?: boolean;
   readonly lost?: number;
   readonly nodes?: number;
   readonly lastReads?: number;
   readonly updates?: number;
-  /** Which part of the updates removes an element, or adds one that was added before; which part of the reads asks for one element. */
+  /** The fractions of updates that remove or re-add an element, and of reads that query a single element. */
   readonly removals?: number;
   readonly again?: number;
   readonly asks?: number;
-  /** A counter, to which these are added, and whose reads give the sum. */
+  /** If set, the object is a counter and these are the amounts added. */
   readonly amounts?: readonly number[];
 }
 
@@ -32,7 +32,7 @@ interface Update {
   readonly amount: number;
 }
 
-/** A history of a set or a list, every element added once; how right it is depends on the store. */
+/** Generates a history of a set or a list. Its consistency depends on the kind of store. */
 export function collectionHistoryOf(shape: CollectionShape, seed: number): HistoryEvent[] {
   const random = chance(seed);
   const below = (n: number): number => Math.floor(random() * n);

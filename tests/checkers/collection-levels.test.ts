@@ -64,7 +64,7 @@ describe.each(['add', 'append'] as const)('%s', (kind) => {
     ['eventual', 6_000, (history) => eventualCollectionByDefinition(history, 6_000)],
     ['strong-eventual', undefined, strongCollectionByDefinition],
   ];
-  test.each(CONVERGENCE)('%s, settled after %s µs, agrees with its definition', (level, settleUs, oracle) => {
+  test.each(CONVERGENCE)('%s with a settling time of %s µs agrees with its definition', (level, settleUs, oracle) => {
     const tally = { ok: 0, violation: 0, undecided: 0 };
     const wrong: string[] = [];
     for (const [n, shape] of CONVERGING.entries()) {
@@ -80,7 +80,7 @@ describe.each(['add', 'append'] as const)('%s', (kind) => {
     expect(Math.min(tally.ok, tally.violation, tally.undecided)).toBeGreaterThan(10);
   });
 
-  test('staleness in versions is what its definition counts', () => {
+  test('staleness in versions agrees with its definition', () => {
     const counted: number[] = [];
     for (const shape of [...SHAPES, ...CONVERGING]) {
       for (let seed = 0; seed < RUNS / 2; seed++) {
@@ -96,7 +96,7 @@ describe.each(['add', 'append'] as const)('%s', (kind) => {
   });
 });
 
-// Of elements that come and go reads do not tell everything: then `undecided` is right, and a wrong verdict is not.
+// Reads are ambiguous when elements are removed or re-added, so `undecided` is acceptable but a wrong verdict is not.
 const VAGUE: readonly Omit<CollectionShape, 'kind'>[] = [
   { operations: 6, processes: 3, keys: 1, store: 'any', again: 0.3 },
   { operations: 6, processes: 2, keys: 2, store: 'replicas', again: 0.4, lost: 0.2 },
@@ -107,7 +107,7 @@ const VAGUE: readonly Omit<CollectionShape, 'kind'>[] = [
   { operations: 6, processes: 2, keys: 1, store: 'any', asks: 0.4, removals: 0.2 },
 ];
 
-test.each(LEVELS)('%s of sets whose elements are added again, removed and asked for is never wrong', (level) => {
+test.each(LEVELS)('%s is never wrong for sets with re-adds, removes and membership queries', (level) => {
   const tally = { ok: 0, violation: 0, undecided: 0 };
   const wrong: string[] = [];
   for (const [n, shape] of VAGUE.entries()) {

@@ -6,21 +6,21 @@ export interface WeakShape {
   readonly processes: number;
   readonly keys: number;
   /**
-   * `any`: a read returns any value of its key that was called by then, or now and then a later one. `replicas`: each process has its
-   * replica, writes reach the others later, each link in order or not. `atomic`: one store.
+   * `any`: a read returns any value of its key invoked so far, and occasionally a later one. `replicas`: each process
+   * has a replica that receives other writes late, in link order or not. `atomic`: a single store.
    */
   readonly store: 'any' | 'replicas' | 'fifo' | 'atomic';
-  /** Probability that a write is never answered. */
+  /** The probability that a write is indeterminate. */
   readonly lost?: number;
-  /** Each read is answered by one of so many nodes; none is named without. */
+  /** The number of nodes that serve reads. If omitted, events name no node. */
   readonly nodes?: number;
-  /** At the end, each client reads every key, so many times. */
+  /** The number of times each client reads every key at the end. */
   readonly lastReads?: number;
-  /** Which part of the operations are writes. */
+  /** The fraction of operations that are writes. */
   readonly writes?: number;
 }
 
-/** A history of reads and writes, every value of a key written once; how right it is depends on the store. */
+/** Generates a history of reads and unique writes. Its consistency depends on the kind of store. */
 export function weakHistory(shape: WeakShape, seed: number): HistoryEvent[] {
   const random = chance(seed);
   const below = (n: number): number => Math.floor(random() * n);

@@ -31,7 +31,7 @@ const LEVELS: readonly (readonly [ReadLevel, StalenessBound])[] = [
   ['bounded-staleness', {}],
 ];
 
-/** Some writes fail after all, whatever was read of them, and now and then a read returns what is written only later, or never. */
+/** Makes some writes fail even if they were read, and makes some reads return a future or never-written value. */
 function withFailures(history: readonly HistoryEvent[], seed: number): HistoryEvent[] {
   const random = chance(seed);
   return history.map((event): HistoryEvent => {
@@ -41,7 +41,7 @@ function withFailures(history: readonly HistoryEvent[], seed: number): HistoryEv
   });
 }
 
-/** The first event after which the history up to there is refuted, when it is judged as a whole. */
+/** Returns the last event of the shortest prefix that the offline check refutes. */
 function firstRefuted(history: readonly HistoryEvent[], level: ReadLevel, staleness: StalenessBound): number {
   const verdictAt = (end: number): string =>
     consistency(history.slice(0, end), kv, { levels: [level], staleness, evidence: false }).verdict;
@@ -49,7 +49,7 @@ function firstRefuted(history: readonly HistoryEvent[], level: ReadLevel, stalen
 }
 
 describe.each(LEVELS)('%s %j', (level, bound) => {
-  test('is broken by the very event by which the history up to there is, and stays so', () => {
+  test('reports a violation at the same event as the offline check, and keeps reporting it', () => {
     const tally = { ok: 0, violation: 0, byWrites: 0 };
     for (const [n, shape] of SHAPES.entries()) {
       for (let seed = 0; seed < 100 * SOAK; seed++) {
@@ -70,14 +70,14 @@ describe.each(LEVELS)('%s %j', (level, bound) => {
   });
 });
 
-describe('what is remembered', () => {
+describe('memory use', () => {
   const long = weakHistory({ operations: 20_000, processes: 5, keys: 2, store: 'atomic' }, 1);
   const most = (level: ReadLevel, bound: StalenessBound, history = long): number => {
     const online = new OnlineReads(kv, level, bound);
     return history.reduce((highest, event) => (online.feed(event), Math.max(highest, online.remembered)), 0);
   };
 
-  test('depends on the bound and on what is open, and not on how long the history is', () => {
+  test('depends on the bound and the pending operations, not on the length of the history', () => {
     const bounds: readonly StalenessBound[] = [{}, { versions: 0 }, { versions: 20 }, { us: 200_000 }];
     const found = bounds.map((bound) => most('bounded-staleness', bound));
     expect(found[0]).toBeGreaterThan(9_000);
@@ -87,7 +87,7 @@ describe('what is remembered', () => {
     expect(Math.max(most('regular', {}), most('safe', {}))).toBeLessThan(60);
   });
 
-  test('a read that stays open may return whatever is written meanwhile', () => {
+  test('a pending read may return any value written while it is pending', () => {
     const late = (value: Value): string[] => {
       const history = long.slice(0, 4_000).map((event) => ({ ...event, index: event.index + 1 }));
       const read = { process: 99, f: 'read', key: 'k0' } as const;
@@ -117,11 +117,11 @@ describe('gives up on a key', () => {
 
   test.each<[string, Step]>([
     ['other operations', ['append', 'x', 1]],
-    ['some that do both', ['cas', 'x', [1, 2]]],
-    ['unheard-of ones', ['fly', 'x', 1]],
-    ['a value that is there already', ['write', 'x', 1]],
-    ['the initial value', ['write', 'y', null]],
-  ])('that has %s, and goes on with the others', (_, step) => {
+    ['read-modify-write operations', ['cas', 'x', [1, 2]]],
+    ['unknown operations', ['fly', 'x', 1]],
+    ['a repeated value', ['write', 'x', 1]],
+    ['a write of the initial value', ['write', 'y', null]],
+  ])('with %s, and keeps checking the other keys', (_, step) => {
     expect(answers(['write', 'x', 1], step, ['read', 'z', null], ['read', 'z', 2])).toEqual([
       'ok',
       'gave-up',
@@ -130,7 +130,7 @@ describe('gives up on a key', () => {
     ]);
   });
 
-  test('and a violation stays one, whatever becomes of other keys', () => {
+  test('but keeps a violation found on another key', () => {
     expect(answers(['read', 'z', 2], ['append', 'x', 1], ['read', 'y', null])).toEqual(Array(3).fill('violation'));
   });
 });

@@ -63,7 +63,7 @@ const CONVERGENCE = [
 ] as const;
 
 test.each(CONVERGENCE)(
-  '%s, settled after %s µs, agrees with its definition on small histories',
+  '%s with a settling time of %s µs agrees with its definition on small histories',
   (level, settle, oracle) => {
     const tally = { ok: 0, violation: 0, undecided: 0 };
     const wrong: string[] = [];
@@ -82,7 +82,7 @@ test.each(CONVERGENCE)(
   },
 );
 
-test('staleness in versions is what its definition counts', () => {
+test('staleness in versions agrees with its definition', () => {
   const counted: number[] = [];
   for (const shape of SHAPES) {
     for (let seed = 0; seed < RUNS; seed++) {
@@ -100,7 +100,7 @@ test('staleness in versions is what its definition counts', () => {
   expect(Math.max(...counted)).toBeGreaterThan(1);
 });
 
-test('the lattice: who keeps a stronger level keeps every weaker one', () => {
+test('a history that satisfies a level satisfies every weaker level in the lattice', () => {
   const broken: string[] = [];
   for (const [n, shape] of SHAPES.entries()) {
     for (let seed = 0; seed < RUNS; seed++) {
@@ -120,7 +120,7 @@ test('the lattice: who keeps a stronger level keeps every weaker one', () => {
   expect(broken).toEqual([]);
 });
 
-test('causal for transactions of one operation each is causal convergence', () => {
+test('causal isolation of single-operation transactions equals causal convergence', () => {
   const tally = { ok: 0, violation: 0 };
   for (let seed = 0; seed < RUNS; seed++) {
     const history = weakHistory({ operations: 9, processes: 3, keys: 2, store: seed % 2 === 0 ? 'any' : 'fifo' }, seed);
@@ -134,7 +134,7 @@ test('causal for transactions of one operation each is causal convergence', () =
   expect(Math.min(tally.ok, tally.violation)).toBeGreaterThan(15);
 });
 
-test('evidence: its operations alone break the level, by definition, and none can be left out', () => {
+test('evidence violates the definition on its own and is minimal', () => {
   let confirmed = 0;
   for (let seed = 0; seed < 75 * SOAK; seed++) {
     const history = weakHistory({ operations: 14, processes: 3, keys: 2, store: 'any' }, seed);
@@ -153,7 +153,7 @@ test('evidence: its operations alone break the level, by definition, and none ca
       for (const out of ids) {
         const rest = new Set(ids.filter((id) => id !== out));
         const gone = verdict.evidence.operations.find(({ id }) => id === out);
-        // A read of a value that nobody writes any more would be another violation.
+        // Removing a write but keeping its reads would create a different violation.
         if (gone?.f === 'read') expect(holdsByDefinition(only(rest), level)).toBe(true);
       }
       confirmed++;

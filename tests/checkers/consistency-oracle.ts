@@ -2,8 +2,9 @@ import type { History } from '../../engine/history.js';
 import { operationsOf, type ConsistencyLevel, type Operation } from '../../checkers/index.js';
 
 /*
- * The levels by definition, each by trying every order there is. For a handful of reads and writes whose values are written once, or of
- * adds and reads of a set or a list. Written from the definitions in docs/reference/checkers-consistency.md, and sharing nothing with the checkers.
+ * Brute-force definitions of the consistency levels, which try every possible order. They are practical for a handful
+ * of operations on registers, sets or lists. They follow docs/reference/checkers-consistency.md and share no code with
+ * the checkers.
  */
 
 export interface Op {
@@ -11,14 +12,14 @@ export interface Op {
   readonly process: number;
   readonly key: string;
   readonly write: boolean;
-  /** Written or read; null: the initial value. */
+  /** The value written or read. Null is the initial value. */
   readonly value: unknown;
-  /** A removal from a set. */
+  /** True for a removal from a set. */
   readonly removes: boolean;
-  /** Of a read: the writes that it saw at the least. Where its value leaves a choice, every one is tried. */
+  /** For a read: the writes that it must have seen. If its value is ambiguous, every choice is tried. */
   readonly saw: readonly Op[];
   readonly choices: (writes: readonly Op[]) => readonly (readonly Op[])[];
-  /** Of a read: is this what it returns, when it sees these writes of its key in this order? */
+  /** For a read: true if seeing these writes of its key, in this order, produces its result. */
   readonly returns: (writes: readonly Op[]) => boolean;
   readonly call: number;
   readonly end: number;
@@ -29,7 +30,10 @@ const NEVER_LISTED: readonly Op[] = [];
 const WRITES = ['write', 'add', 'remove', 'append'];
 const UNCHOSEN: readonly Op[] = [];
 
-/** Reads that returned, and writes that took effect: of the unanswered ones every choice is tried by the caller. */
+/**
+ * Returns the completed operations (`sure`) and the indeterminate writes (`maybe`), of which the caller tries every
+ * subset.
+ */
 function opsOf(history: History, kind: keyof typeof KINDS = 'register'): { sure: Op[]; maybe: Op[] } {
   const sure: Op[] = [];
   const maybe: Op[] = [];
@@ -95,7 +99,7 @@ const asSet = ({ f, input, output }: Operation): Kind => ({
   },
 });
 
-/** A counter from 0: any updates that make the sum. */
+/** A counter that starts at 0. A read may have seen any updates that add up to its value. */
 export const asCounter = ({ output }: Operation): Kind => ({
   choices: (writes) => subsets(writes).filter((some) => sumOf(some) === output),
   returns: (writes) => sumOf(writes) === output,
@@ -109,13 +113,13 @@ function subsets<T>(of: readonly T[]): readonly (readonly T[])[] {
 
 const KINDS = { register: asRegister, set: asSet, list: asList, counter: asCounter };
 
-/** The same operations with each choice of what their reads saw. */
+/** Enumerates every choice of the writes that the reads saw. */
 function* withChoices(ops: readonly Op[]): Generator<readonly Op[], void> {
   const open = ops.findIndex((op) => !op.write && op.saw === UNCHOSEN);
   if (open === -1) return yield ops;
   const read = ops[open]!;
   const choices = read.choices(ops.filter((op) => op.write && op.key === read.key));
-  // What nobody can have written may still be read of a safe object.
+  // A safe object may return a value that was never written.
   for (const saw of choices.length === 0 ? [[]] : choices) {
     yield* withChoices(ops.map((op, i) => (i === open ? { ...op, saw } : op)));
   }
@@ -143,7 +147,7 @@ type Before = (a: Op, b: Op) => boolean;
 const sessionOrder: Before = (a, b) => a.process === b.process && a.call < b.call;
 const realTime: Before = (a, b) => a.end < b.call;
 
-/** Every order of these that keeps `before`; stops when one is good. */
+/** True if some order of the operations respects `before` and passes the test. */
 export function someOrder(
   ops: readonly Op[],
   before: Before,
@@ -165,7 +169,7 @@ export function someOrder(
   });
 }
 
-/** Does each of the judged reads return what was written last? */
+/** True if every selected read returns the latest write. */
 function legal(order: readonly Op[], judged: (read: Op) => boolean = () => true): boolean {
   const state = new Map<string, Op[]>();
   for (const op of order) {
@@ -185,7 +189,7 @@ const legalOrder = (ops: readonly Op[], before: Before, judged?: (read: Op) => b
     (order) => legal(order, judged),
   );
 
-/** (po ∪ reads-from)+; undefined where it is no order. */
+/** Computes (po ∪ reads-from)+, or returns undefined if it is cyclic. */
 function causalOrder(ops: readonly Op[]): Before | undefined {
   const pairs = new Set<string>();
   const add = (a: Op, b: Op): void => void pairs.add(`${a.id}<${b.id}`);
@@ -253,7 +257,7 @@ interface Rules {
   readonly wfr?: boolean;
 }
 
-/** For each client an order of all writes, and the smallest sets of writes seen by reads that the rules ask for. */
+/** Checks that each client has an order of all writes that fits the smallest visible sets allowed by the rules. */
 function guarantees(rules: Rules): Judge {
   return (ops) => {
     const seen = visible(ops, rules);
@@ -303,7 +307,7 @@ function visible(ops: readonly Op[], rules: Rules): Map<Op, Set<Op>> {
   return seen;
 }
 
-/** There is an order of this read and all writes that keeps real time, in which the read returns the last write. */
+/** True if some order of this read and all writes respects real time and makes the read return the latest write. */
 function regularRead(ops: readonly Op[], read: Op): boolean {
   const writes = ops.filter((op) => op.write && op.key === read.key);
   return legalOrder([...writes, read], realTime);
@@ -319,7 +323,7 @@ const safe: Judge = (ops, unanswered) =>
     return ops.some(overlaps) || unanswered.some(overlaps) || regularRead(ops, op);
   });
 
-/** At most this many versions behind: of the writes surely after the one read, and surely before the read. */
+/** Returns the largest number of writes that definitely happened between a read and the write it returned. */
 export function behindByDefinition(history: History): number {
   const { sure, maybe } = opsOf(history);
   const ops = [...sure, ...maybe];
@@ -357,11 +361,11 @@ export interface Replied extends Op {
 
 interface Ended {
   readonly writes: readonly Op[];
-  /** Of one key, after its writing had ended. */
+  /** The state of one key after its last write. */
   readonly late: readonly Replied[];
 }
 
-/** By key: the writes that took effect, and the reads that were called (and `settleUs` later) once no write was open any more. */
+/** For each key, returns the effective writes and the reads invoked at least `settleUs` after the last write ended. */
 function endings(history: History, settleUs: number): Ended[] {
   const all = operationsOf(history).filter((o) => o.outcome !== 'failed');
   const reads = all
@@ -387,7 +391,7 @@ function endings(history: History, settleUs: number): Ended[] {
 
 export type Told = 'ok' | 'violation' | 'undecided';
 
-/** There is one value of each key, a written one where any was, that all late reads return: the last ones of each client, or all. */
+/** Checks that all final reads of a key return the same value, which must be a written one if the key was written. */
 export function eventualByDefinition(history: History, settleUs?: number): Told {
   const keys = endings(history, settleUs ?? 0).map(({ writes, late }): Told => {
     const counted = late.filter(
@@ -402,8 +406,8 @@ export function eventualByDefinition(history: History, settleUs?: number): Told 
 }
 
 /**
- * There is one order of the writes of each key, and for each read a set of them that it saw, such that it returns the last one of
- * these, and holds all that a read which had returned before at the same replica held. And what was read last agrees.
+ * Checks that each key has one order of writes, and each read a visible set whose last write it returns. The set must
+ * include those of earlier reads at the same replica, and the final reads must agree.
  */
 export function strongEventualByDefinition(history: History): Told {
   const strong = operationsOf(history).every((o, _, all) => {

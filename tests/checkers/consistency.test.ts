@@ -14,7 +14,7 @@ import {
 
 type Step = readonly [process: number, text: string, more?: Partial<HistoryEvent>];
 
-/** `w x 1`, `r x 1` and `r x` (the initial value): one after the other, each answered at once. */
+/** Builds a sequential history from steps such as `w x 1`, `r x 1` and `r x` (a read of the initial value). */
 function history(...steps: readonly Step[]): HistoryEvent[] {
   return steps.flatMap(([process, text, more], i) => {
     const [f, key, value] = text.split(' ') as [string, string, string | undefined];
@@ -44,7 +44,7 @@ describe('causal consistency, as in the paper', () => {
     expect(broken(a)).not.toContain('causal');
     expect(patternOf(a, 'causal-convergence')).toBe('CyclicCF');
   });
-  test('(b) is CCv but not CM: a client goes back behind what it had seen', () => {
+  test('(b) is CCv but not CM: a client returns to an older value', () => {
     const b = history([1, 'w z 1'], [1, 'w x 1'], [1, 'w y 1'], [2, 'w x 2'], [2, 'r z'], [2, 'r y 1'], [2, 'r x 2']);
     expect(broken(b)).not.toContain('causal-convergence');
     expect(patternOf(b, 'causal')).toBe('WriteHBInitRead');
@@ -70,7 +70,7 @@ describe('causal consistency, as in the paper', () => {
     expect(broken(d)).not.toContain('causal-convergence');
     expect(broken(d)).toContain('sequential');
   });
-  test('(e) is not CC: a read of what was overwritten in its own past', () => {
+  test('(e) is not CC: a read returns a value overwritten in its causal past', () => {
     const e = history([1, 'w x 1'], [1, 'w y 1'], [2, 'r y 1'], [2, 'w x 2'], [3, 'r x 2'], [3, 'r x 1']);
     expect(patternOf(e, 'weak-causal')).toBe('WriteCORead');
   });
@@ -101,7 +101,7 @@ describe('causal consistency, as in the paper', () => {
   });
 });
 
-test('causal is what jepsen.io means by it, and causal-memory its older name', () => {
+test('causal matches the definition on jepsen.io, and causal-memory is its alias', () => {
   // One client reads 1, 2, 1: causal consistency implies monotonic reads.
   const goesBack = history([1, 'w x 1'], [2, 'w x 2'], [3, 'r x 1'], [3, 'r x 2'], [3, 'r x 1']);
   const named = (...levels: ConsistencyLevel[]): unknown =>
@@ -122,7 +122,7 @@ test('causal is what jepsen.io means by it, and causal-memory its older name', (
   }
 });
 
-describe('each guarantee of a session bites, and only where it should', () => {
+describe('each session guarantee detects its own violations and no others', () => {
   const cases: [ConsistencyLevel, readonly Step[], readonly ConsistencyLevel[]][] = [
     [
       'read-your-writes',
@@ -188,7 +188,7 @@ describe('each guarantee of a session bites, and only where it should', () => {
   });
 });
 
-describe('what happens in real time', () => {
+describe('real-time levels', () => {
   const at = (
     index: number,
     time: number,
@@ -219,7 +219,8 @@ describe('what happens in real time', () => {
     ];
     expect(broken(during)).not.toContain('safe');
     expect(broken(during)).toContain('regular');
-    // New, then old: allowed while the write is open, as nothing orders two reads of a regular register.
+    // Reading the new value and then the old one is allowed during the write, because a regular register does not order
+    // reads.
     const inverted = [
       at(0, 0, 1, 'invoke', 'write', 1),
       at(1, 1000, 2, 'invoke', 'read', null),
@@ -231,10 +232,10 @@ describe('what happens in real time', () => {
     expect(broken(inverted)).not.toContain('regular');
     expect(broken(inverted)).toContain('linearizable');
   });
-  test('a read of what is written only later', () => {
+  test('a read of a value that is written later', () => {
     expect(patternOf(history([2, 'r x 1'], [1, 'w x 1']), 'regular')).toBe('FutureRead');
   });
-  test('staleness is measured, and judged where a bound is given', () => {
+  test('staleness is always measured, and is checked if a bound is given', () => {
     const behind = history([1, 'w x 1'], [1, 'w x 2'], [1, 'w x 3'], [2, 'r x 1']);
     const result = consistency(behind, kv, { levels: ['bounded-staleness'] });
     expect(result.staleness).toEqual({ versions: 2, us: 2000, staleReads: 1, reads: 1 });
@@ -247,25 +248,25 @@ describe('what happens in real time', () => {
 });
 
 describe('eventual', () => {
-  test('clients that end up with two values diverged', () => {
+  test('clients that end with different values have diverged', () => {
     const apart = history([1, 'w x 1'], [2, 'w x 2'], [1, 'r x 1'], [2, 'r x 2']);
     expect(patternOf(apart, 'eventual')).toBe('Diverged');
   });
-  test('they may disagree for a while, and no longer than they are given', () => {
+  test('clients may disagree only until the settling time has passed', () => {
     const late = history([1, 'w x 1'], [2, 'w x 2'], [1, 'r x 1'], [2, 'r x 2'], [1, 'r x 2']);
     const result = consistency(late, kv, { levels: ['eventual'] });
     expect([result.verdict, result.convergence]).toEqual(['ok', { keysRead: 1, keys: 1, us: 1000 }]);
     expect(broken(late, { settleUs: 1000, levels: ['eventual'] })).toEqual(['eventual']);
     expect(broken(late, { settleUs: 1001, levels: ['eventual'] })).toEqual([]);
-    // The time runs from the end of the last fault, if that comes later.
+    // The settling time counts from the end of the last fault, if that is later.
     const writesEnd = late.filter(({ type }) => type === 'ok')[1]!.time;
     expect(broken(late, { settleUs: 1000, quietSinceUs: writesEnd, levels: ['eventual'] })).toEqual(['eventual']);
     expect(broken(late, { settleUs: 1000, quietSinceUs: writesEnd + 1, levels: ['eventual'] })).toEqual([]);
   });
-  test('a lost write did not arrive', () => {
+  test('a lost write is a violation', () => {
     expect(broken(history([1, 'w x 1'], [2, 'r x']))).toContain('eventual');
   });
-  test('without late reads nobody can tell', () => {
+  test('is undecided without reads after the last write', () => {
     const result = consistency(history([1, 'r x'], [1, 'w x 1']), kv, { levels: ['eventual'] });
     expect(result.levels[0]).toEqual({
       level: 'eventual',
@@ -274,13 +275,13 @@ describe('eventual', () => {
       spent: { steps: 2, memoryBytes: 0 },
     });
   });
-  test('an unanswered write may land late', () => {
+  test('an indeterminate write may take effect late', () => {
     const steps = history([1, 'w x 1'], [3, 'r x 1'], [2, 'r x 2']);
     const open: HistoryEvent = { index: 0, time: 0, process: 4, type: 'invoke', f: 'write', key: 'x', value: 2 };
     const whole = [open, ...steps].map((event, index) => ({ ...event, index }));
     expect(broken(whole, { levels: ['eventual'] })).toEqual([]);
   });
-  test('strong: two replicas order two writes differently, and agree in the end', () => {
+  test('strong-eventual is violated if replicas order writes differently, even if they converge', () => {
     const on = (node: string) => ({ node });
     const twice = history(
       [1, 'w x 1'],
@@ -299,8 +300,8 @@ describe('eventual', () => {
   });
 });
 
-describe('what it does not judge', () => {
-  test('other operations: linearizable and sequential are judged all the same', () => {
+describe('limits of the check', () => {
+  test('linearizable and sequential are still checked with other operations', () => {
     const cas: HistoryEvent[] = [
       { index: 0, time: 0, process: 1, type: 'invoke', f: 'cas', value: [null, 1] },
       { index: 1, time: 1, process: 1, type: 'ok', f: 'cas', value: [null, 1] },
@@ -320,7 +321,7 @@ describe('what it does not judge', () => {
   test('unknown levels', () => {
     expect(() => consistency([], kv, { levels: ['casual' as ConsistencyLevel] })).toThrow(UnknownConsistencyError);
   });
-  test('a budget of steps that ends', () => {
+  test('an exhausted step budget', () => {
     const long = history(
       ...Array.from({ length: 40 }, (_, i): Step => [i % 2, i % 4 < 2 ? `w x ${i + 1}` : `r x ${i - 1}`]),
     );
@@ -329,7 +330,7 @@ describe('what it does not judge', () => {
   });
 });
 
-test('the evidence is small, whatever stands around it', () => {
+test('the evidence is small even among many unrelated operations', () => {
   const noise = (from: number): Step[] =>
     Array.from({ length: 300 }, (_, i) => [i % 5, `w ${i % 2 === 0 ? `k${i % 7}` : 'x'} ${from + i}`]);
   const bad: Step[] = [
@@ -345,7 +346,7 @@ test('the evidence is small, whatever stands around it', () => {
   expect(causal?.evidence?.minimal).toBe(true);
 });
 
-test('a model of more than reads and writes: the part that has no order is shown', () => {
+test('for a general model, the evidence is a sub-history without a valid order', () => {
   const events: HistoryEvent[] = [];
   const add = (process: number, f: string, key: string, input: Value, output: Value): void => {
     for (const [type, value] of [
@@ -362,7 +363,7 @@ test('a model of more than reads and writes: the part that has no order is shown
   add(1, 'get', 'x', null, 'aa');
   const result = consistency(events, kvText);
   const shown = formatConsistency(result);
-  expect(shown).toContain('✗ not sequential; nothing is known to hold   29 operations');
+  expect(shown).toContain('✗ not sequential; no level is known to hold   29 operations');
   expect(shown).toContain(`✗ not sequential   29 operations, model kv-text
     p0 |— append x a ok —|
     p1                    |— append x a ok —|
@@ -372,18 +373,18 @@ test('a model of more than reads and writes: the part that has no order is shown
   const part = new Set(result.levels.flatMap(({ evidence }) => evidence?.operations.map(({ id }) => id) ?? []));
   const processes = new Set([...part].map((id) => events[id]?.process));
   expect([part.size, processes.size]).toEqual([3, 2]);
-  // What is shown is broken on its own.
+  // The evidence is a violation on its own.
   const alone = events.filter((event, at) => part.has(event.type === 'invoke' ? event.index : events[at - 1]!.index));
   expect(consistency(alone, kvText, { levels: ['sequential'] }).verdict).toBe('violation');
 });
 
-test('how it is shown', () => {
+test('formats the result as text', () => {
   const a = history([1, 'w x 1'], [2, 'w x 2'], [1, 'r x 2'], [2, 'r x 1']);
   const all = formatConsistency(consistency(a, kv));
   expect(all).toContain(
-    '✗ not causal-convergence, eventual, safe; the strongest that holds: causal, bounded-staleness   4 operations, model kv',
+    '✗ not causal-convergence, eventual, safe; strongest that holds: causal, bounded-staleness   4 operations, model kv',
   );
-  expect(all).toContain('  ✗ sequential           falls with causal-convergence');
+  expect(all).toContain('  ✗ sequential           implies causal-convergence, which is violated');
   expect(formatConsistency(consistency(a, kv, { levels: ['causal-convergence'] }))).toBe(
     `✗ not causal-convergence   4 operations, model kv
     p1 |— write x=1 ok —|

@@ -8,7 +8,7 @@ import { SOAK } from './soak.js';
 
 type Shape = Omit<CollectionShape, 'kind'>;
 
-// Where all updates add the same to one counter, bounds decide.
+// With one counter and equal amounts, the bounds decide the verdict.
 const SHAPES: readonly Shape[] = [
   { operations: 6, processes: 3, keys: 1, store: 'any', amounts: [1] },
   { operations: 7, processes: 3, keys: 1, store: 'replicas', amounts: [2], updates: 0.6 },
@@ -16,7 +16,7 @@ const SHAPES: readonly Shape[] = [
   { operations: 7, processes: 2, keys: 1, store: 'any', amounts: [1], updates: 0.35 },
   { operations: 6, processes: 3, keys: 1, store: 'atomic', amounts: [1], lost: 0.2 },
 ];
-// With different amounts, or over several counters, they may not.
+// With unequal amounts or several counters, the verdict may be undecided.
 const VAGUE: readonly Shape[] = [
   { operations: 6, processes: 3, keys: 1, store: 'any', amounts: [1, -1] },
   { operations: 6, processes: 2, keys: 1, store: 'replicas', amounts: [1, 2, 4] },
@@ -28,7 +28,7 @@ const RUNS = 80 * SOAK;
 const judged = (history: HistoryEvent[], level: ConsistencyLevel, options: ConsistencyOptions = {}): Told =>
   consistency(history, counter, { ...options, levels: [level], evidence: false }).verdict;
 
-/** Compares with a definition; counts how often each answer was given. */
+/** Compares the checker with a definition and counts each verdict. */
 function compared(
   shapes: readonly Shape[],
   judge: (history: HistoryEvent[]) => Told,
@@ -65,12 +65,12 @@ describe.each([...DECIDED, ...BOUNDED])('%s', (level) => {
   const byDefinition = (history: HistoryEvent[]): Told =>
     holdsByDefinition(history, level, 'counter') ? 'ok' : 'violation';
 
-  test('of one counter agrees with its definition on small histories', () => {
+  test('agrees with its definition on small histories of one counter', () => {
     const tally = compared(SHAPES, (history) => judged(history, level), byDefinition);
     expect(Math.min(tally.ok, tally.violation)).toBeGreaterThan(10);
     expect(tally.undecided).toBeLessThan(DECIDED.includes(level) ? 1 : RUNS);
   });
-  test('of other counters is never wrong', () => {
+  test('is never wrong with several counters or unequal amounts', () => {
     const tally = compared(VAGUE, (history) => judged(history, level), byDefinition);
     expect(tally.ok).toBeGreaterThan(10);
   });
@@ -80,7 +80,7 @@ test.each<[ConsistencyLevel, number | undefined]>([
   ['eventual', undefined],
   ['eventual', 6_000],
   ['strong-eventual', undefined],
-])('%s, settled after %s µs, agrees with its definition', (level, settleUs) => {
+])('%s with a settling time of %s µs agrees with its definition', (level, settleUs) => {
   const shapes: readonly Shape[] = [
     { operations: 6, processes: 3, keys: 1, store: 'any', amounts: [1], updates: 0.4 },
     { operations: 4, processes: 2, keys: 1, store: 'replicas', amounts: [1], lost: 0.4, lastReads: 2 },

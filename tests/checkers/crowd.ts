@@ -5,11 +5,11 @@ import { REFUSED, type Draw, type World } from './worlds.js';
 export interface Crowd {
   readonly operations: number;
   readonly clients: number;
-  /** Probability that an operation is never answered (it then happens with probability one half). */
+  /** The probability that an operation is indeterminate. Half of those take effect. */
   readonly lost?: number;
-  /** Probability of a wrong answer. */
+  /** The probability of a wrong result. */
   readonly lies?: number;
-  /** An answer to change whatever happens: that of the n-th operation to return. */
+  /** Always corrupts the result of the n-th operation to return. */
   readonly lieAt?: number;
 }
 
@@ -23,7 +23,10 @@ interface Running {
   happened: boolean;
 }
 
-/** A history as clients of a correct object see it: each operation happens at one moment between its call and its return. */
+/**
+ * Generates the history of concurrent clients of an object, where each operation takes effect between its invocation
+ * and its return.
+ */
 export function crowdHistory(world: World, crowd: Crowd, seed: number): HistoryEvent[] {
   const random = chance(seed);
   const draw: Draw = (below) => Math.floor(random() * below);

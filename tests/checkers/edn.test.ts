@@ -6,7 +6,7 @@ function read(text: string): Edn[] {
   return [...new EdnReader(text).forms()].map(({ form }) => form);
 }
 
-/** The same, without the places of values. */
+/** Parses EDN and drops the offsets of the values. */
 function placeless(text: string): unknown {
   return JSON.parse(JSON.stringify(read(text), (name, value: unknown) => (name === 'at' ? undefined : value)));
 }
@@ -39,17 +39,17 @@ describe('EDN', () => {
       0,
     ]);
   });
-  test('what Clojure writes beside: ratios, which are kept as they stand, and hexadecimal integers', () => {
+  test("Clojure's ratios are kept as written, and hexadecimal integers are parsed", () => {
     expect(read('1/2 -3/4')).toEqual(['1/2', '-3/4'].map((name) => ({ kind: 'ratio', name })));
     expect(read('0x1F -0x10 0xFFFFFFFFFFFFFFFF 0xaN')).toEqual([31, -16, 18446744073709551615n, 10]);
   });
-  test('keys of large maps are told apart, too', () => {
+  test('duplicate keys are also detected in large maps', () => {
     const pairs = Array.from({ length: 40 }, (_, i) => `:k${i} ${i}`).join(' ');
     expect(read(`{${pairs}}`)).toMatchObject([{ entries: { length: 40 } }]);
-    expect(fault(`{${pairs} :k0 0}`)).toContain('each key once');
-    expect(fault(`{${pairs} :k39 0}`)).toContain('each key once');
+    expect(fault(`{${pairs} :k0 0}`)).toContain('unique map keys');
+    expect(fault(`{${pairs} :k39 0}`)).toContain('unique map keys');
   });
-  test('texts with escapes, characters, names', () => {
+  test('strings with escapes, characters and names', () => {
     expect(read('"a\\"b\\\\c\\n\\t\\u00e4" "" "two\nlines"')).toEqual(['a"b\\c\n\tä', '', 'two\nlines']);
     expect(read('\\a \\newline \\u00e4 \\( x/y nil true false :a :a.b/c-d!')).toEqual([
       { kind: 'character', name: 'a' },
@@ -79,7 +79,7 @@ describe('EDN', () => {
       },
     ]);
   });
-  test('maps whose keys share a namespace: names that have none get it, those with _ lose it', () => {
+  test('a namespaced map qualifies plain keys and unqualifies keys in the _ namespace', () => {
     const keys = (text: string): unknown[] => {
       const [map] = read(text);
       if (map === null || typeof map !== 'object' || map.kind !== 'map') throw new Error(text);
@@ -88,16 +88,16 @@ describe('EDN', () => {
     expect(keys('#:x.y{:a 1, :b/c 2, :_/d 3, e 4, _/f 5, "g" 6, 7 8, / 9}')).toEqual([
       ...['x.y/a', 'b/c', 'd', 'x.y/e', 'f', 'g', 7, 'x.y//'],
     ]);
-    // Only of its own, and whether or not there is a blank.
+    // The namespace applies only to the map's own keys, with or without a space before the brace.
     expect(placeless('#:x {:a {:b 1}}')).toEqual(placeless('{:x/a {:b 1}}'));
     expect(read('#:x{}')).toEqual(read('{}'));
   });
-  test('metadata is read and dropped, wherever a form may stand', () => {
+  test('metadata is accepted before any form and discarded', () => {
     expect(placeless('^:a [1 2] ^{:b [1]} {:c ^"t" #{3}} ^Long x')).toEqual(placeless('[1 2] {:c #{3}} x'));
     expect(read('[^:a ^:b (1) #_ ^:c [2] 3]')).toEqual(read('[(1) 3]'));
     expect(read('{^:a k 1}')).toMatchObject([{ entries: [{ key: { kind: 'symbol', name: 'k' }, value: 1 }] }]);
   });
-  test('several forms at the top; a vector there gives its items; comments, commas and discarded forms go', () => {
+  test('reads several top-level forms, streams a vector, and skips comments, commas and discarded forms', () => {
     expect(read('1 ; one\n, 2')).toEqual([1, 2]);
     expect(read('[1 2] (3) [] 4')).toEqual([1, 2, 3, 4]);
     expect(read('#_ 1 2 #_ #_ 3 4 5 [6 #_ 7] #_ {:a 1}')).toEqual([2, 5, 6]);
@@ -127,7 +127,7 @@ describe('EDN', () => {
     ['#:a/b{:c 1}', 'syntax 1:1 #:a/b | a namespace'],
     ['#:a [1]', 'syntax 1:5 [ | a map after #:a'],
     ['#:a', 'truncated 1:4 '],
-    ['#:a{:b 1\n :a/b 2}', 'syntax 2:2 :a/b | each key once'],
+    ['#:a{:b 1\n :a/b 2}', 'syntax 2:2 :a/b | unique map keys'],
     ['@x', 'syntax 1:1 @x'],
     [':', 'syntax 1:1 :'],
     ['\n\n  \u0001\u0002', 'syntax 3:3 \\u0001\\u0002'],
@@ -135,10 +135,10 @@ describe('EDN', () => {
     ['#', 'syntax 1:1 #'],
     ['#foo', 'truncated 1:5 '],
     ['\\', 'truncated 1:2 '],
-  ])('%j is refused where it goes wrong', (text, expected) => {
+  ])('%j is rejected at the position of the error', (text, expected) => {
     expect(fault(text)).toContain(expected);
   });
-  test('limits: one error, not an exhausted machine', () => {
+  test('oversized input gives one error instead of exhausting memory', () => {
     expect(fault('['.repeat(1_000_000))).toMatch(/^too-deep 1:10\d /);
     expect(fault('#_'.repeat(1_000_000))).toMatch(/^too-deep 1:/);
     expect(fault('#a '.repeat(1_000_000))).toMatch(/^too-deep 1:/);

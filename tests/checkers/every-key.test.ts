@@ -3,13 +3,13 @@ import { certificateFault, formatVerdict, kv, linearizable, type CheckOptions } 
 import type { HistoryEvent, Value } from '../../engine/history.js';
 import { randomHistory } from './random-history.js';
 
-/** Few values and many clients at once: a search for an order of these takes millions of steps. */
+/** Few values and many concurrent clients, so that the search needs millions of steps. */
 const hard = randomHistory(
   { operations: 300, processes: 40, keys: 1, names: ['read', 'append', 'append', 'write'], values: 4 },
   1,
 );
 
-/** A key of which a read sees what was overwritten, before all that. */
+/** A key with an obvious stale read, placed before the other operations. */
 function easy(key: string): HistoryEvent[] {
   const steps: [f: string, input: Value, output: Value][] = [
     ['write', 1, 1],
@@ -25,15 +25,15 @@ function easy(key: string): HistoryEvent[] {
 const history = [...easy('a'), ...hard, ...easy('b')].map((event, index) => ({ ...event, index }));
 const check = (options: CheckOptions) => linearizable(history, kv, { evidence: true, ...options });
 
-describe('a violation beside a key that is hard to judge', () => {
+describe('a violation next to a key that is hard to check', () => {
   const result = check({});
 
-  test('is told before the other key is settled', () => {
+  test('is reported before the hard key is decided', () => {
     expect(result.verdict).toBe('violation');
     expect(result.steps).toBeLessThan(250_000);
     expect(certificateFault(history, kv, result)).toBeUndefined();
   });
-  test('every key that is soon judged is', () => {
+  test('does not prevent checking the easy keys', () => {
     const verdicts = result.keys.map(({ key, verdict }) => [key, verdict]);
     expect(verdicts).toEqual([
       ['a', 'violation'],
@@ -41,12 +41,12 @@ describe('a violation beside a key that is hard to judge', () => {
       ['b', 'violation'],
     ]);
   });
-  test('the other one says why it is open, and how it is judged', () => {
+  test('leaves the hard key undecided, with the reason and a hint', () => {
     expect(result.keys[1]).toMatchObject({ openBecause: 'another-key-violated' });
     expect(result.keys[1]).not.toHaveProperty('exhausted');
-    expect(formatVerdict(result)).toContain('key k0: not judged to the end, as this is a violation already');
+    expect(formatVerdict(result)).toContain('key k0: not fully checked, because a violation was already found');
   });
-  test('everyKey gives it the whole budget', () => {
+  test('everyKey gives the hard key the whole budget', () => {
     const budget = { steps: 1_000_000 };
     const all = check({ everyKey: true, budget });
     expect(all.keys[1]).toMatchObject({ verdict: 'undecided', exhausted: 'steps' });

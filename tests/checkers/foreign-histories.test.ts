@@ -24,7 +24,7 @@ function fault(text: string, options?: ReadOptions): FormatError {
   throw new Error(`accepted ${text}`);
 }
 
-/** `2 ok read [1]`, and what else was said. */
+/** Summarizes each event in a form such as `2 ok read [1]`. */
 function said({ history }: Pick<ReadHistory, 'history'>): string[] {
   return history.map(({ process, type, f, key, value, error }) =>
     [
@@ -46,7 +46,7 @@ describe('JSON events', () => {
   const read = ['0 invoke read null', '0 ok read "{\\\\[\\"}]"'];
   test.each([
     ['in an array', `[${events.join(',')}]`],
-    ['in an array, a line each, with a comma too many', `[\n${events.join(',\n')},\n]\n`],
+    ['in an array with one per line and a trailing comma', `[\n${events.join(',\n')},\n]\n`],
     [
       'in an array over many lines',
       JSON.stringify(
@@ -56,15 +56,15 @@ describe('JSON events', () => {
       ),
     ],
     ['over many lines without an array', events.map((event) => JSON.stringify(JSON.parse(event), null, 2)).join('\n')],
-    ['in lines that were cut out of an array', `${events.join(',\n')},\n`],
+    ['in lines copied from an array', `${events.join(',\n')},\n`],
     ['with comments', `# by hand\n${events.join('\n// and\n')}`],
     ['in an array with comments', `// by hand\n[\n${events.join(',\n# and\n')}]`],
     [
       'as Go writes a struct',
       events.join('\n').replace(/"(process|type|f|value)":/g, (name) => name.replace(/[a-z]/, (c) => c.toUpperCase())),
     ],
-    ['with types as Clojure has them', events.join('\n').replace(/"(invoke|ok)"/g, '":$1"')],
-    ['with types in capitals', events.join('\n').replace(/"(invoke|ok)"/g, (type) => type.toUpperCase())],
+    ['with types as Clojure keywords', events.join('\n').replace(/"(invoke|ok)"/g, '":$1"')],
+    ['with upper-case types', events.join('\n').replace(/"(invoke|ok)"/g, (type) => type.toUpperCase())],
     ['with an error that is null', events.join('\n').replace('}\n', ',"error":null,"node":""}\n')],
   ])('%s', (_how, text) => {
     expect(said(readHistory(text))).toEqual(read);
@@ -74,7 +74,7 @@ describe('JSON events', () => {
     const text = '[{"process":1,"type":"invoke","value":[["append",1,1]]},\n{"process":1,"type":"info","value":null}]';
     expect(said(readHistory(text))).toEqual(['1 invoke txn [["append",1,1]]', '1 info txn null']);
   });
-  test('errors of more than a text are told as EDN would', () => {
+  test('structured errors are converted to EDN text', () => {
     const text = '{"process":0,"type":"fail","f":"cas","value":[1,2],"error":["precondition-failed","had 0"]}';
     expect(readHistory(text).history[0]?.error).toBe('["precondition-failed" "had 0"]');
   });
@@ -84,14 +84,14 @@ describe('JSON events', () => {
     ['[\n  {"type":"ok",\n "process":-1,"f":"read"}]', 'bad-event', 3, 2],
     ['[{"type":"ok","process":0,"f":"read"} x]', 'syntax', 1, 39],
     ['[{"type":"ok","process":0,"f":"read"}, 7]', 'syntax', 1, 40],
-  ])('%s is refused at its place', (text, code, line, column) => {
+  ])('%s is rejected with its position', (text, code, line, column) => {
     expect(fault(text)).toMatchObject({ code, line, column });
     expect(fault(text.split('') as unknown as string)).toMatchObject({ code, line, column });
   });
 });
 
-describe('what Elle needs no more of', () => {
-  test('no name, and no process where one thing is done after the other', () => {
+describe('fields that Elle allows to be omitted', () => {
+  test('a sequential history needs no operation names or processes', () => {
     const text = `{:index 0, :type :invoke, :value [[:append :p 1]]}
 {:index 1, :type :ok, :value [[:append :p 1]]}
 {:index 2, :type :invoke, :value [[:r :p nil]]}
@@ -107,7 +107,7 @@ describe('what Elle needs no more of', () => {
       '1 invoke txn [["r","p",null]]',
     ]);
   });
-  test('no process where one operation only can be meant', () => {
+  test('processes may be omitted if each completion matches one invocation', () => {
     const text = `{:type :invoke :f :read :value nil}
 {:type :invoke :f :write :value 1}
 {:type :invoke :f :write :value 2}
@@ -115,14 +115,16 @@ describe('what Elle needs no more of', () => {
 {:type :ok :f :read :value #{2}}`;
     expect(readHistory(text).history.map(({ process }) => process)).toEqual([0, 1, 2, 2, 0]);
   });
-  test('which client did what has to be said where several fit', () => {
+  test('processes are required if several invocations match', () => {
     const open = '{:type :invoke :value [[:r :p nil]]}';
     const ok = '{:type :ok :value [[:r :p nil]]}';
     const error = fault([open, open, open, ok, ok, ok].join('\n'));
-    expect(error).toMatchObject({ code: 'bad-event', line: 4, value: 'no process (and 1 more such event)' });
-    expect(fault(`${open}\n{:type :ok :process 1 :value [[:r :p nil]]}`).hint).toContain('Others name theirs.');
+    expect(error).toMatchObject({ code: 'bad-event', line: 4, value: 'none (and 1 more such event)' });
+    expect(fault(`${open}\n{:type :ok :process 1 :value [[:r :p nil]]}`).hint).toContain(
+      'Other events have a process.',
+    );
   });
-  test('completions alone, of clients of their own', () => {
+  test('completions without invocations or processes get one client each', () => {
     const text = `{:type :ok, :value [[:append :x 1] [:r :y [1]]]}
 {:type :ok, :value [[:append :x 2] [:append :y 1]]}
 {:type :ok, :value [[:r :x [1 2]]]}`;
@@ -137,11 +139,11 @@ describe('what Elle needs no more of', () => {
     const found = transactions(read.history, { consistency: 'read-committed' });
     expect([found.verdict, found.anomalies.map(({ name }) => name)]).toEqual(['violation', ['G1c']]);
   });
-  test('completions alone do not say that one began after another had ended', () => {
+  test('completions without invocations imply no real-time order between processes', () => {
     const ok = (process: number, steps: string): string => `{:type :ok, :process ${process}, :value [${steps}]}`;
     const stale = [ok(0, '[:append :x 1]'), ok(1, '[:r :x []]')].join('\n');
     expect(transactions(readHistory(stale).history).verdict).toBe('ok');
-    // Process 1 began its second one when it had completed its first one, which was later.
+    // Process 1 began its second transaction only after completing its first, which followed the append.
     const later = [
       ok(0, '[:append :x 1]'),
       ok(1, '[:r :z nil]'),
@@ -150,12 +152,12 @@ describe('what Elle needs no more of', () => {
     ];
     expect(transactions(readHistory(later.join('\n')).history).verdict).toBe('violation');
   });
-  test('single operations need their invocations', () => {
+  test('non-transactional operations need their invocations', () => {
     const { history } = readHistory(
       '{:type :ok :process 0 :f :read :value 1}\n{:type :ok :process 1 :f :read :value 1}',
     );
     expect(() => linearizable(history, register)).toThrow(
-      'ok of read by process 0, which has no open operation; expected an invoke of this process before (and 1 more such event)',
+      'ok of read by process 0, which has no pending operation; expected an earlier invoke by this process (and 1 more such event)',
     );
   });
 });
@@ -171,7 +173,7 @@ describe("Jepsen's logs", () => {
   const lines = (row: (cells: string[], i: number) => string): string => rows.map(row).join('\n');
   test.each([
     ['history.txt', lines((cells) => cells.join('\t'))],
-    ['history.txt on a page', lines((cells) => cells.join('   '))],
+    ['history.txt copied from a web page', lines((cells) => cells.join('   '))],
     [
       'jepsen.log',
       `2021-02-26 23:38:58,000{GMT}\tINFO\t[jepsen node n1] maelstrom.db: Setting up n1\n${lines(
@@ -186,13 +188,13 @@ describe("Jepsen's logs", () => {
     const read = readHistory(text);
     expect([read.format, read.takenForPairs, said(read)]).toEqual(['jepsen-log', true, operations]);
   });
-  test('times are those of the log', () => {
+  test("times come from the log's timestamps", () => {
     const at = (time: string, type: string): string => `${time}{GMT}\tINFO\t[w] jepsen.util: 0\t:${type}\t:read\tnil`;
     const text = [at('2024-02-28 23:59:59,900', 'invoke'), at('2024-03-01 00:00:00,100', 'ok')].join('\n');
-    // 29 February lies between them.
+    // The interval includes 29 February.
     expect(readHistory(text).history.map(({ time }) => time)).toEqual([0, 86_400_200_000]);
   });
-  test('errors that go on in the next line, and what a nemesis did', () => {
+  test('multi-line errors and nemesis events', () => {
     const text = `:nemesis\t:info\t:start\tcut off n1\n0\t:invoke\t:read\tnil\n0\t:info\t:read\tnil\tjava.io.IOException: a\n  and b\n1\t:invoke\t:read\t"x\\ty"`;
     expect(said(readHistory(text))).toEqual([
       'nemesis info start "cut off n1"',
@@ -209,7 +211,7 @@ describe("Porcupine's operations", () => {
   const put = '{"ClientId":0,"Input":{"Op":"put","Key":"k","Value":"u"},"Call":10,"Output":{},"Return":30}';
   const get = (call: number, value: string): string =>
     `{"ClientId":1,"Input":{"Op":"get","Key":"k"},"Call":${call},"Output":{"Value":"${value}"},"Return":${call + 10}}`;
-  test('in the order of their times', () => {
+  test('are sorted by time', () => {
     const text = `${get(40, '')}\n${put}`;
     expect(said(readHistory(text))).toEqual([
       '0 invoke put k "u"',
@@ -222,12 +224,12 @@ describe("Porcupine's operations", () => {
   });
   test.each([
     ['in an array', `[${put},\n${get(25, 'u')}]`],
-    ['with names in small letters', `${put}\n${get(25, 'u')}`.replace(/"\w+":/g, (name) => name.toLowerCase())],
+    ['with lower-case field names', `${put}\n${get(25, 'u')}`.replace(/"\w+":/g, (name) => name.toLowerCase())],
     [
-      'with names in parts',
+      'with snake_case field names',
       `${put}\n${get(25, 'u')}`.replaceAll('ClientId', 'client_id').replaceAll('"Call"', '"call_ns"'),
     ],
-    ['with operations by number', `${put}\n${get(25, 'u')}`.replaceAll('"put"', '1').replaceAll('"get"', '0')],
+    ['with numeric operation codes', `${put}\n${get(25, 'u')}`.replaceAll('"put"', '1').replaceAll('"get"', '0')],
   ])('%s', (_how, text) => {
     expect(said(readHistory(text))).toEqual([
       '0 invoke put k "u"',
@@ -240,13 +242,13 @@ describe("Porcupine's operations", () => {
     const times = (text: string, call: bigint): string =>
       text.replace(/"Call":\d+/, `"Call":${call}`).replace(/"Return":\d+/, `"Return":${call + 10n}`);
     const now = 1_700_000_000_000_000_000n;
-    // One nanosecond apart, which no double tells.
+    // The times are one nanosecond apart, which a double cannot distinguish.
     const text = `${times(get(0, ''), now + 11n)}\n${times(put, now)}`;
     expect(linearizable(readHistory(text).history, kv).verdict).toBe('violation');
-    // A call at the moment of a return overlaps, as Porcupine has it.
+    // As in Porcupine, a call at the same time as a return overlaps it.
     expect(said(readHistory(`${times(get(0, ''), now + 10n)}\n${times(put, now)}`))[1]).toBe('1 invoke get k null');
   });
-  test('what was never answered, what a client did at once, and refusals', () => {
+  test('incomplete operations, concurrent operations of one client, and rejections', () => {
     const cas = (call: number, more: string): string =>
       `{"ClientId":7,"Input":{"Op":"cas","Key":"k","From":1,"To":2},"Call":${call},${more}}`;
     const text = [
@@ -263,14 +265,14 @@ describe("Porcupine's operations", () => {
     ]);
   });
   test.each([
-    [put.replace('"Call":10', '"Call":31'), 'Return: no earlier than its Call (31)'],
-    [put.replace('"Op":"put",', ''), 'an Input with its Op'],
+    [put.replace('"Call":10', '"Call":31'), 'a Return time no earlier than the Call time (31)'],
+    [put.replace('"Op":"put",', ''), 'an Input with an Op'],
     [put.replace('10', '"now"'), 'an integer'],
-  ])('%s is refused', (text, expected) => expect(fault(text).expected).toContain(expected));
+  ])('%s is rejected', (text, expected) => expect(fault(text).expected).toContain(expected));
 });
 
-describe('w(key,value,session,transaction), as Plume, PolySI and AWDIT have it', () => {
-  test('transactions of sessions; 0 is what every key holds at first', () => {
+describe('the w(key,value,session,transaction) format of Plume, PolySI and AWDIT', () => {
+  test('groups steps into transactions and sessions, with 0 as the initial value', () => {
     const read = readHistory('w(1,5,0,0)\nr(2, 0, 0, 0)\nW(3,7,9,-1)\n# so\nr(1,5,1,1)\nr(1,0,1,2)\nr(4,0,0,3)\n');
     expect([read.format, read.hasTimes]).toEqual(['sessions', false]);
     const oks = read.history.filter(({ type }) => type !== 'invoke');
@@ -284,7 +286,7 @@ describe('w(key,value,session,transaction), as Plume, PolySI and AWDIT have it',
     expect(transactions(read.history, { consistency: 'causal' }).verdict).toBe('violation');
     expect(fault('w(1,5,0,0)\nw(1,5,0)')).toMatchObject({ code: 'syntax', line: 2 });
   });
-  test("as AWDIT's tests have it", () => {
+  test("accepts the variant used in AWDIT's tests", () => {
     const read = readHistory('w 0 1\nw 1 1\n-----\nr 2 0\n=====\nr 0 1\nr 1 0\n');
     expect(read.format).toBe('sessions');
     expect(said({ history: read.history.filter(({ type }) => type === 'ok') })).toEqual([
@@ -294,15 +296,15 @@ describe('w(key,value,session,transaction), as Plume, PolySI and AWDIT have it',
     ]);
     expect(transactions(read.history, { consistency: 'read-atomic', hasTimes: false }).verdict).toBe('violation');
   });
-  test('no level is judged that asks what came first in time', () => {
-    // The write stands behind the read, in the second place of its session.
+  test('levels that depend on real time are not checked', () => {
+    // The write is second in its session, so it appears after the read in the history.
     const { history, hasTimes } = readHistory('w(1,1,0,0)\nw(2,1,0,1)\nr(2,1,1,2)\nr(1,1,1,3)\n');
     expect(transactions(history).verdict).toBe('violation');
     const { verdict, strongest, anomalies, levels } = transactions(history, { consistency: 'all', hasTimes });
     expect([verdict, strongest, anomalies]).toEqual(['ok', ['strong-session-serializable'], []]);
     expect(levels.filter(({ level }) => countsTime(level))).toEqual([]);
   });
-  test('a key to which 0 was written has it from there', () => {
+  test('a read of 0 refers to a write if 0 was written to the key', () => {
     const { history } = readHistory('w(1,0,0,0)\nr(1,0,1,1)\nr(9007199254740993,0,1,1)');
     expect(history.at(-1)?.value).toEqual([
       ['r', 1, 0],
@@ -327,14 +329,14 @@ describe('sets and maps', () => {
   ])('%s, then %s', (written, seen, verdict) => {
     expect(linearizable(readHistory(write(written) + read(seen)).history, register).verdict).toBe(verdict);
   });
-  test('a set may answer with a set', () => {
+  test('a read of a set may return an EDN set', () => {
     const add = write('1').replaceAll(':write', ':add');
     expect(linearizable(readHistory(add + read('#{1}')).history, set).verdict).toBe('ok');
     expect(linearizable(readHistory(add + read('#{2}')).history, set).verdict).toBe('violation');
   });
 });
 
-test('of a kind of problem the first is told, and how many there are', () => {
+test('repeated problems are reported once, with their count', () => {
   const event = (type: HistoryEvent['type'], index: number, value: Value): HistoryEvent => ({
     index,
     time: 0,

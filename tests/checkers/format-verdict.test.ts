@@ -21,7 +21,7 @@ function printed(events: HistoryEvent[], model: AnyModel): string {
   return `\n${formatVerdict(linearizable(events, model, { evidence: true }))}\n`;
 }
 
-describe('a verdict as a person reads it', () => {
+describe('the text report', () => {
   const stale: Step[] = [
     [100, 0, 'invoke', 'write', 1, 'n1'],
     [200, 0, 'ok', 'write', 1, 'n1'],
@@ -48,7 +48,7 @@ describe('a verdict as a person reads it', () => {
     `);
   });
 
-  test('what was seen to change back', () => {
+  test('a value that reverts', () => {
     const events = history([
       [1, 0, 'invoke', 'write', 1],
       [2, 0, 'ok', 'write', 1],
@@ -71,19 +71,19 @@ describe('a verdict as a person reads it', () => {
     `);
   });
 
-  test('values from nowhere, from failed writes, from the future', () => {
+  test('reads of never-written values, failed writes and future writes', () => {
     const why = (steps: Step[]): string | undefined =>
       linearizable(history(steps), register, { evidence: true }).keys[0]?.evidence?.why;
     const read = (at: number, value: Value): Step[] => [
       [at, 9, 'invoke', 'read', null],
       [at + 1, 9, 'ok', 'read', value],
     ];
-    expect(why(read(1, 5))).toBe('saw 5, which nobody wrote');
+    expect(why(read(1, 5))).toBe('saw 5, which was never written');
     expect(why([[1, 0, 'invoke', 'write', 5], [2, 0, 'fail', 'write', 5], ...read(3, 5)])).toBe(
-      'saw 5, which only write=5 wrote, and that failed',
+      'saw 5, which was only written by the failed write=5',
     );
     expect(why([...read(1, 5), [30, 0, 'invoke', 'write', 5], [40, 0, 'ok', 'write', 5]])).toBe(
-      'returned before write=5 was called at 0.030 s',
+      'returned before write=5 was invoked at 0.030 s',
     );
   });
 
@@ -93,11 +93,11 @@ describe('a verdict as a person reads it', () => {
       [2, 0, 'fail', 'acquire', null],
     ]).map((event) => (event.type === 'fail' ? { ...event, error: 'held' } : event));
     expect(printed(events, mutex)).toContain(
-      '|— acquire failed —|      failed with held, but the state is free wherever the others leave room for it\n',
+      '|— acquire failed —|      failed with held, but the state is free at every point where it could take effect\n',
     );
   });
 
-  test('a lock that is released by another name', () => {
+  test('a lock that is released by another client', () => {
     const events = history([
       [1, 0, 'invoke', 'acquire', null],
       [2, 0, 'ok', 'acquire', 'ticket-1'],
@@ -107,7 +107,7 @@ describe('a verdict as a person reads it', () => {
     expect(printed(events, mutex)).toContain('|— release by ticket-1 ok —|');
   });
 
-  test('wide drawings put the names beside the bars; colours; ok and undecided', () => {
+  test('labels move beside the bars in wide timelines; colours; ok and undecided', () => {
     const many: Step[] = Array.from({ length: 6 }, (_, i): Step[] => [
       [10 * i, 0, 'invoke', 'append', `part ${i} `],
       [10 * i + 5, 0, 'ok', 'append', `part ${i} `],

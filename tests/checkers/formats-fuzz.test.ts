@@ -21,7 +21,7 @@ const value = fc.letrec<{ value: Value }>((tie) => ({
     fc.boolean(),
     fc.integer(),
     fc.double({ noNaN: true }),
-    // Small integers have no bigint of their own in EDN.
+    // EDN does not distinguish a small bigint from an integer.
     fc.bigInt({ min: 2n ** 53n, max: 2n ** 80n }),
     fc.string({ unit: 'binary' }),
     fc.array(tie('value'), { maxLength: 4 }),
@@ -46,8 +46,8 @@ const event = fc.record<HistoryEvent>(
 
 const events = fc.array(event, { minLength: 1, maxLength: 5 });
 
-describe('what is written can be read', () => {
-  test('JSON lines, exactly', () => {
+describe('round trips', () => {
+  test('JSON lines are lossless', () => {
     fc.assert(
       fc.property(events, (history) => {
         expect(readHistory(writeJsonl(history), { format: 'jsonl' }).history).toEqual(history);
@@ -55,7 +55,7 @@ describe('what is written can be read', () => {
       { seed: 1 },
     );
   });
-  test('EDN, exactly', () => {
+  test('EDN is lossless', () => {
     fc.assert(
       fc.property(events, (history) => {
         expect(readHistory(writeJepsen(history), { format: 'jepsen' }).history).toEqual(history);
@@ -65,7 +65,7 @@ describe('what is written can be read', () => {
   });
 });
 
-/** A form as it may be written, and as Clojure may print the same: with metadata, and with one namespace for all keys of a map. */
+/** A form in plain notation and as Clojure may print it, with metadata and namespaced maps. */
 interface TwoWays {
   readonly plain: string;
   readonly printed: string;
@@ -101,7 +101,7 @@ const twoWays = fc.letrec<{ form: TwoWays }>((tie) => ({
   ),
 })).form;
 
-test('metadata and namespaced maps say what the plain forms say', () => {
+test('metadata and namespaced maps parse like the plain forms', () => {
   const read = (value: string): Value | undefined =>
     readHistory(`{:type :invoke, :process 0, :f :write, :value ${value}}`).history[0]?.value;
   let different = 0;
@@ -115,7 +115,7 @@ test('metadata and namespaced maps say what the plain forms say', () => {
   expect(different).toBeGreaterThan(300);
 });
 
-/** Whatever stands in a file, reading gives a history or a FormatError with a place. */
+/** Asserts that parsing gives either a history or a FormatError with a position. */
 function survives(text: string, format: HistoryFormat | 'auto'): 'read' | 'refused' {
   try {
     const { history } = readHistory(text, { format });
@@ -141,7 +141,7 @@ type Writer = (history: HistoryEvent[]) => string;
 
 const ETCD: Writer = () =>
   'INFO  jepsen.util - 1\t:invoke\t:cas\t[4 3]\nINFO  jepsen.util - 1\t:info\t:cas\t:timed-out\n';
-/** As others have them. */
+/** Sample files in other tools' formats. */
 const ARRAY: Writer = (history) => JSON.stringify(history, null, 1);
 const LOG: Writer = (history) =>
   history
@@ -213,7 +213,7 @@ describe('damaged files', () => {
       return end === null ? text : text.slice(0, end % (text.length + 1));
     });
 
-  test('mutated and cut off', () => {
+  test('mutated and truncated', () => {
     const seen = { read: 0, refused: 0 };
     fc.assert(
       fc.property(mutated, fc.constantFrom('auto', 'auto', ...formats), (text, format) => {
@@ -224,7 +224,7 @@ describe('damaged files', () => {
     expect(seen.read).toBeGreaterThan(200);
     expect(seen.refused).toBeGreaterThan(500);
   });
-  test('say the same in pieces of any size', () => {
+  test('give the same result for any chunk size', () => {
     const outcome = (text: string | Iterable<string>): unknown => {
       try {
         const { history, format, lineOf } = readHistory(text);

@@ -50,8 +50,8 @@ const EVENTS: HistoryEvent[] = [
   },
 ];
 
-describe('our own format', () => {
-  test('gives back what was written', () => {
+describe('the JSON lines format', () => {
+  test('round-trips a history', () => {
     expect(readHistory(writeJsonl(EVENTS)).history).toEqual(EVENTS);
     const long = randomHistory(
       { operations: 300, processes: 5, keys: 3, names: ['read', 'write', 'cas'], values: 4, lost: 0.1 },
@@ -59,7 +59,7 @@ describe('our own format', () => {
     );
     expect(readHistory(writeJsonl(long))).toMatchObject({ format: 'jsonl', history: long });
   });
-  test('whatever the chunks', () => {
+  test('gives the same result for any chunk size', () => {
     const text = `\ufeff${writeJsonl(EVENTS).replaceAll('\n', '\r\n\n')}`;
     for (const size of [1, 2, 3, 7, 100, 10_000]) {
       const reader = new JsonlReader();
@@ -101,10 +101,10 @@ describe('our own format', () => {
     ['{"index":0,\r\n"time":0}', 'truncated', 1, 12],
     ['{"index":01}', 'syntax', 1, 11],
     ['{"a":"\\q"}', 'syntax', 1, 7],
-  ])('%s is refused at its place', (text, code, line, column) => {
+  ])('%s is rejected with its position', (text, code, line, column) => {
     const error = fault(text, { format: 'jsonl', file: 'h.jsonl' });
     expect(error).toMatchObject({ code, line, column });
-    expect(error.message).toMatch(new RegExp(`^h\\.jsonl:${line}:${column}: .* was expected$`));
+    expect(error.message).toMatch(new RegExp(`^h\\.jsonl:${line}:${column}: expected .*, got .+$`));
     expect(error.hint).not.toBe('');
   });
   test('integers are exact, however large', () => {
@@ -113,12 +113,14 @@ describe('our own format', () => {
     const value = [9007199254740993n, -9223372036854775808n, '9007199254740993', 0.5];
     expect(readHistory(text).history).toEqual([{ index: 0, time: 0, type: 'ok', process: 0, f: 'read', value }]);
   });
-  test('what is nested too deeply is refused', () => {
+  test('rejects values that are nested too deeply', () => {
     const deep = `{"index":0,"time":0,"type":"ok","process":0,"f":"read","value":${'['.repeat(202)}${']'.repeat(202)}}`;
     expect(fault(deep)).toMatchObject({ code: 'bad-event', expected: expect.stringContaining('at most 200 levels') });
   });
   test('a misspelt field is suggested', () => {
-    expect(fault('{"index":0,"time":0,"type":"ok","proces":0,"f":"read"}').hint).toBe('Is proces meant to be process?');
+    expect(fault('{"index":0,"time":0,"type":"ok","proces":0,"f":"read"}').hint).toBe(
+      'Did you mean process instead of proces?',
+    );
   });
 });
 
@@ -133,7 +135,7 @@ describe("Jepsen's format", () => {
     { index: 1, time: 3291485, type: 'info', process: 'nemesis', f: 'start', value: { '#set': ['n1', 'n2'] } },
     { index: 2, time: 3300000, type: 'info', process: 0, f: 'write', value: 1, error: '["timeout" "x"]' },
   ];
-  test('a map a line, a vector of maps, or records', () => {
+  test('one map per line, a vector of maps, or records', () => {
     for (const text of [
       MAPS.join('\n'),
       `[${MAPS.join('\n')}]`,
@@ -143,7 +145,7 @@ describe("Jepsen's format", () => {
     }
     expect([0, 1, 2].map(readHistory(`; a comment\n[${MAPS.join('\n\n')}]`).lineOf)).toEqual([2, 4, 6]);
   });
-  test('gives back what was written', () => {
+  test('round-trips a history', () => {
     const long = randomHistory(
       { operations: 300, processes: 5, keys: 3, names: ['read', 'write', 'cas'], values: 4, lost: 0.1 },
       1,
@@ -167,7 +169,7 @@ describe("Jepsen's format", () => {
       f: 'put it',
       value,
     }));
-    // A small bigint comes back as a number: EDN has integers only.
+    // A small bigint is read back as a number, because EDN has only one integer type.
     const back = history.map((event) => (event.value === -5n ? { ...event, value: -5 } : event));
     expect(readHistory(writeJepsen(history)).history).toEqual(back);
   });
@@ -181,18 +183,18 @@ describe("Jepsen's format", () => {
   test.each([
     ['{:index 0 :type :invoke :process 0}', 'bad-event', 1, 1, 'a map with :f'],
     ['{:type :invoke :process 0 :f :read}\n{:type :done :process 0 :f :read}', 'bad-event', 2, 8, ':invoke, :ok'],
-    ['{:type :ok :process -1 :f :read}', 'bad-event', 1, 21, 'an integer from 0'],
+    ['{:type :ok :process -1 :f :read}', 'bad-event', 1, 21, 'a non-negative integer'],
     ['{:type :ok :process 1 :f :read :time "now"}', 'bad-event', 1, 38, 'nanoseconds'],
     ['[{:type :ok :process 1 :f :read} 7]', 'bad-event', 1, 34, 'a map with :type'],
     ['{:type :ok :proces 1 :f :read}', 'bad-event', 1, 1, ':process'],
-  ])('%s is refused at its place', (text, code, line, column, expected) => {
+  ])('%s is rejected with its position', (text, code, line, column, expected) => {
     const error = fault(text);
     expect(error).toMatchObject({ code, line, column });
     expect(error.expected).toContain(expected);
   });
 });
 
-test('a vector in one line is looked through once, however many events it has', () => {
+test('a vector on one line is scanned only once, however many events it has', () => {
   const event = '{:type :invoke, :process 0, :f :read, :value nil}';
   const looks = (events: number): number => {
     const indexOf = vi.spyOn(String.prototype, 'indexOf');
@@ -207,7 +209,7 @@ test('a vector in one line is looked through once, however many events it has', 
 });
 
 describe("Porcupine's logs", () => {
-  test('of etcd', () => {
+  test('the etcd log', () => {
     const text = [
       '1\t:invoke\t:cas\t[4 3]',
       '1\t:fail\t:cas\t[4 3]',
@@ -234,7 +236,7 @@ describe("Porcupine's logs", () => {
       column: 35,
     });
   });
-  test('of a key-value store', () => {
+  test('the key-value log', () => {
     const text = [
       '{:process 0, :type :invoke, :f :append, :key "0", :value "x 0 0 y"}',
       '{:process 0, :type :ok, :f :append, :key "0", :value "x 0 0 y"}',
@@ -247,7 +249,7 @@ describe("Porcupine's logs", () => {
   });
 });
 
-describe('recognising a format', () => {
+describe('format detection', () => {
   test.each([
     ['{"index":0}', 'jsonl'],
     ['\ufeff\n { "index" : 0 }', 'jsonl'],
@@ -267,10 +269,10 @@ describe('recognising a format', () => {
   ])('%j', (text, format) => {
     expect(detectFormat(text)).toBe(format);
   });
-  test('or saying what it is not', () => {
+  test('explains why a file is not a history', () => {
     expect(fault('').code).toBe('empty');
     expect(fault('[]').code).toBe('empty');
-    expect(fault('{:type [1)}').hint).toBe('Closes what was opened in line 1, column 8.');
+    expect(fault('{:type [1)}').hint).toBe('The matching bracket was opened at line 1, column 8.');
     expect(fault(' \n\n ').code).toBe('empty');
     expect(fault('\n  PK\u0003\u0004')).toMatchObject({
       code: 'unknown-format',
@@ -278,7 +280,7 @@ describe('recognising a format', () => {
       column: 3,
       value: 'PK\\u0003\\u0004',
     });
-    expect(fault('JEPSEN\u0000\u0000\u0000\u0001').hint).toContain('test.jepsen is for Jepsen');
+    expect(fault('JEPSEN\u0000\u0000\u0000\u0001').hint).toContain('Only Jepsen can read test.jepsen');
     expect(fault('{}', { format: 'jsonn' as never })).toMatchObject({
       code: 'unknown-format',
       hint: 'Did you mean jsonl?',
@@ -292,7 +294,7 @@ describe('200 MB in one line', () => {
     ['of JSON', () => `{"index":0,"value":"${'x'.repeat(200 * MB)}`, {}, 'line-too-long'],
     ['of EDN', () => `{:type "${'x'.repeat(200 * MB)}`, {}, 'token-too-long'],
     ['of a log', () => `INFO  ${'x'.repeat(200 * MB)}`, {}, 'line-too-long'],
-    ['of nothing known', () => 'x'.repeat(200 * MB), {}, 'unknown-format'],
+    ['of an unknown format', () => 'x'.repeat(200 * MB), {}, 'unknown-format'],
     ['of values', () => `{:type [${'1 '.repeat(100 * MB)}`, {}, 'too-many-values'],
   ])('%s gives one error', (_name, text, options, code) => {
     const error = fault(text(), options);

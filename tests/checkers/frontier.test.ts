@@ -9,7 +9,7 @@ import { linearizableByDefinition } from './oracle.js';
 import { randomHistory } from './random-history.js';
 import { SOAK } from './soak.js';
 
-describe('each of them alone agrees with the definition', () => {
+describe('each algorithm on its own agrees with the definition', () => {
   test.each([
     ['search', (problem: Problem, memory: MemoryBudget) => new Search(problem, memory)],
     [
@@ -38,7 +38,7 @@ describe('each of them alone agrees with the definition', () => {
 test.each([
   { operations: 2_000, processes: 60, values: 5 },
   { operations: 1_500, processes: 50, values: 20 },
-])('the search by deadline alone hardly goes astray on a busy register: %o', (shape) => {
+])('the search by deadline rarely backtracks on a busy register: %o', (shape) => {
   for (const seed of [1, 2]) {
     const operations = operationsOf(randomHistory({ ...shape, names: ['read', 'write'] }, seed));
     const memory = new MemoryBudget(1e8);

@@ -10,7 +10,10 @@ import {
 } from '../../checkers/index.js';
 import type { HistoryEvent, Value } from '../../engine/history.js';
 
-/** `add 1`, `remove 1`, `contains 1 → false` or `read → 1 2`, answered at once; with `…` never answered. */
+/**
+ * Builds a sequential history from steps such as `add 1`, `remove 1`, `contains 1 → false` and `read → 1 2`. A trailing
+ * `…` marks an operation that never completes.
+ */
 type Step = readonly [process: number, text: string];
 
 function historyOf(steps: readonly Step[]): HistoryEvent[] {
@@ -52,7 +55,7 @@ const PLANTED: readonly Planted[] = [
     [2, 'read → '],
   ],
   [
-    'a set has what nobody added',
+    'a set contains an element that was never added',
     set,
     { eventual: 'ThinAirRead', 'weak-causal': 'ThinAirRead', 'bounded-staleness': 'ThinAirRead' },
     [[1, 'add 1']],
@@ -60,7 +63,7 @@ const PLANTED: readonly Planted[] = [
     [2, 'read → 1 7'],
   ],
   [
-    'a set has something twice',
+    'a set contains an element twice',
     set,
     { 'monotonic-reads': 'ThinAirRead' },
     [[1, 'add 1']],
@@ -68,7 +71,7 @@ const PLANTED: readonly Planted[] = [
     [2, 'read → 1 1'],
   ],
   [
-    'a client no longer sees what it saw',
+    'a client loses an element that it had seen',
     set,
     {
       'monotonic-reads': 'InitialAfterWrite',
@@ -83,7 +86,7 @@ const PLANTED: readonly Planted[] = [
     [2, 'contains 1 → false'],
   ],
   [
-    'a client does not see what it added',
+    'a client misses its own add',
     set,
     { 'read-your-writes': 'InitialAfterWrite' },
     [[1, 'add 1']],
@@ -91,7 +94,7 @@ const PLANTED: readonly Planted[] = [
     [1, 'read → '],
   ],
   [
-    'the second add of a client is seen, the first is not',
+    "a client's second add is seen without its first",
     set,
     { 'monotonic-writes': 'InitialAfterWrite', 'weak-causal': 'WriteCOInitRead' },
     [
@@ -102,7 +105,7 @@ const PLANTED: readonly Planted[] = [
     [2, 'read → 2'],
   ],
   [
-    'an answer is seen, the question is not',
+    'an add is seen without the add that it depends on',
     set,
     { 'writes-follow-reads': 'InitialAfterWrite', 'weak-causal': 'WriteCOInitRead' },
     [
@@ -126,7 +129,7 @@ const PLANTED: readonly Planted[] = [
     [4, 'read → 2 1'],
   ],
   [
-    'what comes later is put before what was read',
+    'a new element is inserted before one that was already read',
     appendList,
     { pram: 'CyclicHB' },
     [
@@ -138,7 +141,7 @@ const PLANTED: readonly Planted[] = [
     [3, 'read → 2 1'],
   ],
   [
-    'a list has something once too often',
+    'a list contains an element too often',
     appendList,
     { eventual: 'ThinAirRead' },
     [[1, 'append 1']],
@@ -157,7 +160,7 @@ const PLANTED: readonly Planted[] = [
     [3, 'read → Σ1'],
   ],
   [
-    'a counter counts what nobody added',
+    'a counter includes an amount that was never added',
     counter,
     { 'monotonic-reads': 'ThinAirRead' },
     [[1, 'add 2']],
@@ -165,7 +168,7 @@ const PLANTED: readonly Planted[] = [
     [1, 'read → Σ3'],
   ],
   [
-    'an increment that nobody acknowledged was counted, and is no longer',
+    'an indeterminate increment is counted and then disappears',
     counter,
     { eventual: 'Diverged' },
     [
@@ -176,7 +179,7 @@ const PLANTED: readonly Planted[] = [
     [3, 'read → Σ0'],
   ],
   [
-    'a counter goes back',
+    'a counter decreases',
     counter,
     { 'monotonic-reads': 'MissingUpdates', 'strong-eventual': 'MissingUpdates' },
     [
@@ -196,7 +199,7 @@ const PLANTED: readonly Planted[] = [
   ],
 ];
 
-describe('one wrong answer breaks the level, and the right one does not', () => {
+describe('one wrong result violates the level, and the correct result does not', () => {
   test.each(PLANTED)('%s', (_, model, breaks, steps, right, wrong) => {
     expect(consistency(historyOf([...steps, right]), model).verdict).toBe('ok');
     for (const [level, pattern] of Object.entries(breaks)) {
@@ -206,7 +209,7 @@ describe('one wrong answer breaks the level, and the right one does not', () => 
   });
 });
 
-test('the evidence is small, whatever stands around it', () => {
+test('the evidence is small even among many unrelated operations', () => {
   const others = Array.from({ length: 300 }, (_, i): Step => [10 + (i % 5), `add ${100 + i}`]);
   const all = others.map(([, text]) => text.slice(4)).join(' ');
   const steps: readonly Step[] = [...others, [1, 'add 1'], [1, 'add 2'], [3, `read → ${all}`], [2, `read → ${all} 2`]];
@@ -217,7 +220,7 @@ test('the evidence is small, whatever stands around it', () => {
   }
 });
 
-test('an element that comes late is no loss', () => {
+test('an element that appears late is not lost', () => {
   const late = historyOf([
     [1, 'add 1'],
     [2, 'read → '],
@@ -228,7 +231,7 @@ test('an element that comes late is no loss', () => {
   expect(consistency(late, set, { levels: ['eventual'], settleUs: 1000 }).verdict).toBe('violation');
 });
 
-test('an element that is lost while others are still added: with a time to settle', () => {
+test('a settling time detects a lost element while adds continue', () => {
   const busy = historyOf([
     [1, 'add 1'],
     [2, 'read → '],
@@ -238,10 +241,12 @@ test('an element that is lost while others are still added: with a time to settl
   ]);
   expect(consistency(busy, set, { levels: ['eventual'] }).levels[0]).toMatchObject({ unjudged: 'no-late-reads' });
   const [lost] = consistency(busy, set, { levels: ['eventual'], settleUs: 4000 }).levels;
-  expect(lost?.evidence?.says).toBe('p2 got read x → [2] without add x 1, though it had been acknowledged before');
+  expect(lost?.evidence?.says).toBe(
+    "p2's read x → [2] is missing add x 1, although that update had already been acknowledged",
+  );
 });
 
-describe('what reads do not tell', () => {
+describe('ambiguous reads', () => {
   const removed = historyOf([
     [1, 'add 1'],
     [2, 'remove 1'],
@@ -249,7 +254,7 @@ describe('what reads do not tell', () => {
     [1, 'read → 1'],
     [2, 'read → 1'],
   ]);
-  test('an element that was removed, too: all clients end up with one answer', () => {
+  test('all clients must eventually agree on an element that was added and removed', () => {
     expect(consistency(removed, set, { levels: ['eventual'] }).verdict).toBe('ok');
     const apart = historyOf([
       [1, 'add 1'],
@@ -259,11 +264,11 @@ describe('what reads do not tell', () => {
     ]);
     expect(consistency(apart, set, { levels: ['eventual'] }).levels[0]?.evidence?.pattern).toBe('Diverged');
   });
-  test('is said to be open, and known where the history is linearizable', () => {
+  test('give undecided, unless the history is linearizable', () => {
     const result = consistency(removed, set, { levels: ['pram'] });
     expect(result.levels[0]).toMatchObject({ verdict: 'undecided', unjudged: 'hidden' });
     expect(formatConsistency(result)).toContain(
-      '? pram undecided: nobody can tell: the answers do not show which updates were seen',
+      '? pram undecided: the results do not reveal which updates each read saw',
     );
     const right = historyOf([
       [1, 'add 1'],
@@ -272,7 +277,7 @@ describe('what reads do not tell', () => {
     ]);
     expect(consistency(right, set, { levels: ['pram'] }).verdict).toBe('ok');
   });
-  test('a sum of several counters, or of amounts that differ', () => {
+  test('counters with several keys or unequal amounts', () => {
     const steps: readonly Step[] = [
       [1, 'add 1'],
       [2, 'add 2'],

@@ -2,14 +2,17 @@ import type { History } from '../../engine/history.js';
 import { operationsOf } from '../../checkers/index.js';
 import { asCounter, opOf, someOrder, type Op, type Replied, type Told } from './consistency-oracle.js';
 
-/* The levels that ask where sets, lists and counters end up, by definition, as `consistency-oracle.ts` has the others. */
+/*
+ * Brute-force definitions of the convergence levels for sets, lists and counters. The other levels are in
+ * `consistency-oracle.ts`.
+ */
 
 interface Listed extends Replied {
-  /** What a read of a set or a list shows. */
+  /** A read of a set or a list, with its elements. */
   readonly shows: readonly unknown[];
 }
 
-/** By key, what was gathered and what was read of it. Unanswered updates count when a read shows them. */
+/** Returns the updates and reads of each key. An indeterminate update counts only if a read contains it. */
 function collections(history: History): { readonly updates: readonly Op[]; readonly reads: readonly Listed[] }[] {
   const all = operationsOf(history).filter((o) => o.outcome !== 'failed');
   return [...new Set(all.map((o) => String(o.key)))].map((key) => {
@@ -28,14 +31,15 @@ function collections(history: History): { readonly updates: readonly Op[]; reado
   });
 }
 
-/** Does a read show what nobody added? */
+/** True if a read contains an element that was never added. */
 function showsAir(updates: readonly Op[], reads: readonly Listed[]): boolean {
   return reads.some(({ shows }) => shows.some((shown) => !updates.some(({ value }) => value === shown)));
 }
 
 /**
- * There is one order of the updates of each key in which every last read shows what had landed: what was acknowledged, and of the unanswered
- * what some read had shown. With a time to settle: every read, and what had landed so long before.
+ * Checks that each key has one order of updates in which every final read contains all acknowledged updates, and all
+ * indeterminate ones that were read before. With `settleUs`, every read must contain the updates that took effect at
+ * least that long before it.
  */
 export function eventualCollectionByDefinition(history: History, settleUs?: number): Told {
   const isList = history.some(({ f }) => f === 'append');
@@ -66,7 +70,7 @@ export function eventualCollectionByDefinition(history: History, settleUs?: numb
   return keys.includes('violation') ? 'violation' : keys.includes('ok') ? 'ok' : 'undecided';
 }
 
-/** There is one order of the updates in which all reads show theirs, and each replica shows again what it has shown. */
+/** Checks that one order of updates fits all reads, and that no replica loses an element it has returned. */
 export function strongCollectionByDefinition(history: History): Told {
   const isList = history.some(({ f }) => f === 'append');
   const strong = collections(history).every(({ updates, reads }) => {
@@ -89,7 +93,10 @@ export function strongCollectionByDefinition(history: History): Told {
   return strong ? eventualCollectionByDefinition(history) : 'violation';
 }
 
-/** The most updates that a read hides, though they had been acknowledged before it was called; infinite where one shows what comes later. */
+/**
+ * Returns the largest number of acknowledged updates that a read misses, or Infinity if a read contains a future
+ * update.
+ */
 export function hiddenByDefinition(history: History): number {
   return Math.max(
     0,
@@ -104,8 +111,9 @@ export function hiddenByDefinition(history: History): number {
 }
 
 /**
- * Counters: there is for each read a set of updates that makes its sum, such that every last read has what was acknowledged and, of what was never
- * answered, what an earlier read had. With `strong`, each replica also has again what it had.
+ * Checks that each read of a counter has a set of updates that adds up to its value. The set of a final read must
+ * include all acknowledged updates, and the indeterminate ones of earlier reads. With `strong`, a replica's sets must
+ * also never shrink.
  */
 export function eventualCounterByDefinition(history: History, settleUs = -1, strong = false): Told {
   const isBefore = (place: number, read: Op): boolean =>

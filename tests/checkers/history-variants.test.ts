@@ -30,51 +30,51 @@ const eachLine =
     text.trimEnd().split('\n').map(change).join('\n');
 const lines = (text: string): string[] => text.trimEnd().split('\n');
 
-/** What editors, shells and Windows do to any text of lines. */
+/** Changes that editors, shells and Windows make to any text file. */
 const SAVED: readonly [string, Change][] = [
-  ["with Windows' line ends", (text) => text.replaceAll('\n', '\r\n')],
+  ['with CRLF line endings', (text) => text.replaceAll('\n', '\r\n')],
   ['after a byte-order mark', (text) => `\ufeff${text}`],
-  ["after a byte-order mark, with Windows' line ends", (text) => `\ufeff${text.replaceAll('\n', '\r\n')}`],
-  ['without a last line end', (text) => text.trimEnd()],
+  ['after a byte-order mark, with CRLF line endings', (text) => `\ufeff${text.replaceAll('\n', '\r\n')}`],
+  ['without a final newline', (text) => text.trimEnd()],
   ['with empty lines at both ends', (text) => `\n\n${text}\n\n`],
-  ['with an empty line after each', eachLine((line) => `${line}\n`)],
-  ['with blanks at the ends of lines', eachLine((line) => `${line}  `)],
-  ['with tabs at the ends of lines', eachLine((line) => `${line}\t`)],
+  ['with an empty line after each line', eachLine((line) => `${line}\n`)],
+  ['with trailing spaces', eachLine((line) => `${line}  `)],
+  ['with trailing tabs', eachLine((line) => `${line}\t`)],
 ];
 
 const JSON_LINES: readonly [string, Change][] = [
   ...SAVED,
-  ['with blanks before lines', eachLine((line) => `  ${line}`)],
-  ['with blanks after colons and commas', eachLine((line) => line.replace(/([:,])(?=")/g, '$1 '))],
-  ['with its fields the other way round', eachLine((line) => turned(line))],
-  ['with letters by number', (text) => text.replaceAll('write', '\\u0077rite')],
-  ['with a comma behind each event', eachLine((line) => `${line},`)],
+  ['with leading spaces', eachLine((line) => `  ${line}`)],
+  ['with spaces after colons and commas', eachLine((line) => line.replace(/([:,])(?=")/g, '$1 '))],
+  ['with its fields reversed', eachLine((line) => turned(line))],
+  ['with Unicode escapes', (text) => text.replaceAll('write', '\\u0077rite')],
+  ['with a comma after each event', eachLine((line) => `${line},`)],
   ['with comments', eachLine((line) => `# so\n${line}\n// and so`)],
-  ['with types in capitals', (text) => text.replace(/"(invoke|ok|info)"/g, (type) => type.toUpperCase())],
+  ['with upper-case types', (text) => text.replace(/"(invoke|ok|info)"/g, (type) => type.toUpperCase())],
 ];
 
 const EDN: readonly [string, Change][] = [
   ...SAVED,
-  ['with blanks before lines', eachLine((line) => `  ${line}`)],
+  ['with leading spaces', eachLine((line) => `  ${line}`)],
   ['without commas', (text) => text.replaceAll(',', '')],
-  ['with a comma behind each map', eachLine((line) => `${line},`)],
+  ['with a comma after each map', eachLine((line) => `${line},`)],
   ['with comments', eachLine((line) => `; so\n${line} ; and so`)],
-  ['with a form that is discarded', (text) => `#_{:type :ok} ${text}`],
+  ['with a discarded form', (text) => `#_{:type :ok} ${text}`],
   ['in a vector', (text) => `[${text}]`],
   ['in a list, in one line', (text) => `(${lines(text).join(' ')})`],
-  ['in a vector of its own each', eachLine((line) => `[${line}]`)],
+  ['with each map in its own vector', eachLine((line) => `[${line}]`)],
   ['as records', eachLine((line) => `#jepsen.history.Op${line}`)],
   ['as maps over several lines', (text) => text.replaceAll(', ', ',\n  ')],
-  ['with line ends in the place of all blanks', (text) => text.replaceAll(' ', '\n')],
-  ['with lists in the place of vectors', (text) => text.replaceAll('[', '(').replaceAll(']', ')')],
-  ['with types in capitals', (text) => text.replace(/:(invoke|ok|info)/g, (type) => type.toUpperCase())],
-  ['with long numbers', (text) => text.replaceAll(/(\d+)(?=[,}\s\]])/g, '$1N')],
+  ['with newlines instead of spaces', (text) => text.replaceAll(' ', '\n')],
+  ['with lists instead of vectors', (text) => text.replaceAll('[', '(').replaceAll(']', ')')],
+  ['with upper-case types', (text) => text.replace(/:(invoke|ok|info)/g, (type) => type.toUpperCase())],
+  ['with bigint literals', (text) => text.replaceAll(/(\d+)(?=[,}\s\]])/g, '$1N')],
 ];
 
 const ETCD: readonly [string, Change][] = [
   ...SAVED,
-  ['with blanks for tabs', (text) => text.replaceAll('\t', '  ')],
-  ['with one blank between all', (text) => text.replaceAll(/[ \t]+/g, ' ')],
+  ['with spaces instead of tabs', (text) => text.replaceAll('\t', '  ')],
+  ['with single spaces between fields', (text) => text.replaceAll(/[ \t]+/g, ' ')],
 ];
 
 const JEPSEN_LOG = REGISTER.map(
@@ -109,7 +109,7 @@ const TRANSACTIONS = history(
   ],
 );
 
-/** Of a log whose lines have one time. */
+/** The expected history for a log whose lines all have the same timestamp. */
 const atOnce = (events: readonly HistoryEvent[]): HistoryEvent[] => events.map((event) => ({ ...event, time: 0 }));
 
 describe.each<[string, string, readonly HistoryEvent[], readonly [string, Change][]]>([
@@ -117,12 +117,12 @@ describe.each<[string, string, readonly HistoryEvent[], readonly [string, Change
   ['jepsen.log', JEPSEN_LOG.join(''), atOnce(REGISTER), ETCD],
   ['history.txt', HISTORY_TXT.join(''), REGISTER, ETCD],
   ["Porcupine's operations", OPERATIONS, TEXTS, JSON_LINES.slice(0, -4)],
-  ['sessions', SESSIONS, TRANSACTIONS, [...SAVED, ['with blanks', (text) => text.replaceAll(',', ' , ')]]],
+  ['sessions', SESSIONS, TRANSACTIONS, [...SAVED, ['with spaces', (text) => text.replaceAll(',', ' , ')]]],
   ['JSON lines', writeJsonl(REGISTER), REGISTER, JSON_LINES],
   ["Jepsen's EDN", writeJepsen(REGISTER), REGISTER, EDN],
-  ["Porcupine's log of kv", writePorcupineKv(TEXTS), TEXTS, SAVED],
-  ['the log of etcd', writeEtcdLog(REGISTER), REGISTER, ETCD],
-])('a history in %s is the same', (_, text, events, variants) => {
+  ["Porcupine's kv log", writePorcupineKv(TEXTS), TEXTS, SAVED],
+  ['the etcd log', writeEtcdLog(REGISTER), REGISTER, ETCD],
+])('a history in %s parses the same', (_, text, events, variants) => {
   it('as it was written', () => expect(readHistory(text).history).toEqual(events));
   it.each(variants)('%s', (_how, change) => {
     const variant = change(text);

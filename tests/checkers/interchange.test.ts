@@ -46,7 +46,7 @@ describe("Jepsen's EDN", () => {
       expect(readHistory(text)).toMatchObject({ format: 'jepsen', history });
     expect(readHistory(writeJepsen(history as HistoryEvent[])).history).toEqual(history);
   });
-  test('in a vector, as in lines', () => {
+  test('a vector holds the same events as separate lines', () => {
     const history = randomHistory(
       { operations: 30, processes: 3, names: ['read', 'write', 'cas'], values: 3, keys: 2, lost: 0.2 },
       1,
@@ -54,7 +54,7 @@ describe("Jepsen's EDN", () => {
     expect(readHistory(writeJepsen(history, 'vector')).history).toEqual(history);
     expect(writeJepsen(history, 'vector')).toMatch(/^\[\{:index 0, .*\}\]\n$/s);
   });
-  test('transactions as Elle has them: names of steps are keywords', () => {
+  test('step names are written as keywords, as Elle expects', () => {
     const history = simulate({
       kind: 'list-append',
       mode: 'snapshots',
@@ -70,12 +70,12 @@ describe("Jepsen's EDN", () => {
     expect(readHistory(text).history).toEqual(history);
     expect(transactions(readHistory(text).history)).toEqual(transactions(history));
   });
-  test('sets, maps with other keys and tagged values are written as such', () => {
+  test('sets, maps with non-string keys and tagged values keep their EDN form', () => {
     expect(
       [{ '#set': [1, 'a'] }, { '#map': [[[1], 2]] }, { '#tag': 'inst', value: '2020' }, 1e20].map(writeEdn),
     ).toEqual(['#{1 "a"}', '{[1] 2}', '#inst "2020"', '1e+20']);
   });
-  test('an index is kept, a time that is missing is counted, a nemesis needs no name', () => {
+  test('keeps the index, fills in a missing time, and accepts a nemesis event without :f', () => {
     const { history } = readHistory(`{:index 7 :type :info :process :nemesis :value [:isolated "n1"]}
 {:index 9 :type :invoke :process 0 :f :read :value nil}`);
     expect(history).toEqual([
@@ -84,7 +84,7 @@ describe("Jepsen's EDN", () => {
     ]);
     expect(readHistory(writeJepsen(history)).history).toEqual(history);
   });
-  test('any value in the place of a step', () => {
+  test('any value can be written in place of a step', () => {
     const step = fc.oneof(fc.integer(), fc.string(), fc.array(fc.oneof(fc.string(), fc.integer()), { maxLength: 3 }));
     fc.assert(
       fc.property(fc.array(step), (value) => {
@@ -95,8 +95,8 @@ describe("Jepsen's EDN", () => {
     );
   });
   test.each<[string, (lines: readonly string[]) => string]>([
-    ['without a line end at the last', (lines) => lines.join('\n')],
-    ['with line ends of Windows and a byte order mark', (lines) => `\ufeff${lines.join('\r\n')}\r\n`],
+    ['without a final newline', (lines) => lines.join('\n')],
+    ['with CRLF line endings and a byte order mark', (lines) => `\ufeff${lines.join('\r\n')}\r\n`],
     ['in a list, in one line', (lines) => `(${lines.join(' ')})`],
     ['in several vectors', (lines) => lines.map((line) => `[${line}]`).join('\n')],
     ['as records', (lines) => lines.map((line) => `#jepsen.history.Op${line}`).join(',\n; so far\n')],
@@ -116,7 +116,7 @@ describe("Jepsen's EDN", () => {
     ]);
     expect(readHistory(writeJepsen(history)).history).toEqual(history);
   });
-  test('pairs of independent tests are recognised by their reads, and by nothing else', () => {
+  test('independent key-value pairs are detected only by their reads', () => {
     const pairs = `{:type :invoke, :process 0, :f :write, :value [7 1]}
 {:type :ok, :process 0, :f :write, :value [7 1]}
 {:type :invoke, :process 0, :f :read, :value [7 nil]}
@@ -127,10 +127,10 @@ describe("Jepsen's EDN", () => {
     expect(history.map(({ key }) => key)).toEqual([7, 7, 7, 7, undefined]);
     expect(linearizable(history, kv).verdict).toBe('ok');
     expect(readHistory(pairs, { independent: false }).history[0]?.value).toEqual([7, 1]);
-    // Writes of pairs to one register: its reads are called with nothing.
+    // Here the pairs are values of a single register, whose reads are invoked with nil.
     const whole = readHistory(pairs.replace('[7 nil]', 'nil'));
     expect(whole.history[0]).toMatchObject({ value: [7, 1] });
-    // One operation that is about no pair tells that none is.
+    // One operation without a pair rules out independent keys.
     const mixed = readHistory(
       pairs.replace('{:type :info', '{:type :invoke, :process 1, :f :add, :value 3}\n{:type :info'),
     );
@@ -138,7 +138,7 @@ describe("Jepsen's EDN", () => {
     const writesOnly = readHistory(pairs.split('\n').slice(0, 2).join('\n'));
     expect(writesOnly.history[0]?.key).toBeUndefined();
   });
-  test('pairs of independent tests are written as pairs again', () => {
+  test('independent key-value pairs are written back as pairs', () => {
     const text = `{:index 0, :time 0, :type :invoke, :process 0, :f :cas, :value [7 [1 2]]}
 {:index 1, :time 1000, :type :info, :process :nemesis, :f :start, :value nil}
 {:index 2, :time 2000, :type :info, :process 0, :f :cas, :value [7 [1 2]], :error "timed out"}
@@ -147,11 +147,11 @@ describe("Jepsen's EDN", () => {
 `;
     expect(writeJepsen(readHistory(text).history)).toBe(text);
   });
-  test('of operations as records, plain maps are written', () => {
+  test('operations read as records are written as plain maps', () => {
     const text = '{:index 0, :time 0, :type :invoke, :process 0, :f :read, :value [7 nil]}\n';
     expect(writeJepsen(readHistory(`#jepsen.history.Op${text}`).history)).toBe(text);
   });
-  test('keys are kept through a file, in values or beside them', () => {
+  test('keys survive a round trip, as pairs or as a :key field', () => {
     const value = fc.oneof(fc.integer(), fc.string(), fc.constant(null), fc.tuple(fc.integer(), fc.integer()));
     const operation = fc.record({
       type: fc.constantFrom('invoke', 'ok', 'info'),
@@ -167,20 +167,20 @@ describe("Jepsen's EDN", () => {
           ...rest,
           index: at,
           time: at,
-          // At most one operation without a key, of a value that is no pair.
+          // At most one operation has no key, and its value is not a pair.
           ...(at === bare ? { value: 0 } : rest.process !== 'nemesis' && { key }),
         })) as HistoryEvent[];
         const text = writeJepsen(history);
         if (!text.includes(':key')) inValues++;
         expect(readHistory(text).history).toEqual(history);
-        // What was read from pairs is written as pairs: nothing drifts.
+        // A history read from pairs is written as pairs, so a second round trip changes nothing.
         expect(writeJepsen(readHistory(text).history)).toBe(text);
       }),
       { seed: 1 },
     );
     expect(inValues).toBeGreaterThan(10);
   });
-  test('transactions on keys: pairs where both sides say so', () => {
+  test('transactions with keys use pairs if both writer and reader ask for them', () => {
     const event: HistoryEvent = {
       index: 0,
       time: 0,
@@ -198,7 +198,7 @@ describe("Jepsen's EDN", () => {
 });
 
 describe("Porcupine's logs", () => {
-  test('of its key-value store: what is written reads the same, in texts', () => {
+  test('the kv log round-trips, with values as strings', () => {
     const history = counted(
       randomHistory({ operations: 40, processes: 4, names: ['read', 'append'], values: 3, keys: 2 }, 2),
     );
@@ -212,12 +212,12 @@ describe("Porcupine's logs", () => {
       history.map((event) => ({ ...event, f: names[event.f], value: inTexts(event) })),
     );
   });
-  test('of its key-value store: no nemesis, and numbers as texts', () => {
+  test('the kv log omits the nemesis and writes numbers as strings', () => {
     const write: HistoryEvent = { index: 1, time: 1, type: 'invoke', process: 0, f: 'write', key: 3, value: 4 };
     const nemesis: HistoryEvent = { index: 0, time: 0, type: 'info', process: 'nemesis', f: 'start', value: null };
     expect(writePorcupineKv([nemesis, write])).toBe('{:process 0, :type :invoke, :f :put, :key "3", :value "4"}\n');
   });
-  test('of the etcd test: a nemesis, and lines that end as on Windows', () => {
+  test('the etcd log supports nemesis events and CRLF line endings', () => {
     const nemesis: HistoryEvent = { index: 0, time: 0, type: 'info', process: 'nemesis', f: 'start', value: 'cut n1' };
     const text = `${writeEtcdLog([nemesis])}INFO  jepsen.util - 1\t:invoke\t:write\t4\n`;
     for (const given of [text, text.replaceAll('\n', '\r\n')])
@@ -226,7 +226,7 @@ describe("Porcupine's logs", () => {
         [1, 4],
       ]);
   });
-  test('of the etcd test: one register of integers', () => {
+  test('the etcd log only supports one register of integers', () => {
     const history = counted(
       randomHistory({ operations: 60, processes: 4, names: ['read', 'write', 'cas'], values: 3, lost: 0.2 }, 3),
     );
@@ -234,13 +234,11 @@ describe("Porcupine's logs", () => {
     const known = (event: HistoryEvent): HistoryEvent => (event.type === 'info' ? { ...event, value: null } : event);
     expect(read).toEqual(history.map(known));
     expect(() => writeEtcdLog(history.map((event) => ({ ...event, key: 'x' })))).toThrow(/event 0 has a key/);
-    expect(() => writeEtcdLog([{ ...history[0]!, value: 'text' }])).toThrow(
-      /event 0 has a value that this log cannot say/,
-    );
+    expect(() => writeEtcdLog([{ ...history[0]!, value: 'text' }])).toThrow(/event 0 has an unsupported value/);
   });
 });
 
-test('a verdict does not depend on the format that a history went through', () => {
+test('a round trip through any format preserves the verdict', () => {
   for (let seed = 0; seed < 50; seed++) {
     const history = randomHistory(
       { operations: 12, processes: 3, names: ['read', 'write'], values: 0, keys: 2, lies: 0.1 },

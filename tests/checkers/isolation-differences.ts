@@ -10,9 +10,10 @@ import {
 import { IsolationOracle, type OracleLevel } from './isolation-oracle.js';
 
 /**
- * What `transactions` says otherwise than the definitions, or does not prove; undefined where all is well.
+ * Compares `transactions` with the definitions and verifies its certificates. Returns a description of the first
+ * difference, or undefined.
  *
- * @param levels which ones; more than one are asked for at once, as `all`.
+ * @param levels the levels to compare. Several levels are checked together, as `all`.
  */
 export function differenceOf(history: readonly HistoryEvent[], levels: readonly IsolationLevel[]): string | undefined {
   const oracle = new IsolationOracle(history);
@@ -30,10 +31,10 @@ export function differenceOf(history: readonly HistoryEvent[], levels: readonly 
   return undefined;
 }
 
-/** Levels that `transactions` knows and the definitions tell. */
+/** The levels that both `transactions` and the oracle support. */
 export const COMPARED = ISOLATION_LEVELS;
 
-/** Leaves out transactions, then steps, as long as something remains of the difference. */
+/** Shrinks a history by removing transactions and then steps, as long as the difference remains. */
 export function smallest(history: readonly HistoryEvent[], levels: readonly IsolationLevel[]): readonly HistoryEvent[] {
   const differs = (one: readonly HistoryEvent[]): boolean => {
     try {

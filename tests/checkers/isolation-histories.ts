@@ -9,24 +9,24 @@ interface Client {
   readonly process: number;
   readonly steps: Step[];
   readonly outcome: Outcome;
-  /** Of those that nobody answered, half. */
+  /** Half of the indeterminate transactions commit. */
   readonly happens: boolean;
   readonly called: number;
   returned: number;
 }
 
 /**
- * What transactions read: the latest state, one older state, a part of the past with all that it depends on, for each step another
- * old state; or, of a store without transactions, what is there at the moment.
+ * What transactions read: the latest state, one older snapshot, a causally closed part of the past, a different old
+ * state for each step, or the current value in a store without isolation.
  */
 type Store = 'serial' | 'snapshots' | 'forks' | 'loose' | 'steps';
 
-/** Transactions of which anomalies are made: each history has mostly one kind. */
+/** The transaction shapes that produce anomalies. Each history mostly uses one of them. */
 type Theme = 'any' | 'updates' | 'skew' | 'forks' | 'chains';
 
 /**
- * A small history that is nearly right: 2 to 6 transactions of up to 3 processes over up to 3 keys, in the real order of commits or
- * in another one; reads as some store gives them; and then perhaps some that are wrong.
+ * Generates a small, nearly correct history: 2 to 6 transactions by up to 3 processes on up to 3 keys. The commit order
+ * may or may not follow real time. Reads come from a simulated store, and some may then be corrupted.
  */
 export function nearlyIsolated(seed: number, kind: TransactionKind): HistoryEvent[] {
   return new Clients(seed, kind).run();
@@ -39,7 +39,7 @@ class Clients {
   private readonly keys: string[];
   private readonly theme: Theme;
   private readonly keepsSessions: boolean;
-  /** Some clients take long: the latest one mostly returns first. */
+  /** The most recent transaction usually returns first, so that some clients are slow. */
   private readonly nests: boolean;
   private written = 0;
 
@@ -66,12 +66,12 @@ class Clients {
     const ends = this.schedule();
     this.read();
     for (let damages = this.oneOf([0, 0, 0, 1, 1, 2]); damages > 0; damages--) this.damage();
-    // Only now is it known what was read.
+    // The read results are only known at this point.
     for (const [client, at] of ends) this.events[at] = { ...this.events[at]!, value: client.steps };
     return this.events;
   }
 
-  /** Calls and returns, in a random order; gives where those with an answer returned. */
+  /** Interleaves invocations and returns randomly, and returns the position of each completion. */
   private schedule(): [Client, number][] {
     const ends: [Client, number][] = [];
     const processes = this.oneOf([1, 2, 3, 3, 3]);
@@ -134,7 +134,7 @@ class Clients {
     }
   }
 
-  /** Reads as a store would answer them. */
+  /** Fills in the reads as a store would. */
   private read(): void {
     const store = this.oneOf<Store>(['serial', 'snapshots', 'snapshots', 'forks', 'forks', 'loose', 'steps']);
     if (store === 'steps') return this.readSteps();
@@ -151,7 +151,7 @@ class Clients {
       for (const [i, step] of client.steps.entries()) {
         if (step[0] !== 'r') continue;
         const seen = store === 'loose' ? commits.slice(0, older()) : past;
-        // A list holds also what came before the last append that is seen.
+        // A list also contains every append before the last visible one.
         const last = seen.findLast(({ steps }) => steps.some(([f, key]) => f !== 'r' && key === step[1]));
         const steps = commits.slice(0, last === undefined ? 0 : commits.indexOf(last) + 1).flatMap((one) => one.steps);
         step[2] = this.versionOf(step[1], [...steps, ...client.steps.slice(0, i)]);
@@ -163,7 +163,7 @@ class Clients {
     return called + this.random() * (returned - called);
   }
 
-  /** Each step happens at once, some time while its transaction runs: so each key is linearizable. */
+  /** Executes each step atomically at some point during its transaction, so that each key is linearizable. */
   private readSteps(): void {
     const moments = this.clients.flatMap((client) => {
       const { steps, happens } = client;
@@ -174,7 +174,10 @@ class Clients {
     for (const [i, step] of steps.entries()) if (step[0] === 'r') step[2] = this.versionOf(step[1], steps.slice(0, i));
   }
 
-  /** Some of those before, and all that they saw; mostly also whom it overwrites, and its own session. */
+  /**
+   * Chooses a causally closed set of earlier transactions, usually including the session and the writers being
+   * overwritten.
+   */
   private fork(
     client: Client,
     before: readonly Client[],
@@ -195,7 +198,7 @@ class Clients {
     return this.kind === 'rw-register' ? (values.at(-1) ?? null) : values;
   }
 
-  /** Lets one read return something else: mostly what somebody wrote. */
+  /** Corrupts one read, usually with a value that another transaction wrote. */
   private damage(): void {
     const reads = this.clients.flatMap(({ steps }) => steps.filter(([f]) => f === 'r'));
     if (reads.length === 0) return;

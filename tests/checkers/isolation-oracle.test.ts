@@ -14,7 +14,7 @@ function fault(history: HistoryEvent[], level: OracleLevel, proof: CommitOrder):
 }
 
 describe.each(KINDS)('small histories of %s', (kind) => {
-  test('an order that the definitions allow is confirmed, and another one is not', () => {
+  test('commitOrderFault accepts exactly the orders that the definitions allow', () => {
     const seen = new Map(ORACLE_LEVELS.map((level) => [level, { right: 0, wrong: 0, broken: 0 }]));
     const differences: unknown[] = [];
     for (let seed = 1; seed <= RUNS; seed++) {
@@ -39,7 +39,7 @@ describe.each(KINDS)('small histories of %s', (kind) => {
   });
 });
 
-/** Moves one transaction to another place, or its snapshot. */
+/** Moves one transaction or its snapshot to another position. */
 function changed({ order, snapshots }: CommitOrder, seed: number): CommitOrder {
   const random = chance(seed);
   const below = (n: number): number => Math.floor(random() * n);

@@ -2,13 +2,13 @@ import type { History, Value } from '../../engine/index.js';
 import { transactionsOf, type CommitOrder, type MicroOperation, type Transaction } from '../../checkers/index.js';
 
 /**
- * Levels of isolation by their definitions, for small histories: tries every order of commits and every snapshot. Sets of
- * transactions are numbers, a bit for each one.
+ * Brute-force definitions of the isolation levels for small histories, which try every commit order and every snapshot.
+ * Sets of transactions are bit masks.
  *
- * Written apart from `commitOrderFault`, which must agree.
+ * This code is independent of `commitOrderFault`, and the two must agree.
  */
 
-/** What a transaction must see of those that committed before: by the table of levels. */
+/** The earlier transactions that a transaction must see, as in the table of levels in the docs. */
 type MustSee = 'nothing' | 'read before' | 'read' | 'wr session +' | 'wr ww +' | 'snapshot' | 'everything';
 type Keeps = 'session' | 'real time' | 'real time of keys' | 'nothing';
 
@@ -40,36 +40,38 @@ const LEVELS = {
 export type OracleLevel = keyof typeof LEVELS;
 export const ORACLE_LEVELS = Object.keys(LEVELS) as OracleLevel[];
 
-/** How bad a read is whatever the order: the strongest of these levels still allow it. */
+/** The severity of a read regardless of the order, named after the levels that still allow it. */
 const BAD = { never: 0, 'below read atomic': 1, 'read uncommitted': 2, nowhere: 3 } as const;
 
 interface ReadFrom {
   readonly key: number;
   readonly step: number;
-  /** The transaction whose version it is; -1: the initial one. */
+  /** The writer of the version, or -1 for the initial version. */
   readonly from: number;
 }
 
-/** Small numbers instead of names: what all levels ask about one history. */
+/** The facts about a history that all levels need, with indices in place of names. */
 interface Facts {
   readonly all: readonly Transaction[];
   readonly bad: number;
-  /** By key: who writes it. */
+  /** The writers of each key. */
   readonly writers: readonly number[];
   readonly reads: readonly (readonly ReadFrom[])[];
-  /** By key: lists of writers that each begin the true one, as reads of lists show them. */
+  /** For each key, the sequences of writers seen by list reads. Each must be a prefix of the true order. */
   readonly shown: readonly (readonly (readonly number[])[])[];
-  /** By transaction: who came before it in its session, and who had returned when it was called. */
+  /** For each transaction, its predecessors in the session and in real time. */
   readonly session: readonly number[];
   readonly returned: readonly number[];
-  /** By transaction: the keys that it wrote, and those that it wrote or read. */
+  /** For each transaction, the keys it wrote and the keys it accessed. */
   readonly writes: readonly number[];
   readonly touches: readonly number[];
 }
 
 export class IsolationOracle {
   private readonly facts: Facts;
-  /** With those alone that surely committed: read uncommitted lets others read what is undone later. */
+  /**
+   * The facts for only the definitely committed transactions, because read uncommitted allows reading aborted writes.
+   */
   private readonly answered: Facts;
 
   constructor(
@@ -80,12 +82,12 @@ export class IsolationOracle {
     this.answered = factsOf(history, this.initial, (all) => all.filter(({ outcome }) => outcome === 'ok'));
   }
 
-  /** Does the level hold? */
+  /** True if the level holds. */
   allows(level: OracleLevel): boolean {
     return this.order(level) !== undefined;
   }
 
-  /** The first order that shows it. */
+  /** Returns the first order that proves the level. */
   order(level: OracleLevel): CommitOrder | undefined {
     const facts = isDirty(level) ? this.answered : this.facts;
     const { all, bad } = facts;
@@ -106,12 +108,12 @@ export class IsolationOracle {
     return found() ? search.proof() : undefined;
   }
 
-  /** All that committed, as they were called. */
+  /** The committed transactions, in invocation order. */
   someOrder(): CommitOrder {
     return { order: this.facts.all.map(({ id }) => id) };
   }
 
-  /** Does this order show it? Snapshots, where it has some, count as they are. */
+  /** True if this order, with its snapshots if it has any, proves the level. */
   confirms(level: OracleLevel, { order, snapshots }: CommitOrder): boolean {
     const facts = isDirty(level) ? this.factsWith(order) : this.facts;
     const { all, bad } = facts;
@@ -127,7 +129,7 @@ export class IsolationOracle {
     });
   }
 
-  /** Who got no answer committed if the order has it. */
+  /** An indeterminate transaction counts as committed if it is in the order. */
   private factsWith(order: readonly number[]): Facts {
     const isIncluded = ({ id, outcome }: Transaction): boolean =>
       outcome === 'ok' || (outcome === 'unknown' && order.includes(id));
@@ -144,15 +146,15 @@ function worstAllowed(level: OracleLevel): number {
   return level.endsWith('read-committed') || level.endsWith('monotonic-atomic-view') ? BAD['below read atomic'] : 0;
 }
 
-/** An order as far as it goes, and what the definitions say about the next transaction. */
+/** A partial commit order, which tests the definitions on the next transaction. */
 class Replayed {
   readonly order: number[] = [];
-  /** All that are in the order. */
+  /** The transactions in the order so far. */
   placed = 0;
   private readonly snapshots: number[] = [];
-  /** What was placed before each transaction. */
+  /** The predecessors of each transaction in the order. */
   private readonly before: number[] = [];
-  /** What each transaction must see where that is passed on. */
+  /** The transactions that each one must see, for levels where visibility is transitive. */
   private readonly past: number[] = [];
   private readonly sees: MustSee;
   private readonly keeps: Keeps;
@@ -184,7 +186,7 @@ class Replayed {
     return this.sees === 'snapshot' ? { order, snapshots: [...this.snapshots] } : { order };
   }
 
-  /** A snapshot with which this transaction may come next. */
+  /** Returns a snapshot with which this transaction may commit next. */
   snapshotFor(t: number): number | undefined {
     const now = this.order.length;
     if (this.sees !== 'snapshot') return this.fits(t, now) ? now : undefined;
@@ -192,13 +194,13 @@ class Replayed {
     return undefined;
   }
 
-  /** May this transaction come next? */
+  /** True if this transaction may commit next. */
   fits(t: number, snapshot: number): boolean {
     if (!Number.isInteger(snapshot) || snapshot < 0 || snapshot > this.order.length) return false;
     const { session, returned, reads, writers } = this.facts;
     const inSnapshot = this.order.slice(0, snapshot).reduce((sum, one) => sum | (1 << one), 0);
     const kept = this.keeps === 'session' ? session[t]! : this.keeps === 'real time' ? returned[t]! : 0;
-    // All that must come first, did; and is in the snapshot, where there is one.
+    // All required predecessors must be in the order, and in the snapshot if there is one.
     if ((kept & ~inSnapshot) !== 0) return false;
     if (!this.growsAsShown(t)) return false;
     if (this.dirty) return true;
@@ -212,7 +214,7 @@ class Replayed {
     });
   }
 
-  /** What the transaction must see when it takes this step. */
+  /** Returns the transactions that must be visible at this step. */
   private mustSee(t: number, step: number): number {
     const { reads, session } = this.facts;
     const from = (until: number): number =>
@@ -237,13 +239,13 @@ class Replayed {
     return this.order.reduce((sum, one) => ((direct & (1 << one)) === 0 ? sum : sum | this.past[one]!), direct);
   }
 
-  /** Those so far that wrote a key which this one writes. */
+  /** Returns the transactions so far that wrote a key that this one writes. */
   private writersOfItsKeys(t: number): number {
     const { writers } = this.facts;
     return this.placed & writers.reduce((sum, of) => ((of & (1 << t)) === 0 ? sum : sum | of), 0);
   }
 
-  /** Every list that was read begins the one that these transactions append in this order. */
+  /** True if every list read is a prefix of the appends in this order. */
   private growsAsShown(t: number): boolean {
     return this.facts.shown.every((lists, key) => {
       const writers = this.facts.writers[key]!;
@@ -253,7 +255,10 @@ class Replayed {
     });
   }
 
-  /** At no key does the transaction come after one that was called when it had returned; two that read one version have no order. */
+  /**
+   * True if, on every key, the transaction follows none that was invoked after it returned. Two readers of one version
+   * are unordered.
+   */
   private keysKeepTime(t: number): boolean {
     const { returned, writers, touches } = this.facts;
     return writers.every((of, key) => {
@@ -266,7 +271,7 @@ class Replayed {
   }
 }
 
-/** Who of those that nobody answered committed: someone read what they wrote. */
+/** Returns the committed transactions, including indeterminate ones whose writes were read. */
 function committed(given: readonly Transaction[]): Transaction[] {
   const read = (key: Value, value: Value): boolean =>
     given.some(({ outcome, operations }) =>
@@ -333,7 +338,7 @@ interface Found {
   readonly shown: (o: MicroOperation) => number[][];
 }
 
-/** What a transaction wrote to the key of this step. */
+/** Returns a transaction's writes to the key of this step. */
 function written(t: Transaction, { key }: MicroOperation): { value: Value; step: number }[] {
   return t.operations.flatMap((o, step) => (o.f !== 'r' && same(o.key, key) ? [{ value: o.value, step }] : []));
 }
@@ -342,7 +347,7 @@ function isBad(found: Found, how: keyof typeof BAD): undefined {
   found.bad = Math.max(found.bad, BAD[how]);
 }
 
-/** Whose version of a register was read; undefined where it is the reader's own, or nobody's. */
+/** Returns the writer of the register version read, or undefined if it is the reader itself or unknown. */
 function versionRead(found: Found, reader: number, step: number): number | undefined {
   const { all, failed, initial } = found;
   const { operations } = all[reader]!;
@@ -367,7 +372,7 @@ function versionRead(found: Found, reader: number, step: number): number | undef
   return writer;
 }
 
-/** The same of a list: who was the last to append to it before the reader did; -1 where it was empty. */
+/** Returns the last transaction other than the reader that appended to the list read, or -1 if there is none. */
 function listRead(found: Found, reader: number, step: number): number | undefined {
   const { all, failed } = found;
   const read = all[reader]!.operations[step]!;
@@ -381,7 +386,7 @@ function listRead(found: Found, reader: number, step: number): number | undefine
     isBad(found, 'read uncommitted');
     return false;
   });
-  // It is what some transactions appended, one after the other; of the last one, perhaps only the beginning.
+  // The list must consist of whole transactions' appends, except that the last transaction may be partial.
   const writers = list.map(writerOf).filter((t, i, of) => t !== of[i - 1]);
   const complete = writers.flatMap((t) => (t === -1 ? [] : written(all[t]!, read)));
   if (writers.includes(-1) || new Set(writers).size < writers.length) return isBad(found, 'nowhere');

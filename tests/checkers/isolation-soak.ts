@@ -1,8 +1,10 @@
-// Compares `transactions` with the definitions of the levels on small random histories, and prints the first difference, made small:
+// Compares `transactions` with the definitions of the levels on small random histories, and prints the first
+// difference, minimized:
 //
 //   npx jiti tests/checkers/isolation-soak.ts --runs 200000 --seed 1 --kind rw-register --level causal
 //
-// Without --level all levels are asked for at once, without --kind both kinds are compared. Exit status: 1 where something differs.
+// Without --level, all levels are checked together. Without --kind, both kinds are compared. Exits with status 1 if
+// there is a difference.
 
 import { parseArgs } from 'node:util';
 import { ISOLATION_LEVELS, type IsolationLevel, type TransactionKind } from '../../checkers/index.js';
@@ -25,7 +27,9 @@ for (const kind of values.kind as TransactionKind[]) {
   while (runs < Number(values.runs) && !differs(first + runs, kind)) runs++;
   const seconds = (process.cpuUsage().user - began) / 1e6;
   const about = levels.length === 1 ? levels[0] : `${levels.length} levels`;
-  process.stdout.write(`${kind}, ${about}: ${runs} histories from seed ${first} alike, ${seconds.toFixed(0)} s\n`);
+  process.stdout.write(
+    `${kind}, ${about}: no differences in ${runs} histories from seed ${first}, ${seconds.toFixed(0)} s\n`,
+  );
 }
 
 function differs(seed: number, kind: TransactionKind): boolean {

@@ -14,11 +14,11 @@ function rowsOf(history: HistoryEvent[]): Map<IsolationLevel, IsolationVerdict> 
   return new Map(transactions(history, { consistency: 'all' }).levels.map((row) => [row.level, row]));
 }
 
-/** So many that each read the next one's write, in a circle. */
+/** A cycle of `size` transactions, each of which reads the next one's write. */
 const circle = (name: string, size: number) =>
   Array.from({ length: size }, (_, i) => [a(`${name}${i}`, 1), r(`${name}${(i + 1) % size}`, [1])]);
 
-test('a level that breaks is shown by the smallest of all that breaks it, also where many were found', () => {
+test('the evidence for a level is its smallest anomaly, even among many', () => {
   const larger = ['a', 'b', 'c', 'd', 'e'].flatMap((name) => circle(name, 3));
   const row = rowsOf(together(...larger, ...circle('z', 2))).get('read-committed');
   expect(row?.evidence?.name).toBe('G1c');
@@ -29,7 +29,7 @@ test('a level that breaks is shown by the smallest of all that breaks it, also w
   expect(rowsOf(together(...circle('a', 3), ...circle('z', 2))).get('read-committed')?.evidence?.cycle).toHaveLength(2);
 });
 
-test('what refutes another level is kept as evidence after many of its name', () => {
+test('an anomaly that refutes a new level is kept even after many of the same name', () => {
   const halves = Array.from({ length: 6 }, (_, i) => [
     [a(`x${i}`, 1), a(`y${i}`, 1)],
     i < 5 ? [r(`y${i}`, []), r(`x${i}`, [1])] : [r(`x${i}`, [1]), r(`y${i}`, [])],
@@ -39,7 +39,7 @@ test('what refutes another level is kept as evidence after many of its name', ()
   expect(row?.evidence?.says).toContain('x5');
 });
 
-test('phantoms are what was missed where nothing was', () => {
+test('a missed write counts as a phantom if the read found no item', () => {
   const skew = (nothing: null | []) => together([r('x', nothing), a('y', 1)], [r('y', nothing), a('x', 1)]);
   expect(transactions(skew(null)).phenomena).toMatchObject({ A5B: 1, P3: 1 });
   expect(transactions(skew([])).phenomena).toMatchObject({ A5B: 1, P3: 0 });
@@ -48,7 +48,7 @@ test('phantoms are what was missed where nothing was', () => {
   expect(transactions(twice([])).phenomena).toMatchObject({ P2: 1, P3: 0 });
 });
 
-test('a budget that ends leaves rows open; what a level settles that holds is settled', () => {
+test('an exhausted budget leaves levels undecided, unless a stronger level holds', () => {
   const shape = { seed: 1, processes: 4, transactions: 16, keys: 3, stepsMax: 3 } as const;
   const history = simulate({ ...shape, kind: 'rw-register', mode: 'snapshots' });
   const rowsWith = (steps: number) => transactions(history, { consistency: 'all', budget: { steps } }).levels;
@@ -64,7 +64,7 @@ test('a budget that ends leaves rows open; what a level settles that holds is se
   expect(followed.certificate?.order).toEqual(stronger.certificate?.order);
 });
 
-test('the levels that were not asked for are open, as far as they do not follow', () => {
+test('levels that were not requested are undecided unless they are implied', () => {
   const skew = together([r('x', []), a('y', 1)], [r('y', []), a('x', 1)]);
   const rows = new Map(transactions(skew, { consistency: 'causal' }).levels.map((row) => [row.level, row]));
   expect(rows.get('read-atomic')).toMatchObject({ verdict: 'ok', follows: 'causal' });
@@ -73,7 +73,7 @@ test('the levels that were not asked for are open, as far as they do not follow'
 });
 
 test.each<StoreMode>(['snapshots', 'read-committed', 'read-uncommitted', 'stale-snapshots', 'careless'])(
-  'rows fit each other, and every break is shown: %s',
+  'the verdicts are consistent with each other, and every violation has evidence: %s',
   (mode) => {
     for (let seed = 0; seed < 30; seed++) {
       const shape = { processes: 5, transactions: 40, keys: 3, stepsMax: 4, aborted: 1 } as const;

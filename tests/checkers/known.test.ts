@@ -24,7 +24,7 @@ import { SOAK } from './soak.js';
 
 type Did = readonly [f: string, input: Value, type: 'ok' | 'fail' | 'info', valueOrError?: Value];
 
-/** Operations one after the other, each by a process of its own. */
+/** Builds a sequential history with a separate process for each operation. */
 function oneByOne(...operations: readonly Did[]): HistoryEvent[] {
   return operations.flatMap(([f, value, type, told], process) => {
     const common = { time: 0, process, f };
@@ -48,18 +48,18 @@ describe('a compare-and-set that failed', () => {
     'did-not-succeed',
     '[:key-does-not-exist "no such key"]',
     '[20 "not found"]',
-  ])('%s: the value was another one', (error) => {
+  ])('%s means that the value differed', (error) => {
     const refused: Did = ['cas', [1, 2], 'fail', error];
     expect(linearizable(oneByOne(['write', 1, 'ok'], refused), kv).verdict).toBe('violation');
     expect(linearizable(oneByOne(refused, ['write', 1, 'ok']), kv).verdict).toBe('ok');
   });
   test.each(['timeout', 'unavailable', '[11 "22 nodes are down"]', '22 nodes are down', '[:timeout "mismatch"]'])(
-    '%s: nothing is known',
+    '%s reveals nothing',
     (error) => {
       expect(linearizable(oneByOne(['write', 1, 'ok'], ['cas', [1, 2], 'fail', error]), kv).verdict).toBe('ok');
     },
   );
-  test('a key that does not exist has no other value either, and a read may say so too', () => {
+  test('key-does-not-exist means that the key is absent, for a cas or a read', () => {
     const no = '[:key-does-not-exist "not found"]';
     const refused = oneByOne(['write', 3, 'ok'], ['cas', [1, 2], 'fail', no]);
     expect(linearizable(refused, kv).verdict).toBe('violation');
@@ -67,7 +67,7 @@ describe('a compare-and-set that failed', () => {
     expect(linearizable(oneByOne(['write', 3, 'ok'], ['read', null, 'fail', no]), kv).verdict).toBe('violation');
     expect(linearizable(oneByOne(['read', null, 'fail', no], ['write', 3, 'ok']), kv).verdict).toBe('ok');
   });
-  test('as Maelstrom writes it', () => {
+  test("in Maelstrom's format", () => {
     const { history } = readHistory(`
 {:process 0, :type :invoke, :f :write, :value 1}
 {:process 0, :type :ok, :f :write, :value 1}
@@ -78,7 +78,7 @@ describe('a compare-and-set that failed', () => {
   });
 });
 
-test('steps of transactions have the names of Elle and of Knossos', () => {
+test('transaction steps accept the names used by Elle and by Knossos', () => {
   const names = (write: string, read: string, seen: number): HistoryEvent[] =>
     oneByOne(['txn', [[write, 'x', 1]], 'ok'], ['txn', [[read, 'x', null]], 'ok', [[read, 'x', seen]]]);
   for (const [write, read] of [
@@ -96,10 +96,15 @@ describe('an initial value', () => {
     ['unique', register, { operations: 7, processes: 4, names: ['read', 'write'], values: 0, lost: 0.2 }, 0],
     ['cas', casRegister, { operations: 7, processes: 4, names: ['read', 'write', 'cas'], values: 2, lost: 0.3 }, 1],
     ['several keys', kv, { operations: 8, processes: 4, keys: 2, names: ['read', 'write', 'cas'], values: 2 }, 1],
-    ['appends to an empty text', kv, { operations: 7, processes: 4, names: ['read', 'append'], values: 2 }, ''],
-    ['appends to a text', kv, { operations: 7, processes: 4, names: ['read', 'append'], values: 2 }, '0 '],
-    ['absent is empty', kvText, { operations: 7, processes: 4, names: ['read', 'append', 'write'], values: 2 }, ''],
-  ])('%s: judged as by the definition', (_name, model, shape, initial) => {
+    ['appends to an empty string', kv, { operations: 7, processes: 4, names: ['read', 'append'], values: 2 }, ''],
+    ['appends to a string', kv, { operations: 7, processes: 4, names: ['read', 'append'], values: 2 }, '0 '],
+    [
+      'absent keys read as empty',
+      kvText,
+      { operations: 7, processes: 4, names: ['read', 'append', 'write'], values: 2 },
+      '',
+    ],
+  ])('%s: agrees with the definition', (_name, model, shape, initial) => {
     const judge = modelWith(model, { initial });
     const tally = { ok: 0, violation: 0 };
     for (let seed = 0; seed < 300 * SOAK; seed++) {
@@ -113,7 +118,7 @@ describe('an initial value', () => {
     expect(tally.ok).toBeGreaterThan(15 * SOAK);
     expect(tally.violation).toBeGreaterThan(15 * SOAK);
   });
-  test('of each key, of each register in one object, and of a counter', () => {
+  test('can be set per key, per register and for a counter', () => {
     const twoKeys = oneByOne(['read', null, 'ok', 1], ['read', null, 'ok', 2]).map((event) => {
       return { ...event, key: event.process === 0 ? 'x' : 'y' };
     });
@@ -129,23 +134,23 @@ describe('an initial value', () => {
     expect(linearizable(counted, modelWith(counter, { initial: 10 })).verdict).toBe('ok');
     expect(linearizable(counted, counter).verdict).toBe('violation');
   });
-  test('is refused where a model cannot start with it', () => {
+  test('is rejected if the model does not support it', () => {
     const start = (model: AnyModel, known: ModelOptions) => () => linearizable([], modelWith(model, known));
     expect(start(queue, { initial: 1 })).toThrow(ModelOptionError);
     expect(start(queue, { initial: 1 })).toThrow('model queue has no initial value');
-    expect(start(queue, { nil: 'unknown' })).toThrow('model queue has no other way to take null');
+    expect(start(queue, { nil: 'unknown' })).toThrow('model queue has no nil option');
     expect(start(queue, { nil: 'absent' })).not.toThrow();
     expect(() => modelWith(counter, { initial: 'a' }).init()).toThrow('a counter cannot start at a');
   });
 });
 
-test('a text that was written empty reads as empty', () => {
+test('a key written with an empty string reads as empty', () => {
   expect(linearizable(oneByOne(['write', '', 'ok'], ['read', null, 'ok', '']), kvText).verdict).toBe('ok');
 });
 
-describe('a read that was answered with null', () => {
+describe('a read that returned null', () => {
   const stale = oneByOne(['write', 1, 'ok'], ['read', null, 'ok', null], ['read', null, 'ok', 1]);
-  test('found nothing, or tells nothing', () => {
+  test('means absent or unknown, depending on the nil option', () => {
     for (const model of [register, casRegister, kv] as const) {
       expect(linearizable(stale, model).verdict).toBe('violation');
       const unknown = modelWith(model, { nil: 'unknown' });
@@ -155,7 +160,7 @@ describe('a read that was answered with null', () => {
       expect(consistency(stale, unknown, { levels: ['sequential', 'causal'] }).verdict).toBe('ok');
     }
   });
-  test('also within reads of several registers', () => {
+  test('is treated the same within a read of several registers', () => {
     const read = (seen: Value): HistoryEvent[] =>
       oneByOne(['write', { x: 1, y: 2 }, 'ok'], ['read', ['x', 'y'], 'ok', seen]);
     const unknown = modelWith(multiRegister, { nil: 'unknown' });

@@ -50,7 +50,7 @@ const LONG: [name: string, model: AnyModel, shape: HistoryShape, stepsMax: numbe
     2_000_000,
   ],
   [
-    'lost answers',
+    'lost responses',
     casRegister,
     { operations: 3_000, processes: 10, names: ['read', 'write', 'cas'], values: 5, lost: 0.03 },
     500_000,
@@ -69,7 +69,7 @@ const LONG: [name: string, model: AnyModel, shape: HistoryShape, stepsMax: numbe
   ],
 ];
 
-describe('what a correct store did is linearizable, however long', () => {
+describe('long histories of a correct store are linearizable', () => {
   test.each(LONG)('%s', (_name, model, shape, stepsMax) => {
     for (const seed of [1, 2]) {
       const result = confirmed(randomHistory(shape, seed), model);
@@ -78,7 +78,7 @@ describe('what a correct store did is linearizable, however long', () => {
     }
   });
 
-  test('the cost of a search grows with the length as the length does, a slow client or not', () => {
+  test('the cost of a search is linear in the length, even with a slow client', () => {
     const steps = (operations: number, slow: number): number => {
       return linearizable(
         randomHistory({ operations, processes: 8, names: ['read', 'write', 'cas'], values: 5, slow }, 3),
@@ -91,7 +91,7 @@ describe('what a correct store did is linearizable, however long', () => {
 });
 
 describe('one planted violation is found', () => {
-  /** The history with one read, well after its beginning, that returns what was there long before. */
+  /** Changes one read, well into the history, to return a much older value. */
   function withStaleRead(history: HistoryEvent[], seed: number): HistoryEvent[] | undefined {
     const random = chance(seed);
     const reads = history.filter((event, at) => at > 400 && event.type === 'ok' && event.f === 'read');
@@ -104,7 +104,7 @@ describe('one planted violation is found', () => {
     return history.map((event) => (event === read ? { ...event, value: write.value } : event));
   }
 
-  test.each([0, 0.02])('a read of what was overwritten long ago (lost answers: %d)', (lost) => {
+  test.each([0, 0.02])('a read of a long-overwritten value (lost responses: %d)', (lost) => {
     for (let seed = 0; seed < 10; seed++) {
       const sound = randomHistory({ operations: 1_000, processes: 8, names: ['read', 'write'], values: 0, lost }, seed);
       const history = withStaleRead(sound, seed);
@@ -115,12 +115,12 @@ describe('one planted violation is found', () => {
       expect(evidence?.minimal).toBe(true);
       expect(evidence?.part.length).toBeLessThanOrEqual(4);
       expect(evidence?.why).toMatch(
-        /^(returned after write=\d+ was acknowledged|was called after read → \d+ returned) at [\d.]+ s$/,
+        /^(returned after write=\d+ was acknowledged|was invoked after read → \d+ returned) at [\d.]+ s$/,
       );
     }
   });
 
-  test('a value that nobody wrote', () => {
+  test('a value that was never written', () => {
     const sound = randomHistory(
       { operations: 1_000, processes: 8, names: ['read', 'write', 'cas'], values: 4, lost: 0.03 },
       5,
@@ -130,10 +130,10 @@ describe('one planted violation is found', () => {
     const result = confirmed(history, casRegister);
     expect(result.verdict).toBe('violation');
     expect(result.keys[0]?.evidence?.part.length).toBe(1);
-    expect(result.keys[0]?.evidence?.why).toBe('saw 77, which nobody wrote');
+    expect(result.keys[0]?.evidence?.why).toBe('saw 77, which was never written');
   });
 
-  test('every violated key is named with evidence, the first one without', () => {
+  test('reports every violated key with evidence, and only the first without it', () => {
     const sound = randomHistory({ operations: 600, processes: 6, keys: 4, names: ['read', 'write'], values: 0 }, 6);
     const wrong = new Set(['k1', 'k3']);
     const history = sound.map((event) =>

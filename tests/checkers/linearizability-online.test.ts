@@ -14,7 +14,7 @@ import type { HistoryEvent } from '../../engine/history.js';
 import { chance, randomHistory, type HistoryShape } from './random-history.js';
 import { SOAK } from './soak.js';
 
-/** The first event after which the history up to there is refuted, when it is judged as a whole. */
+/** Returns the last event of the shortest prefix that the offline check refutes. */
 function firstRefuted(history: readonly HistoryEvent[], model: AnyModel): number {
   return history.findIndex((_, at) => linearizable(history.slice(0, at + 1), model).verdict === 'violation');
 }
@@ -42,7 +42,7 @@ const SHAPES: readonly [AnyModel, HistoryShape][] = [
   [kv, { operations: 12, processes: 4, names: ['read', 'append', 'write'], keys: 2, values: 0, lies: 0.2, lost: 0.2 }],
 ];
 
-describe('says of each event what a check of the history up to there says', () => {
+describe('agrees with the offline check on every prefix', () => {
   test.each(SHAPES)('%#: $name', (model, shape) => {
     compare(
       Array.from({ length: 150 * SOAK }, (_, seed) => randomHistory(shape, seed)),
@@ -50,7 +50,7 @@ describe('says of each event what a check of the history up to there says', () =
     );
   });
 
-  test.each([queue, set])('$name, with answers drawn at random', (model) => {
+  test.each([queue, set])('$name, with random results', (model) => {
     compare(
       Array.from({ length: 200 * SOAK }, (_, seed) => drawn(model === queue ? QUEUE : SET, seed)),
       model,
@@ -67,7 +67,7 @@ interface Vocabulary {
 const QUEUE: Vocabulary = { change: ['enqueue'], ask: 'dequeue', answers: [1, 2, 3, null] };
 const SET: Vocabulary = { change: ['add'], ask: 'read', answers: [[], [1], [1, 2], [2]] };
 
-/** Operations of two processes that overlap as it comes, with answers that nobody has worked out. */
+/** Generates randomly overlapping operations of two processes, with random results. */
 function drawn({ change, ask, answers }: Vocabulary, seed: number): HistoryEvent[] {
   const random = chance(seed);
   const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
@@ -96,7 +96,7 @@ function drawn({ change, ask, answers }: Vocabulary, seed: number): HistoryEvent
   return history;
 }
 
-describe('in particular', () => {
+describe('special cases', () => {
   type Line = readonly [process: number | 'nemesis', type: HistoryEvent['type'], f: string, value?: number | null];
   const answers = (...lines: readonly Line[]): string[] => {
     const online = new OnlineLinearizability(register);
@@ -105,7 +105,7 @@ describe('in particular', () => {
     );
   };
 
-  test('a violation stays one, whatever becomes of other keys', () => {
+  test('a violation persists whatever happens on other keys', () => {
     const online = new OnlineLinearizability(register);
     const of = (key: string, f: string): string[] =>
       (['invoke', 'ok'] as const).map((type, at) =>
@@ -117,7 +117,7 @@ describe('in particular', () => {
     ]);
   });
 
-  test('what the nemesis does is nothing that the model would have to know', () => {
+  test('nemesis events are ignored', () => {
     const done: Line[] = [
       [0, 'invoke', 'read'],
       [0, 'ok', 'read', 7],
@@ -125,7 +125,7 @@ describe('in particular', () => {
     expect(answers(['nemesis', 'invoke', 'start'], ['nemesis', 'info', 'start'], ...done).at(-1)).toBe('violation');
   });
 
-  test('what was lost comes after what had returned before it was called, for a read that was open all the time, too', () => {
+  test('an indeterminate operation respects real time, even for a read that was pending throughout', () => {
     const lost: Line[] = [
       [0, 'invoke', 'read'],
       [1, 'invoke', 'write', 3],
@@ -140,9 +140,9 @@ describe('in particular', () => {
   });
 });
 
-test('remembers no more than what is open, and says so where that is too much', () => {
+test('keeps only pending operations in memory, and gives up if there are too many', () => {
   const shape: HistoryShape = { operations: 4_000, processes: 5, names: ['read', 'write', 'cas'], keys: 2, values: 5 };
-  // A crowded moment may come at any time; what is left behind would add up.
+  // Bursts of concurrency are expected, but a leak would accumulate over time.
   const history = randomHistory({ ...shape, operations: 16_000, processes: 3 }, 1);
   const long = new OnlineLinearizability(kv, { configurationsMax: 100_000 });
   const quarters = [0, 0, 0, 0];
@@ -156,7 +156,7 @@ test('remembers no more than what is open, and says so where that is too much', 
   expect(crowded.map((event) => online.feed(event)).at(-1)).toBe('gave-up');
 });
 
-test('every model can be asked online', () => {
+test('every model can be checked online', () => {
   for (const model of models) {
     const online = new OnlineLinearizability(model);
     expect(online.feed({ index: 0, time: 0, process: 0, type: 'invoke', f: 'unheard-of', value: null })).toBe('ok');

@@ -22,7 +22,7 @@ interface Tally {
   unconfirmed: string[];
 }
 
-/** Compares the checker with the definition on many small histories, every verdict confirmed from its certificate. */
+/** Compares the checker with the definition on many small histories, and verifies every certificate. */
 function compare(model: AnyModel, shape: HistoryShape, runs = RUNS, judge: AnyModel = model): Tally {
   const tally: Tally = { ok: 0, violation: 0, wrong: [], unconfirmed: [] };
   for (let seed = 0; seed < runs; seed++) {
@@ -33,7 +33,7 @@ function compare(model: AnyModel, shape: HistoryShape, runs = RUNS, judge: AnyMo
     if (result.verdict !== expected) tally.wrong.push(seed);
     const fault = certificateFault(history, judge, result);
     if (fault !== undefined) tally.unconfirmed.push(`seed ${seed}: ${fault}`);
-    // Without evidence the same search runs, but stops at the first key that is violated.
+    // Without evidence the same search runs, but it stops at the first violated key.
     if (linearizable(history, model).verdict !== result.verdict) tally.wrong.push(seed);
   }
   return tally;
@@ -50,7 +50,7 @@ describe('agrees with the definition on small histories', () => {
   test('register', () => {
     expectAgreement(compare(register, { operations: 7, processes: 3, names: ['read', 'write'], values: 3, lies: 0.3 }));
   });
-  test('register with lost answers', () => {
+  test('register with lost responses', () => {
     const shape: HistoryShape = {
       operations: 7,
       processes: 4,
@@ -77,7 +77,7 @@ describe('agrees with the definition on small histories', () => {
       compare(casRegister, { operations: 7, processes: 4, names: ['read', 'write', 'cas'], values: 2, lies: 0.4 }),
     );
   });
-  test('register with compare-and-set and lost answers', () => {
+  test('register with compare-and-set and lost responses', () => {
     const shape: HistoryShape = {
       operations: 8,
       processes: 4,
@@ -113,7 +113,7 @@ describe('agrees with the definition on small histories', () => {
     expectAgreement(tally);
     expectAgreement(compare(kv, { ...shape, names: ['read', 'append', 'write', 'cas'], lies: 0.2 }));
   });
-  test('a model with several outcomes', () => {
+  test('a nondeterministic model', () => {
     expectAgreement(
       compare(looseRegister, {
         operations: 7,
@@ -127,7 +127,7 @@ describe('agrees with the definition on small histories', () => {
   });
 });
 
-// A write may be rounded down or up to an even number: two states may follow.
+// A write may be rounded down or up to an even number, so it has two possible next states.
 const looseRegister = defineModel<number>({
   name: 'loose-register',
   summary: 'stores even numbers only',
@@ -141,7 +141,7 @@ const looseRegister = defineModel<number>({
   },
 });
 
-describe('the comparison would notice', () => {
+describe('the comparison detects', () => {
   const shape: HistoryShape = {
     operations: 8,
     processes: 4,
@@ -151,7 +151,7 @@ describe('the comparison would notice', () => {
     lost: 0.35,
   };
 
-  /** cas-register with one declaration that is not true. */
+  /** Returns cas-register with one false declaration. */
   function twisted(change: Partial<AnyModel['operations'][string]>, f: string): AnyModel {
     const { name, summary, init, operations } = casRegister;
     return defineModel({
@@ -166,11 +166,11 @@ describe('the comparison would notice', () => {
     const wrong = twisted({ pure: (operation: Operation) => operation.outcome === 'ok' }, 'cas');
     expect(compare(wrong, shape, RUNS, casRegister).wrong.length).toBeGreaterThan(0);
   });
-  test('a lost write that is dropped although somebody saw it', () => {
+  test('an indeterminate write that is dropped although it was read', () => {
     const wrong = twisted({ pure: (operation: Operation) => operation.outcome === 'unknown' }, 'write');
     expect(compare(wrong, shape, RUNS, casRegister).wrong.length).toBeGreaterThan(0);
   });
-  test('a read that does not say what it saw', () => {
+  test('a read that does not declare what it saw', () => {
     const wrong = twisted({ reads: () => 7 }, 'read');
     expect(compare(wrong, shape, RUNS, casRegister).wrong.length).toBeGreaterThan(0);
   });

@@ -19,7 +19,7 @@ import { chance, randomHistory } from './random-history.js';
 import { SOAK } from './soak.js';
 import { history, inTurn, type Done, type Line } from './workload-histories.js';
 
-/** The evidence of a violation, after the separate checker has confirmed it. */
+/** Returns the evidence of a violation, after verifying it with the certificate checker. */
 function evidenceOf(events: readonly HistoryEvent[], model: AnyModel): Evidence {
   const result = linearizable(events, model, { evidence: true });
   expect(result.verdict).toBe('violation');
@@ -63,7 +63,7 @@ describe('the evidence at the end of a long history with repeated values', () =>
     const evidence = evidenceOf(inTurn(...chain, [4, 'read', null, 4]), casRegister);
     expect(texts(evidence)).toEqual(['write=4', 'read → 1', 'read → 4', 'cas 4→0', 'cas 0→1']);
   });
-  test('is small beside refused compare-and-set operations', () => {
+  test('is small with rejected compare-and-set operations', () => {
     const events = inTurn(...chain, [0, 'write', 3], [1, 'cas', [3, 0], false]);
     expect(texts(evidenceOf(events, casRegister))).toEqual(['write=3', 'cas 3→0 refused']);
   });
@@ -74,7 +74,7 @@ describe('the evidence at the end of a long history with repeated values', () =>
     ];
     expect(texts(evidenceOf(inTurn(...transactions(200, 1, withReads), ...end), multiRegister))).toHaveLength(2);
   });
-  test('of a lock or a queue starts when it was last free or empty', () => {
+  test('starts where a lock was last free or a queue last empty', () => {
     const locked = inTurn(
       ...repeated(150, [0, 'acquire', null], [0, 'release', null]),
       [0, 'acquire', null],
@@ -89,7 +89,7 @@ describe('the evidence at the end of a long history with repeated values', () =>
     );
     expect(texts(evidenceOf(queued, queue))).toEqual(['enqueue 1', 'dequeue']);
   });
-  test('is small where operations overlap and time out', () => {
+  test('is small when operations overlap and time out', () => {
     const sizes: number[] = [];
     for (let seed = 0; seed < 4 * SOAK; seed++) {
       const shape = { operations: 500, processes: 4, names: ['read', 'write', 'cas'], values: 5, lost: 0.004 } as const;
@@ -121,7 +121,7 @@ const CORRECT: readonly (readonly [AnyModel, (seed: number) => HistoryEvent[]])[
 ];
 const SHORT = { operations: 12, processes: 3, values: 2, lost: 0.1 };
 
-/** The operations in their order, but called early at random, so that they overlap. */
+/** Keeps the operations' order but invokes them randomly early, so that they overlap. */
 function overlapping(operations: readonly Done[], seed: number): HistoryEvent[] {
   const next = chance(seed);
   const timed = operations.flatMap(([, f, input, output = input], i): [number, Line][] => [
@@ -146,7 +146,7 @@ test.each(CORRECT.map(([model, make]) => [model.name, model, make] as const))(
         const free = own.filter((_, i) => roles[i]! >= 1 && roles[i]! < 1.3);
         const fault = partFault(model, own, { evidence: { part, free, cut: events.length } });
         expect(fault, `seed ${seed}`).toBeDefined();
-        if (fault === 'the part is linearizable') allowed++;
+        if (fault === 'the counterexample is linearizable') allowed++;
       }
     }
     // Only the parts whose omissions are allowed test the rules.

@@ -4,7 +4,7 @@ import type { HistoryEvent } from '../../engine/history.js';
 import { crowdHistory, type Crowd } from './crowd.js';
 import { worlds, type World } from './worlds.js';
 
-// The search needs an order of the values in it, which clients that put equal ones in and take them out do not give it.
+// With duplicate values, the results do not constrain the container's order enough for the search to finish.
 const HARD = new Set(['queue', 'stack', 'priority-queue']);
 
 function judged(world: World, history: HistoryEvent[]): LinearizabilityResult {
@@ -15,9 +15,9 @@ function judged(world: World, history: HistoryEvent[]): LinearizabilityResult {
 
 describe.each(Object.entries(worlds))('%s', (name, world) => {
   test.each<[string, Crowd]>([
-    ['all answered', { operations: 120, clients: 5 }],
-    ['answers lost', { operations: 80, clients: 5, lost: 0.02 }],
-  ])('what a correct object did is linearizable: %s', (_crowd, crowd) => {
+    ['all completed', { operations: 120, clients: 5 }],
+    ['responses lost', { operations: 80, clients: 5, lost: 0.02 }],
+  ])('the history of a correct object is linearizable: %s', (_crowd, crowd) => {
     for (let seed = 0; seed < 2; seed++) {
       const { verdict } = judged(world, crowdHistory(world, crowd, seed));
       if (HARD.has(name)) expect(verdict).not.toBe('violation');
@@ -25,7 +25,7 @@ describe.each(Object.entries(worlds))('%s', (name, world) => {
     }
   });
 
-  test('a wrong answer is found', () => {
+  test('a wrong result is detected', () => {
     let found = 0;
     for (let seed = 0; seed < 40 && found < 2; seed++) {
       const history = crowdHistory(world, { operations: 60, clients: 3, lieAt: 25 + seed }, seed);

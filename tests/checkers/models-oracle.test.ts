@@ -14,7 +14,7 @@ const RUNS = 60 * SOAK;
 function compare(world: World, crowd: Crowd): { ok: number; violation: number } {
   const tally = { ok: 0, violation: 0 };
   for (let seed = 0; seed < RUNS; seed++) {
-    // By two moments each, there are as many orders of four as of eight.
+    // With two steps per operation, four operations have as many orders as eight ordinary ones.
     const few = world.begin === undefined ? crowd : { ...crowd, operations: 4 };
     const history = crowdHistory(world, few, seed);
     const result = linearizable(history, world.model, { evidence: true });
@@ -29,9 +29,9 @@ function compare(world: World, crowd: Crowd): { ok: number; violation: number } 
 describe('every model agrees with the definition on small histories', () => {
   describe.each(Object.entries(worlds))('%s', (_name, world) => {
     test.each<[string, Crowd]>([
-      ['all answered', { operations: 7, clients: 3, lies: 0.15 }],
-      ['answers lost', { operations: 7, clients: 4, lies: 0.1, lost: 0.25 }],
-      ['all at once', { operations: 6, clients: 6, lies: 0.2 }],
+      ['all completed', { operations: 7, clients: 3, lies: 0.15 }],
+      ['responses lost', { operations: 7, clients: 4, lies: 0.1, lost: 0.25 }],
+      ['all concurrent', { operations: 6, clients: 6, lies: 0.2 }],
     ])('%s', (_crowd, crowd) => {
       const { ok, violation } = compare(world, crowd);
       expect(ok).toBeGreaterThan(0);
@@ -40,8 +40,11 @@ describe('every model agrees with the definition on small histories', () => {
   });
 });
 
-/** Too long to try every order; but a certificate is a proof. Beyond eight operations, evidence takes answers back. */
-describe('every verdict on longer histories has a certificate that holds', () => {
+/**
+ * These histories are too long for brute force, but a certificate is a proof. Above eight operations, the evidence also
+ * erases responses.
+ */
+describe('every verdict on longer histories has a valid certificate', () => {
   test.each(Object.entries(worlds))('%s', (_name, world) => {
     const tally = { ok: 0, violation: 0, undecided: 0 };
     for (let seed = 0; seed < RUNS; seed++) {
@@ -56,33 +59,30 @@ describe('every verdict on longer histories has a certificate that holds', () =>
   });
 });
 
-describe('what models declare', () => {
-  test.each(Object.entries(worlds))(
-    '%s: leaving out what may be left out leaves a correct history correct',
-    (_name, world) => {
-      let left = 0;
-      for (let seed = 0; seed < 2 * RUNS; seed++) {
-        const size = world.begin === undefined ? 7 : 4;
-        const all = operationsOf(crowdHistory(world, { operations: size, clients: 3, lost: 0.15 }, seed));
-        const counted = all.filter(
-          (one) => one.outcome !== 'failed' || world.model.rule(one.f)?.observed?.(one) === true,
-        );
-        const random = chance(seed);
-        const candidates = counted.filter(() => random() < 0.6);
-        const kept = counted.filter((one) => !candidates.includes(one));
-        for (const projecting of [false, true]) {
-          const spare = spareOperations(world.model, kept, candidates, projecting);
-          left += spare.size;
-          const rest = counted.filter((one) => !spare.has(one));
-          const asLeft = projecting ? projected(world.model, rest, [...spare]) : rest;
-          expect(fitsByDefinition(world.model, asLeft), `seed ${seed}`).toBe(true);
-        }
+describe('model declarations', () => {
+  test.each(Object.entries(worlds))('%s: omitting spare operations keeps a history linearizable', (_name, world) => {
+    let left = 0;
+    for (let seed = 0; seed < 2 * RUNS; seed++) {
+      const size = world.begin === undefined ? 7 : 4;
+      const all = operationsOf(crowdHistory(world, { operations: size, clients: 3, lost: 0.15 }, seed));
+      const counted = all.filter(
+        (one) => one.outcome !== 'failed' || world.model.rule(one.f)?.observed?.(one) === true,
+      );
+      const random = chance(seed);
+      const candidates = counted.filter(() => random() < 0.6);
+      const kept = counted.filter((one) => !candidates.includes(one));
+      for (const projecting of [false, true]) {
+        const spare = spareOperations(world.model, kept, candidates, projecting);
+        left += spare.size;
+        const rest = counted.filter((one) => !spare.has(one));
+        const asLeft = projecting ? projected(world.model, rest, [...spare]) : rest;
+        expect(fitsByDefinition(world.model, asLeft), `seed ${seed}`).toBe(true);
       }
-      expect(left).toBeGreaterThan(world.begin === undefined ? 0 : -1);
-    },
-  );
+    }
+    expect(left).toBeGreaterThan(world.begin === undefined ? 0 : -1);
+  });
 
-  /** Follows an order that works, and tries every operation in every state on the way. */
+  /** Follows a valid order and tries every operation in every state along it. */
   test.each(Object.entries(worlds).filter(([, { begin }]) => begin === undefined))(
     '%s: pure, reads, writes and foresee hold in the states of its histories',
     (_name, world) => {

@@ -28,7 +28,7 @@ function operation(
 
 const state = fc.constantFrom<Value>(null, '', 'a', 'ab', 0, 1, ['a'], ['a', 'b'], { a: 1 });
 
-/** Any operation that a model may be asked about, with any outcome. */
+/** Generates any operation of the model, with any outcome. */
 function operations(model: AnyModel): fc.Arbitrary<Operation> {
   const names = Object.entries(model.operations).flatMap(([name, rule]) => [name, ...(rule.also ?? [])]);
   return fc
@@ -48,7 +48,7 @@ function operations(model: AnyModel): fc.Arbitrary<Operation> {
     .filter((one) => one.outcome !== 'failed' || model.rule(one.f)?.observed?.(one) === true);
 }
 
-/** What a model declares about its operations must be so: the checker takes its word. */
+/** Verifies a model's declarations about an operation, which the checker trusts. */
 function brokenPromise(model: AnyModel, given: Operation, before: Value): string | undefined {
   const rule = model.rule(given.f);
   if (rule === undefined) return 'no rule';
@@ -66,7 +66,7 @@ function brokenPromise(model: AnyModel, given: Operation, before: Value): string
   return undefined;
 }
 
-describe('what a model declares is so', () => {
+describe("a model's declarations are true", () => {
   test.each([register, casRegister, kv, kvText].map((model) => [model.name, model] as const))('%s', (_name, model) => {
     fc.assert(
       fc.property(operations(model), state, (given, before) => {
@@ -75,7 +75,7 @@ describe('what a model declares is so', () => {
       { seed: 1, numRuns: 3_000 },
     );
   });
-  test('and the test would notice', () => {
+  test('a false declaration is detected', () => {
     const wrong = defineModel({
       ...casRegister,
       operations: { ...casRegister.operations, cas: { ...casRegister.operations['cas'], pure: true } as never },
@@ -87,7 +87,7 @@ describe('what a model declares is so', () => {
 });
 
 describe('models', () => {
-  test('are found by name, with a summary each', () => {
+  test('are found by name, and each has a summary', () => {
     expect(models.map((model) => model.name)).toEqual([
       'register',
       'cas-register',
@@ -126,7 +126,7 @@ describe('models', () => {
     expect(() => modelNamed('semaphore:0')).toThrow(UnknownModelError);
     expect(() => semaphoreOf(0)).toThrow(RangeError);
   });
-  test('know the names that other histories use', () => {
+  test("accept other tools' operation names", () => {
     for (const [f, name] of [
       ['get', 'read'],
       ['put', 'write'],
@@ -137,13 +137,13 @@ describe('models', () => {
     }
     expect(kv.rule('constructor')).toBeUndefined();
   });
-  test('cannot have two operations of one name', () => {
+  test('cannot have two operations with the same name', () => {
     const rule = { step: (s: Value) => [s] };
     expect(() =>
       defineModel({ name: 'm', summary: '', init: () => null, operations: { a: rule, b: { ...rule, also: ['a'] } } }),
-    ).toThrow('model m: two operations are called a');
+    ).toThrow('model m has two operations named a');
   });
-  test('append to texts and to lists', () => {
+  test('append to strings and to lists', () => {
     const append = (before: Value, value: Value): readonly unknown[] =>
       kv.rule('append')?.step(before, operation('append', value, value, 'ok')) ?? [];
     expect(append(null, 'a')).toEqual(['a']);

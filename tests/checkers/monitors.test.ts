@@ -20,7 +20,7 @@ import { worlds } from './worlds.js';
 
 const RUNS = 20 * SOAK;
 
-/** The same object without what theory makes easy. The rule of registers is not the model's, so it stays. */
+/** Returns the model without its monitors. The register monitor is built in, so it still applies. */
 function withoutMonitors(model: AnyModel): AnyModel {
   return defineModel({ ...model, monitors: [], apart: false });
 }
@@ -42,7 +42,7 @@ describe('one planted violation is found, by the monitor and by the search', () 
     }
   });
 
-  test('every model has some', () => {
+  test('every model has planted violations', () => {
     const without = models.filter((model) => model.name !== 'kv-text' && !planted.some((one) => one.model === model));
     expect(without.map((model) => model.name)).toEqual([]);
   });
@@ -92,8 +92,8 @@ describe('monitors agree with the search', () => {
   });
 });
 
-/** What a monitor shows, small histories and their beginnings judged: by itself, by the definition. */
-describe('the part of a violation is one', () => {
+/** Checks each monitor's counterexamples against the definition, on small histories and their prefixes. */
+describe("a monitor's counterexample is a violation on its own", () => {
   const CROWDS: readonly Crowd[] = [
     { operations: 7, clients: 3, lies: 0.15 },
     { operations: 7, clients: 4, lies: 0.1, lost: 0.25 },
@@ -124,7 +124,7 @@ describe('the part of a violation is one', () => {
   });
 });
 
-test('a name that does two things at once is for the search', () => {
+test('a holder with overlapping operations is left to the search', () => {
   const events: [HistoryEvent['type'], number, string][] = [
     ['invoke', 0, 'acquire'],
     ['invoke', 1, 'acquire'],
@@ -140,8 +140,8 @@ test('a name that does two things at once is for the search', () => {
   expect([verdict, keys[0]?.by]).toEqual(['ok', 'search']);
 });
 
-describe('takes that were never answered', () => {
-  /** Sequential puts and takes; an answer that is undefined never came. */
+describe('indeterminate takes', () => {
+  /** Builds a history of sequential puts and takes. An undefined result means that the operation never completed. */
   function history(steps: readonly (readonly [string, number | null, number | null | undefined])[]): HistoryEvent[] {
     const events: HistoryEvent[] = [];
     const record = (type: 'invoke' | 'ok', process: number, f: string, value: number | null): void => {
@@ -158,7 +158,7 @@ describe('takes that were never answered', () => {
     ['queue', 'enqueue', 'dequeue', [1, 2]],
     ['stack', 'push', 'pop', [2, 1]],
     ['priority-queue', 'insert', 'extract-min', [1, 2]],
-  ] as const)('%s: may have taken what is gone, one each', (name, put, take, [first, second]) => {
+  ] as const)('%s: each may account for one missing value', (name, put, take, [first, second]) => {
     const { model } = worlds[`${name}, unique values`]!;
     const judged = (steps: Parameters<typeof history>[0]): [string, string | undefined] => {
       const { verdict, keys } = linearizable(history(steps), model);

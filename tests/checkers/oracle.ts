@@ -2,8 +2,9 @@ import type { History } from '../../engine/history.js';
 import { operationsOf, type AnyModel, type Operation } from '../../checkers/index.js';
 
 /**
- * Is the history linearizable? By trying every order of everything that returned with every choice of what did not, all
- * keys at once, without any shortcut: the definition itself. For a handful of operations.
+ * Decides linearizability by brute force, directly from the definition. It tries every order of the completed
+ * operations with every subset of the indeterminate ones, over all keys together. It is only practical for a handful of
+ * operations.
  */
 export function linearizableByDefinition(history: History, model: AnyModel): boolean {
   const operations = operationsOf(history).filter((operation) => {
@@ -12,7 +13,7 @@ export function linearizableByDefinition(history: History, model: AnyModel): boo
   return fitsByDefinition(model, operations);
 }
 
-/** The same of operations. */
+/** Like `linearizableByDefinition`, for a list of operations. */
 export function fitsByDefinition(model: AnyModel, operations: readonly Operation[]): boolean {
   return fits(model, operations, new Map());
 }

@@ -9,8 +9,8 @@ function picture(history: readonly HistoryEvent[]): EvidenceData {
   return evidenceData({ history, model: kv, judgement: judgeOperations(history, kv, 'linearizable') });
 }
 
-describe('an order that explains an ok', () => {
-  test('has a moment for each operation, rising, between its call and its return', () => {
+describe('the order that proves an ok verdict', () => {
+  test("has increasing linearization points within each operation's interval", () => {
     const shape = {
       operations: 40,
       processes: 5,
@@ -34,7 +34,7 @@ describe('an order that explains an ok', () => {
       }
     }
   });
-  test('has none where it is not that of the times', () => {
+  test('has no points if it contradicts the timestamps', () => {
     const [early, late] = [
       { from: 0, to: 1 },
       { from: 2, to: 3 },
@@ -42,12 +42,12 @@ describe('an order that explains an ok', () => {
     expect(momentsOf([early, late])).toHaveLength(2);
     expect(momentsOf([late, early])).toBeUndefined();
   });
-  test('of a violation there is none', () => {
+  test('is absent for a violation', () => {
     const history = randomHistory({ operations: 20, processes: 3, names: ['read', 'write'], values: 0, lies: 1 }, 1);
     expect(judgeOperations(history, kv, 'linearizable')).toMatchObject({ verdict: 'violation' });
     expect(picture(history).orders).toEqual([]);
   });
-  test('of commits', () => {
+  test('is a commit order for transactions', () => {
     const value = [['append', 'x', 1]];
     const history = [0, 1].map((index): HistoryEvent => {
       return { index, time: index, type: index === 0 ? 'invoke' : 'ok', process: 0, f: 'txn', value };
@@ -56,14 +56,14 @@ describe('an order that explains an ok', () => {
     expect(judgement.orders()).toEqual([{ of: '', operations: [0] }]);
     expect(judgement.report()).toMatchObject({ certificate: { order: [0] } });
   });
-  test('is cut in the middle, and says so', () => {
+  test('is abbreviated in the middle, with a note', () => {
     const all = (of: string, length: number): { of: string; operations: number[] } => {
       return { of, operations: Array.from({ length }, (_, i) => i) };
     };
-    expect(formatOrders([all('', 3)], String)).toBe('  an order that explains what was seen\n    0; 1; 2');
+    expect(formatOrders([all('', 3)], String)).toBe('  an order that explains the results\n    0; 1; 2');
     const long = formatOrders([all('x', 100), ...Array.from({ length: 6 }, (_, i) => all(`k${i}`, 1))], String);
     expect(long).toContain(
-      '(all of it: --json, or --html)\n    x: 0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; … 85 more …; 97; 98; 99\n',
+      '(use --json or --html to see it in full)\n    x: 0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; … 85 more …; 97; 98; 99\n',
     );
     expect(long).toMatch(/\n {4}and 2 more keys$/);
   });

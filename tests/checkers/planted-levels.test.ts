@@ -14,7 +14,7 @@ import { PLANTED_LEVELS, type PlantedLevel } from './planted-levels.js';
 
 const FIRST_CLIENT = 100;
 
-/** What the clients of a row do; indices and times are given later. */
+/** Parses the steps of a planted case into events. Indices and times are assigned later. */
 function eventsOf(steps: string, answers: 'right' | 'wrong'): Omit<HistoryEvent, 'index' | 'time'>[] {
   const open = new Map<number, { f: string; key: string; value: Value }>();
   return steps.split(/,\s+/).flatMap((step) => {
@@ -43,7 +43,7 @@ function numbered(word: string | undefined): Value {
   return word === undefined || word === '…' ? null : Number(word);
 }
 
-/** The row's events, in their order, somewhere among those of a store that is one object for other clients and other keys. */
+/** Interleaves the case's events with a linearizable history of other clients and keys. */
 function amongOthers({ steps, alone }: PlantedLevel, answers: 'right' | 'wrong', seed: number): HistoryEvent[] {
   const others =
     alone === true ? [] : weakHistory({ operations: 24, processes: 3, keys: 2, store: 'atomic', lastReads: 1 }, seed);
@@ -63,7 +63,7 @@ function judged(events: HistoryEvent[]): ConsistencyResult {
 
 const SEEDS = [1, 2, 3];
 
-describe('one wrong answer breaks the levels that it should, for these reasons, and no other', () => {
+describe('one wrong result violates exactly the expected levels, with the expected patterns', () => {
   test.each(PLANTED_LEVELS)('$says', (planted) => {
     const roots = Object.keys(planted.breaks) as ConsistencyLevel[];
     const falls = CONSISTENCY_LEVELS.filter((level) => roots.some((root) => impliesConsistency(level, root)));
@@ -84,10 +84,10 @@ describe('one wrong answer breaks the levels that it should, for these reasons, 
   });
 });
 
-test('each level is broken by one of them for a reason of its own, and each bad pattern is found', () => {
+test('the cases violate every level directly and cover every bad pattern', () => {
   const levels = new Set(PLANTED_LEVELS.flatMap(({ breaks }) => Object.keys(breaks)));
   expect(CONSISTENCY_LEVELS.filter((level) => !levels.has(level))).toEqual(['causal-memory']);
-  // Counters alone miss updates: `counter-levels.test.ts`.
+  // MissingUpdates only occurs with counters, and is covered in `counter-levels.test.ts`.
   const patterns: Record<Exclude<PatternName, 'MissingUpdates'>, true> = {
     ThinAirRead: true,
     CyclicCO: true,

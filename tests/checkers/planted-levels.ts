@@ -1,24 +1,24 @@
 import type { ConsistencyLevel } from '../../checkers/index.js';
 import type { PatternName } from '../../checkers/consistency/finding.js';
 
-/** A right history in which one answer is made wrong. */
+/** A correct history in which one result is corrupted. */
 export interface PlantedLevel {
   readonly says: string;
-  /** The levels that are broken for a reason of their own, and what it is called; whatever implies one of them falls with it. */
+  /** The levels that are violated directly, each with its pattern. All stronger levels are violated too. */
   readonly breaks: Partial<Record<ConsistencyLevel, PatternName | 'none'>>;
-  /** Not among the operations of others: what only a search can refute takes it long there. */
+  /** Do not mix in other operations, because this case needs a search that would then take too long. */
   readonly alone?: true;
   /**
-   * What each client does, by its number. `w x 1`, `r x 1` and `r x` (the initial value) are called and answered at once, `w x 1 …`
-   * and `r …` only called, `ends` answers what is open (a read with its value: `ends x 1`). `r x 1 | r x`: what a right store
-   * answers, and the one wrong answer that is planted. `@n1`: which node answers.
+   * The steps, each starting with its client's number. `w x 1`, `r x 1` and `r x` (the initial value) complete
+   * immediately. `w x 1 …` and `r …` are only invoked, and `ends` completes the pending operation (`ends x 1` for a
+   * read). `r x 1 | r x` gives the correct result and the planted wrong one. `@n1` names the responding node.
    */
   readonly steps: string;
 }
 
 export const PLANTED_LEVELS: readonly PlantedLevel[] = [
   {
-    says: 'an old value after a new one, while its write is open',
+    says: 'an old value after a new one, while the write is pending',
     breaks: { linearizable: 'none' },
     steps: '1 w x 1 …, 2 r x 1, 3 r x 1 | r x, 1 ends',
   },
@@ -35,40 +35,40 @@ export const PLANTED_LEVELS: readonly PlantedLevel[] = [
       4 w d 1, 4 r c 1, 2 r a 1, 2 r y 2, 3 r d 1, 4 r x 2, 3 r x 2 | r x 1, 9 ends`,
   },
   {
-    says: 'a client saw nothing of what comes before that which it saw overwritten',
+    says: 'a client misses a write that causally precedes one that it saw overwritten',
     breaks: { causal: 'WriteHBInitRead' },
     steps: '4 w z 1 …, 1 w x 2 …, 3 r z 1, 3 w x 1, 3 w y 1 …, 1 ends, 1 r z 1 | r z, 1 r y 1, 1 r x 2, 3 ends, 4 ends',
   },
   {
-    says: 'the same, with an older value',
+    says: 'a client reads an older value than one that causally precedes an overwrite it saw',
     breaks: { causal: 'CyclicHB' },
     steps: `4 w z 5, 4 w z 1 …, 1 w x 2 …, 3 r z 1, 3 w x 1, 3 w y 1 …, 1 ends, 1 r z 1 | r z 5, 1 r y 1, 1 r x 2, 3 ends,
       4 ends`,
   },
   {
-    says: 'two writers each take the write of the other for the last',
+    says: "two writers each read the other's write as the latest",
     breaks: { 'causal-convergence': 'CyclicCF' },
     steps: '3 w x 3 …, 1 w x 1 …, 2 w x 2, 1 ends, 1 r x 2, 2 r x 2 | r x 1, 3 ends',
   },
   {
-    says: 'the same of two keys, in a circle that goes over a read',
+    says: 'writers disagree on two keys, in a cycle that passes through a read',
     breaks: { 'causal-convergence': 'CyclicCF' },
     steps: `8 w x 9 …, 9 w y 9 …, 1 w x 2 …, 4 r x 2, 4 w y 1 …, 2 w y 2, 4 ends, 4 r y 2, 2 w x 1, 1 ends,
       2 r x 1 | r x 2, 8 ends, 9 ends`,
   },
   {
-    says: 'a client goes back to its own write',
+    says: 'a client returns to its own older write',
     breaks: { session: 'CyclicOrder', pram: 'CyclicHB' },
     steps: '1 w x 1 …, 2 w x 2 …, 3 w x 3 …, 2 ends, 2 r x 1, 2 r x 1 | r x 2, 1 ends, 3 ends',
   },
   {
-    says: 'a client goes back to its own write, as far as it can see',
+    says: "a client returns to its own write, which is overwritten in the client's view",
     breaks: { pram: 'WriteHBInitRead', regular: 'StaleRead' },
     steps: `2 w x 2 …, 3 w z 9 …, 1 w z 1, 1 w x 1 …, 2 ends, 1 ends, 1 w y 1 …, 2 r z 1 | r z, 2 r y 1, 2 r x 2, 1 ends,
       3 ends`,
   },
   {
-    says: 'what is two writes back, over three clients',
+    says: 'a stale read through a causal chain of three clients',
     breaks: { 'weak-causal': 'WriteCORead' },
     steps:
       '1 w x 7, 1 w x 1 …, 2 r x 1, 2 w y 1 …, 3 r y 1, 3 w z 1 …, 4 r z 1, 4 r x 1 | r x 7, 1 ends, 2 ends, 3 ends',
@@ -84,7 +84,7 @@ export const PLANTED_LEVELS: readonly PlantedLevel[] = [
     steps: '1 r x | r x 1, 1 w y 1, 2 r y 1, 2 w x 1',
   },
   {
-    says: 'a value that nobody writes',
+    says: 'a value that is never written',
     breaks: {
       'weak-causal': 'ThinAirRead',
       'monotonic-reads': 'ThinAirRead',
@@ -96,12 +96,12 @@ export const PLANTED_LEVELS: readonly PlantedLevel[] = [
     steps: '1 w x 1, 2 r x 1 | r x 9',
   },
   {
-    says: 'who sees a write does not see what its client had read',
+    says: 'a client sees a write but not what its writer had read',
     breaks: { 'weak-causal': 'WriteCOInitRead', 'writes-follow-reads': 'InitialAfterWrite' },
     steps: '1 w x 1 …, 2 r x 1, 2 w y 1 …, 3 r y 1, 3 r x 1 | r x, 1 ends, 2 ends',
   },
   {
-    says: 'the second write of a client is seen, the first is not',
+    says: "a client's second write is seen without its first",
     breaks: {
       'weak-causal': 'WriteCOInitRead',
       'monotonic-writes': 'InitialAfterWrite',
@@ -111,12 +111,12 @@ export const PLANTED_LEVELS: readonly PlantedLevel[] = [
     steps: '1 w x 1, 1 w y 1 …, 2 r y 1, 2 r x 1 | r x, 1 ends',
   },
   {
-    says: 'two writes of a client are seen in the other order',
+    says: "a client's two writes are seen in reverse order",
     breaks: { 'weak-causal': 'WriteCORead', 'monotonic-writes': 'CyclicOrder' },
     steps: '1 w x 1, 1 w x 2 …, 2 r x 2, 2 r x 2 | r x 1, 1 ends',
   },
   {
-    says: 'a client no longer sees what it saw',
+    says: 'a client loses a write that it had seen',
     breaks: {
       'weak-causal': 'WriteCOInitRead',
       'monotonic-reads': 'InitialAfterWrite',
@@ -125,7 +125,7 @@ export const PLANTED_LEVELS: readonly PlantedLevel[] = [
     steps: '1 w x 1 …, 2 r x 1, 2 r x 1 | r x, 1 ends',
   },
   {
-    says: 'a client does not see what it wrote',
+    says: 'a client misses its own write',
     breaks: {
       'weak-causal': 'WriteCOInitRead',
       'read-your-writes': 'InitialAfterWrite',
@@ -135,55 +135,55 @@ export const PLANTED_LEVELS: readonly PlantedLevel[] = [
     steps: '1 w x 1, 1 r x 1 | r x',
   },
   {
-    says: 'a client does not see what it wrote, while another writes',
+    says: 'a client misses its own write while another client writes',
     breaks: { 'weak-causal': 'WriteCOInitRead', 'read-your-writes': 'InitialAfterWrite', regular: 'StaleRead' },
     steps: '2 w x 2 …, 1 w x 1, 1 r x 1 | r x, 2 ends, 3 r x 2',
   },
   {
-    says: 'two nodes answer in two orders',
+    says: 'two nodes return writes in different orders',
     breaks: { 'strong-eventual': 'CyclicOrder' },
     steps: `7 w x 3 …, 1 w x 1 …, 2 w x 2 …, 3 r x 1 @n1, 4 r x 2 @n1, 1 ends, 2 ends, 5 r x 2 @n2,
       6 r x 2 @n2 | r x 1 @n2, 7 ends`,
   },
   {
-    says: 'two nodes answer in two orders, the one two reads at once',
+    says: 'two nodes return writes in different orders, with concurrent reads at one node',
     breaks: { 'strong-eventual': 'CyclicOrder' },
     steps: `9 w x 9 …, 1 w x 1 …, 2 w x 2 …, 3 w x 3 …, 4 r x …, 5 r x …, 4 ends x 1 @n1, 5 ends x 2 @n1, 6 r x 3 @n1,
       1 ends, 2 ends, 3 ends, 7 r x 3 @n2, 8 r x 3 @n2 | r x 1 @n2, 9 ends`,
   },
   {
-    says: 'a node forgets',
+    says: 'a node forgets a write',
     breaks: { 'strong-eventual': 'InitialAfterWrite' },
     steps: '1 w x 1 …, 2 r x 1 @n1, 3 r x 1 @n1 | r x @n1, 1 ends',
   },
   {
-    says: 'two clients end up with two values',
+    says: 'two clients end with different values',
     breaks: { eventual: 'Diverged' },
     steps: '1 w x 1 …, 2 w x 2, 1 ends, 3 r x 2, 4 r x 2 | r x 1',
   },
   { says: 'a write is lost', breaks: { eventual: 'Diverged', safe: 'StaleRead' }, steps: '1 w x 1, 2 r x 1 | r x' },
   {
-    says: 'a stale read while another write is open',
+    says: 'a stale read while another write is pending',
     breaks: { regular: 'StaleRead' },
     steps: '1 w x 1, 1 w x 2, 2 w x 3 …, 3 r x 2 | r x 1, 2 ends',
   },
   {
-    says: 'what is written later is read while another write is open',
+    says: 'a read of a future write while another write is pending',
     breaks: { 'bounded-staleness': 'FutureRead' },
     steps: '2 w x 2 …, 3 r x 2 | r x 1, 1 w x 1, 2 ends, 3 r x 1',
   },
   {
-    says: 'two versions behind, while another write is open',
+    says: 'a read two versions behind while another write is pending',
     breaks: { 'bounded-staleness': 'StaleRead' },
     steps: '1 w x 1, 1 w x 2, 1 w x 3, 2 w x 4 …, 3 r x 3 | r x 1, 2 ends',
   },
   {
-    says: 'a stale read while nobody writes',
+    says: 'a stale read with no concurrent write',
     breaks: { safe: 'StaleRead' },
     steps: '1 w x 1, 1 w x 2, 3 r x 2 | r x 1',
   },
   {
-    says: 'what is written later is read while nobody writes',
+    says: 'a read of a future write with no concurrent write',
     breaks: { 'bounded-staleness': 'FutureRead', safe: 'FutureRead' },
     steps: '3 r x | r x 1, 1 w x 1',
   },

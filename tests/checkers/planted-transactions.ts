@@ -2,7 +2,7 @@ import type { AnomalyName, IsolationLevel } from '../../checkers/index.js';
 import type { HistoryEvent } from '../../engine/index.js';
 import { a, historyOf, inTurn, r, together, w } from './transactions-history.js';
 
-/** Histories with exactly one mistake each, or none: exactly what is found, and the strongest levels that are left. */
+/** Histories with at most one planted fault each, with the expected anomalies and the strongest levels that remain. */
 export const PLANTED: readonly [
   what: string,
   history: HistoryEvent[],
@@ -10,48 +10,53 @@ export const PLANTED: readonly [
   strongest: IsolationLevel[],
 ][] = [
   // Lists.
-  ['an element of nobody', together([r('x', [7])]), ['garbage-read'], []],
-  ['one append twice', together([a('x', 1)], [r('x', [1, 1])]), ['duplicate-append'], []],
+  ['an element that was never appended', together([r('x', [7])]), ['garbage-read'], []],
+  ['a duplicated append', together([a('x', 1)], [r('x', [1, 1])]), ['duplicate-append'], []],
   [
-    'two reads of which neither begins the other',
+    'two reads of which neither is a prefix of the other',
     together([a('x', 1)], [a('x', 2)], [r('x', [1, 2])], [r('x', [2])]),
     ['incompatible-order'],
     ['strong-read-uncommitted'],
   ],
   [
-    'a transaction’s appends in another order',
+    'a transaction’s appends out of order',
     together([a('x', 1), a('x', 2)], [r('x', [2, 1])]),
     ['incompatible-order'],
     ['strong-read-uncommitted'],
   ],
-  ['a later append of one’s own', together([r('x', [1]), a('x', 1)]), ['future-read'], ['strong-read-uncommitted']],
   [
-    'an append of one’s own is missing',
+    'a read of the transaction’s own later append',
+    together([r('x', [1]), a('x', 1)]),
+    ['future-read'],
+    ['strong-read-uncommitted'],
+  ],
+  [
+    'a read that misses the transaction’s own append',
     together([a('x', 1), r('x', [])]),
     ['internal'],
     ['strong-read-committed', 'strong-session-monotonic-atomic-view'],
   ],
   [
-    'a read that cannot be repeated',
+    'a non-repeatable read',
     together([r('x', []), r('x', [1])], [a('x', 1)]),
     ['G-single', 'internal'],
     ['strong-read-committed', 'strong-session-monotonic-atomic-view'],
   ],
   ['an aborted append', together(['fail', [a('x', 1)]], [r('x', [1])]), ['G1a'], ['strong-read-uncommitted']],
   [
-    'on top of an aborted append',
+    'an append on top of an aborted append',
     together(['fail', [a('x', 1)]], [a('x', 2)], [r('x', [1, 2])]),
     ['G1a', 'dirty-update'],
     ['strong-read-uncommitted'],
   ],
   [
-    'between two appends',
+    'an intermediate read between two appends',
     together([a('x', 1), a('x', 2)], [r('x', [1])], [r('x', [1, 2])]),
     ['G1b'],
     ['strong-read-uncommitted'],
   ],
   [
-    'two readers, then writers',
+    'a lost update of a list',
     together([r('x', []), a('x', 1)], [r('x', []), a('x', 2)], [r('x', [1, 2])]),
     ['G-single', 'lost-update'],
     ['strong-read-committed', 'causal'],
@@ -63,43 +68,43 @@ export const PLANTED: readonly [
     [],
   ],
   [
-    'each read the other',
+    'two transactions that read from each other',
     together([a('x', 1), r('y', [1])], [a('y', 1), r('x', [1])]),
     ['G1c'],
     ['strong-read-uncommitted'],
   ],
   [
-    'one of two keys',
+    'a fractured read',
     together([a('x', 1), a('y', 1)], [r('x', [1]), r('y', [])]),
     ['G-single', 'fractured-read'],
     ['strong-read-committed'],
   ],
   [
-    'one of two keys, missed first',
+    'a fractured read that misses before it sees',
     together([a('x', 1), a('y', 1)], [r('y', []), r('x', [1])]),
     ['G-single', 'fractured-read'],
     ['strong-read-committed', 'strong-session-monotonic-atomic-view'],
   ],
   [
-    'skew by way of a third',
+    'read skew through a third transaction',
     together([a('x', 1)], [r('x', [1]), a('y', 1)], [r('y', [1]), r('x', [])]),
     ['G-single'],
     ['strong-read-committed', 'strong-session-read-atomic'],
   ],
   [
-    'snapshots that fork',
+    'a long fork',
     together([a('x', 1)], [a('y', 1)], [r('x', [1]), r('y', [])], [r('x', []), r('y', [1])]),
     ['G-nonadjacent', 'long-fork'],
     ['parallel-snapshot-isolation', 'strong-read-committed', 'causal'],
   ],
   [
-    'a skew beside a longer circle with missed writes in a row',
+    'read skew next to a longer cycle with adjacent rw edges',
     together([r('x', [1]), r('y', []), r('z', [1])], [a('x', 1), a('y', 1), r('z', [])], [a('z', 1)]),
     ['G-single', 'G2-item', 'fractured-read'],
     ['strong-read-committed'],
   ],
   [
-    'a fork beside a shorter circle with missed writes in a row',
+    'a long fork next to a shorter cycle with adjacent rw edges',
     together(
       [a('x', 1)],
       [a('y', 1), r('z', [])],
@@ -111,7 +116,7 @@ export const PLANTED: readonly [
     ['strong-read-committed', 'parallel-snapshot-isolation', 'causal'],
   ],
   [
-    'a fork and a skew that share a reader',
+    'a long fork and a skew that share a reader',
     together(
       [a('x', 1)],
       [a('y', 1)],
@@ -130,24 +135,24 @@ export const PLANTED: readonly [
     ['strong-snapshot-isolation'],
   ],
   [
-    'write skew of one who got no answer, but was seen',
+    'write skew with an observed indeterminate transaction',
     together([r('x', []), a('y', 1)], ['info', [a('x', 1)]], [r('x', [1]), r('y', [])]),
     ['G2-item'],
     ['strong-snapshot-isolation'],
   ],
   [
-    'nothing: one who got no answer need not have happened',
+    'no anomaly, because an indeterminate transaction may have aborted',
     together([r('x', []), a('y', 1)], ['info', [a('x', 1), a('y', 2)]], [r('x', []), r('y', [1])]),
     [],
     ['strict-serializable'],
   ],
   [
-    'what one who got no answer did is all done, once a part of it was seen',
+    'an indeterminate transaction takes full effect once part of it is seen',
     together(['info', [a('x', 1), a('y', 2)]], [r('x', [1])], [r('x', [1]), r('y', [])]),
     ['G-single', 'fractured-read'],
     ['strong-read-committed'],
   ],
-  // The session and real time.
+  // Session order and real time.
   [
     'a session’s appends reversed',
     inTurn([0, [a('x', 1)]], [0, [a('x', 2)]], [1, [r('x', [2, 1])]]),
@@ -155,7 +160,7 @@ export const PLANTED: readonly [
     ['serializable'],
   ],
   [
-    'a read that undoes the session’s order',
+    'a read that contradicts session order',
     historyOf([
       ['invoke', 1, [r('x', null), a('y', 1)]],
       ['invoke', 0, [r('y', null)]],
@@ -168,7 +173,7 @@ export const PLANTED: readonly [
     ['serializable-with-linearizable-keys', 'strong-read-uncommitted'],
   ],
   [
-    'a session that goes back',
+    'a session that reads an older version',
     historyOf([
       ['invoke', 1, [a('x', 1)]],
       ['invoke', 0, [r('x', null)]],
@@ -200,7 +205,7 @@ export const PLANTED: readonly [
     ['serializable-with-linearizable-keys', 'strong-read-committed', 'causal'],
   ],
   [
-    'write skew by way of a session',
+    'write skew through session order',
     historyOf([
       ['invoke', 1, [r('y', null), a('x', 1)]],
       ['invoke', 0, [a('y', 1)]],
@@ -213,7 +218,7 @@ export const PLANTED: readonly [
     ['serializable-with-linearizable-keys', 'strong-snapshot-isolation'],
   ],
   [
-    'write skew by way of real time',
+    'write skew through real time',
     historyOf([
       ['invoke', 1, [r('y', null), a('x', 1)]],
       ['invoke', 0, [a('y', 1)]],
@@ -226,7 +231,7 @@ export const PLANTED: readonly [
     ['serializable-with-linearizable-keys', 'strong-session-serializable', 'strong-snapshot-isolation'],
   ],
   [
-    'a fork that real time closes',
+    'a long fork through real time',
     historyOf([
       ['invoke', 0, [a('x', 1)]],
       ['invoke', 1, [r('x', null), r('y', null)]],
@@ -241,7 +246,7 @@ export const PLANTED: readonly [
     ['serializable-with-linearizable-keys', 'strong-session-serializable', 'strong-read-committed'],
   ],
   [
-    'four readers who disagree in real time',
+    'four readers that disagree in real time',
     historyOf([
       ['invoke', 2, [a('x', 1)]],
       ['invoke', 3, [a('y', 1)]],
@@ -260,13 +265,13 @@ export const PLANTED: readonly [
     ['strong-session-serializable', 'strong-read-committed'],
   ],
   [
-    'appends against real time',
+    'appends that contradict real time',
     inTurn([0, [a('x', 1)]], [1, [a('x', 2)]], [2, [r('x', [2, 1])]]),
     ['G0-realtime'],
     ['strong-session-serializable'],
   ],
   [
-    'a read of what is appended only later',
+    'a read of a future append',
     historyOf([
       ['invoke', 0, [r('x', null)]],
       ['ok', 0, [r('x', [1])]],
@@ -283,54 +288,64 @@ export const PLANTED: readonly [
     ['strong-session-serializable', 'strong-read-committed'],
   ],
   // Registers.
-  ['a value of nobody', together([r('x', 7), w('y', 1)]), ['garbage-read'], []],
+  ['a value that was never written', together([r('x', 7), w('y', 1)]), ['garbage-read'], []],
   ['an aborted write', together(['fail', [w('x', 1)]], [r('x', 1)]), ['G1a'], ['strong-read-uncommitted']],
   [
-    'over an aborted write',
+    'a write over an aborted write',
     together(['fail', [w('x', 1)]], [r('x', 1), w('x', 2)]),
     ['G1a', 'dirty-update'],
     ['strong-read-uncommitted'],
   ],
-  ['between two writes', together([w('x', 1), w('x', 2)], [r('x', 1)]), ['G1b'], ['strong-read-uncommitted']],
-  ['a later write of one’s own', together([r('x', 1), w('x', 1)]), ['future-read'], ['strong-read-uncommitted']],
   [
-    'a write of one’s own is missing',
+    'an intermediate read between two writes',
+    together([w('x', 1), w('x', 2)], [r('x', 1)]),
+    ['G1b'],
+    ['strong-read-uncommitted'],
+  ],
+  [
+    'a read of the transaction’s own later write',
+    together([r('x', 1), w('x', 1)]),
+    ['future-read'],
+    ['strong-read-uncommitted'],
+  ],
+  [
+    'a read that misses the transaction’s own write',
     together([w('x', 1), r('x', null)]),
     ['internal'],
     ['strong-read-committed', 'strong-session-monotonic-atomic-view'],
   ],
   [
-    'two readers, then writers of a register',
+    'a lost update of a register',
     together([w('x', 1)], [r('x', 1), w('x', 2)], [r('x', 1), w('x', 3)]),
     ['G2-item', 'lost-update'],
     ['strong-read-committed', 'causal'],
   ],
   [
-    'one of two registers',
+    'a fractured read of registers',
     together([w('x', 1), w('y', 1)], [r('x', 1), r('y', null)]),
     ['G-single', 'fractured-read'],
     ['strong-read-committed'],
   ],
   [
-    'one of two registers of one who got no answer',
+    'a fractured read of an indeterminate transaction’s registers',
     together(['info', [w('x', 1), w('y', 1)]], [r('x', 1), r('y', null)]),
     ['G-single', 'fractured-read'],
     ['strong-read-committed'],
   ],
   [
-    'one of two registers, known by a chain of versions',
+    'a fractured read of registers, shown by a chain of versions',
     together([w('y', 5)], [r('y', 5), w('y', 6)], [r('y', 6), w('y', 7), w('x', 1)], [r('x', 1), r('y', 5)]),
     ['G-single', 'fractured-read'],
     ['strong-read-committed'],
   ],
   [
-    'versions in circles',
+    'a cyclic version order',
     together([r('x', 1), w('x', 2)], [r('x', 2), w('x', 1)]),
     ['G1c', 'cyclic-versions'],
     ['strong-read-uncommitted'],
   ],
   [
-    'registers read crosswise',
+    'two transactions that read each other’s registers',
     together([w('x', 1), r('y', 1)], [w('y', 1), r('x', 1)]),
     ['G1c'],
     ['strong-read-uncommitted'],

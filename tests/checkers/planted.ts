@@ -21,13 +21,13 @@ import {
   type AnyModel,
 } from '../../checkers/index.js';
 
-/** What one client did: name, input, answer. */
+/** One operation: its name, input and result. */
 export type Step = readonly [f: string, input: Value, answer: Value];
 
-/** One answer that a wrong object gives, and what a right one says in its place. */
+/** A wrong result, together with the result that a correct object would give. */
 export interface Planted {
   readonly model: AnyModel;
-  /** The monitor that finds it without a search; undefined: the search alone can. */
+  /** The monitor that detects the fault, or undefined if only the search can. */
   readonly monitor: string | undefined;
   readonly kind: string;
   readonly before: readonly Step[];
@@ -42,7 +42,9 @@ const put = (f: string, ...values: Value[]): Step[] => values.map((value) => [f,
 const take = (f: string, answer: Value): Step => [f, null, answer];
 const read = (answer: Value): Step => take('read', answer);
 
-/** Kind; what came before; a right answer; the wrong one in its place; what came after that. */
+/**
+ * The fault's name, the preceding steps, the correct step, the faulty step that replaces it, and the following steps.
+ */
 type Fault = readonly [kind: string, before: readonly Step[], right: Step, wrong: Step, after?: readonly Step[]];
 
 function faults(model: AnyModel, monitor: string | undefined, rows: readonly Fault[]): Planted[] {
@@ -63,7 +65,7 @@ function container(model: AnyModel, into: string, out: string, inOrder: readonly
   return faults(model, model.name, [
     ['taken twice', [...three, take(out, first)], take(out, second), take(out, first)],
     ['out of order', three, take(out, first), take(out, second), [take(out, third)]],
-    ['two in the other order', three, take(out, first), take(out, second), [take(out, first)]],
+    ['two values swapped', three, take(out, first), take(out, second), [take(out, first)]],
     ['never put', three, take(out, first), take(out, 9)],
     ['lost', three, take(out, first), take(out, null)],
     ['taken before it was put', put(into, 5), take(out, 5), take(out, 4), put(into, 4)],
@@ -92,9 +94,9 @@ export const planted: readonly Planted[] = [
     ['back and forth', [write(1), write(2), read(2)], read(2), read(1), [read(2)]],
   ]),
   ...faults(casRegister, undefined, [
-    ['exchanged another value', [write(1)], cas(1, 3), cas(2, 3)],
-    ['refused though it was the value', [write(1)], cas(2, 3, false), cas(1, 3, false)],
-    ['exchanged and lost', [write(1), cas(1, 3)], read(3), read(1)],
+    ['cas succeeded on another value', [write(1)], cas(1, 3), cas(2, 3)],
+    ['cas rejected although the value matched', [write(1)], cas(2, 3, false), cas(1, 3, false)],
+    ['lost cas', [write(1), cas(1, 3)], read(3), read(1)],
   ]),
   ...faults(kv, 'register', [['stale read', [write(1), write(2)], read(2), read(1)]]),
   ...faults(kv, 'append-list', [['lost append', put('append', 1, 2), read([1, 2]), read([1])]]),
@@ -105,10 +107,10 @@ export const planted: readonly Planted[] = [
     ['append before a write', [...put('append', 'a'), write('c'), ...put('append', 'd')], read('cd'), read('d')],
     ['back and forth', [...put('append', 'a', 'b'), write('c'), read('c')], read('c'), read('ab')],
     ['written again', [...['a', 'b', 'a'].map(write), ...put('append', 'c')], read('ac'), read('a')],
-    ['written within', [...put('append', 'a'), write('b')], read('b'), read('ab')],
-    ['never put there', put('append', 'a', 'b'), read('ab'), read('abc')],
+    ['write merged with the old value', [...put('append', 'a'), write('b')], read('b'), read('ab')],
+    ['never appended', put('append', 'a', 'b'), read('ab'), read('abc')],
     ['appended twice', put('append', 'a', 'b'), read('ab'), read('aba')],
-    ['two beginnings', put('append', 'a', 'b'), read('ab'), read('b'), [read('ab')]],
+    ['two different first pieces', put('append', 'a', 'b'), read('ab'), read('b'), [read('ab')]],
     ['one of two lost', put('append', 'a', 'b', 'a'), read('aba'), read('ab')],
     ['overwritten before it was read', [...put('append', 'a'), write('b')], read('b'), read('a')],
   ]),
@@ -132,14 +134,14 @@ export const planted: readonly Planted[] = [
     ['never added', [add(1)], contains(2, false), contains(2, true)],
     ['lost remove', [add(1), ['remove', 1, 1]], contains(1, false), contains(1, true)],
     ['removed too early', [add(1), contains(1, true)], contains(1, true), contains(1, false), [['remove', 1, 1]]],
-    ['removed what came later', [['remove', 1, 1], add(1)], contains(1, true), contains(1, false)],
+    ['an early remove cancels a later add', [['remove', 1, 1], add(1)], contains(1, true), contains(1, false)],
   ]),
   ...faults(set, 'grow-only-set', [
     ['lost add', [add(1), add(2)], read([2, 1]), read([2])],
     ['shrinks', [add(1), read([1])], read([1]), read([])],
     ['never added', [add(1)], read([1]), read([1, 3])],
     ['added later', [add(1)], read([1]), read([1, 2]), [add(2)]],
-    ['there twice', [add(1)], read([1]), read([1, 1])],
+    ['duplicate element', [add(1)], read([1]), read([1, 1])],
   ]),
   ...faults(set, undefined, [
     ['lost remove, read of all', [add(1), add(2), ['remove', 1, 1]], read([2]), read([1, 2])],
@@ -149,22 +151,22 @@ export const planted: readonly Planted[] = [
   ...container(priorityQueue, 'insert', 'extract-min', [4, 5, 6]),
   ...faults(mutex, 'mutex', [
     ['double grant', [acquire('a')], acquire('b', false), acquire('b')],
-    ['granted twice to one', [acquire('a')], acquire('a', false), acquire('a')],
-    ['released by another', [acquire('a')], release('a'), release('b')],
+    ['granted twice to one client', [acquire('a')], acquire('a', false), acquire('a')],
+    ['released by another client', [acquire('a')], release('a'), release('b')],
     ['released twice', [acquire('a'), release('a')], acquire('b'), release('a')],
     ['refused though free', [acquire('a'), release('a')], acquire('b'), acquire('b', false)],
-    ['refused before all', [], acquire('a'), acquire('b', false)],
+    ['refused before any acquire', [], acquire('a'), acquire('b', false)],
   ]),
   ...faults(semaphore, undefined, [
     ['one permit too many', [acquire(1), acquire(1)], acquire(1, false), acquire(1)],
     ['refused though free', [acquire(1)], acquire(1), acquire(1, false)],
-    ['gave back more than it had', [acquire(1)], release(1), release(2)],
+    ['released more than was acquired', [acquire(1)], release(1), release(2)],
   ]),
   ...faults(lease, 'lease', [
-    ['token does not rise', [acquire(null, 3)], acquire(null, 4), acquire(null, 2)],
-    ['token given twice', [acquire(null, 3)], acquire(null, 4), acquire(null, 3)],
+    ['token does not increase', [acquire(null, 3)], acquire(null, 4), acquire(null, 2)],
+    ['token issued twice', [acquire(null, 3)], acquire(null, 4), acquire(null, 3)],
     ['no token at all', [acquire(null, 3)], acquire(null, 4), acquire(null, 0)],
-    ['stale write taken', [guarded(4, 'x')], guarded(3, 'y', false), guarded(3, 'y')],
+    ['stale write accepted', [guarded(4, 'x')], guarded(3, 'y', false), guarded(3, 'y')],
     ['fresh write refused', [guarded(3, 'x')], guarded(4, 'y'), guarded(4, 'y', false)],
     ['write of the same token refused', [guarded(3, 'x')], guarded(3, 'y'), guarded(3, 'y', false), [guarded(4, 'z')]],
     ['stale read', [guarded(3, 'x'), guarded(3, 'y')], read('y'), read('x')],
@@ -172,10 +174,10 @@ export const planted: readonly Planted[] = [
     ['never written', [guarded(3, 'x')], read('x'), read('z')],
     ['read before it was written', [guarded(3, 'x')], read('x'), read('y'), [guarded(4, 'y')]],
     ['lost write', [guarded(3, 'x')], read('x'), read(null)],
-    ['token below all', [], guarded(-1, 'y', false), guarded(-1, 'y')],
+    ['negative token', [], guarded(-1, 'y', false), guarded(-1, 'y')],
   ]),
   ...faults(log, undefined, [
-    ['offset given twice', [['append', 'a', 0]], ['append', 'b', 1], ['append', 'b', 0]],
+    ['offset assigned twice', [['append', 'a', 0]], ['append', 'b', 1], ['append', 'b', 0]],
     ['gap', [['append', 'a', 0]], ['append', 'b', 1], ['append', 'b', 2]],
     ['lost append', [['append', 'a', 0]], ['read', 0, 'a'], ['read', 0, null]],
     [
@@ -190,7 +192,7 @@ export const planted: readonly Planted[] = [
     ['too short', [['append', 'a', 0]], take('length', 1), take('length', 0)],
   ]),
   ...faults(uniqueIds, 'unique-ids', [
-    ['given twice', [take('generate', 1), take('generate', 2)], take('generate', 3), take('generate', 1)],
+    ['id issued twice', [take('generate', 1), take('generate', 2)], take('generate', 3), take('generate', 1)],
   ]),
   ...faults(multiRegister, undefined, [
     ['half of a write', [both(1), both(2)], ['read', ['x', 'y'], { x: 2, y: 2 }], ['read', ['x', 'y'], { x: 2, y: 1 }]],
@@ -201,16 +203,21 @@ export const planted: readonly Planted[] = [
     ['sees a later one', [], snapshot(1, [1]), snapshot(1, [1, 2]), [snapshot(2, [1, 2])]],
   ]),
   ...faults(exchanger, undefined, [
-    ['exchanged with nobody', [], ['exchange', 1, null], ['exchange', 1, 2]],
-    ['exchanged with one who had left', [['exchange', 1, null]], ['exchange', 2, null], ['exchange', 2, 1]],
+    ['exchanged without a partner', [], ['exchange', 1, null], ['exchange', 1, 2]],
+    ['exchanged with a partner that had left', [['exchange', 1, null]], ['exchange', 2, null], ['exchange', 2, 1]],
   ]),
   ...faults(transactionalRegister, undefined, [
     ['stale read', [txn(['w', 'x', 1]), txn(['w', 'x', 2])], txn(['r', 'x', 2]), txn(['r', 'x', 1])],
-    ['not its own write', [txn(['w', 'x', 1])], txn(['w', 'x', 2], ['r', 'x', 2]), txn(['w', 'x', 2], ['r', 'x', 1])],
+    [
+      'misses its own write',
+      [txn(['w', 'x', 1])],
+      txn(['w', 'x', 2], ['r', 'x', 2]),
+      txn(['w', 'x', 2], ['r', 'x', 1]),
+    ],
   ]),
 ];
 
-/** The steps one after the other, each by a client of its own. */
+/** Builds a sequential history with a separate client for each step. */
 export function inSequence(steps: readonly Step[]): HistoryEvent[] {
   return steps.flatMap(([f, input, answer], i): HistoryEvent[] => [
     { index: 2 * i, time: 2 * i, type: 'invoke', process: i, f, value: input },

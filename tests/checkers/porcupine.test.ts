@@ -13,10 +13,10 @@ function rows(): [file: string, verdict: string][] {
 }
 
 if (!present && !mustRun)
-  console.warn("porcupine.test.ts: skipped, as Porcupine's test data is not beside the repository");
+  console.warn("porcupine.test.ts: skipped because Porcupine's test data is not next to the repository");
 
 describe.skipIf(!present && !mustRun)("Porcupine's test data", () => {
-  test('is there', () => {
+  test('is present', () => {
     expect(present).toBe(true);
     expect(rows().length).toBe(44);
   });

@@ -15,7 +15,7 @@ const UNIFORM: readonly BroadcastProperty[] = [
 ];
 
 describe.each(UNIFORM)('%s', (property) => {
-  test('is broken by the very event by which the trace up to there is, judged as a whole and by definition', () => {
+  test('is violated at the same event as the offline check and the definition', () => {
     const tally = { ok: 0, violation: 0 };
     for (let seed = 0; seed < 3_000; seed++) {
       const trace = randomBroadcasts(seed, seed % 2 === 0 ? 0 : 0.95);
@@ -27,7 +27,7 @@ describe.each(UNIFORM)('%s', (property) => {
       );
       const defined = parts.findIndex((part) => !keptByDefinition(part, property));
       expect([seed, found, whole]).toEqual([seed, defined, defined]);
-      // What one event has broken, none makes good.
+      // A violation of these properties is permanent.
       if (found !== -1) expect(keptByDefinition(trace, property)).toBe(false);
       tally[found === -1 ? 'ok' : 'violation']++;
     }
@@ -35,7 +35,7 @@ describe.each(UNIFORM)('%s', (property) => {
   });
 });
 
-test('of what is asked of correct nodes only, a crash that is still to come makes good what one event broke', () => {
+test('non-uniform properties are not checked online, because a later crash can cancel a violation', () => {
   const twice: BroadcastEvent[] = [
     { type: 'broadcast', node: 'a', message: 'm' },
     { type: 'deliver', node: 'b', message: 'm' },

@@ -34,7 +34,7 @@ function verdicts(text: string, complete = true): Record<string, string> {
   );
 }
 
-describe('broadcasts: each property bites, on its own', () => {
+describe('each broadcast property detects its own violation', () => {
   test.each<[BroadcastProperty, string, readonly BroadcastProperty[]]>([
     ['validity', 'a+1', ['agreement', 'uniform agreement', 'integrity']],
     ['agreement', 'a+1 a.1', ['validity', 'integrity', 'total order']],
@@ -62,22 +62,22 @@ describe('broadcasts: each property bites, on its own', () => {
     expect(verdicts(text)[property]).toBe('violation');
     for (const other of others) expect(verdicts(text)[other]).toBe('ok');
   });
-  test('a trace that just ends cannot tell what would still have come', () => {
+  test('an incomplete trace leaves missing deliveries undecided', () => {
     expect(verdicts('a+1 a.1 b+2', false)).toMatchObject({
       validity: 'undecided',
       agreement: 'undecided',
       'total order': 'ok',
     });
   });
-  test('a message that is broadcast twice was broadcast the first time', () => {
+  test('only the first broadcast of a message counts', () => {
     expect(verdicts('a+1 a.1 b.1 c.1 a+1')).toMatchObject({ integrity: 'ok', 'causal order': 'ok' });
     expect(verdicts('a+1 a.1 b+1')).toMatchObject({ validity: 'ok' });
     const again = 'a+1 a.1 b.1 c.1 a+2 a+1 a.2 b.2 c.2';
     expect(verdicts(again)).toMatchObject({ 'FIFO order': 'ok', 'causal order': 'ok' });
   });
-  test('says who and what', () => {
+  test('names the nodes and messages involved', () => {
     const found = broadcastProperties(trace('a+1 b+2 a.1 a.2 b.2 b.1'), NODES)[5];
-    expect(found?.says).toBe('a delivered 1 before 2, and b delivered 2 before 1');
+    expect(found?.says).toBe('a delivered 1 before 2, but b delivered 2 before 1');
     expect(found?.events).toEqual([2, 3, 4, 5]);
   });
 
@@ -104,11 +104,11 @@ describe('coordination', () => {
     expect(leaderUniqueness([lead('a', 1), lead('b', 2), lead('c', 2)])).toMatchObject({
       verdict: 'violation',
       events: [1, 2],
-      says: 'b and c both lead term 2',
+      says: 'b and c are both leaders of term 2',
     });
   });
   test('short elections', () => {
-    /** `5a+7` node a stands for term 7 at 5, `6a*` it leads, `9a-` it leads no longer. */
+    /** `5a+7`: node a is a candidate for term 7 at time 5. `6a*`: it becomes the leader. `9a-`: it steps down. */
     const judge = (text: string, from = 0, end = 40): string => {
       const events = [...text.matchAll(/(\d+)(\w)([+*-])(\d*)/g)].map(([, time, node, what, term]): ElectionEvent => {
         const type = ({ '+': 'stands', '*': 'leads', '-': 'leaves' } as const)[what as '+' | '*' | '-'];
@@ -118,18 +118,18 @@ describe('coordination', () => {
       return says ?? verdict;
     };
     expect(judge('5a+1 6a* 20a- 25b+2 30b*')).toBe('ok');
-    expect(judge('5a+1 11a*')).toBe('no node led from 0.000 s to 0.000 s');
-    expect(judge('5a* 20a- 31b*', 0, 40)).toContain('no node led');
-    // Another one leads meanwhile, or leads no longer as it stands again.
+    expect(judge('5a+1 11a*')).toBe('there was no leader from 0.000 s to 0.000 s');
+    expect(judge('5a* 20a- 31b*', 0, 40)).toContain('there was no leader');
+    // A second leader covers the gap, unless it becomes a candidate again.
     expect(judge('5a* 15b* 20a-')).toBe('ok');
-    expect(judge('5a* 15b* 20a- 21b+3')).toContain('no node led');
-    // What is still going on at the end, and what was before the last fault ended.
+    expect(judge('5a* 15b* 20a- 21b+3')).toContain('there was no leader');
+    // Elections still in progress at the end, and elections before the last fault ended.
     expect(judge('5a* 31a-')).toBe('ok');
     expect(judge('5a+1 6b+2 7a+3 35a*', 30)).toBe('ok');
-    expect(judge('5a+1 6b+2 7a+3 35a*', 20)).toContain('no node led');
+    expect(judge('5a+1 6b+2 7a+3 35a*', 20)).toContain('there was no leader');
     expect(judge('1a+1 2b+1 3b+2 4a* 5b+3 6a+4 7b*')).toBe('ok');
-    expect(judge('1a+1 2b+2 3b+3 4a*')).toContain('nodes had stood for 3 terms by');
-    expect(judge('1a+1 2b+2 3b+3 4a*')).toContain('(1, 2, 3), and none led');
+    expect(judge('1a+1 2b+2 3b+3 4a*')).toContain('had candidates but no leader by');
+    expect(judge('1a+1 2b+2 3b+3 4a*')).toContain('3 terms (1, 2, 3) had');
   });
   test('mutual exclusion', () => {
     const step = (type: 'enter' | 'leave', who: string, lock = 'x') => ({ type, who, lock });
@@ -139,10 +139,10 @@ describe('coordination', () => {
     expect(mutualExclusion([step('enter', 'a'), step('enter', 'a')]).verdict).toBe('ok');
     expect(mutualExclusion([step('enter', 'a'), step('enter', 'b')])).toMatchObject({
       verdict: 'violation',
-      says: 'b entered x while a was inside',
+      says: 'b entered the critical section of x while a was in it',
     });
   });
-  test('how often a message arrives', () => {
+  test('delivery counts', () => {
     const of = (text: string, complete = true) =>
       deliveryCounts(
         text.split(' ').map((word) => ({ type: word[0] === '+' ? 'sent' : 'delivered', message: word.slice(1) })),
@@ -155,7 +155,7 @@ describe('coordination', () => {
     expect(of('.1')).toEqual(['violation', 'ok', 'violation']);
   });
   test('no lost update', () => {
-    // Who, r or w, and the value that was read.
+    // Each word is a client, r or w, and the value read.
     const of = (text: string, key = 'x') =>
       noLostUpdate(
         text.split(' ').map((word) => ({
@@ -165,18 +165,18 @@ describe('coordination', () => {
       );
     expect(of('ar1 aw br2 bw ar3 br3 aw').verdict).toBe('ok');
     expect(of('ar1 br1 aw bw')).toMatchObject({
-      says: 'a and b both read x = 1 and replaced it: the update of a is lost',
+      says: "a and b both read x = 1 and replaced it, so a's update is lost",
       events: [2, 3],
     });
-    expect(of('ar1 aw ar1 aw').says).toBe('a replaced x = 1 twice: its first update is lost');
-    // Whoever has not read since its last write replaces nothing that it knew, and what it read last counts.
+    expect(of('ar1 aw ar1 aw').says).toBe('a replaced x = 1 twice, so its first update is lost');
+    // A write without a read since the client's last write is blind, and only the latest read counts.
     expect(of('ar1 br1 aw aw cw').verdict).toBe('ok');
     expect(of('ar1 br1 aw br2 bw').verdict).toBe('ok');
   });
   test('conservation', () => {
     expect(conservation([{ balances: { a: 10, b: 0 } }, { balances: { a: 3, b: 7n } }], 10).verdict).toBe('ok');
     expect(conservation([{ balances: { a: 10, b: 0 } }, { balances: { a: 3, b: 10 } }], 10)).toMatchObject({
-      says: 'the accounts hold 13, and should hold 10',
+      says: 'the balances add up to 13, expected 10',
       events: [1],
     });
     expect(conservation([{ balances: { a: -1, b: 11 } }], 10).verdict).toBe('violation');
@@ -184,7 +184,7 @@ describe('coordination', () => {
   });
 });
 
-describe('temporal properties agree with their definitions, instant by instant', () => {
+describe('temporal properties agree with their definitions at every instant', () => {
   type State = { readonly p: boolean; readonly q: boolean };
   const p = (state: State): boolean => state.p;
   const q = (state: State): boolean => state.q;
@@ -248,11 +248,11 @@ describe('temporal properties agree with their definitions, instant by instant',
       for (const [name, verdict] of Object.entries(found))
         tally[`${name} ${verdict}`] = (tally[`${name} ${verdict}`] ?? 0) + 1;
     }
-    // All that there can be: `always` is never undecided.
+    // Every possible combination occurs. `always` is never undecided.
     expect(Object.keys(tally)).toHaveLength(11);
     expect(Math.min(...Object.values(tally))).toBeGreaterThan(100);
   });
-  test('says when', () => {
+  test('messages include the times', () => {
     const down = { states: [{ time: 0, state: { p: false, q: false } }], end: 3_000_000 };
     expect(eventually(down, p, { from: 1_000_000, within: 1_000_000 }).says).toBe(
       'did not hold between 1.000 s and 2.000 s',

@@ -16,15 +16,15 @@ export interface HistoryShape {
   readonly processes: number;
   readonly names: readonly ('read' | 'write' | 'cas' | 'append')[];
   readonly keys?: number;
-  /** How many different values; 0: each written once. */
+  /** The number of distinct values, or 0 for unique writes. */
   readonly values: number;
-  /** Probability that an operation is never answered (it then happens with probability one half). */
+  /** The probability that an operation is indeterminate. Half of those take effect. */
   readonly lost?: number;
-  /** Probability that a read returns something that may be wrong. */
+  /** The probability that a read returns a random, possibly wrong value. */
   readonly lies?: number;
-  /** What every key holds at first; null when left out. */
+  /** The initial value of every key. Defaults to null. */
   readonly initial?: Value;
-  /** How many processes take very long. */
+  /** The number of very slow processes. */
   readonly slow?: number;
 }
 
@@ -39,8 +39,8 @@ interface Running {
 }
 
 /**
- * A history as clients of a correct store would see it: each operation happens at one moment between its call and its
- * return. So it is linearizable, unless `lies` says otherwise.
+ * Generates the history of a correct store, in which each operation takes effect between its invocation and its return.
+ * It is linearizable unless `lies` is set.
  */
 export function randomHistory(shape: HistoryShape, seed: number): HistoryEvent[] {
   return new Clients(shape, chance(seed)).run();
@@ -115,7 +115,7 @@ class Clients {
       this.record(client, one.type, one.f, one.key, one.output, one.type === 'fail' ? 'mismatch' : undefined);
       return;
     }
-    // Half of them say so, the others are never heard of again.
+    // Half of the indeterminate operations complete with `info`, and the rest never complete.
     if (this.random() < 0.5) this.record(client, 'info', one.f, one.key, one.value, 'timeout');
     this.process[client] = Math.max(...this.process) + 1;
   }

@@ -16,7 +16,7 @@ function walkOver(history: HistoryEvent[], model: AnyModel = register): Register
   return new RegisterWalk(problemOf(model, operationsOf(history)), new MemoryBudget(MEMORY));
 }
 
-/** Is the order one of all operations, which keeps to time and to what was read? */
+/** Asserts that the order contains all operations, respects real time and explains every read. */
 function expectLinearisation(history: HistoryEvent[], walk: RegisterWalk, about: string): void {
   const linearisation = walk.order().operations.map(({ id }) => id);
   const operations = linearisation.length;
@@ -25,7 +25,7 @@ function expectLinearisation(history: HistoryEvent[], walk: RegisterWalk, about:
   expect(certificateFault(history, register, result), about).toBeUndefined();
 }
 
-test('agrees with the definition on small histories, and its orders hold', () => {
+test('agrees with the definition on small histories and returns valid orders', () => {
   const tally = { ok: 0, violation: 0 };
   for (let seed = 0; seed < 1_500 * SOAK; seed++) {
     const shape = { operations: 5 + (seed % 4), processes: 3 + (seed % 3), values: 2 + (seed % 2), names, lies: 0.3 };
@@ -39,7 +39,7 @@ test('agrees with the definition on small histories, and its orders hold', () =>
   expect(Math.min(tally.ok, tally.violation)).toBeGreaterThan(300);
 });
 
-test('where it had to drop something it does not take the rest for all', () => {
+test('reports no false violation after dropping candidates', () => {
   const verdicts = new Set<string>();
   for (let seed = 0; seed < 300 * SOAK; seed++) {
     const history = randomHistory({ operations: 20, processes: 8, values: 3, names, lies: 0.02 }, seed);
@@ -52,10 +52,10 @@ test('where it had to drop something it does not take the rest for all', () => {
   expect([...verdicts].sort()).toEqual(['memory', 'ok', 'violation']);
 });
 
-describe('many operations at once, of few values', () => {
+describe('many concurrent operations on few values', () => {
   test('agrees with the search', () => {
     const tally = { ok: 0, violation: 0, undecided: 0 };
-    // The last two need the rules by which one thing that may hold stands for another.
+    // The last two seeds need the dominance rules between candidates.
     for (const seed of [...Array(3_000 * SOAK).keys(), 7_364, 17_980]) {
       const shape = {
         operations: 10 + (seed % 15),
@@ -72,14 +72,14 @@ describe('many operations at once, of few values', () => {
     expect(Math.min(tally.ok, tally.violation)).toBeGreaterThan(300);
   });
 
-  test('its orders hold', () => {
+  test('returns valid orders', () => {
     const history = randomHistory({ operations: 1_500, processes: 60, values: 30, names }, 25);
     const walk = walkOver(history);
     expect(walk.run(Infinity)).toBe('ok');
     expectLinearisation(history, walk, 'long');
   });
 
-  test.each([7, 63])('what leads the others astray is decided (seed %i)', (seed) => {
+  test.each([7, 63])('decides histories that are too hard for the other algorithms (seed %i)', (seed) => {
     const history = randomHistory({ operations: 1_500, processes: 50, values: 20, names }, seed);
     const result = linearizable(history, register, { budget: { steps: 1_000_000 } });
     expect(result.verdict).toBe('ok');
@@ -87,7 +87,7 @@ describe('many operations at once, of few values', () => {
   });
 });
 
-test('is for operations that read or write, and returned', () => {
+test('only applies to completed reads and writes', () => {
   const fits = (model: AnyModel, history: HistoryEvent[]): boolean =>
     RegisterWalk.fits(problemOf(model, operationsOf(history)));
   const shape = { operations: 30, processes: 4, values: 2 };

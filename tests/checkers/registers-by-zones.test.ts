@@ -13,7 +13,10 @@ import type { HistoryEvent, Value } from '../../engine/history.js';
 import { chance, randomHistory } from './random-history.js';
 import { SOAK } from './soak.js';
 
-/** Over registers by their events alone, and (a caller that says stop is taken at its word for that) by operations and monitors. What their tables take is each one's own. */
+/**
+ * Checks a history with the register fast path and with the general path, which is forced by returning true from the
+ * first `shouldStop` call. Their memory use differs and is not compared.
+ */
 function bothWays(history: readonly HistoryEvent[], model: AnyModel) {
   let asked = 0;
   return [
@@ -27,7 +30,7 @@ type Line = readonly [process: number, type: HistoryEvent['type'], f: string, ke
 const historyOf = (...lines: readonly Line[]): HistoryEvent[] =>
   lines.map(([process, type, f, key, value], index) => ({ index, time: 10 * index, process, type, f, key, value }));
 
-describe('registers at a glance and operation by operation come to the same result', () => {
+describe('the register fast path agrees with the general path', () => {
   const SHAPES = [
     { operations: 60, processes: 4, keys: 3, values: 0 },
     { operations: 40, processes: 5, values: 0, lost: 0.1 },
@@ -41,7 +44,7 @@ describe('registers at a glance and operation by operation come to the same resu
     for (let seed = 0; seed < 60 * SOAK; seed++) {
       const whole = randomHistory({ names: ['read', 'write'], ...shape }, seed);
       const change = chance(seed);
-      // Some answers of others, some writes that surely failed, some keys left out where an operation ends.
+      // Corrupt some results, fail some writes, and omit the key from some completions.
       const history = whole.map((event): HistoryEvent => {
         if (event.type !== 'ok' || change() > 0.1) return event;
         const { key: _, ...rest } = event;
@@ -56,7 +59,7 @@ describe('registers at a glance and operation by operation come to the same resu
     if (shape.lies !== undefined) expect(tally.violation).toBeGreaterThan(0);
   });
 
-  test('small histories of one key, of every sort', () => {
+  test('small single-key histories of every kind', () => {
     const verdicts = new Set<string>();
     for (let seed = 0; seed < 3_000 * SOAK; seed++) {
       const shape = {
@@ -77,7 +80,7 @@ describe('registers at a glance and operation by operation come to the same resu
   });
 });
 
-describe('what is no such register is left to others', () => {
+describe('other histories fall back to the general path', () => {
   const cases: Readonly<Record<string, readonly Line[]>> = {
     'a value written twice': [
       [0, 'invoke', 'write', 'x', 1],
@@ -89,7 +92,7 @@ describe('what is no such register is left to others', () => {
       [1, 'invoke', 'read', 'x', null],
       [1, 'ok', 'read', 'x', 1],
     ],
-    'the first value written': [
+    'a write of the initial value': [
       [0, 'invoke', 'write', 'x', null],
       [0, 'ok', 'write', 'x', null],
       [1, 'invoke', 'read', 'x', null],
@@ -103,7 +106,7 @@ describe('what is no such register is left to others', () => {
       [1, 'invoke', 'read', 'x', null],
       [1, 'ok', 'read', 'x', 2],
     ],
-    'a compare-and-set that was refused, which nothing else shows to be wrong': [
+    'a wrongly rejected compare-and-set as the only violation': [
       [0, 'invoke', 'write', 'x', 1],
       [0, 'ok', 'write', 'x', 1],
       [0, 'invoke', 'cas', 'x', [2, 3]],
@@ -121,7 +124,7 @@ describe('what is no such register is left to others', () => {
     expect(glance.keys[0]?.by).not.toBe('register');
   });
 
-  test('an input that the model cannot take, and a name that it does not know', () => {
+  test('an invalid input and an unknown operation', () => {
     expect(() => linearizable(historyOf([0, 'invoke', 'cas', 'x', 7]), kv)).toThrow(HistoryError);
     expect(() => linearizable(historyOf([0, 'invoke', 'push', 'x', 7]), kv)).toThrow(/no operation push/);
     const badInput = (input: Value) => (typeof input === 'number' ? undefined : 'a number');
@@ -132,7 +135,7 @@ describe('what is no such register is left to others', () => {
   });
 });
 
-describe('what does not fit is a violation', () => {
+describe('violations are detected', () => {
   const cases: Readonly<Record<string, readonly Line[]>> = {
     'read before it was written': [
       [0, 'invoke', 'read', 'x', null],
@@ -140,7 +143,7 @@ describe('what does not fit is a violation', () => {
       [0, 'invoke', 'write', 'x', 1],
       [0, 'ok', 'write', 'x', 1],
     ],
-    'forth and back again': [
+    'a value that reverts': [
       [0, 'invoke', 'write', 'x', 1],
       [0, 'ok', 'write', 'x', 1],
       [0, 'invoke', 'write', 'x', 2],
@@ -160,7 +163,7 @@ describe('what does not fit is a violation', () => {
   });
 });
 
-test('keys and values are told apart by content, and keys come in the order of their first calls', () => {
+test('keys and values are compared by content, and keys are ordered by first invocation', () => {
   const history = historyOf(
     [5_000, 'invoke', 'write', { table: 1, row: 2 }, [1]],
     [7, 'invoke', 'write', 'b', '[1]'],
@@ -180,7 +183,7 @@ test('keys and values are told apart by content, and keys come in the order of t
   ]);
 });
 
-test('a budget of fewer steps than operations leaves it undecided', () => {
+test('is undecided if the budget has fewer steps than there are operations', () => {
   const history = randomHistory({ operations: 40, processes: 3, names: ['read', 'write'], values: 0 }, 1);
   expect(linearizable(history, register, { budget: { steps: 40 } }).verdict).toBe('ok');
   expect(linearizable(history, register, { budget: { steps: 39 } })).toMatchObject({

@@ -13,7 +13,7 @@ const SHAPES: readonly WeakShape[] = [
 ];
 const SEEDS = 60 * SOAK;
 
-/** Every value is 1, 2, or what is there at first. */
+/** Maps every value to 1, 2 or the initial value. */
 function withFewValues(history: readonly HistoryEvent[]): HistoryEvent[] {
   return history.map((event) => {
     const { value } = event;
@@ -25,7 +25,7 @@ const WITHOUT_ORACLE: readonly ConsistencyLevel[] = ['bounded-staleness', 'stron
 const LEVELS = CONSISTENCY_LEVELS.filter((level) => !WITHOUT_ORACLE.includes(level));
 const ALWAYS_DECIDED: readonly ConsistencyLevel[] = ['linearizable', 'sequential', 'regular', 'safe'];
 
-test.each(LEVELS)('%s of registers whose values are written again is never wrong', (level) => {
+test.each(LEVELS)('%s is never wrong for registers with repeated values', (level) => {
   const tally = { ok: 0, violation: 0, undecided: 0 };
   const wrong: string[] = [];
   for (const [n, shape] of SHAPES.entries()) {
@@ -46,7 +46,7 @@ test.each(LEVELS)('%s of registers whose values are written again is never wrong
 
 type Step = readonly [process: number, text: string, type?: HistoryEvent['type']];
 
-/** `w 1` and `r 1` of one register: a call, or with a type its answer. */
+/** Builds a history of one register from steps such as `w 1` and `r 1`. A step with a type is a completion. */
 function historyOf(...steps: readonly Step[]): HistoryEvent[] {
   return steps.map(([process, text, type = 'invoke'], index) => {
     const isWrite = text.startsWith('w');
@@ -67,14 +67,16 @@ describe('a register to which 1 is written twice', () => {
   const told = (history: HistoryEvent[], level: ConsistencyLevel): string =>
     formatConsistency(consistency(history, kv, { levels: [level] }));
 
-  test('a read is behind only if it is behind every write of its value', () => {
+  test('a read is stale only if every write of its value is overwritten', () => {
     const stale = inTurn([1, 'w 1'], [1, 'w 1'], [1, 'w 2'], [2, 'r 1']);
-    expect(told(stale, 'regular')).toContain('p2 got read x → 1, though write x=2 had been acknowledged');
+    expect(told(stale, 'regular')).toContain(
+      "p2's read x → 1 is at least 1 write behind: write x=2 had been acknowledged",
+    );
     expect(consistency(stale, kv).staleness).toMatchObject({ versions: 1, staleReads: 1 });
     const fresh = inTurn([1, 'w 1'], [1, 'w 2'], [1, 'w 1'], [2, 'r 1']);
     expect(told(fresh, 'regular')).toBe('✓ regular   4 operations, model kv');
     expect(consistency(fresh, kv).staleness).toMatchObject({ versions: 0, staleReads: 0 });
-    // The write that was called first returns last, and so may have come after the 2.
+    // The first write to be invoked returns last, so it may have taken effect after the write of 2.
     const long = historyOf(
       [1, 'w 1'],
       ...inTurn([2, 'w 1'], [3, 'w 2']).map(stepOf),
@@ -85,19 +87,21 @@ describe('a register to which 1 is written twice', () => {
     expect(told(long, 'regular')).toBe('✓ regular   4 operations, model kv');
   });
 
-  test('what other reads show is a violation; what they leave open is said to be open', () => {
+  test('unambiguous reads can show a violation, and otherwise the verdict is undecided', () => {
     const others = inTurn([1, 'w 1'], [1, 'w 1'], [1, 'w 2'], [1, 'w 3'], [2, 'r 3'], [2, 'r 2']);
     expect(told(others, 'monotonic-writes')).toContain('✗ not monotonic-writes');
     const open = inTurn([1, 'w 1'], [1, 'w 1'], [1, 'w 2'], [2, 'r 2'], [2, 'r 1']);
     expect(told(open, 'monotonic-writes')).toBe(
-      '? monotonic-writes undecided: nobody can tell: the answers do not show which updates were seen   5 operations, model kv',
+      '? monotonic-writes undecided: the results do not reveal which updates each read saw   5 operations, model kv',
     );
   });
 
-  test('an unanswered write may still come, though its value was read', () => {
+  test('an indeterminate write may still take effect after its value was read', () => {
     const ends = inTurn([1, 'w 1'], [3, 'r 1'], [1, 'w 2'], [3, 'r 2'], [4, 'r 1']).map(stepOf);
     expect(told(historyOf(...ends), 'eventual')).toContain('✗ not eventual');
-    expect(told(historyOf([2, 'w 1'], ...ends), 'eventual')).toMatch(/^\? eventual undecided: nobody can tell/);
+    expect(told(historyOf([2, 'w 1'], ...ends), 'eventual')).toMatch(
+      /^\? eventual undecided: the results do not reveal/,
+    );
   });
 });
 

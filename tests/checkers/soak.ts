@@ -1,2 +1,4 @@
-/** How many times as many histories from seeds tests judge: SOAK=n of the environment. Their time limit grows as well. */
+/**
+ * The factor by which the SOAK environment variable multiplies the number of random histories. Timeouts scale with it.
+ */
 export const SOAK = Number(process.env['SOAK'] ?? 1);

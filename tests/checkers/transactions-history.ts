@@ -11,7 +11,7 @@ export function historyOf(lines: readonly Line[]): HistoryEvent[] {
   });
 }
 
-/** All called before the first returns; an end other than ok stands before the steps. */
+/** Builds a history in which all transactions overlap. An outcome other than ok goes before the steps. */
 export type Concurrent = readonly (readonly Step[] | readonly ['fail' | 'info', readonly Step[]])[];
 
 export function together(...all: Concurrent): HistoryEvent[] {
@@ -24,7 +24,7 @@ export function together(...all: Concurrent): HistoryEvent[] {
   ]);
 }
 
-/** One after the other: process and steps. */
+/** Builds a sequential history from pairs of a process and its steps. */
 export function inTurn(...all: readonly (readonly [number, readonly Step[]])[]): HistoryEvent[] {
   return historyOf(
     all.flatMap(([p, steps]): Line[] => [

@@ -16,7 +16,7 @@ import { EdgeList, RW, WW } from '../../checkers/graph/edges.js';
 import { simulate } from './transactions-stores.js';
 import { type Step, historyOf, together, inTurn, names, a, w, r } from './transactions-history.js';
 
-test('of a walk that passes a transaction twice, the half without two missed writes in a row is kept', () => {
+test('splitting a walk at a repeated transaction keeps the half without adjacent rw edges', () => {
   const edges = new EdgeList(new MemoryBudget(10_000));
   const [reader, twice, middle, last] = [0, 1, 2, 3] as const;
   edges.add(reader, twice, RW, 0);
@@ -29,31 +29,31 @@ test('of a walk that passes a transaction twice, the half without two missed wri
   expect(found[0]).toEqual({ nodes: [twice, middle], kinds: [WW, WW], keys: [0, 0] });
 });
 
-describe('what is known of registers', () => {
+describe('the version order of registers', () => {
   const stale = inTurn([0, [w('x', 1)]], [1, [w('x', 2)]], [2, [r('x', 1)]]);
-  test('blind writes have the order that the level gives them', () => {
+  test('blind writes are ordered as the level requires', () => {
     const result = transactions(stale);
     expect(result.strongest).toEqual(['strong-session-serializable', 'strong-read-committed']);
     expect(result.anomalies.map(({ name, alias, says }) => [name, alias, says])).toEqual([
       [
         'G-single-realtime',
         'stale read',
-        'T4 read x = 1 without T2’s write of 2: T0’s write of 1 to x came before T2’s write of 2: T0 had returned before T2 was called; then T2 had returned before T4 was called: so T4 would come before itself',
+        'T4 read x = 1 without T2’s write of 2: T0’s write of 1 to x preceded T2’s write of 2: T0 completed before T2 began; then T2 completed before T4 began; so T4 would have to precede itself',
       ],
     ]);
     const serial = transactions(stale, { consistency: 'strong-session-serializable' });
     expect(serial).toMatchObject({ verdict: 'ok', certificate: { order: [0, 4, 2] } });
   });
-  test('real time orders them where keys are taken for linearizable, and a circle refutes that', () => {
+  test('with linearizable keys, real time orders the writes and a cycle refutes the assumption', () => {
     const result = transactions(stale, { linearizableKeys: true });
     expect(names(result)).toEqual(['cyclic-versions']);
     expect(result.anomalies[0]).toMatchObject({
-      says: 'x = 1 was before 2: T0 had returned before T2 was called; then x = 2 was before 1: T2 had returned before T4 was called, which read 1: so T0 would come before itself',
+      says: 'x = 1 precedes 2: T0 completed before the start of T2; then x = 2 precedes 1: T2 completed before the start of T4, which read 1; so T0 would have to precede itself',
       transactions: [{ id: 0 }, { id: 2 }, { id: 4 }],
     });
     expect(result.strongest).toEqual(['strong-session-serializable', 'strong-read-committed']);
   });
-  test('such an order shows a cycle through two keys', () => {
+  test('the real-time version order reveals a cycle through two keys', () => {
     const history = historyOf([
       ['invoke', 0, [w('x', 1)]],
       ['ok', 0, [w('x', 1)]],
@@ -66,7 +66,7 @@ describe('what is known of registers', () => {
     expect(names(transactions(history, { linearizableKeys: true }))).toEqual(['G-single', 'fractured-read']);
     expect(transactions(history, { linearizableKeys: true }).assumptions).toHaveLength(3);
   });
-  test('back to null is a circle too', () => {
+  test('returning to null is also a cycle', () => {
     const history = inTurn([0, [w('x', 1)]], [1, [r('x', null)]]);
     expect(names(transactions(history))).toEqual(['G-single-realtime']);
     expect(names(transactions(history, { linearizableKeys: true }))).toContain('cyclic-versions');
@@ -75,7 +75,7 @@ describe('what is known of registers', () => {
 
 describe('levels', () => {
   const stale = inTurn([0, [a('x', 1)]], [1, [a('x', 2)]], [2, [r('x', [1])]], [3, [r('x', [1, 2])]]);
-  test('the verdict is about the level asked for', () => {
+  test('the verdict is about the requested level', () => {
     expect(transactions(stale, { consistency: 'strong-session-serializable' }).verdict).toBe('ok');
     expect(transactions(stale, { consistency: 'strong-snapshot-isolation' }).verdict).toBe('violation');
     expect(transactions(stale).not).toEqual([
@@ -96,7 +96,7 @@ describe('levels', () => {
     expect(impliesLevel('repeatable-read', 'snapshot-isolation')).toBe(false);
     expect(impliesLevel('serializable', 'strong-session-read-committed')).toBe(false);
   });
-  test('an unknown one is refused with the nearest', () => {
+  test('an unknown level is rejected with a suggestion', () => {
     const given = 'snapshot-isolaton' as IsolationLevel;
     expect(() => transactions(stale, { consistency: given })).toThrow(UnknownLevelError);
     try {
@@ -105,7 +105,7 @@ describe('levels', () => {
       expect((error as UnknownLevelError).hint).toBe('Did you mean snapshot-isolation?');
     }
   });
-  test('a budget that ends leaves the verdict open, but not what was found', () => {
+  test('an exhausted budget gives undecided but keeps the anomalies found', () => {
     const many = simulate({
       kind: 'list-append',
       mode: 'serial',
@@ -147,58 +147,58 @@ describe('input', () => {
 `);
     expect(names(transactions(history))).toEqual(['G-single-realtime']);
   });
-  test('the kind is seen by what is written', () => {
+  test('the kind is inferred from the writes', () => {
     expect(transactions(together([a('x', 1)])).kind).toBe('list-append');
     expect(transactions(together([w('x', 1)])).kind).toBe('rw-register');
     expect(transactions(together([r('x', [1])])).kind).toBe('list-append');
     expect(transactions(together([r('x', 1)])).kind).toBe('rw-register');
   });
-  test('a value that is no transaction', () => {
+  test('a value that is not a transaction', () => {
     const event = { index: 0, time: 0, type: 'invoke', process: 0, f: 'read', value: 5 } as const;
-    expect(problems([event])[0]).toMatch(/^0: the value 5 is no transaction; expected a list of steps/);
+    expect(problems([event])[0]).toMatch(/^0: the value 5 is not a transaction; expected a list of steps/);
   });
-  test('a step that is none, with the name that is meant', () => {
+  test('an invalid step, with a suggestion', () => {
     const history = together([['appnd', 'x', 1]]);
-    expect(problems(history)[0]).toMatch(/^0: \["appnd","x",1\] is no step of a transaction/);
+    expect(problems(history)[0]).toMatch(/^0: \["appnd","x",1\] is not a valid transaction step/);
     try {
       transactions(history);
     } catch (error) {
-      expect((error as HistoryError).hint).toBe('Is append meant?');
+      expect((error as HistoryError).hint).toBe('Did you mean append?');
     }
   });
-  test('a completion of other steps', () => {
+  test('a completion whose steps differ from the invocation', () => {
     const lines = (done: Step[]): HistoryEvent[] =>
       historyOf([
         ['invoke', 0, [a('x', 1), r('x', null)]],
         ['ok', 0, done],
       ]);
     expect(problems(lines([a('x', 1)]))).toEqual([
-      '1: 1 steps completed of 2 invoked; expected the same steps in the same order',
+      '1: the completion has 1 step, but the invocation has 2; expected the same steps in the same order',
     ]);
     expect(problems(lines([a('x', 2), r('x', [2])]))[0]).toMatch(
-      /^1: step 1 completed is append x 2, invoked was append x 1/,
+      /^1: step 1 is append x 2 in the completion, but append x 1 in the invocation/,
     );
   });
   test('the same value written twice to a key', () => {
-    expect(problems(together([a('x', 1)], [a('x', 1)]))[0]).toMatch(/^1: writes 1 to x, as T0 does/);
+    expect(problems(together([a('x', 1)], [a('x', 1)]))[0]).toMatch(/^1: writes 1 to x, but so does T0/);
     expect(problems(together([a('x', 1)], [a('y', 1)]))).toEqual([]);
     expect(problems(together([a('x', 1)], [a('x', '1')]))).toEqual([]);
   });
-  test('a retry of what surely failed is none', () => {
+  test('retrying a failed write with the same value is allowed', () => {
     expect(transactions(together(['fail', [a('x', 1)]], [a('x', 1)], [r('x', [1])])).strongest).toEqual([
       'strict-serializable',
     ]);
   });
   test('steps of the other kind', () => {
-    expect(problems(together([a('x', 1), w('y', 1)]))[0]).toMatch(/w y 1 in a history of lists/);
-    expect(problems(together([a('x', 1)]), 'rw-register')[0]).toMatch(/append x 1 in a history of registers/);
-    expect(problems(together([a('x', 1)], [r('x', 1)]))[0]).toMatch(/r x = 1 read no list/);
+    expect(problems(together([a('x', 1), w('y', 1)]))[0]).toMatch(/w y 1 in a list-append history/);
+    expect(problems(together([a('x', 1)]), 'rw-register')[0]).toMatch(/append x 1 in a rw-register history/);
+    expect(problems(together([a('x', 1)], [r('x', 1)]))[0]).toMatch(/r x = 1 did not return a list/);
     expect(problems(together([w('x', null)]))[0]).toMatch(/writes the initial value/);
   });
 });
 
-describe('in words', () => {
-  test('a long fork, and what is left', () => {
+describe('the text report', () => {
+  test('a long fork and the remaining levels', () => {
     const history = together([a('x', 1)], [a('y', 1)], [r('x', [1]), r('y', [])], [r('x', []), r('y', [1])]);
     expect(formatTransactions(transactions(history, { consistency: 'snapshot-isolation' }))).toBe(
       [
@@ -212,27 +212,27 @@ describe('in words', () => {
         '      ↓ rw      T3 read x = [] without T0’s append of 1',
         '    T0  p0  append x 1',
         '      ↓ wr      T2 read x = [1] with T0’s append of 1',
-        '    T2 again: it would come before itself',
-        '  may still be: parallel-snapshot-isolation, causal, strong-read-committed',
-        '  cannot be: repeatable-read, snapshot-isolation, nor what is stronger',
+        '    back to T2, which would have to precede itself',
+        '  strongest not ruled out: parallel-snapshot-isolation, causal, strong-read-committed',
+        '  ruled out: repeatable-read, snapshot-isolation and all stronger levels',
       ].join('\n'),
     );
   });
-  test('one that is no cycle, aborted and unanswered ones, and how many more there are', () => {
+  test('non-cycle anomalies, aborted and indeterminate transactions, and the count of further anomalies', () => {
     const readers = Array.from({ length: 6 }, () => [r('x', [1])]);
     const text = formatTransactions(transactions(together(['fail', [a('x', 1)]], ...readers)));
     expect(text).toContain('G1a   SQL: dirty read (P1)');
     expect(text).toContain('    T0  p0  append x 1   (aborted)');
-    expect(text).toContain('  and 2 more of G1a');
+    expect(text).toContain('  and 2 more G1a anomalies');
   });
-  test('a budget that ended, and nothing found', () => {
+  test('a history without anomalies, and an exhausted budget', () => {
     const history = together([a('x', 1)], [r('x', [1])]);
     expect(formatTransactions(transactions(history))).toBe('✓ strict serializable   2 transactions, list-append');
     expect(formatTransactions(transactions(history, { budget: { memoryBytes: 0 } }))).toMatch(
       /^\? strict serializable undecided/,
     );
   });
-  test('all levels as a table of two columns, which a narrow terminal holds', () => {
+  test('all levels as a two-column table that fits a narrow terminal', () => {
     const result = transactions(together([a('x', 1)], [r('x', [1])]), { consistency: 'all' });
     const rows = formatTransactions(result, { columnsMax: 80 }).split('\n').slice(1, -1);
     const start = Math.max(...Object.keys(isolationLevels).map(({ length }) => length)) + 5;

@@ -4,7 +4,7 @@ import { transactions, type IsolationLevel } from '../../checkers/index.js';
 import { SOAK } from './soak.js';
 import { simulate, type StoreMode, type Workload } from './transactions-stores.js';
 
-describe('stores that keep their promise', () => {
+describe('correct stores', () => {
   const promises: readonly [StoreMode, IsolationLevel][] = [
     ['serial', 'strict-serializable'],
     ['snapshots', 'strong-snapshot-isolation'],
@@ -23,7 +23,7 @@ describe('stores that keep their promise', () => {
     unanswered: fc.constantFrom(0, 1, 3),
     aborted: fc.constantFrom(0, 1),
   });
-  test.each(promises)('%s keeps %s', (mode, level) => {
+  test.each(promises)('%s satisfies %s', (mode, level) => {
     fc.assert(
       fc.property(larger, (workload: Omit<Workload, 'mode'>) => {
         const history = simulate({ ...workload, mode });
@@ -34,8 +34,8 @@ describe('stores that keep their promise', () => {
     );
   });
 
-  // Found by the property above: of a transaction that was never answered somebody read something, and then it was undone.
-  test('a circle through one that was read and then undone is no dirty write', () => {
+  // Found by the property test above: an indeterminate transaction was read and then aborted.
+  test('a cycle through a transaction that was read and then aborted is not a dirty write', () => {
     const workload = {
       kind: 'list-append',
       mode: 'read-uncommitted',
@@ -56,7 +56,7 @@ describe('stores that keep their promise', () => {
     ['careless', 'parallel-snapshot-isolation'],
     ['read-committed', 'read-atomic'],
     ['read-uncommitted', 'read-committed'],
-  ] as const)('%s is caught not to keep %s', (mode, level) => {
+  ] as const)('%s is found to violate %s', (mode, level) => {
     const shape = { kind: 'list-append', transactions: 200, processes: 6, keys: 3, stepsMax: 4, aborted: 1 } as const;
     const caught = [1, 2, 3, 4, 5].filter(
       (seed) =>

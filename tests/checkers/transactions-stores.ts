@@ -1,15 +1,15 @@
 import type { HistoryEvent, Value } from '../../engine/index.js';
 import type { TransactionKind } from '../../checkers/index.js';
 
-/** What a simulated store promises, or how it fails to. */
+/** The isolation that a simulated store provides, or its fault. */
 export type StoreMode =
   | 'serial'
   | 'snapshots'
   | 'read-committed'
   | 'read-uncommitted'
-  /** Snapshots as old as it likes, first committer wins. */
+  /** Arbitrarily old snapshots, with first-committer-wins. */
   | 'stale-snapshots'
-  /** Snapshots as old as it likes, and nobody is refused. */
+  /** Arbitrarily old snapshots, without conflict detection. */
   | 'careless';
 
 export interface Workload {
@@ -20,7 +20,7 @@ export interface Workload {
   readonly transactions: number;
   readonly keys: number;
   readonly stepsMax: number;
-  /** Of ten transactions, so many are never answered (half of them happen) and so many are aborted by their client. */
+  /** Out of ten transactions, how many are indeterminate (half of them commit) and how many their client aborts. */
   readonly unanswered?: number;
   readonly aborted?: number;
   /** At the end, one transaction reads everything. */
@@ -36,11 +36,11 @@ interface Running {
   readonly done: Step[];
   snapshot: Store;
   began: number;
-  /** What is undone if it aborts, where writes go to the store at once. */
+  /** The undo log, for modes that write to the store immediately. */
   readonly undo: Map<string, Value>;
 }
 
-/** A small generator of its own (mulberry32): the same histories everywhere. */
+/** A small seeded generator (mulberry32), so that the histories are the same everywhere. */
 export function chance(seed: number): (below: number) => number {
   let state = seed | 0;
   return (below) => {
@@ -51,7 +51,7 @@ export function chance(seed: number): (below: number) => number {
   };
 }
 
-/** Runs clients against a simulated store, step by step in a random order, and gives what they saw. */
+/** Runs clients against a simulated store with randomly interleaved steps, and returns their history. */
 export function simulate(workload: Workload): HistoryEvent[] {
   return new Simulated(workload).run();
 }
@@ -106,7 +106,7 @@ class Simulated {
     this.log('invoke', process, asked);
   }
 
-  /** One step, or the end: then the process is free again. */
+  /** Runs the next step, or ends the transaction and frees its process. */
   private advance(t: Running): number | undefined {
     if (this.workload.mode === 'serial' && t.done.length === 0) {
       t.snapshot = this.store;
@@ -132,7 +132,7 @@ class Simulated {
     return t.asked.every(([f, key]) => f === 'r' || (this.committedAt.get(key) ?? 0) <= t.began);
   }
 
-  /** False when the key is locked by another. */
+  /** Returns false if another transaction holds the key's lock. */
   private step(t: Running): boolean {
     const [f, key, value] = t.asked[t.done.length]!;
     if (f === 'r') {
@@ -149,7 +149,7 @@ class Simulated {
     return true;
   }
 
-  /** Takes the key until the transaction ends, or finds that another has it. */
+  /** Locks the key until the transaction ends, unless another transaction holds it. */
   private locked(t: Running, key: string): boolean {
     const holder = this.locks.get(key) ?? t;
     this.locks.set(key, holder);

@@ -8,7 +8,10 @@ import { ANOMALIES } from '../../checkers/transactions/levels.js';
 import { PLANTED } from './planted-transactions.js';
 import { together, inTurn, names, a, w, r } from './transactions-history.js';
 
-/** As text, and as a picture that has a bar for each transaction and an arrow for each step of the circle. */
+/**
+ * Asserts that the anomaly appears in the text, and in a diagram with a bar per transaction and an arrow per cycle
+ * edge.
+ */
 function expectShown(history: HistoryEvent[], anomaly: Anomaly, text: string): void {
   const { name, says, cycle, transactions: shown } = anomaly;
   expect(says).not.toMatch(/undefined|NaN/);
@@ -23,12 +26,12 @@ function expectShown(history: HistoryEvent[], anomaly: Anomaly, text: string): v
   expect(svg).toContain(`>${name}`);
   expect(svg.match(/ rx="3"/g)).toHaveLength(shown.length);
   const arrows = svg.match(/marker-end/g)?.length ?? 0;
-  // What is no circle, and about two transactions, has what the one did to the other.
+  // A two-transaction anomaly without a cycle has arrows for its dependencies.
   expect(arrows > 0 || shown.length === 1 || name === 'incompatible-order').toBe(true);
   if (cycle.length > 0) expect(arrows).toBe(cycle.length);
 }
 
-describe('each planted anomaly is found by its name, told in a sentence and drawn', () => {
+describe('each planted anomaly is named, described and drawn', () => {
   test.each(PLANTED)('%s', (_what, history, found, strongest) => {
     const result = transactions(history);
     expect(names(result)).toEqual([...found].sort((x, y) => (x < y ? -1 : 1)));
@@ -38,7 +41,7 @@ describe('each planted anomaly is found by its name, told in a sentence and draw
     for (const anomaly of result.anomalies) expectShown(history, anomaly, text);
   });
 
-  test('an order of commits that there is none of, too: and so all that there are', () => {
+  test('cyclic-commits is also found, which covers every anomaly', () => {
     const steps = [[w('x', 1)], [w('x', 2)], [r('x', 2)], [r('x', 1)]];
     const history = inTurn(...steps.map((one, i) => [1 + (i % 2), one] as const));
     const result = weakIsolation(history, 'causal');
@@ -48,7 +51,7 @@ describe('each planted anomaly is found by its name, told in a sentence and draw
   });
 });
 
-test('who got no answer counts only once something of it was seen', () => {
+test('an indeterminate transaction counts only if one of its writes was read', () => {
   const unanswered = ['info', [a('x', 1)]] as const;
   expect(transactions(together(unanswered, ['fail', [a('x', 2)]], [a('y', 1)])).transactions).toBe(1);
   expect(transactions(together(unanswered, [r('x', [1])])).transactions).toBe(2);

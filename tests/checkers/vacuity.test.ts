@@ -6,22 +6,20 @@ import { LEVELS } from '../../checkers/transactions/levels.js';
 import type { HistoryEvent, Value } from '../../engine/index.js';
 import { history, inTurn, linesOf, type Done, type Line } from './workload-histories.js';
 
-const STRICT = { requireComparison: true } as const;
-
-/** The reason of a check that compared nothing, or else the verdict. */
+/** Returns the reason if the check compared nothing, and otherwise the verdict. */
 function outcome(judgement: Judgement): string {
   if (judgement.isUnanswered !== true) return judgement.verdict;
   expect([judgement.verdict, judgement.report().verdict, judgement.picture().verdict]).toEqual(
     Array(3).fill('undecided'),
   );
-  const reason = judgement.open!.replace(/^\S+ could not be judged: /, '');
+  const reason = judgement.open!.replace(/^\S+ is undecided: /, '');
   expect(judgement.text()).toContain(reason);
   expect(judgement.text()).not.toContain('✓');
   return reason;
 }
 
 const ofModel = (model: string, events: HistoryEvent[], level = 'linearizable'): string =>
-  outcome(judgeOperations(events, modelNamed(model), level, STRICT));
+  outcome(judgeOperations(events, modelNamed(model), level));
 const ofWorkload = (name: string, events: HistoryEvent[]): string =>
   outcome(judgeWorkload(events, workloadNamed(name)!));
 const ended = (type: 'fail' | 'info', process: number, f: string, value: Value): Line[] => [
@@ -36,9 +34,9 @@ test('an empty history is not checked, by any model, level or workload', () => {
   const reason = 'the history has no operations';
   for (const { name } of models) expect(ofModel(name, []), name).toBe(reason);
   for (const level of [...CONSISTENCY_LEVELS, 'all'])
-    expect(judgeOperations([], modelNamed('kv'), level, STRICT).verdict, level).toBe('undecided');
+    expect(judgeOperations([], modelNamed('kv'), level).verdict, level).toBe('undecided');
   for (const consistency of [...LEVELS, 'all' as const])
-    expect(outcome(judgeTransactions([], { consistency, ...STRICT })), consistency).toBe(reason);
+    expect(outcome(judgeTransactions([], { consistency })), consistency).toBe(reason);
   for (const workload of workloads) expect(judgeWorkload([], workload).isUnanswered, workload.name).toBe(true);
 });
 
@@ -69,21 +67,21 @@ describe.each<[model: string, write: Done, emptyRead: Done, read: Done]>([
   });
 });
 
-test('a read of the initial value and a refused compare-and-set are comparisons', () => {
+test('a read of the initial value and a rejected compare-and-set count as comparisons', () => {
   expect(ofModel('register', inTurn([0, 'read', null, null]))).toBe('ok');
   expect(ofModel('cas-register', inTurn([0, 'cas', [1, 2], false]))).toBe('ok');
 });
 
-test('without the option, only a history without answers is undecided', () => {
+test('a history with only writes, or without any result, is not checked', () => {
   const check = (events: HistoryEvent[]): string => outcome(judgeOperations(events, modelNamed('kv'), 'linearizable'));
-  expect(check(inTurn([0, 'write', 1]))).toBe('ok');
+  expect(check(inTurn([0, 'write', 1]))).toBe(NO_READ);
   expect(check(history(...ended('info', 0, 'write', 1)))).toBe('no operation is known to have taken effect');
 });
 
-test('reads of null are no comparisons if null may mean anything', () => {
+test('reads of null compare nothing with nil: unknown', () => {
   const model = modelWith(modelNamed('multi-register'), { nil: 'unknown' });
   const events = inTurn([0, 'write', { x: 1 }], [1, 'read', ['x'], { x: null }], [1, 'txn', [['r', 'x', null]]]);
-  expect(outcome(judgeOperations(events, model, 'linearizable', STRICT))).toBe(NO_READ);
+  expect(outcome(judgeOperations(events, model, 'linearizable'))).toBe(NO_READ);
 });
 
 test('a single id, and a lease that was only released, are not checked', () => {
@@ -104,7 +102,7 @@ describe('a consistency level', () => {
     );
     for (const level of CONSISTENCY_LEVELS)
       expect([FAILED, 'undecided'], level).toContain(ofModel('kv', failed, level));
-    const all = judgeOperations(inTurn(write), modelNamed('kv'), 'all', STRICT);
+    const all = judgeOperations(inTurn(write), modelNamed('kv'), 'all');
     expect([outcome(all), all.report()['strongest']]).toEqual([NO_READ, []]);
     expect(JSON.stringify(all.report())).not.toContain('"ok"');
   });
@@ -128,7 +126,7 @@ test.each<[string, Value, Value]>([
   ['w', null, 1],
   ['append', [], [1]],
 ])('transactions with %s need a committed read, and a write that took effect', (f, empty, full) => {
-  const check = (...lines: Line[]): string => outcome(judgeTransactions(history(...lines), STRICT));
+  const check = (...lines: Line[]): string => outcome(judgeTransactions(history(...lines)));
   const write: Value = [[f, 'x', 1]];
   const read = (seen: Value): Line[] => linesOf([1, 'txn', [['r', 'x', null]], [['r', 'x', seen]]]);
   expect(check(...ended('fail', 0, 'txn', write))).toBe('no transaction is known to have committed');
@@ -161,7 +159,7 @@ describe('a workload', () => {
     expect(ofWorkload('long-fork', inTurn(write, read))).toBe('no group of two or more keys was read twice');
     expect(ofWorkload('long-fork', inTurn(write, read, read))).toBe('ok');
   });
-  test('total-queue and kafka need a message that came out', () => {
+  test('total-queue and kafka need a message that was received', () => {
     const drained = history(...ended('fail', 0, 'enqueue', 1), ...linesOf([1, 'drain', null, []]));
     expect(ofWorkload('total-queue', drained)).toBe('no element was dequeued');
     const polled = history(

@@ -5,7 +5,7 @@ import { formatWeakIsolation } from '../../checkers/transactions/format-transact
 import { weakIsolation } from '../../checkers/transactions/weak-isolation.js';
 import { a, inTurn, r, w } from './transactions-history.js';
 
-/** By other checkers (AWDIT, PolySI, Biswas and Enea) called read committed, read atomic and causal consistency. */
+/** The levels that AWDIT, PolySI, and Biswas and Enea call read committed, read atomic and causal consistency. */
 const LEVELS: readonly IsolationLevel[] = [
   'strong-session-monotonic-atomic-view',
   'strong-session-read-atomic',
@@ -16,15 +16,15 @@ describe('levels that follow from the reads', () => {
   const verdicts = (given: HistoryEvent[]): string[] =>
     LEVELS.map((consistency) => transactions(given, { consistency }).verdict);
 
-  test('a fractured read: half of a transaction, and then the other half missed', () => {
+  test('a fractured read that sees one write of a transaction and then misses another', () => {
     const both = [1, [w('x', 1), w('y', 1)]] as const;
     expect(verdicts(inTurn(both, [2, [r('x', 1), r('y', null)]]))).toEqual(['violation', 'violation', 'violation']);
     expect(verdicts(inTurn(both, [2, [r('y', null), r('x', 1)]]))).toEqual(['ok', 'violation', 'violation']);
   });
-  test('a write of one’s own session', () => {
+  test('a missed write of the same session', () => {
     expect(verdicts(inTurn([1, [w('x', 1)]], [1, [r('x', null)]]))).toEqual(['ok', 'violation', 'violation']);
   });
-  test('a dependency over a third one', () => {
+  test('a dependency through a third transaction', () => {
     const missed = inTurn([1, [w('x', 1)]], [2, [r('x', 1), w('y', 1)]], [3, [r('y', 1)]], [3, [r('x', null)]]);
     expect(verdicts(missed)).toEqual(['ok', 'ok', 'violation']);
   });
@@ -35,10 +35,10 @@ describe('levels that follow from the reads', () => {
       'ok',
     ]);
   });
-  test('reads of nobody', () => {
+  test('reads of values that were never written', () => {
     expect(verdicts(inTurn([1, [r('x', 9)]]))).toEqual(['violation', 'violation', 'violation']);
   });
-  test('reads of others than one’s own writes', () => {
+  test('reads that contradict the transaction’s own writes', () => {
     expect(verdicts(inTurn([2, [w('x', 2)]], [1, [w('x', 1), r('x', 2)]]))).toEqual(['ok', 'violation', 'violation']);
     expect(verdicts(inTurn([1, [a('x', 1), r('x', [])]]))).toEqual(['ok', 'violation', 'violation']);
     expect(verdicts(inTurn([2, [a('x', 2)]], [1, [a('x', 1), r('x', [2, 1])]]))).toEqual(['ok', 'ok', 'ok']);
@@ -47,17 +47,17 @@ describe('levels that follow from the reads', () => {
 
 const crossed = inTurn([1, [w('x', 1)]], [2, [w('x', 2)]], [1, [r('x', 2)]], [2, [r('x', 1)]]);
 
-test('a circle of commits says why', () => {
+test('a commit-order cycle is explained', () => {
   const { anomalies } = transactions(crossed, { consistency: 'causal' });
   expect(anomalies.map(({ name, cycle }) => [name, cycle.map(({ type }) => type)])).toEqual([
     ['cyclic-commits', ['ww', 'ww']],
   ]);
   expect(anomalies[0]?.says).toBe(
-    'T4 read x = 2 of T2 and had to see T0’s 1, so that T0 committed before T2; then T6 read x = 1 of T0 and had to see T2’s 2, so that T2 committed before T0: so T0 would come before itself',
+    'T4 read x = 2 from T2 and had to see T0’s write of 1, so T0 committed before T2; then T6 read x = 1 from T0 and had to see T2’s write of 2, so T2 committed before T0; so T0 would have to precede itself',
   );
 });
 
-test('the old name gives the same answer in its own shape', () => {
+test('the deprecated weakIsolation gives the same verdict in its own format', () => {
   const found = weakIsolation(crossed, 'causal');
   const { anomalies, steps, memoryBytes } = transactions(crossed, { consistency: 'causal' });
   expect(found).toEqual({

@@ -18,24 +18,24 @@ function codes(history: HistoryEvent[]): string[] {
   return problemsOf(history).map((problem) => `${problem.at} ${problem.code}`);
 }
 
-describe('a history that no clients can have seen is refused', () => {
-  test('completion of nothing', () => {
+describe('a malformed history is rejected', () => {
+  test('a completion without an invocation', () => {
     expect(codes([event(0, 'ok', 0)])).toEqual(['0 completion-without-invocation']);
     expect(codes([event(0, 'invoke', 0), event(1, 'ok', 0), event(2, 'fail', 0)])).toEqual([
       '2 completion-without-invocation',
     ]);
   });
-  test('two open operations of one process', () => {
+  test('two pending operations of one process', () => {
     expect(codes([event(0, 'invoke', 0), event(1, 'invoke', 0)])).toEqual(['1 two-open-operations']);
   });
-  test('an index twice, or falling', () => {
+  test('a repeated or decreasing index', () => {
     expect(codes([event(3, 'invoke', 0), event(3, 'ok', 0)])).toEqual(['1 index-not-rising']);
     expect(codes([event(3, 'invoke', 0), event(2, 'ok', 0)])).toEqual(['1 index-not-rising']);
   });
   test('acting after info', () => {
     expect(codes([event(0, 'invoke', 0), event(1, 'info', 0), event(2, 'invoke', 0)])).toEqual(['2 acts-after-info']);
   });
-  test('completing another operation than is open', () => {
+  test('a completion that does not match the pending operation', () => {
     expect(codes([event(0, 'invoke', 0, 'read'), event(1, 'ok', 0, 'write')])).toEqual(['1 completion-of-another']);
     const keyed = [
       { ...event(0, 'invoke', 0), key: 'x' },
@@ -43,7 +43,7 @@ describe('a history that no clients can have seen is refused', () => {
     ];
     expect(codes(keyed)).toEqual(['1 completion-of-another']);
   });
-  test('the nemesis may do as it likes, and gaps between indices are no problem', () => {
+  test('nemesis events and gaps between indices are allowed', () => {
     expect(
       codes([event(0, 'info', 'nemesis'), event(5, 'info', 'nemesis'), event(7, 'invoke', 1), event(9, 'ok', 1)]),
     ).toEqual([]);
@@ -51,7 +51,7 @@ describe('a history that no clients can have seen is refused', () => {
       codes(randomHistory({ operations: 200, processes: 5, names: ['read', 'write'], values: 3, lost: 0.2 }, 1)),
     ).toEqual([]);
   });
-  test('the error names all of them, says where in the file, and what to do', () => {
+  test('the error lists every problem, with its line and a hint', () => {
     const text = [
       '{"index":0,"time":0,"type":"invoke","process":0,"f":"read"}',
       '',
@@ -61,14 +61,14 @@ describe('a history that no clients can have seen is refused', () => {
     const problem = problemsOf(read.history)[0];
     if (problem === undefined) throw new Error('no problem found');
     expect(locateProblem(problem, read, 'h.jsonl')).toBe(
-      'h.jsonl:3: process 0 invokes read while its read of event 0 is open; expected ok, fail or info for the first one before',
+      'h.jsonl:3: process 0 invokes read while its read from event 0 is still pending; expected an ok, fail or info for the pending operation first',
     );
     expect(() => linearizable(read.history, register)).toThrow(HistoryError);
   });
 });
 
-describe('operations that a model does not know are refused', () => {
-  test('with the nearest name', () => {
+describe('operations that a model does not support are rejected', () => {
+  test('an unknown name, with a suggestion', () => {
     const history = [event(0, 'invoke', 0, 'wirte', 1), event(1, 'ok', 0, 'wirte', 1)];
     expect(() => linearizable(history, register)).toThrow(
       'model register has no operation wirte; expected read, write',
@@ -79,8 +79,8 @@ describe('operations that a model does not know are refused', () => {
       expect((error as HistoryError).hint).toBe('Did you mean write?');
     }
   });
-  test('with inputs of the wrong shape', () => {
+  test('an input of the wrong shape', () => {
     const history = [event(0, 'invoke', 0, 'cas', 1), event(1, 'ok', 0, 'cas', 1)];
-    expect(() => linearizable(history, kv)).toThrow('cas cannot take 1; expected a pair [from, to]');
+    expect(() => linearizable(history, kv)).toThrow('invalid input 1 for cas; expected a pair [from, to]');
   });
 });

@@ -15,7 +15,7 @@ export function history(...lines: readonly Line[]): HistoryEvent[] {
   }));
 }
 
-/** The process, the name, what was asked and what came back. */
+/** The process, the operation name, the input and the output. */
 export type Done = readonly [process: number, f: string, input: Value, output?: Value];
 
 export function linesOf(...all: readonly Done[]): Line[] {
@@ -25,7 +25,7 @@ export function linesOf(...all: readonly Done[]): Line[] {
   ]);
 }
 
-/** One operation after the other. */
+/** Builds a sequential history. */
 export function inTurn(...all: readonly Done[]): HistoryEvent[] {
   return history(...linesOf(...all));
 }
@@ -34,14 +34,14 @@ export const found = ({ verdict, counts }: WorkloadResult): unknown[] => [verdic
 export const says = ({ findings }: WorkloadResult): string[] => findings.map((one) => `${one.anomaly}: ${one.says}`);
 const seen = new Set<string>();
 
-/** Expects an anomaly with this sentence, and remembers that it was planted. */
+/** Asserts that the anomaly is reported with this message, and records that it was tested. */
 export function expectFound(result: WorkloadResult, anomaly: string, sentence: string): void {
   seen.add(`${result.workload} ${anomaly}`);
   expect(result.verdict).toBe('violation');
   expect(says(result)).toContain(`${anomaly}: ${sentence}`);
 }
 
-/** Each anomaly that these look for was planted in a test of this file. */
+/** Asserts that every anomaly of these workloads was planted by a test in the calling file. */
 export function expectAllPlanted(workloads: readonly Workload[]): void {
   const all = workloads.flatMap(({ name, anomalies }) => Object.keys(anomalies).map((anomaly) => `${name} ${anomaly}`));
   expect(all.filter((one) => !seen.has(one))).toEqual([]);

@@ -21,36 +21,52 @@ const send = (value: Value, offset: Value, process = 0): Done => [
 const poll = (...pairs: Value[]): Done => [9, 'poll', [['poll']], [['poll', { x: pairs }]]];
 const sends = [send('a', 0), send('b', 1), send('c', 3)] as const;
 
-test('all that was sent is polled, whatever gaps the offsets have', () => {
+test('passes if every message is polled, regardless of gaps between offsets', () => {
   expect(found(kafka.judge(inTurn(...sends, poll([0, 'a']), poll([1, 'b'], [3, 'c']))))).toEqual(['ok']);
 });
-test('a consumer that passes over a message, or goes back', () => {
+test('a consumer that skips a message or moves backwards', () => {
   const skipped = kafka.judge(inTurn(...sends, poll([0, 'a']), poll([3, 'c'])));
-  expectFound(skipped, 'lost-write', '2 sent b to x, which no poll shows, though 8 polled c from behind it');
-  expectFound(skipped, 'poll-skip', '8 polled c from x after a of 6, and passed over b');
+  expectFound(
+    skipped,
+    'lost-write',
+    'operation 2 sent b to log x, but it was never polled, although operation 8 polled the later message c',
+  );
+  expectFound(skipped, 'poll-skip', 'operation 8 polled c from log x after a (operation 6), skipping b');
   expectFound(
     kafka.judge(inTurn(...sends, poll([0, 'a'], [3, 'c']))),
     'int-poll-skip',
-    '6 polled c from x after a, and passed over b',
+    'operation 6 polled c from log x after a, skipping b',
   );
   const back = kafka.judge(inTurn(...sends, poll([0, 'a'], [1, 'b']), poll([1, 'b'], [3, 'c'])));
-  expectFound(back, 'nonmonotonic-poll', '8 polled b from x after b of 6, which stands at the same place');
+  expectFound(
+    back,
+    'nonmonotonic-poll',
+    'operation 8 polled b from log x after b (operation 6), although it is at the same offset',
+  );
   const inside = kafka.judge(inTurn(...sends, poll([1, 'b'], [0, 'a'], [3, 'c'])));
-  expectFound(inside, 'int-nonmonotonic-poll', '6 polled a from x after b, which stands before it');
+  expectFound(
+    inside,
+    'int-nonmonotonic-poll',
+    'operation 6 polled a from log x after b, although it is at an earlier offset',
+  );
 });
-test('one that is assigned anew may start anywhere, and one that subscribed may be moved', () => {
+test('a reassigned consumer may start anywhere, and a subscribed one may be rebalanced', () => {
   const twice = [poll([0, 'a'], [1, 'b'], [3, 'c']), poll([0, 'a'])] as const;
   expect(found(kafka.judge(inTurn(...sends, ...twice)))).toEqual(['violation', 'nonmonotonic-poll']);
   expect(found(kafka.judge(inTurn(...sends, twice[0], [9, 'assign', ['x']], twice[1])))).toEqual(['ok']);
   expect(found(kafka.judge(inTurn(...sends, [9, 'subscribe', ['x']], ...twice)))).toEqual(['ok']);
 });
-test('offsets that disagree, go back, or hold one message twice', () => {
+test('offsets that conflict, decrease or duplicate a message', () => {
   const disagree = kafka.judge(inTurn(send('a', 0), send('b', 0, 1), poll([0, 'a']), poll([0, 'b'])));
-  expectFound(disagree, 'inconsistent-offsets', 'offset 0 of x holds a, and also b');
+  expectFound(disagree, 'inconsistent-offsets', 'offset 0 of log x holds both a and b');
   const again = kafka.judge(inTurn(send('a', 0), poll([0, 'a'], [1, 'a'])));
-  expectFound(again, 'duplicate', 'a stands in x at offset 0 and at 1');
+  expectFound(again, 'duplicate', 'a appears in log x at offsets 0 and 1');
   const back = kafka.judge(inTurn(send('a', 1), send('b', 0), poll([0, 'b'], [1, 'a'])));
-  expectFound(back, 'nonmonotonic-send', '2 sent b to x after a of 0, which stands before it');
+  expectFound(
+    back,
+    'nonmonotonic-send',
+    'operation 2 sent b to log x after a (operation 0), but it got an earlier offset',
+  );
   const both: Value = [
     ['send', 'x', 'a'],
     ['send', 'x', 'b'],
@@ -69,16 +85,16 @@ test('offsets that disagree, go back, or hold one message twice', () => {
       poll([0, 'b'], [1, 'a']),
     ),
   );
-  expectFound(inside, 'int-nonmonotonic-send', '0 sent b to x after a, which stands before it');
+  expectFound(inside, 'int-nonmonotonic-send', 'operation 0 sent b to log x after a, but it got an earlier offset');
 });
-test('messages of failed transactions, of one’s own, and of nobody', () => {
+test('polls of aborted, own and never-sent messages', () => {
   const failed = history(
     ['invoke', 0, 'send', [['send', 'x', 'a']]],
     ['fail', 0, 'send', [['send', 'x', 'a']]],
     ['invoke', 1, 'poll', [['poll']]],
     ['ok', 1, 'poll', [['poll', { x: [[0, 'a']] }]]],
   );
-  expectFound(kafka.judge(failed), 'G1a', '2 polled a from x, which 0 had sent, and failed');
+  expectFound(kafka.judge(failed), 'G1a', 'operation 2 polled a from log x, which was sent by the failed operation 0');
   const own: Value = [['send', 'x', 'a'], ['poll']];
   expectFound(
     kafka.judge(
@@ -93,18 +109,22 @@ test('messages of failed transactions, of one’s own, and of nobody', () => {
       ]),
     ),
     'precommitted-read',
-    '0 polled a from x, which it had sent itself',
+    'operation 0 polled a from log x, which is its own message',
   );
-  expectFound(kafka.judge(inTurn(poll([0, 'z']))), 'garbage-read', '0 polled z from x, which nobody sent');
+  expectFound(
+    kafka.judge(inTurn(poll([0, 'z']))),
+    'garbage-read',
+    'operation 0 polled z from log x, but that message was never sent',
+  );
 });
-test('what was not polled yet may still come', () => {
+test('messages that were not polled yet leave the verdict undecided', () => {
   const result = kafka.judge(inTurn(...sends, poll([0, 'a'])));
   expect([result.verdict, result.open]).toEqual([
     'undecided',
-    '2 unseen: acknowledged, and polled by nobody until the end',
+    '2 unseen: acknowledged but not polled by the end of the history',
   ]);
 });
-test('a send that nobody answered took effect once its message is polled', () => {
+test('an indeterminate send counts once its message is polled', () => {
   const open: Line[] = [
     ['invoke', 0, 'send', [['send', 'x', 'a']]],
     ['info', 0, 'send', [['send', 'x', 'a']]],

@@ -32,38 +32,31 @@ describe('bank', () => {
   const read = (balances: Value): Done => [0, 'read', null, balances];
   const transfer = [1, 'transfer', { from: 0, to: 1, amount: 5 }] as const;
 
-  test('money that moves is no fault', () => {
+  test('transfers that preserve the total pass', () => {
     const result = bank.judge(inTurn(read({ 0: 10, 1: 90 }), transfer, read({ 0: 5, 1: 95 })));
-    expect([...found(result), result.notes]).toEqual([
-      'ok',
-      ['the accounts should hold 100: that is what most reads show'],
-    ]);
+    expect([...found(result), result.notes]).toEqual(['ok', ['assuming a total of 100, which most reads show']]);
   });
-  test('a read of half a transfer; of accounts that are missing, empty, or of another bank; a debt', () => {
+  test('detects half a transfer, missing, null and unknown accounts, and a negative balance', () => {
     const judge = (balances: Value): WorkloadResult =>
       bank.judge(inTurn(read({ 0: 10, 1: 90 }), transfer, read(balances)), { total: 100 });
-    expectFound(judge({ 0: 5, 1: 90 }), 'wrong-total', 'the read 4 of process 0 shows 95 in all, and should show 100');
+    expectFound(judge({ 0: 5, 1: 90 }), 'wrong-total', 'read 4 by process 0 shows a total of 95, expected 100');
     expectFound(
       judge({ 1: 90 }),
       'wrong-total',
-      'the read 4 of process 0 shows 90 in all, without account 0, and should show 100',
+      'read 4 by process 0 shows a total of 90 (without account 0), expected 100',
     );
-    expectFound(judge({ 0: null, 1: 90 }), 'nil-balance', 'the read 4 of process 0 shows no balance for account 0');
-    expectFound(
-      judge({ 0: 5, 1: 90, 2: 5 }),
-      'unexpected-key',
-      'the read 4 of process 0 shows an account 2, which the bank does not have',
-    );
-    expectFound(judge({ 0: -5, 1: 105 }), 'negative-value', 'the read 4 of process 0 shows -5 in account 0');
+    expectFound(judge({ 0: null, 1: 90 }), 'nil-balance', 'read 4 by process 0 shows no balance for account 0');
+    expectFound(judge({ 0: 5, 1: 90, 2: 5 }), 'unexpected-key', 'read 4 by process 0 shows the unknown account 2');
+    expectFound(judge({ 0: -5, 1: 105 }), 'negative-value', 'read 4 by process 0 shows a balance of -5 in account 0');
   });
-  test('parameters stand behind the name, and a debt may be allowed', () => {
+  test('parameters follow the name and can allow overdrafts', () => {
     const debt = inTurn(read({ 0: -5, 1: 105 }));
     expect(found(workloadNamed('bank:100')!.judge(debt))).toEqual(['violation', 'negative-value']);
     expect(found(workloadNamed('bank:100,overdraft')!.judge(debt))).toEqual(['ok']);
     expect(() => workloadNamed('bank:much')).toThrow(WorkloadParameterError);
     expect(workloadNamed('banque')).toBeUndefined();
   });
-  test('balances as EDN has them, or as a list', () => {
+  test('balances may be an EDN map or a list', () => {
     expect(
       found(
         bank.judge(
@@ -80,9 +73,9 @@ describe('bank', () => {
       ),
     ).toEqual(['violation', 'wrong-total']);
   });
-  test('one read alone tells nothing, nor does none', () => {
+  test('is undecided with fewer than two reads', () => {
     expect(bank.judge(inTurn(read({ 0: 10 }))).open).toBe(
-      'the accounts were read once, and nothing says what they should hold',
+      'the accounts were read only once, and no expected total was given',
     );
     expect(bank.judge(inTurn(transfer)).open).toBe('the accounts were never read');
   });
@@ -111,12 +104,12 @@ describe('long-fork', () => {
     expectFound(
       longFork.judge(inTurn(...writes, read(1, null), read(1, 1), read(null, 1))),
       'long-fork',
-      'T4 saw the write of 0 and not that of 1, T8 the other way round',
+      'T4 saw the write of key 0 but not of key 1, and T8 saw the opposite',
     );
   });
-  test('a key that is written twice is no history of this workload', () => {
+  test('rejects a history that writes a key twice', () => {
     expect(() => longFork.judge(inTurn(...writes, writes[0]))).toThrow(
-      'writes 0 once more; expected one write for each key',
+      'writes 0 a second time; expected one write for each key',
     );
     expect(() => longFork.judge(inTurn(...writes, read(1, 2)))).toThrow('reads 1 = 2');
   });
@@ -126,19 +119,19 @@ describe('set-full', () => {
   const add = (value: Value): Done => [0, 'add', value];
   const read = (...values: Value[]): Done => [1, 'read', null, values];
 
-  test('elements that are lost, twice there, or were never added', () => {
+  test('detects lost, duplicated and unexpected elements', () => {
     expect(found(setFull.judge(inTurn(add(1), add(2), read(2, 1))))).toEqual(['ok']);
     expectFound(
       setFull.judge(inTurn(add(1), add(2), read(2))),
       'lost',
-      '1, added by 0, was acknowledged, and no later read shows it: the read 4 does not',
+      'element 1, added by operation 0, was acknowledged but never read; it is missing from read 4',
     );
-    expectFound(setFull.judge(inTurn(add(1), read(1, 1))), 'duplicated', 'the read 2 shows 1 twice');
-    expectFound(setFull.judge(inTurn(add(1), read(1, 7))), 'unexpected', 'the read 2 shows 7, which nobody added');
+    expectFound(setFull.judge(inTurn(add(1), read(1, 1))), 'duplicated', 'read 2 contains 1 twice');
+    expectFound(setFull.judge(inTurn(add(1), read(1, 7))), 'unexpected', 'read 2 contains 7, which was never added');
   });
-  test('an element that was there is lost as well, whoever told that it was', () => {
+  test('an element that disappears is lost, whether it was acknowledged or only read', () => {
     expect(says(setFull.judge(inTurn(add(1), read(1), read())))).toEqual([
-      'lost: 1, added by 0, was acknowledged, and last shown by the read 2: the read 4 does not',
+      'lost: element 1, added by operation 0, was acknowledged and last seen by read 2; it is missing from read 4',
     ]);
     const unanswered: Line[] = [
       ['invoke', 0, 'add', 1],
@@ -148,23 +141,23 @@ describe('set-full', () => {
       ['ok', 1, 'read', []],
     ];
     expect(says(setFull.judge(history(...unanswered)))).toEqual([
-      'lost: 1, added by 0, was shown by the read 1, and last shown by the read 1: the read 3 does not',
+      'lost: element 1, added by operation 0, was seen by read 1; it is missing from read 3',
     ]);
   });
-  test('an element that comes late breaks only a linearizable set', () => {
+  test('an element that appears late only violates a linearizable set', () => {
     const late = inTurn(add(1), add(2), read(2), read(1, 2));
     const result = setFull.judge(late);
     expect(found(result)).toEqual(['ok']);
     expect(result.notes).toEqual([
-      '1 stale: reads still missed them; half of all stayed after 0 ms, the last after 3 ms',
+      '1 stale: missed by some reads; time until stable: median 0.000 ms, maximum 3.000 ms',
     ]);
     expectFound(
       workloadNamed('g-set:linearizable')!.judge(late),
       'stale',
-      '1, added by 0, was there, and the read 4 missed it',
+      'element 1, added by operation 0, already existed, but read 4 missed it',
     );
   });
-  test('an add that nobody answered may be there or not; one that no read came after is not judged', () => {
+  test('an indeterminate add may or may not appear, and an add after the last read is not checked', () => {
     const open: Line[] = [
       ['invoke', 0, 'broadcast', 1],
       ['info', 0, 'broadcast', 1],
@@ -178,15 +171,15 @@ describe('set-full', () => {
       ['ok', 2, 'broadcast', 2],
     ];
     expect(setFull.judge(history(...open, ...reads([1]), ...later)).notes).toEqual([
-      '1 never read: nothing was read after they surely were there',
-      '1 recovered: never acknowledged, and yet there',
+      '1 never read: no read began after they were known to exist',
+      '1 recovered: never acknowledged, but read',
     ]);
-    expect(setFull.judge(history(...open, ...reads({ '#set': [] }))).open).toBe('no element was seen to stay');
+    expect(setFull.judge(history(...open, ...reads({ '#set': [] }))).open).toBe('no element became stable');
   });
 });
 
 describe('counters', () => {
-  test('a read below what was added, or above what was tried', () => {
+  test('a read below the acknowledged total or above the attempted total', () => {
     const under: Line[] = [
       ['invoke', 0, 'add', 2],
       ['ok', 0, 'add', 2],
@@ -195,10 +188,10 @@ describe('counters', () => {
     ];
     const judge = (value: number): WorkloadResult => counterBounds.judge(history(...under, ['ok', 1, 'read', value]));
     expect([2, 3, 5].map((value) => judge(value).verdict)).toEqual(['ok', 'ok', 'ok']);
-    expectFound(judge(1), 'out-of-bounds', 'the read 3 of process 1 gave 1, where only 2 to 5 was possible');
+    expectFound(judge(1), 'out-of-bounds', 'read 3 by process 1 returned 1, expected a value from 2 to 5');
     expect(judge(6).verdict).toBe('violation');
   });
-  test('what takes away lowers the least at once, and the most only when it is done', () => {
+  test('a negative add lowers the minimum when invoked, and the maximum when acknowledged', () => {
     const history1 = (value: number): HistoryEvent[] =>
       history(['invoke', 0, 'add', -2], ['invoke', 1, 'read'], ['ok', 0, 'add', -2], ['ok', 1, 'read', value]);
     expect([-3, -2, 0, 1].map((value) => counterBounds.judge(history1(value)).verdict)).toEqual([
@@ -208,7 +201,7 @@ describe('counters', () => {
       'violation',
     ]);
   });
-  test('in the end all read the sum, with or without what nobody answered', () => {
+  test('final reads return the sum, with or without the indeterminate adds', () => {
     const judge = (value: number): WorkloadResult =>
       pnCounter.judge(
         history(
@@ -226,7 +219,7 @@ describe('counters', () => {
     expectFound(
       judge(5),
       'wrong-sum',
-      'the last read of process 1, 4, gave 5, and the sum is -2, or that and some of what nobody answered',
+      'read 4, the last by process 1, returned 5, expected -2 plus any of the indeterminate adds',
     );
     expect(pnCounter.judge(inTurn([0, 'read', null, 0], [0, 'add', 1])).verdict).toBe('undecided');
   });
@@ -237,15 +230,19 @@ describe('total-queue', () => {
   const take = (value: Value): Done => [1, 'dequeue', null, value];
   const drain = (...values: Value[]): Done => [1, 'drain', null, values];
 
-  test('what goes in comes out, in any order', () => {
+  test('every enqueued element must be dequeued, in any order', () => {
     expect(found(totalQueue.judge(inTurn(put(1), put(2), take(2), drain(1))))).toEqual(['ok']);
-    const lost = '1, put in by 0, never came out, and 6 found the queue empty';
+    const lost = 'element 1, enqueued by operation 0, was never dequeued, and operation 6 found the queue empty';
     expectFound(totalQueue.judge(inTurn(put(1), put(2), take(2), drain())), 'lost', lost);
     expectFound(totalQueue.judge(inTurn(put(1), put(2), take(2), take(null))), 'lost', lost);
-    expectFound(totalQueue.judge(inTurn(put(1), take(7))), 'unexpected', '2 took out 7, which nobody had put in');
+    expectFound(
+      totalQueue.judge(inTurn(put(1), take(7))),
+      'unexpected',
+      'operation 2 dequeued 7, which was never enqueued',
+    );
   });
-  test('what may still be there, or with somebody who was not answered, is not lost', () => {
-    expect(totalQueue.judge(inTurn(put(1), put(2), take(2))).open).toContain('nobody found the queue empty');
+  test('an element is not lost if it may still be queued or was taken by an indeterminate dequeue', () => {
+    expect(totalQueue.judge(inTurn(put(1), put(2), take(2))).open).toContain('the queue was never found empty');
     const open: Line[] = [
       ['invoke', 0, 'enqueue', 1],
       ['ok', 0, 'enqueue', 1],
@@ -254,15 +251,17 @@ describe('total-queue', () => {
       ['invoke', 1, 'drain'],
       ['ok', 1, 'drain', []],
     ];
-    expect(totalQueue.judge(history(...open)).open).toContain('nobody answered may have taken them');
+    expect(totalQueue.judge(history(...open)).open).toContain(
+      'operations with an unknown outcome may have removed them',
+    );
   });
-  test('an element that comes again is told, and no fault', () => {
+  test('a duplicate is noted but is not a violation', () => {
     const again = totalQueue.judge(inTurn(put(1), take(1), drain(1)));
-    expect([again.verdict, again.notes]).toEqual(['ok', ['1 duplicated: came out once more']]);
+    expect([again.verdict, again.notes]).toEqual(['ok', ['1 duplicated: dequeued more often than enqueued']]);
   });
 });
 
-test('each key of a history of many is judged for itself', () => {
+test('each key of a multi-key history is checked separately', () => {
   const keyed = (key: Value, ...all: readonly Done[]): HistoryEvent[] => inTurn(...all).map((one) => ({ ...one, key }));
   const after = (before: HistoryEvent[], more: HistoryEvent[]): HistoryEvent[] =>
     [...before, ...more].map((one, index) => ({ ...one, index }));
@@ -271,7 +270,7 @@ test('each key of a history of many is judged for itself', () => {
   const lost = setFull.judge(after(a, keyed('b', [0, 'add', 1], [1, 'read', null, []])));
   expect([lost.operations, ...says(lost)]).toEqual([
     4,
-    'lost: key b: 1, added by 4, was acknowledged, and no later read shows it: the read 6 does not',
+    'lost: key b: element 1, added by operation 4, was acknowledged but never read; it is missing from read 6',
   ]);
   const open = setFull.judge(after(a, keyed('b', [0, 'add', 1])));
   expect([open.verdict, open.open]).toEqual(['undecided', 'key b: the set was never read']);
@@ -279,7 +278,7 @@ test('each key of a history of many is judged for itself', () => {
   expect(refused).toThrow(expect.objectContaining({ problems: [expect.objectContaining({ at: 6, index: 6 })] }));
 });
 
-test('a history is known by operations that only one workload has', () => {
+test('a workload is detected from operations that are unique to it', () => {
   const known = (...all: Done[]): string | undefined => workloadOf(inTurn(...all))?.name;
   expect(known([0, 'read', null], [0, 'transfer', { from: 0, to: 1, amount: 5 }])).toBe('bank');
   expect(known([0, 'broadcast', 1])).toBe('set-full');
@@ -291,12 +290,12 @@ test('a history is known by operations that only one workload has', () => {
   ]);
 });
 
-test('operations of something else are refused where they stand', () => {
+test('foreign operations are rejected with their position', () => {
   const other = inTurn([0, 'write', 1]);
   for (const { name, judge } of workloads) expect(() => judge(other), name).toThrow(HistoryError);
 });
 
-test('whatever values a history has, it is judged or refused', () => {
+test('arbitrary values give a verdict or a HistoryError', () => {
   const names = ['read', 'add', 'transfer', 'txn', 'send', 'poll', 'assign', 'enqueue', 'dequeue', 'drain'];
   const atom = fc.constantFrom<Value>(null, 0, 1, -1, 0.5, 'send', 'poll', 'x', 'w', 'r', true, 2n ** 70n);
   const value = fc.letrec<{ value: Value }>((tie) => ({
@@ -323,7 +322,7 @@ test('whatever values a history has, it is judged or refused', () => {
   );
 });
 
-test('a budget that ends leaves the verdict open, and is told', () => {
+test('an exhausted budget gives undecided and is reported', () => {
   const sets = inTurn([0, 'add', 1], [1, 'read', null, [1]]);
   const budget = { steps: 1 };
   const broken = inTurn([0, 'add', 1], [1, 'read', null, []]);

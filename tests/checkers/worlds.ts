@@ -22,25 +22,25 @@ import {
   type AnyModel,
 } from '../../checkers/index.js';
 
-/** Chooses a whole number below the given one. */
+/** Returns a random integer below the given bound. */
 export type Draw = (below: number) => number;
 
-/** An object as a correct store would keep it, and what clients ask of it. */
+/** A reference implementation of an object, and a generator of client operations. */
 export interface World {
   readonly model: AnyModel;
-  /** An object at its beginning. */
+  /** Returns the initial state. */
   readonly start: () => unknown;
-  /** What a client asks next; `fresh` is a number that was not given before. */
+  /** Generates a client's next operation. `fresh` is a number that has not been used before. */
   readonly ask: (draw: Draw, fresh: number, client: string) => { readonly f: string; readonly input: Value };
-  /** Where it spans two moments: what it does at the first of them. `act` is the second. */
+  /** The first step of an interval-sequential operation. `act` is the second. */
   readonly begin?: (state: never, input: never, fresh: number) => unknown;
-  /** Carries it out. @returns the new state, and the answer. */
+  /** Applies an operation and returns the new state and the result. */
   readonly act: (state: never, f: string, input: never, fresh: number) => readonly [unknown, Value];
-  /** A wrong answer, that has the right shape. */
+  /** Returns a wrong result of the right shape. */
   readonly lie: (draw: Draw, f: string, input: never, answer: never) => Value;
 }
 
-/** The store refused: the operation surely did not happen. */
+/** True if the store rejected the operation, so that it had no effect. */
 export const REFUSED = 'refused';
 
 const num = (value: unknown): number => value as number;
@@ -138,7 +138,7 @@ function textWorld(number: (fresh: number) => number): World {
   };
 }
 
-/** Every value is added once, and most are removed once, before or after. */
+/** Every value is added once, and most are removed once, before or after the add. */
 function onceWorld(): World {
   const left = new Map<string, number>();
   return {
@@ -191,13 +191,13 @@ function mutexWorld(name: (draw: Draw, client: string) => Value): World {
   };
 }
 
-/** Who waits at an exchanger, and what each was given. */
+/** The clients waiting at an exchanger, and the value that each received. */
 interface Meeting {
   readonly waiting: Value[];
   readonly given: Readonly<Record<string, Value>>;
 }
 
-/** Every model that ships, under clients that make it interesting; some under several. */
+/** Test setups for every built-in model. Some models have several. */
 export const worlds: Readonly<Record<string, World>> = {
   register: registerWorld(register, 3),
   'register, unique values': registerWorld(register, 0),
@@ -208,7 +208,7 @@ export const worlds: Readonly<Record<string, World>> = {
   'append-list of texts': listWorld(appendList, (fresh) => `a${fresh}`, [], false),
   'kv, lists': listWorld(kv, (fresh) => fresh, null, false),
   'kv-text, texts that are written and appended': textWorld((fresh) => fresh),
-  // Each is put there twice, and who did it must be told by when.
+  // Each string is used twice, so the updates must be distinguished by their timing.
   'kv-text, every text twice': textWorld((fresh) => fresh >>> 1),
   'kv-text, texts': listWorld(kvText, (fresh) => `${String.fromCharCode(97 + (fresh % 26))} `, '', true),
   counter: {

@@ -15,15 +15,15 @@ import { EdnReader, type Edn } from '../../checkers/formats/edn.js';
 import type { HistoryEvent, Value } from '../../engine/history.js';
 import { randomHistory, type HistoryShape } from './random-history.js';
 
-/** An operation as another checker holds it: between its places something legal has to happen. */
+/** An operation as another checker represents it: an interval in which its step must be legal. */
 interface Held {
   readonly call: number;
   readonly returned: number;
-  /** The state after it, undefined where it cannot happen. */
+  /** Returns the next state, or undefined if the operation is illegal. */
   readonly step: (state: string) => string | undefined;
 }
 
-/** Is there an order in which all of them happen? By trying all. */
+/** Tests by brute force whether the operations have a legal order. */
 function canAllHappen(operations: readonly Held[], state: string, seen = new Set<string>(), done = 0n): boolean {
   const open = operations
     .map((operation, i) => ({ ...operation, bit: 1n << BigInt(i) }))
@@ -42,7 +42,7 @@ function canAllHappen(operations: readonly Held[], state: string, seen = new Set
 interface Log {
   readonly calls: readonly (readonly [RegExp, (args: readonly string[]) => Call])[];
   readonly returns: readonly (readonly [RegExp, (args: readonly string[]) => string])[];
-  /** What an operation that was not completed returned at the end. */
+  /** The result given to an incomplete operation at the end of the log. */
   readonly atTheEnd: string;
 }
 
@@ -51,14 +51,14 @@ interface Call {
   readonly step: (output: string) => Held['step'];
 }
 
-/** Reads as Porcupine's tests do: a line that is not known is passed by, what is open at the end returns there. */
+/** Parses a log as Porcupine's tests do: unknown lines are skipped, and pending operations return at the end. */
 function held(text: string, { calls, returns, atTheEnd }: Log): Map<string, Held[]> {
   const open = new Map<string, { call: Call; at: number }>();
   const byKey = new Map<string, Held[]>();
   const lines = text.split('\n');
   const end = (process: string, output: string, returned: number): void => {
     const begun = open.get(process);
-    if (begun === undefined) throw new Error(`process ${process} returned from nothing`);
+    if (begun === undefined) throw new Error(`process ${process} returned without an invocation`);
     open.delete(process);
     const { call, at } = begun;
     const key = call.key ?? '';
@@ -127,7 +127,7 @@ const ETCD_LOG: Log = {
   atTheEnd: 'unknown',
 };
 
-/** Reads EDN as Knossos does (`knossos.history/complete`), and judges by its register with compare-and-set. */
+/** Parses EDN as Knossos does (`knossos.history/complete`) and checks it against Knossos's compare-and-set register. */
 function judgedByKnossos(text: string): boolean {
   const operations: Held[] = [];
   const open = new Map<unknown, { event: Map<string, Edn>; at: number }>();
@@ -152,7 +152,7 @@ function judgedByKnossos(text: string): boolean {
     if (type === 'ok') add(event, event.get('value')!, begun.at, at);
     else expect(placeless(event.get('value'))).toBe(placeless(begun.event.get('value')));
   }
-  // What crashed may happen at any time, or never: here, with nothing that it was seen to do, it may come last.
+  // A crashed operation may happen at any time or never. If it was not observed, it can be placed last.
   const crashed = [...open.values()].filter(({ event }) => nameOf(event.get('f')) !== 'read');
   return subsets(crashed).some((some) =>
     canAllHappen(
@@ -176,7 +176,7 @@ function subsets<T>(all: readonly T[]): T[][] {
 function knossosStep(event: Map<string, Edn>, value: Edn): Held['step'] {
   const text = placeless(value);
   if (nameOf(event.get('f')) === 'write') return () => text;
-  // There a read of nil tells nothing (`knossos.model`).
+  // In Knossos, a read of nil matches any state (`knossos.model`).
   if (nameOf(event.get('f')) === 'read') return (state) => (value === null || text === state ? state : undefined);
   const [from, to] = (value as unknown as { items: Edn[] }).items.map(placeless);
   return (state) => (state === from ? to : undefined);
@@ -187,11 +187,12 @@ const placeless = (form: Edn | undefined): string =>
 const nameOf = (form: Edn | undefined): string => (form as { name: string }).name;
 
 function fieldsOf(form: Edn): Map<string, Edn> {
-  if (form === null || typeof form !== 'object' || form.kind !== 'map') throw new Error('an operation is no map');
+  if (form === null || typeof form !== 'object' || form.kind !== 'map')
+    throw new Error('expected an operation to be a map');
   return new Map(form.entries.map(({ key, value }) => [nameOf(key), value]));
 }
 
-/** Some correct, some not; with answers that never came, and with failures that had no effect. */
+/** Generates correct and incorrect histories that include indeterminate and failed operations. */
 function histories(shape: Partial<HistoryShape>, count: number): HistoryEvent[][] {
   const common: HistoryShape = {
     operations: 7,
@@ -234,11 +235,11 @@ const event = (index: number, type: HistoryEvent['type'], f: string, value: Valu
   ...more,
 });
 
-describe("Porcupine's log of a key-value store has the same verdict there", () => {
+describe("a history written as Porcupine's kv log gets the same verdict from Porcupine", () => {
   const judge = (history: readonly HistoryEvent[]): boolean =>
     [...held(writePorcupineKv(history), KV_LOG).values()].every((operations) => canAllHappen(operations, ''));
-  test('of reads and writes', () => compare(histories({ keys: 2 }, 150), kv, judge));
-  test('of reads and appends', () => {
+  test('with reads and writes', () => compare(histories({ keys: 2 }, 150), kv, judge));
+  test('with reads and appends', () => {
     const some = histories({ keys: 2, names: ['read', 'append'] }, 150);
     const inTexts = (value: Value): Value => (typeof value === 'number' ? `${value} ` : value);
     compare(
@@ -247,7 +248,7 @@ describe("Porcupine's log of a key-value store has the same verdict there", () =
       judge,
     );
   });
-  test('an absent key is the empty text', () => {
+  test('an absent key is the empty string', () => {
     const read = [event(0, 'invoke', 'read', null), event(1, 'ok', 'read', null)];
     expect(judge(read)).toBe(true);
     expect(
@@ -261,32 +262,32 @@ describe("Porcupine's log of a key-value store has the same verdict there", () =
   });
   test.each<[string, readonly HistoryEvent[], RegExp]>([
     [
-      'what it does not know',
+      'an unsupported operation',
       [event(0, 'invoke', 'cas', [1, 2])],
-      /event 0 is cas: this log knows get, put, append only/,
+      /event 0 is cas, but this log format only supports get, put, append/,
     ],
     [
-      'two values that are one text there',
+      'a collision of two values',
       [event(0, 'invoke', 'write', 1), event(1, 'ok', 'write', 1), event(2, 'invoke', 'write', '1')],
-      /event 2: the values 1 and "1" are both "1" in this log/,
+      /event 2: the values 1 and "1" would both be written as "1" in this log format/,
     ],
     [
-      'numbers that are added to',
+      'an append of a number',
       [event(0, 'invoke', 'write', 1), event(1, 'ok', 'write', 1), event(2, 'invoke', 'append', 'x')],
-      /event 0 has a value that is no text/,
+      /event 0 has a value that is not a string/,
     ],
-    ['lines that are too long', [event(0, 'invoke', 'write', 'ä'.repeat(2_020))], /more than 4096 bytes/],
-  ])('%s is refused', (_what, history, message) => expect(() => writePorcupineKv(history)).toThrow(message));
+    ['a line that is too long', [event(0, 'invoke', 'write', 'ä'.repeat(2_020))], /more than 4096 bytes/],
+  ])('%s is rejected', (_what, history, message) => expect(() => writePorcupineKv(history)).toThrow(message));
 });
 
-describe("the log of Jepsen's etcd test has the same verdict with Porcupine", () => {
+describe('a history written as an etcd log gets the same verdict from Porcupine', () => {
   const judge = (history: readonly HistoryEvent[]): boolean => {
     const operations = held(writeEtcdLog(history), ETCD_LOG).get('') ?? [];
     return canAllHappen(operations, 'nil');
   };
-  test('of a register with compare-and-set', () =>
+  test('for a register with compare-and-set', () =>
     compare(histories({ names: ['read', 'write', 'cas'] }, 200), casRegister, judge));
-  test('of a register that holds something at first, or whose reads may tell nothing', () => {
+  test('for a register with an initial value or with nil: unknown', () => {
     const some = histories({ names: ['read', 'write', 'cas'] }, 300);
     for (const known of [{ initial: 1 }, { nil: 'unknown' }, { initial: 2, nil: 'unknown' }] as const)
       compare(some, modelWith(casRegister, known), (history) => judge(spelledOut(history, known)));
@@ -296,17 +297,17 @@ describe("the log of Jepsen's etcd test has the same verdict with Porcupine", ()
   });
   test.each<[string, HistoryEvent, RegExp]>([
     [
-      'what it does not know',
+      'an unsupported operation',
       event(0, 'invoke', 'append', 1),
-      /event 0 is append: this log knows read, write, cas only/,
+      /event 0 is append, but this log format only supports read, write, cas/,
     ],
-    ['a number below 0', event(0, 'invoke', 'write', -1), /integers from 0 only/],
-    ['a comparison with nothing', event(0, 'invoke', 'cas', [null, 1]), /integers from 0 only/],
-  ])('%s is refused', (_what, one, message) => expect(() => writeEtcdLog([one])).toThrow(message));
+    ['a negative number', event(0, 'invoke', 'write', -1), /only supports non-negative integers/],
+    ['a comparison with null', event(0, 'invoke', 'cas', [null, 1]), /only supports non-negative integers/],
+  ])('%s is rejected', (_what, one, message) => expect(() => writeEtcdLog([one])).toThrow(message));
 });
 
-describe("Jepsen's EDN has the same verdict with Knossos", () => {
-  /** As some stores answer: nothing for a write, and true or false for a compare-and-set. */
+describe('a history written as Jepsen EDN gets the same verdict from Knossos', () => {
+  /** Some stores return null for a write, and true or false for a compare-and-set. */
   const tersely = (history: readonly HistoryEvent[]): HistoryEvent[] =>
     history.map((one) => {
       if (one.f === 'write' && one.type === 'ok') return { ...one, value: null };
@@ -314,8 +315,8 @@ describe("Jepsen's EDN has the same verdict with Knossos", () => {
       const { error: _error, ...rest } = one;
       return { ...rest, type: 'ok', value: one.type === 'ok' };
     });
-  test('of a register with compare-and-set', () => {
-    // There a refusal tells nothing.
+  test('for a register with compare-and-set', () => {
+    // Knossos ignores a rejected compare-and-set.
     const some = histories({ names: ['read', 'write', 'cas'], lost: 0.1 }, 150).map((history) =>
       history.map(({ error: _error, ...one }) => one),
     );
@@ -324,11 +325,11 @@ describe("Jepsen's EDN has the same verdict with Knossos", () => {
     for (const [i, history] of refused.entries())
       expect(judgedByKnossos(writeJepsen(tersely(history)))).toBe(judgedByKnossos(writeJepsen(some[i]!)));
   });
-  test('a failure repeats what was asked', () => {
+  test("a failure repeats the invocation's value", () => {
     const write = [event(0, 'invoke', 'write', 1), event(1, 'fail', 'write', null)];
     expect(judgedByKnossos(writeJepsen(write))).toBe(true);
   });
-  test('Elle knows the steps of transactions by their short names', () => {
+  test('transaction steps use the short names that Elle expects', () => {
     const steps: Value = [
       ['read', 'x', null],
       ['write', 'y', 1],
@@ -338,7 +339,7 @@ describe("Jepsen's EDN has the same verdict with Knossos", () => {
       ':value [[:r "x" nil] [:w "y" 1] [:append "z" 2]]',
     );
   });
-  test('what was read again is written alike', () => {
+  test('a second round trip gives the same text', () => {
     const history = histories({ names: ['read', 'write', 'cas'] }, 1)[0]!;
     const text = writeJepsen(tersely(history));
     expect(writeJepsen(readHistory(text).history)).toBe(text);

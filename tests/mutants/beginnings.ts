@@ -3,7 +3,7 @@ import { mutantsIn, type Mutant } from './harness/mutant.js';
 const beginnings = mutantsIn('checkers/models', 'tests/cli/beginnings.test.ts');
 const models = mutantsIn('checkers/models', 'tests/checkers/known.test.ts');
 const evidence = mutantsIn('checkers/models', 'tests/checkers/long-evidence.test.ts');
-const vacuity = mutantsIn('checkers/judgement', 'tests/checkers/vacuity.test.ts');
+const vacuity = mutantsIn('checkers/verdict', 'tests/checkers/vacuity.test.ts');
 
 export const mutants: readonly Mutant[] = [
   beginnings('first-before-writes', 'beginnings', 'by.call < this.acknowledged', 'by.call > -1'),

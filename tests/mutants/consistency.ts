@@ -156,7 +156,7 @@ export const mutants: readonly Mutant[] = [
   mutant('safe-disturbed-by-unanswered', 'staleness', "if (operation.outcome === 'unknown') add(", 'if (false) add('),
   mutant('bound-in-versions', 'staleness', 'one.versions > versions || one.us > us', 'one.us > us'),
   mutant('bound-in-time', 'staleness', 'one.versions > versions || one.us > us', 'one.versions > versions'),
-  // The whole.
+  // Combining the levels.
   mutant(
     'falls-with-weaker',
     'consistency',

@@ -11,9 +11,9 @@ const counter = mutantsIn(
   'tests/checkers/counter-levels.test.ts',
 );
 
-/** The rules by which weak levels judge sets, lists and counters. */
+/** Mutants of the weak-level checks for sets, lists and counters. */
 export const mutants: readonly Mutant[] = [
-  // What a read tells.
+  // Interpreting reads.
   collection('shown-too-often', 'collection-history', 'before >= (ordered ? adds : Math.min(1, adds))', 'adds === 0'),
   collection('shown-by-nobody', 'collection-levels', 'if (strange !== undefined) return strange;', ''),
   collection('removed-hides-nothing', 'hidden-updates', '!this.history.removed.has(', '!new Set<number>().has('),
@@ -35,7 +35,7 @@ export const mutants: readonly Mutant[] = [
     'if (asks === undefined) return this.writersOf',
     'if (asks !== -1) return this.writersOf',
   ),
-  // What a read must see.
+  // Required visibility.
   collection('past-is-shown', 'hidden-updates', 'clock[read * k + s] as number', '0 * (clock[read * k + s] as number)'),
   collection(
     'own-is-shown',
@@ -83,7 +83,7 @@ export const mutants: readonly Mutant[] = [
     'if (writes && lastWrite !== -1) edges.add(lastWrite, i, PROCESS, -1);',
     '',
   ),
-  // Real time, and the end.
+  // Real time and convergence.
   collection('shown-before-called', 'late-elements', 'if (later === undefined) return undefined;', 'return undefined;'),
   collection('lists-in-real-time', 'late-elements', 'outOfOrder(history, i)', 'undefined'),
   collection('later-without-older', 'late-elements', 'return shownBeforeOlder(history, isAsked);', 'return undefined;'),

@@ -7,14 +7,14 @@ import type { Mutant } from './harness/mutant.js';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const files = readdirSync(import.meta.dirname).filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'));
-const rooms = await Promise.all(
+const groups = await Promise.all(
   files.map(async (file) => {
     const { mutants } = (await import(path.join(import.meta.dirname, file))) as { mutants: readonly Mutant[] };
-    return { room: file.replace('.ts', ''), mutants };
+    return { list: file.replace('.ts', ''), mutants };
   }),
 );
 
-/** What `npm run mutants` ends with, and its lines. */
+/** Runs `npm run mutants` and returns its exit status and output lines. */
 function run(...options: string[]): { status: number | null; lines: string[] } {
   const script = path.join(import.meta.dirname, 'harness/run.js');
   const { status, stdout } = spawnSync(process.execPath, [script, ...options], { encoding: 'utf8' });
@@ -22,22 +22,25 @@ function run(...options: string[]): { status: number | null; lines: string[] } {
 }
 
 describe('the lists of mutants', { timeout: 400_000 }, () => {
-  it.each(rooms)('$room: each names its rule, the text of it and tests that are there', ({ mutants }) => {
-    expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
-    for (const { name, file, find, replace, tests } of mutants) {
-      const places = readFileSync(path.join(root, file), 'utf8').split(find).length - 1;
-      expect(`${name}: ${places} in ${file}`).toBe(`${name}: 1 in ${file}`);
-      expect(name).toMatch(/^[a-z0-9]+(-[a-z0-9]+)*$/);
-      expect(replace).not.toBe(find);
-      expect(tests.length).toBeGreaterThan(0);
-      for (const test of tests) expect(readFileSync(path.join(root, test), 'utf8')).toContain('expect');
-    }
-  });
+  it.each(groups)(
+    '$list: every mutant has a valid name, applies exactly once and names existing tests',
+    ({ mutants }) => {
+      expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
+      for (const { name, file, find, replace, tests } of mutants) {
+        const places = readFileSync(path.join(root, file), 'utf8').split(find).length - 1;
+        expect(`${name}: ${places} in ${file}`).toBe(`${name}: 1 in ${file}`);
+        expect(name).toMatch(/^[a-z0-9]+(-[a-z0-9]+)*$/);
+        expect(replace).not.toBe(find);
+        expect(tests.length).toBeGreaterThan(0);
+        for (const test of tests) expect(readFileSync(path.join(root, test), 'utf8')).toContain('expect');
+      }
+    },
+  );
 
-  it('a sample, the first of every third room, is killed', () => {
-    const sample = rooms
+  it('a sample (the first mutant of every third list) is killed', () => {
+    const sample = groups
       .filter((_, place) => place % 3 === 0)
-      .map(({ room, mutants }) => `${room}/${mutants[0]!.name}`);
+      .map(({ list, mutants }) => `${list}/${mutants[0]!.name}`);
     const { status, lines } = run(...sample.flatMap((name) => ['--only', name]));
     for (const name of sample) expect(lines.join('\n')).toMatch(new RegExp(`^killed .* ${name} .* › `, 'm'));
     expect(status).toBe(0);
@@ -45,7 +48,7 @@ describe('the lists of mutants', { timeout: 400_000 }, () => {
 });
 
 describe('npm run mutants', { timeout: 180_000 }, () => {
-  it('tells who survives, what is stale and what does not load, and ends with 1', () => {
+  it('reports surviving, stale and unloadable mutants and exits with status 1', () => {
     const lists = mkdtempSync(path.join(os.tmpdir(), 'splitbrain-lists-'));
     const file = 'checkers/properties/finding.ts';
     const tests = ['tests/checkers/properties.test.ts'];
@@ -71,7 +74,7 @@ describe('npm run mutants', { timeout: 180_000 }, () => {
     expect(status).toBe(1);
   });
 
-  it('knows no mutant of an unknown name', () => {
+  it('rejects an unknown mutant name', () => {
     expect(run('--only', 'nobody').status).toBe(2);
   });
 });

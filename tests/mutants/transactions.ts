@@ -11,7 +11,7 @@ const budget = mutantsIn('checkers/transactions', 'tests/checkers/budget-everywh
 const growing = mutantsIn('checkers/transactions', 'tests/checkers/budget-transactions.test.ts');
 
 export const mutants: readonly Mutant[] = [
-  // Lists, without a graph.
+  // List anomalies that need no graph.
   mutant(
     'garbage-read',
     'list-order',
@@ -54,7 +54,7 @@ export const mutants: readonly Mutant[] = [
   mutant('fractured-read', 'list-append', 'if (missed === undefined) continue;', 'continue;'),
   mutant('fractured-read-by-steps', 'list-append', 'refutes: later ? [', 'refutes: false ? ['),
   mutant('long-fork', 'sentences', "name === 'G-nonadjacent' && (", "name === '' && ("),
-  // Lists, edges.
+  // List dependency edges.
   mutant('ww', 'list-append', 'if (last !== undefined) edges.add(last.by, write.by, WW, key);', ''),
   mutant(
     'ww-to-unseen',
@@ -103,7 +103,7 @@ export const mutants: readonly Mutant[] = [
     'const inTime: Succession[] = [];',
   ),
   mutant('versions-in-circles', 'register-versions', 'if (circle !== undefined) {', 'if (false) {'),
-  // Circles.
+  // Cycles.
   mutant('g0', 'cycles', "this.inComponents('G0', WW | extra, { start: WW, rest: WW | extra, pattern: 'any' });", ''),
   mutant('g1c', 'cycles', "this.inComponents('G1c',", "if (false) this.inComponents('G1c',"),
   mutant('g-single', 'cycles', "const found = this.open('G-single') && this", 'const found = false && this'),
@@ -115,7 +115,7 @@ export const mutants: readonly Mutant[] = [
   mutant('realtime', 'session-order', 'for (const before of frontier) edges.add(before, t, REALTIME, NO_KEY);', ''),
   mutant('realtime-after-the-return', 'session-order', 'place < call; place++', 'place < returnedAt.length; place++'),
   mutant('session-only-where-open', 'cycles', "if (this.variant.suffix === '') return true;", 'return true;'),
-  // What counts.
+  // Which transactions take effect.
   mutant(
     'values-once',
     'table',
@@ -127,7 +127,7 @@ export const mutants: readonly Mutant[] = [
   mutant('external-reads', 'table', 'external: last === undefined };', 'external: true };'),
   mutant('same-steps', 'transaction', 'if (same) continue;', 'continue;'),
   mutant('same-number-of-steps', 'transaction', 'if (asked.length !== done.length) {', 'if (false) {'),
-  // What refutes which level.
+  // Which anomaly refutes which level.
   mutant('perhaps-undone', 'examination', 'mayBeDirty ? orDirtyRead(level) : level', 'level'),
   mutant('causal-by-the-cycle', 'examination', "if (missesItsPast(cycle)) forbidden.push('causal');", ''),
   mutant('keys-by-the-cycle', 'examination', 'if (this.isTimeOfKeys(cycle)) forbidden', 'if (true) forbidden'),
@@ -262,7 +262,7 @@ export const mutants: readonly Mutant[] = [
     'const noRoom = allowance.take(n, clockBytes);',
     'const noRoom = undefined;',
   ),
-  // What a larger budget must not lose.
+  // A larger budget must not lose results.
   growing('half-that-ran-out', 'examination', "if (ranOut === 'steps') half.spend(half.left);", ''),
   growing('level-that-ran-out', 'examination', 'ranOut ? steps : Math.min', 'Math.min'),
   growing('search-that-ran-out', 'cycles', "if (missing === 'steps') this.allowance.spend(this.allowance.left);", ''),

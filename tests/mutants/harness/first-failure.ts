@@ -1,4 +1,4 @@
 import * as fc from 'fast-check';
 
-// A mutant is killed by the first failure: nobody reads a shrunk one. And whether it is must not hang on the day's chance.
+// A mutant is killed by the first failure, so shrinking is unnecessary. A fixed seed makes the result reproducible.
 fc.configureGlobal({ endOnFailure: true, seed: 1 });

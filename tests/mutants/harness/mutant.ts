@@ -1,22 +1,22 @@
 /**
- * One rule of a checker taken away, and the tests that must notice. The lists in this folder, one file a room, are plain data;
- * `npm run mutants` applies them one at a time to a copy of the sources.
+ * A change that removes one rule from a checker, and the tests that must detect it. The lists in this folder are plain
+ * data, one file per group. `npm run mutants` applies the mutants one at a time to a copy of the sources.
  */
 export interface Mutant {
-  /** Which rule is missing, in kebab-case: `certificate-order`. Unique in its room. */
+  /** The name of the removed rule in kebab-case, such as `certificate-order`. Unique within its list. */
   readonly name: string;
-  /** The source that is changed, from the root of the repository. */
+  /** The source file to change, relative to the repository root. */
   readonly file: string;
-  /** Occurs exactly once in the file. */
+  /** The text to replace. It must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
-  /** Test files, tried in this order until a test fails: the quickest first. */
+  /** The test files to run, quickest first, until a test fails. */
   readonly tests: readonly string[];
 }
 
 /**
- * What mutants of one folder have in common is said once. The function that comes back makes one of them: its file is named
- * without folder and ending, and `first` are tests to be tried before the common ones.
+ * Returns a factory for mutants that share a source folder and test files. The factory takes the file name without
+ * folder or extension, and `first` lists tests to run before the shared ones.
  */
 export function mutantsIn(folder: string, ...tests: readonly string[]) {
   return (name: string, file: string, find: string, replace: string, ...first: readonly string[]): Mutant => ({

@@ -1,7 +1,8 @@
-// Takes the rules of the checkers away, one at a time, and sees that a test notices: `npm run mutants`, or
-// `npm run mutants -- --only linearizability/`. Works on a copy of the sources.
+// Mutation testing for the checkers: removes one rule at a time from a copy of the sources and verifies that a test
+// fails. Run `npm run mutants`, or `npm run mutants -- --only linearizability/`.
 //
-// Exit status: 0 every mutant was killed, 1 one survived, is stale (its text is not there) or does not load, 2 wrong use.
+// Exit status: 0 if every mutant was killed; 1 if one survived, is stale (its text is missing) or does not load; 2 for
+// a usage error.
 
 import { fork, spawnSync } from 'node:child_process';
 import {
@@ -24,7 +25,7 @@ import { createJiti } from 'jiti';
 /** @typedef {{ verdict: string, by: string, test: string }} Outcome */
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-/** A mutant that loops for ever is noticed, too; nobody waits for it longer. */
+/** A mutant that runs longer than this is assumed to loop forever and counts as killed. */
 const LIMIT_MS = 120_000;
 
 const { only, lists } = readOptions();
@@ -38,7 +39,7 @@ for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM'])) process.on(si
 
 /** @type {import('node:child_process').ChildProcess | undefined} */
 let session;
-/** What the session must read anew because it is as it was again. @type {string[]} */
+/** Files restored since the last run, which the session must reload. @type {string[]} */
 let restored = [];
 let missed = 0;
 for (const mutant of mutants) {
@@ -71,27 +72,27 @@ function readOptions() {
 /** @returns {never} */
 function wrongUse(/** @type {string} */ message) {
   process.stderr.write(
-    `mutants: ${message}\nusage: npm run mutants -- [--only <room, or how room/name begins>]… [--lists <folder>]\n`,
+    `mutants: ${message}\nusage: npm run mutants -- [--only <list, or a prefix of list/name>]… [--lists <folder>]\n`,
   );
   process.exit(2);
 }
 
-/** The lists, each mutant named with its room. */
+/** Loads all mutants, prefixing each name with the name of its list. */
 async function listed() {
   const jiti = createJiti(import.meta.url);
   /** @type {Mutant[]} */
   const all = [];
   const files = readdirSync(lists).filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'));
   for (const file of files.sort()) {
-    const { mutants: room } = /** @type {{ mutants: Mutant[] }} */ (await jiti.import(path.resolve(lists, file)));
-    for (const mutant of room) all.push({ ...mutant, name: `${path.basename(file, '.ts')}/${mutant.name}` });
+    const { mutants: list } = /** @type {{ mutants: Mutant[] }} */ (await jiti.import(path.resolve(lists, file)));
+    for (const mutant of list) all.push({ ...mutant, name: `${path.basename(file, '.ts')}/${mutant.name}` });
   }
   return all;
 }
 
 function chosen(/** @type {Mutant[]} */ all) {
   for (const prefix of only)
-    if (!all.some(({ name }) => name.startsWith(prefix))) wrongUse(`no mutant's name begins with ${prefix}`);
+    if (!all.some(({ name }) => name.startsWith(prefix))) wrongUse(`no mutant's name starts with ${prefix}`);
   return only.length === 0 ? all : all.filter(({ name }) => only.some((prefix) => name.startsWith(prefix)));
 }
 
@@ -99,7 +100,7 @@ function longest() {
   return Math.max(...mutants.map(({ name }) => name.length));
 }
 
-/** What git knows or would add, as it is in the working tree; the packages by a link. */
+/** Copies the tracked and untracked files of the working tree, and links node_modules. */
 function copyOfSources() {
   const above = mkdtempSync(path.join(os.tmpdir(), 'splitbrain-mutants-'));
   const copy = path.join(above, 'sources');
@@ -108,7 +109,7 @@ function copyOfSources() {
     if (existsSync(root + file)) cpSync(root + file, path.join(copy, file));
   }
   symlinkSync(`${root}node_modules`, path.join(copy, 'node_modules'));
-  // Some tests read files of others that lie beside the repository.
+  // Some tests read third-party data that is next to the repository.
   if (existsSync(`${root}../shared`)) symlinkSync(path.resolve(root, '../shared'), path.join(above, 'shared'));
   return copy;
 }
@@ -134,8 +135,8 @@ async function ask(/** @type {{ changed: string[], tests: readonly string[] }} *
   session ??= await newSession();
   const running = session;
   return new Promise((resolve) => {
-    const late = setTimeout(() => ended({ verdict: 'killed', by: 'it ran out of time', test: '' }), LIMIT_MS);
-    const died = () => ended({ verdict: 'broken', by: 'the process that runs tests ended', test: '' });
+    const late = setTimeout(() => ended({ verdict: 'killed', by: 'timed out', test: '' }), LIMIT_MS);
+    const died = () => ended({ verdict: 'broken', by: 'the test process exited', test: '' });
     const answered = (/** @type {unknown} */ outcome) => settle(/** @type {Outcome} */ (outcome));
     running.on('message', answered);
     running.on('exit', died);
@@ -157,7 +158,7 @@ async function ask(/** @type {{ changed: string[], tests: readonly string[] }} *
 
 /** @returns {Promise<import('node:child_process').ChildProcess>} */
 async function newSession() {
-  // Tests of this very harness run it below a vitest; the inner one must not take itself for a worker of it.
+  // The harness's own tests run it inside vitest, and the inner vitest must not mistake itself for a worker.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('VITEST')));
   const child = fork(fileURLToPath(new URL('session.js', import.meta.url)), [scratch], {
     env,

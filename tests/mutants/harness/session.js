@@ -1,5 +1,5 @@
-// One vitest that stays up between mutants, in a process of its own: `run.js` sends it which files changed and what to run, and
-// ends the process when a mutant loops for ever. Only a changed module is transformed again.
+// A long-lived vitest process that is reused between mutants, so that only changed modules are transformed again.
+// `run.js` sends it the changed files and the tests to run, and kills it if a mutant loops forever.
 
 import path from 'node:path';
 import { createVitest } from 'vitest/node';
@@ -10,7 +10,7 @@ const vitest = await createVitest(
   'test',
   {
     root,
-    // Not vitest.config.ts: its global set-up builds `dist`, which the tests of checkers do without.
+    // Skip vitest.config.ts, because its global setup builds `dist`, which the checker tests do not need.
     config: false,
     watch: false,
     include: ['tests/**/*.test.{ts,tsx}'],
@@ -29,7 +29,7 @@ await vitest.standalone();
 async function run({ changed, tests }) {
   for (const file of changed) vitest.invalidateFile(path.join(root, file));
   for (const test of tests) {
-    // What is left from the last run, of this file or another, would be told again.
+    // Otherwise, results from the previous run would be reported again.
     vitest.state.filesMap.clear();
     vitest.state.clearErrors();
     const specification = vitest.getRootProject().createSpecification(path.join(root, test));

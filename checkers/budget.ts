@@ -68,7 +68,7 @@ export class MemoryBudget {
 }
 
 /** A memory budget for one part of a check. Its usage also counts against the shared budget. */
-export class ShareOfMemory extends MemoryBudget {
+export class MemoryShare extends MemoryBudget {
   constructor(
     private readonly shared: MemoryBudget,
     limitBytes = shared.limitBytes,
@@ -95,28 +95,28 @@ export class ShareOfMemory extends MemoryBudget {
   }
 }
 
-const ASKED_EVERY = 4_096;
+const POLL_INTERVAL_STEPS = 4_096;
 
 /** Tracks the steps and memory that a check has used against its budget. */
-export class Allowance {
+export class BudgetMeter {
   readonly memory: MemoryBudget;
   private steps = 0;
-  private askedAt = 0;
+  private polledAt = 0;
   private stopped = false;
 
   constructor(
     private readonly budget: Budget,
     /** Polled every few thousand steps. */
     private readonly shouldStop?: () => boolean,
-    private readonly whole?: Allowance,
+    private readonly whole?: BudgetMeter,
   ) {
     this.memory =
-      whole === undefined ? new MemoryBudget(budget.memoryBytes) : new ShareOfMemory(whole.memory, budget.memoryBytes);
+      whole === undefined ? new MemoryBudget(budget.memoryBytes) : new MemoryShare(whole.memory, budget.memoryBytes);
   }
 
   /** Creates a child meter with its own limits. Its usage also counts against this meter. */
-  part(limits: Partial<Budget> = {}): Allowance {
-    return new Allowance({ ...this.budget, ...limits }, undefined, this);
+  part(limits: Partial<Budget> = {}): BudgetMeter {
+    return new BudgetMeter({ ...this.budget, ...limits }, undefined, this);
   }
 
   /** Releases the memory held by a finished part of the check. */
@@ -161,8 +161,8 @@ export class Allowance {
 
   private hasStopped(): boolean {
     if (this.whole !== undefined) return this.whole.hasStopped();
-    if (this.shouldStop !== undefined && !this.stopped && this.steps - this.askedAt >= ASKED_EVERY) {
-      this.askedAt = this.steps;
+    if (this.shouldStop !== undefined && !this.stopped && this.steps - this.polledAt >= POLL_INTERVAL_STEPS) {
+      this.polledAt = this.steps;
       this.stopped = this.shouldStop();
     }
     return this.stopped;

@@ -8,7 +8,7 @@ export { weakIsolation, type WeakIsolationResult } from './transactions/weak-iso
 export {
   /** @deprecated Use `formatTransactions`. */
   formatWeakIsolation,
-} from './transactions/format-transactions.js';
+} from './report/format-transactions.js';
 export {
   /** @deprecated Use `readHistory`, which detects the format and returns it. */
   detectFormat,

@@ -33,7 +33,7 @@ export { log } from './models/log.js';
 export { casRegister, register } from './models/register.js';
 export { set } from './models/set.js';
 export { multiRegister, transactionalRegister } from './models/several-registers.js';
-export { exchanger, writeSnapshot } from './models/spanning.js';
+export { exchanger, writeSnapshot } from './models/interval-sequential.js';
 export { uniqueIds } from './models/unique-ids.js';
 
 // Weaker consistency levels.
@@ -47,11 +47,11 @@ export {
   UnknownConsistencyError,
   type ConsistencyLevel,
 } from './consistency/levels.js';
-export type { Convergence } from './consistency/convergence.js';
+export type { Convergence } from './consistency/registers/convergence.js';
 export type { LevelEvidence } from './consistency/evidence.js';
-export type { Unjudged } from './consistency/judge.js';
+export type { Unjudged } from './consistency/level-checker.js';
 export { OnlineReads, READ_LEVELS, type ReadLevel } from './consistency/online-reads.js';
-export type { Staleness, StalenessBound } from './consistency/staleness.js';
+export type { Staleness, StalenessBound } from './consistency/registers/staleness.js';
 
 // Transaction isolation levels.
 export {
@@ -74,7 +74,7 @@ export {
   type WeakLevel,
 } from './transactions/levels.js';
 export type { Anomaly, CycleStep, ShownTransaction } from './transactions/anomaly.js';
-export { commitOrderFault, type CommitOrder } from './transactions/commit-order.js';
+export { commitOrderFault, type CommitOrder } from './transactions/certificate/commit-order.js';
 export type { IsolationVerdict } from './transactions/isolation-verdicts.js';
 export { PHENOMENA, phenomena, type Phenomenon } from './transactions/phenomena.js';
 export {
@@ -145,7 +145,7 @@ export { valueFromJson, valueToJson, type Json } from './formats/json-value.js';
 // Text reports and data for diagrams.
 export { formatVerdict, type FormatOptions } from './report/format-verdict.js';
 export { formatConsistency } from './report/format-consistency.js';
-export { formatTransactions } from './transactions/format-transactions.js';
+export { formatTransactions } from './report/format-transactions.js';
 export { evidenceData, type EvidenceSource } from './report/gather-evidence.js';
 export type { EvidenceBar, EvidenceData, EvidenceFinding } from './report/evidence-data.js';
 export type { EvidenceBand, NemesisNote } from './report/bands.js';

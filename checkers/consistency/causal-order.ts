@@ -1,13 +1,13 @@
-import type { Allowance, Exhausted } from '../budget.js';
+import type { BudgetMeter, Exhausted } from '../budget.js';
 import { EdgeList, PROCESS, WR } from '../graph/edges.js';
 import type { Operation } from '../history/operation.js';
 import { canonical } from '../values.js';
-import { circle, type Finding, type Search } from './finding.js';
+import { findCycle, type Finding, type Search } from './finding.js';
 import { lastBelow, type ClientHistory } from './client-history.js';
-import { INITIAL, THIN_AIR, type RegisterHistory } from './register-history.js';
+import { INITIAL, THIN_AIR, type RegisterHistory } from './registers/register-history.js';
 
 /** The number of vector clock entries whose comparison counts as one step. */
-export const CLOCKS_A_STEP = 16;
+export const CLOCK_ENTRIES_PER_STEP = 16;
 
 /**
  * The causal order co = (po ∪ rf)+ of Bouajjani, Enea, Guerraoui and Hamza (POPL 2017): the transitive closure of
@@ -45,13 +45,13 @@ export function thinAirRead(history: RegisterHistory): Finding | undefined {
  * Charges the budget for computing the causal order. The charge also applies when the order is cached, so that a
  * level's verdict does not depend on which other levels were checked.
  */
-export function payForOrder({ size, sessions, weight }: ClientHistory, allowance: Allowance): Exhausted | undefined {
+export function chargeForOrder({ size, sessions, weight }: ClientHistory, meter: BudgetMeter): Exhausted | undefined {
   const k = sessions.length;
-  return allowance.take(weight + size * Math.ceil(k / CLOCKS_A_STEP), size * (4 * k + 16));
+  return meter.take(weight + size * Math.ceil(k / CLOCK_ENTRIES_PER_STEP), size * (4 * k + 16));
 }
 
-/** Computes the causal order, or returns the cycle that prevents one. Call `payForOrder` first. */
-export function causalOrder(history: ClientHistory, allowance: Allowance): CausalOrder | Exclude<Search, undefined> {
+/** Computes the causal order, or returns the cycle that prevents one. Call `chargeForOrder` first. */
+export function causalOrder(history: ClientHistory, meter: BudgetMeter): CausalOrder | Exclude<Search, undefined> {
   const { size, session, position, sessions, firstSource, sources } = history;
   const k = sessions.length;
   const clock = new Int32Array(size * k);
@@ -100,10 +100,10 @@ export function causalOrder(history: ClientHistory, allowance: Allowance): Causa
     }
   }
   if (count === size) return { clock, order };
-  const edges = new EdgeList(allowance.memory);
+  const edges = new EdgeList(meter.memory);
   addSessionEdges(history, edges);
   addReadsFromEdges(history, edges);
-  return circle(history, edges, size, 'CyclicCO', allowance, () => '') ?? 'memory';
+  return findCycle(history, edges, size, 'CyclicCO', meter, () => '') ?? 'memory';
 }
 
 export function addSessionEdges(history: ClientHistory, edges: EdgeList): void {
@@ -152,11 +152,11 @@ export function knownReads(history: ClientHistory, order: CausalOrder | undefine
 }
 
 /** Charges the budget for one pass of `writesInPast`. */
-export function payForPast(history: RegisterHistory, allowance: Allowance): Exhausted | undefined {
+export function chargeForPast(history: RegisterHistory, meter: BudgetMeter): Exhausted | undefined {
   let steps = history.size;
   for (let i = 0; i < history.size; i++)
     if (history.writes[i] === 0) steps += history.writersOf(history.key[i] as number).length;
-  return allowance.take(steps);
+  return meter.take(steps);
 }
 
 /**
@@ -183,8 +183,8 @@ export function* writesInPast(
  * Finds the bad patterns WriteCOInitRead and WriteCORead (Bouajjani et al., Table 1): a read returns the initial value,
  * or an older write, although its causal past contains a write that overwrote that value.
  */
-export function overwrittenInPast(history: RegisterHistory, order: CausalOrder, allowance: Allowance): Search {
-  const missing = payForPast(history, allowance);
+export function overwrittenInPast(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): Search {
+  const missing = chargeForPast(history, meter);
   if (missing !== undefined) return missing;
   for (const { read, source, write } of writesInPast(history, order)) {
     if (source !== INITIAL && !isBefore(history, order, source, write)) continue;

@@ -1,7 +1,7 @@
 import type { Micros } from '../../engine/time.js';
 import type { Budget } from '../budget.js';
 import type { ConsistencyLevel } from './levels.js';
-import type { StalenessBound } from './staleness.js';
+import type { StalenessBound } from './registers/staleness.js';
 
 /** The options that determine when all reads must agree. */
 export type Settling = Pick<ConsistencyOptions, 'settleUs' | 'quietSinceUs'>;

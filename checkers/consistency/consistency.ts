@@ -1,30 +1,30 @@
 import type { History } from '../../engine/history.js';
 import { operationsOf, type Operation } from '../history/operation.js';
 import { HistoryError } from '../history/well-formed.js';
-import { Allowance, DEFAULT_BUDGET, type Spent } from '../budget.js';
+import { BudgetMeter, DEFAULT_BUDGET, type Spent } from '../budget.js';
 import type { LinearizabilityResult } from '../linearizability/verdict.js';
 import { assertKnownOperations, counts, type AnyModel } from '../models/model.js';
-import { CollectionHistory, collectionHistory } from './collection-history.js';
+import { CollectionHistory, collectionHistory } from './collections/collection-history.js';
 import type { ConsistencyOptions } from './consistency-options.js';
-import { measureConvergence, type Convergence } from './convergence.js';
-import { counterHistory } from './counter-history.js';
+import { measureConvergence, type Convergence } from './registers/convergence.js';
+import { counterHistory } from './counters/counter-history.js';
 import { evidenceOf, type LevelEvidence } from './evidence.js';
 import {
   consistencyLattice,
   CONSISTENCY_LEVELS,
   consistencyNamed,
   impliesConsistency,
-  presentName,
+  currentName,
   type ConsistencyLevel,
-  type PresentLevel,
+  type CurrentLevel,
 } from './levels.js';
-import { LevelJudge, type Judged, type Unjudged } from './judge.js';
-import { registerHistory, RegisterHistory } from './register-history.js';
-import { RepeatedValues } from './repeated-values.js';
-import { measureLateness } from './late-elements.js';
-import type { LongestOrder } from './sequential-search.js';
-import { smallestWithoutOrder } from './smallest-without-order.js';
-import { measureStaleness, type Staleness } from './staleness.js';
+import { LevelChecker, type LevelOutcome, type Unjudged } from './level-checker.js';
+import { registerHistory, RegisterHistory } from './registers/register-history.js';
+import { RepeatedValues } from './registers/repeated-values.js';
+import { measureElementStaleness } from './collections/stale-elements.js';
+import type { LongestOrder } from './sequential/sequential-search.js';
+import { minimiseUnorderable } from './sequential/minimise-unorderable.js';
+import { measureStaleness, type Staleness } from './registers/staleness.js';
 
 /** The verdict for one consistency level. */
 export interface LevelVerdict {
@@ -95,7 +95,7 @@ export interface ConsistencyResult extends Spent {
  */
 export function consistency(history: History, model: AnyModel, options: ConsistencyOptions = {}): ConsistencyResult {
   const asked = options.levels ?? CONSISTENCY_LEVELS;
-  const levels = [...new Set(asked.map((name) => presentName(consistencyNamed(name))))];
+  const levels = [...new Set(asked.map((name) => currentName(consistencyNamed(name))))];
   const operations = operationsOf(history);
   assertKnownOperations(model, operations);
   const clients =
@@ -103,17 +103,17 @@ export function consistency(history: History, model: AnyModel, options: Consiste
     counterHistory(model, operations) ??
     readsAndWrites(model, operations, options.levels);
   const budget = { ...DEFAULT_BUDGET, ...options.budget };
-  const judge = new LevelJudge(history, model, operations, clients, budget, options);
-  const verdicts = new Map<PresentLevel, OwnVerdict>();
+  const judge = new LevelChecker(history, model, operations, clients, budget, options);
+  const verdicts = new Map<CurrentLevel, OwnVerdict>();
   // Start with the weakest level. A violation of it also violates every stronger level, with the same minimal evidence.
-  for (const level of [...new Set(CONSISTENCY_LEVELS.map(presentName))].reverse()) {
+  for (const level of [...new Set(CONSISTENCY_LEVELS.map(currentName))].reverse()) {
     if (!levels.includes(level)) continue;
     const below = [...verdicts.values()].find(
       (weaker) => weaker.verdict === 'violation' && impliesConsistency(level, weaker.level),
     );
     verdicts.set(
       level,
-      below === undefined ? judged(level) : { level, verdict: 'violation', follows: below.follows ?? below.level },
+      below === undefined ? checkLevel(level) : { level, verdict: 'violation', follows: below.follows ?? below.level },
     );
   }
   const settled = levels.map((level) => fromAbove(verdicts.get(level) as OwnVerdict, verdicts));
@@ -127,13 +127,13 @@ export function consistency(history: History, model: AnyModel, options: Consiste
         : 'ok',
     model: model.name,
     operations: operations.filter((operation) => counts(model, operation)).length,
-    levels: asked.map((name) => called(name, asked, settled)),
+    levels: asked.map((name) => underRequestedName(name, asked, settled)),
     strongest: consistencyLattice
       .strongestOf(holding)
-      .map((level) => (asked.includes(level) ? level : asked.find((name) => presentName(name) === level)!)),
+      .map((level) => (asked.includes(level) ? level : asked.find((name) => currentName(name) === level)!)),
     staleness:
       measurable instanceof CollectionHistory
-        ? measureLateness(measurable)
+        ? measureElementStaleness(measurable)
         : measurable instanceof RegisterHistory
           ? measureStaleness(measurable.repeats ? new RepeatedValues(measurable).chosen('return') : measurable)
           : null,
@@ -143,38 +143,38 @@ export function consistency(history: History, model: AnyModel, options: Consiste
     ...(judge.linearizability !== undefined && { linearizability: judge.linearizability }),
   };
 
-  function judged(level: PresentLevel): OwnVerdict {
-    const allowance = new Allowance(budget, options.shouldStop);
-    const verdict = verdictOf(level, judge.judge(level, allowance), allowance);
+  function checkLevel(level: CurrentLevel): OwnVerdict {
+    const meter = new BudgetMeter(budget, options.shouldStop);
+    const verdict = verdictOf(level, judge.judge(level, meter), meter);
     if (verdict.unjudged === 'operations') return verdict;
-    const { steps, memoryBytes } = (level === 'linearizable' ? judge.linearizability : undefined) ?? allowance.spent;
+    const { steps, memoryBytes } = (level === 'linearizable' ? judge.linearizability : undefined) ?? meter.spent;
     return { ...verdict, spent: { steps, memoryBytes } };
   }
 
-  function verdictOf(level: PresentLevel, judged: Judged, allowance: Allowance): OwnVerdict {
-    if (judged === 'ok') return { level, verdict: 'ok' };
-    if ('unjudged' in judged) return { level, verdict: 'undecided', ...judged };
+  function verdictOf(level: CurrentLevel, outcome: LevelOutcome, meter: BudgetMeter): OwnVerdict {
+    if (outcome === 'ok') return { level, verdict: 'ok' };
+    if ('unjudged' in outcome) return { level, verdict: 'undecided', ...outcome };
     if (options.evidence === false) return { level, verdict: 'violation' };
     const evidence =
-      judged.part !== undefined
-        ? smallestWithoutOrder(model, judged.part, allowance)
-        : evidenceOf(judged, level, allowance, (part) => judge.again(level, part, allowance));
+      outcome.part !== undefined
+        ? minimiseUnorderable(model, outcome.part, meter)
+        : evidenceOf(outcome, level, meter, (part) => judge.again(level, part, meter));
     return { level, verdict: 'violation', ...(evidence !== undefined && { evidence }) };
   }
 }
 
-type OwnVerdict = LevelVerdict & { readonly level: PresentLevel };
+type OwnVerdict = LevelVerdict & { readonly level: CurrentLevel };
 
 /**
  * Returns a level's verdict under the requested name. If both an alias and the current name were requested, the alias
  * only refers to the current name.
  */
-function called(
+function underRequestedName(
   name: ConsistencyLevel,
   asked: readonly ConsistencyLevel[],
   settled: readonly OwnVerdict[],
 ): LevelVerdict {
-  const present = presentName(name);
+  const present = currentName(name);
   const own = settled.find(({ level }) => level === present) as OwnVerdict;
   if (name === present || !asked.includes(present)) return { ...own, level: name };
   const { verdict, unjudged } = own;
@@ -202,7 +202,7 @@ function readsAndWrites(
 }
 
 /** Resolves an undecided level to `ok` if a stronger level holds. */
-function fromAbove(verdict: OwnVerdict, all: ReadonlyMap<PresentLevel, OwnVerdict>): OwnVerdict {
+function fromAbove(verdict: OwnVerdict, all: ReadonlyMap<CurrentLevel, OwnVerdict>): OwnVerdict {
   if (verdict.verdict !== 'undecided') return verdict;
   const above = [...all.values()].find(
     ({ level, verdict: v }) => v === 'ok' && impliesConsistency(level, verdict.level),

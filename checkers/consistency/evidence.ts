@@ -1,12 +1,12 @@
 import type { ShownOperation } from '../linearizability/verdict.js';
-import type { Allowance } from '../budget.js';
+import type { BudgetMeter } from '../budget.js';
 import type { Operation } from '../history/operation.js';
 import type { Finding, PatternName } from './finding.js';
-import type { Broken, Unjudged } from './judge.js';
+import type { Broken, Unjudged } from './level-checker.js';
 import type { ConsistencyLevel } from './levels.js';
 import type { ClientHistory } from './client-history.js';
-import { CounterHistory } from './counter-history.js';
-import { smallestPart } from './smallest-part.js';
+import { CounterHistory } from './counters/counter-history.js';
+import { minimisePart } from './minimise.js';
 
 /**
  * Evidence that a consistency level is violated. It is plain data, and identifies operations by the `index` of their
@@ -38,8 +38,8 @@ const BY_TIME: readonly ConsistencyLevel[] = ['eventual', 'strong-eventual', 're
 export function evidenceOf(
   { finding, history }: Broken,
   level: ConsistencyLevel,
-  allowance: Allowance,
-  judge: (part: ClientHistory) => Finding | Unjudged | undefined,
+  meter: BudgetMeter,
+  check: (part: ClientHistory) => Finding | Unjudged | undefined,
 ): LevelEvidence | undefined {
   if (finding === undefined || history === undefined) return undefined;
   if (BY_TIME.includes(level) || history instanceof CounterHistory) {
@@ -51,8 +51,8 @@ export function evidenceOf(
     );
   }
   let minimal = true;
-  const small = smallestPart({ part: history, finding }, (part) => {
-    const found = allowance.out ?? judge(part);
+  const small = minimisePart({ part: history, finding }, (part) => {
+    const found = meter.out ?? check(part);
     if (typeof found !== 'string') return found;
     minimal = false;
     return undefined;

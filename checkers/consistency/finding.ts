@@ -1,4 +1,4 @@
-import type { Allowance, Exhausted } from '../budget.js';
+import type { BudgetMeter, Exhausted } from '../budget.js';
 import { components, NODE_BYTES, PROCESS, RW, subgraph, WR, WW, type EdgeList, type Graph } from '../graph/edges.js';
 import type { ClientHistory } from './client-history.js';
 
@@ -51,19 +51,19 @@ export const ANY_EDGE = WW | WR | RW | PROCESS;
  * Finds a short cycle through two distinct operations for which `counts` is true. Nodes numbered `history.size` and
  * above are auxiliary nodes that represent no operation.
  *
- * @param allowance is charged one step per edge visited.
+ * @param meter is charged one step per edge visited.
  * @param via explains a WW or RW edge in words.
  */
-export function circle(
+export function findCycle(
   history: ClientHistory,
   edges: EdgeList,
   nodes: number,
   pattern: PatternName,
-  allowance: Allowance,
+  meter: BudgetMeter,
   via: (kind: number, from: number, to: number, because: number) => string,
   counts: (member: number) => boolean = () => true,
 ): Search {
-  const missing = allowance.take(edges.size + nodes, nodes * NODE_BYTES);
+  const missing = meter.take(edges.size + nodes, nodes * NODE_BYTES);
   if (missing !== undefined) return missing;
   const graph = edges.graph(nodes);
   for (const members of components(graph, ANY_EDGE)) {
@@ -71,8 +71,8 @@ export function circle(
     if (real.length < 2) continue;
     const part = subgraph(graph, members, ANY_EDGE);
     const isOne = (member: number): boolean => member < history.size && counts(member);
-    const walk = shortestThrough(part, members, isOne, allowance);
-    if (walk !== undefined) return told(history, pattern, walk, via);
+    const walk = shortestThrough(part, members, isOne, meter);
+    if (walk !== undefined) return describeWalk(history, pattern, walk, via);
   }
   return edges.truncated ? 'memory' : undefined;
 }
@@ -93,7 +93,7 @@ function shortestThrough(
   part: Graph,
   members: readonly number[],
   counts: (member: number) => boolean,
-  allowance: Allowance,
+  meter: BudgetMeter,
 ): Walk | undefined {
   let best: Walk | undefined;
   const starts = members.flatMap((member, local) => (counts(member) ? [local] : [])).slice(0, STARTS_MAX);
@@ -103,10 +103,10 @@ function shortestThrough(
     const back = middle === undefined ? undefined : shortestPath(part, middle, (local) => local === start);
     if (there === undefined || back === undefined) continue;
     const nodes = [...there.nodes, ...back.nodes].map((local) => members[local] as number);
-    allowance.spend(part.to.length);
+    meter.spend(part.to.length);
     if (best !== undefined && best.nodes.length <= nodes.length) continue;
     best = { nodes, kinds: [...there.kinds, ...back.kinds], keys: [...there.keys, ...back.keys] };
-    if (allowance.out !== undefined) break;
+    if (meter.out !== undefined) break;
   }
   return best;
 }
@@ -126,14 +126,14 @@ function shortestPath(
       if (by[to] !== -1) continue;
       by[to] = at;
       previous[to] = local;
-      if (isEnd(to)) return { ...wayTo(part, start, to, by, previous), end: to };
+      if (isEnd(to)) return { ...pathTo(part, start, to, by, previous), end: to };
       queue.push(to);
     }
   }
   return undefined;
 }
 
-function wayTo(part: Graph, start: number, end: number, by: Int32Array, previous: Int32Array): Walk {
+function pathTo(part: Graph, start: number, end: number, by: Int32Array, previous: Int32Array): Walk {
   const walk = { nodes: [] as number[], kinds: [] as number[], keys: [] as number[] };
   for (let local = end; ;) {
     const at = by[local] as number;
@@ -145,13 +145,13 @@ function wayTo(part: Graph, start: number, end: number, by: Int32Array, previous
   }
 }
 
-function told(
+function describeWalk(
   history: ClientHistory,
   pattern: PatternName,
   walk: Walk,
   via: (kind: number, from: number, to: number, because: number) => string,
 ): Finding {
-  const { nodes, kinds, keys } = withoutJoints(history, walk);
+  const { nodes, kinds, keys } = withoutAuxiliaryNodes(history, walk);
   const involved = new Set<number>();
   const steps = nodes.map((from, i): FoundStep => {
     const to = nodes[(i + 1) % nodes.length] as number;
@@ -183,7 +183,7 @@ function told(
 }
 
 /** Collapses each path through auxiliary nodes into one edge, which keeps the reason of the path's last edge. */
-function withoutJoints(history: ClientHistory, { nodes, kinds, keys }: Walk): Walk {
+function withoutAuxiliaryNodes(history: ClientHistory, { nodes, kinds, keys }: Walk): Walk {
   const turn = nodes.findIndex((node) => node < history.size);
   const kept: { node: number; kind: number; key: number }[] = [];
   for (let n = 0; n < nodes.length; n++) {

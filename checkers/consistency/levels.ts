@@ -98,21 +98,21 @@ interface ConsistencyLevelAbout {
 export type ConsistencyLevel = keyof typeof consistencyLevels;
 
 /** A consistency level, excluding deprecated aliases. */
-export type PresentLevel = Exclude<ConsistencyLevel, 'causal-memory'>;
+export type CurrentLevel = Exclude<ConsistencyLevel, 'causal-memory'>;
 
 /** The levels that need no total order of all operations and can be checked in polynomial time. */
-export type WeakLevel = Exclude<PresentLevel, 'linearizable' | 'sequential'>;
+export type WeakLevel = Exclude<CurrentLevel, 'linearizable' | 'sequential'>;
 
 /** All level names, including aliases, strongest first. */
 export const CONSISTENCY_LEVELS = Object.freeze(Object.keys(consistencyLevels)) as readonly ConsistencyLevel[];
 
 /** Resolves an alias to the level's current name. */
-export function presentName(level: ConsistencyLevel): PresentLevel {
+export function currentName(level: ConsistencyLevel): CurrentLevel {
   return level === 'causal-memory' ? consistencyLevels[level].oldNameOf : level;
 }
 
-/** The implications between levels. `tests/checkers/consistency-oracle.test.ts` verifies them on random histories. */
-export const consistencyLattice = new Lattice<PresentLevel>({
+/** The implications between levels. `tests/checkers/consistency/consistency-oracle.test.ts` verifies them on random histories. */
+export const consistencyLattice = new Lattice<CurrentLevel>({
   linearizable: ['sequential', 'strong-eventual', 'regular'],
   sequential: ['causal', 'causal-convergence'],
   causal: ['session', 'pram'],
@@ -133,7 +133,7 @@ export const consistencyLattice = new Lattice<PresentLevel>({
 
 /** Returns true if every history that satisfies `stronger` also satisfies `weaker`. A level implies itself. */
 export function impliesConsistency(stronger: ConsistencyLevel, weaker: ConsistencyLevel): boolean {
-  return consistencyLattice.isImplied(presentName(weaker), presentName(stronger));
+  return consistencyLattice.isImplied(currentName(weaker), currentName(stronger));
 }
 
 /** Thrown when a name does not refer to a consistency level. */

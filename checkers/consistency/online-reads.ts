@@ -5,7 +5,7 @@ import type { OnlineAnswer } from '../linearizability/online.js';
 import { isPure, type AnyModel } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 import type { ConsistencyLevel } from './levels.js';
-import type { StalenessBound } from './staleness.js';
+import type { StalenessBound } from './registers/staleness.js';
 
 /** The levels that check each read separately for staleness, and can therefore be checked online. */
 export const READ_LEVELS = ['regular', 'bounded-staleness', 'safe'] as const satisfies readonly ConsistencyLevel[];

@@ -6,7 +6,7 @@ import { jsonRecords } from './json-records.js';
 import { isPorcupineOperation } from './porcupine-operations.js';
 
 /** The number of leading characters used to detect the format. */
-export const LOOK_CHARS = 64 * 1024;
+export const DETECTION_CHARS = 64 * 1024;
 
 /** The pattern that each format starts with, after whitespace and comments. */
 const BEGINNINGS: readonly (readonly [RegExp, HistoryFormat])[] = [
@@ -23,7 +23,7 @@ const BEGINNINGS: readonly (readonly [RegExp, HistoryFormat])[] = [
  * @throws FormatError if the text matches no known format.
  */
 export function detectFormat(text: string): HistoryFormat {
-  const head = text.slice(0, LOOK_CHARS);
+  const head = text.slice(0, DETECTION_CHARS);
   const at =
     /^(?:[\s,\ufeff]|;[^\n]*\n?|\/\/[^\n]*\n?|#(?![a-zA-Z_:{][^\n]*\{|_)[^\n]*\n?)*/.exec(head)?.[0].length ?? 0;
   const start = head.slice(at, at + 200);

@@ -17,7 +17,7 @@ export function notAPair({ process, value }: HistoryEvent): boolean {
  * True if `writeJepsen` writes this history's keys as `[key value]` pairs. It does so when `looksIndependent` would
  * recognise them on reading.
  */
-export function keysStandInValues(history: History): boolean {
+export function writesKeysAsPairs(history: History): boolean {
   return allOperations(history, ({ key }) => key !== undefined);
 }
 

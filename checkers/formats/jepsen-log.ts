@@ -30,20 +30,20 @@ export function* readJepsenLog(text: Text, isOfEtcd = false): Generator<LocatedE
   const clock = new LogClock();
   let index = 0;
   let isLog = isOfEtcd;
-  let mayGoOn = false;
+  let mayContinue = false;
   for (const line of linesOf(text)) {
     const logged = LOGGED.exec(line.text);
     const from = logged === null ? 0 : logged.index + logged[0].length;
     const rest = line.text.slice(from).trimEnd();
     if (!BEGINNING.test(rest)) {
       // In history.txt, only an error message may continue on the next line.
-      const isBroken = index > 0 && !isLog && !mayGoOn && rest !== '';
+      const isBroken = index > 0 && !isLog && !mayContinue && rest !== '';
       if (isBroken) throw fault(line, 0, EXPECTED);
       continue;
     }
     if (index === 0) isLog ||= logged !== null;
     const event = new LoggedOperation(line, from, isOfEtcd).event(index, clock.timeOf(line.text) ?? index);
-    mayGoOn = event.error !== undefined;
+    mayContinue = event.error !== undefined;
     yield { event, line: line.number };
     index++;
   }
@@ -107,7 +107,7 @@ function plainError(text: string): string {
   return /^:[^\s]+$/.test(text) ? text.slice(1) : text;
 }
 
-const MS_A_DAY = 86_400_000;
+const MS_PER_DAY = 86_400_000;
 const DATE = /\b(\d{4})-(\d\d)-(\d\d)[ T](\d\d):(\d\d):(\d\d)[.,](\d{3})/;
 
 /** Converts the timestamps of log lines to times relative to the first one. */
@@ -127,7 +127,7 @@ class LogClock {
       number,
       number,
     ];
-    const now = daysBefore(year, month, day) * MS_A_DAY + ((hour * 60 + minute) * 60 + second) * 1_000 + ms;
+    const now = daysBefore(year, month, day) * MS_PER_DAY + ((hour * 60 + minute) * 60 + second) * 1_000 + ms;
     this.began ??= now;
     return (now - this.began) * 1_000;
   }

@@ -96,8 +96,8 @@ class EventFields {
       f: isText(f) ? f : f === undefined && mayBeNameless ? 'txn' : this.wrong('f', 'an operation name'),
       ...(key !== undefined && { key: this.value('key') }),
       value: plain,
-      ...(isSaid(error) && { error: isText(error) ? error : writeEdn(this.value('error')) }),
-      ...(isSaid(node) && { node: isText(node) ? node : this.wrong('node', 'a node name') }),
+      ...(isPresent(error) && { error: isText(error) ? error : writeEdn(this.value('error')) }),
+      ...(isPresent(node) && { node: isText(node) ? node : this.wrong('node', 'a node name') }),
     };
   }
 
@@ -172,6 +172,6 @@ function isText(value: unknown): value is string {
 }
 
 /** Many tools write `null` or an empty string for a missing value. */
-function isSaid(value: unknown): boolean {
+function isPresent(value: unknown): boolean {
   return value !== undefined && value !== null && value !== '';
 }

@@ -5,7 +5,7 @@ import { valueToJson } from './json-value.js';
 import { LineSplitter, type Line } from './line-splitter.js';
 
 /** Matches a blank line or a comment (`//`, `#`). */
-const SAYS_NOTHING = /^\s*(?:$|#|\/\/)/;
+const BLANK_OR_COMMENT = /^\s*(?:$|#|\/\/)/;
 
 /** Reads splitbrain's JSON lines format from chunks of any size. Blank lines and comment lines are skipped. */
 export class JsonlReader {
@@ -18,12 +18,12 @@ export class JsonlReader {
 
   /** @throws FormatError if a line is not a valid event. */
   *push(chunk: string): Generator<LocatedEvent, void> {
-    for (const line of this.lines.push(chunk)) if (!SAYS_NOTHING.test(line.text)) yield this.located(line);
+    for (const line of this.lines.push(chunk)) if (!BLANK_OR_COMMENT.test(line.text)) yield this.located(line);
   }
 
   /** Yields the event on the last line if the input does not end with a newline. */
   *end(): Generator<LocatedEvent, void> {
-    for (const line of this.lines.end()) if (!SAYS_NOTHING.test(line.text)) yield this.located(line);
+    for (const line of this.lines.end()) if (!BLANK_OR_COMMENT.test(line.text)) yield this.located(line);
   }
 
   private located(line: Line): LocatedEvent {

@@ -39,7 +39,7 @@ interface Recorded {
 
 /** True if the object looks like a `porcupine.Operation`, which has call and return times. */
 export function isPorcupineOperation(json: Fields): boolean {
-  const fields = bare(json);
+  const fields = normalized(json);
   return fields['call'] !== undefined && (fields['return'] !== undefined || first(fields, INPUT) !== undefined);
 }
 
@@ -104,9 +104,9 @@ class OperationFields {
   constructor(private readonly line: Line) {
     const json = objectIn(line, HINT);
     // Nanoseconds since 1970 exceed 2^53.
-    this.fields = bare(/\d{16}/.test(line.text) ? (parseExactly(line.text) as Fields) : json);
+    this.fields = normalized(/\d{16}/.test(line.text) ? (parseExactly(line.text) as Fields) : json);
     const input = first(this.fields, INPUT);
-    this.input = isRecord(input) ? bare(input) : (input ?? this.fields);
+    this.input = isRecord(input) ? normalized(input) : (input ?? this.fields);
   }
 
   recorded(): Recorded {
@@ -145,7 +145,7 @@ class OperationFields {
 
   private answer({ f, value }: Recorded['asked']): Recorded['answer'] {
     const output = first(this.fields, OUTPUT);
-    const fields = isRecord(output) ? bare(output) : {};
+    const fields = isRecord(output) ? normalized(output) : {};
     const error = first(fields, ['err', 'error']) ?? first(this.fields, ['err', 'error']);
     if (typeof error === 'string' && !/^(ok)?$/i.test(error)) return { type: 'info', value, error };
     if (fields['unknown'] === true) return { type: 'info', value, error: 'unknown' };
@@ -188,7 +188,7 @@ function isRead(f: string): boolean {
 }
 
 /** Normalizes field names, so that `ClientId`, `client_id` and `clientId` are equal, as are `call` and `call_ns`. */
-function bare(json: Fields): Fields {
+function normalized(json: Fields): Fields {
   const entries = Object.entries(json).map(([name, value]) => [
     name.toLowerCase().replace(/_ns$/, '').replaceAll('_', ''),
     value,

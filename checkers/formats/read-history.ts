@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '../../engine/history.js';
-import { causeInWords, causesOf, type HistoryProblem, type ProblemCause } from '../history/well-formed.js';
+import { describeCause, causesOf, type HistoryProblem, type ProblemCause } from '../history/well-formed.js';
 import { nearestName, showValue } from '../values.js';
-import { detectFormat, empty, LOOK_CHARS } from './detect-format.js';
+import { detectFormat, empty, DETECTION_CHARS } from './detect-format.js';
 import { NO_PROCESS, type LocatedEvent } from './event-shape.js';
 import { FormatError } from './format-error.js';
 import { historyFormats, type HistoryFormat } from './history-formats.js';
@@ -11,7 +11,7 @@ import { readJepsen, type JepsenOptions } from './jepsen.js';
 import { JsonEvents } from './json-event.js';
 import { jsonRecords } from './json-records.js';
 import { JsonlReader } from './jsonl.js';
-import { withWhatWasLeftOut } from './left-out.js';
+import { inferMissingFields } from './infer-missing-fields.js';
 import { readPorcupineOperations } from './porcupine-operations.js';
 import { readSessionLines } from './session-lines.js';
 import type { Text } from './text-window.js';
@@ -86,7 +86,7 @@ function collected(events: Iterable<LocatedEvent>): Collected {
     isWhole ||= event.type === 'invoke';
   }
   if (isWhole && !history.some(({ process }) => process === NO_PROCESS)) return { history, lines };
-  const all = withWhatWasLeftOut(history.map((event, i) => ({ event, line: lines[i] as number })));
+  const all = inferMissingFields(history.map((event, i) => ({ event, line: lines[i] as number })));
   return { history: all.map(({ event }) => event), lines: all.map(({ line }) => line) };
 }
 
@@ -111,7 +111,7 @@ function beginning(text: Text): { readonly head: string; readonly whole: Text } 
   let head = '';
   for (let next = pieces.next(); next.done !== true; next = pieces.next()) {
     head += next.value;
-    if (head.length >= LOOK_CHARS) break;
+    if (head.length >= DETECTION_CHARS) break;
   }
   const rest: Iterable<string> = { [Symbol.iterator]: () => pieces };
   return { head, whole: joined(head, rest) };
@@ -178,5 +178,5 @@ export function locateProblems(problems: readonly HistoryProblem[], read: ReadHi
 }
 
 function located(cause: ProblemCause, read: ReadHistory, file: string): string {
-  return `${file}:${read.lineOf(cause.first.at)}: ${causeInWords(cause)}`;
+  return `${file}:${read.lineOf(cause.first.at)}: ${describeCause(cause)}`;
 }

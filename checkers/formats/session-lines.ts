@@ -16,7 +16,7 @@ const STEP = /^\s*([rw])\s*\(\s*(\d+)\s*,\s*(\d+)\s*,\s*(-?\d+)\s*,\s*(-?\d+)\s*
 /** The variant used in AWDIT's tests, where lines of `-` separate transactions and lines of `=` separate sessions. */
 const BARE_STEP = /^\s*([rw])\s+(\d+)\s+(\d+)\s*$/;
 const SEPARATOR = /^\s*(-+|=+)\s*$/;
-const SAYS_NOTHING = /^\s*(?:$|#|\/\/|;)/;
+const BLANK_OR_COMMENT = /^\s*(?:$|#|\/\/|;)/;
 const HINT =
   'This format, used by Plume, PolySI and AWDIT, has lines such as w(key,value,session,transaction) with numeric fields.';
 /** The transaction id shared by all aborted writes. */
@@ -34,7 +34,7 @@ export function readSessionLines(text: Text): LocatedEvent[] {
   let sessions = 0;
   let separators = 0;
   for (const line of linesOf(text)) {
-    if (SAYS_NOTHING.test(line.text)) continue;
+    if (BLANK_OR_COMMENT.test(line.text)) continue;
     const separator = SEPARATOR.exec(line.text)?.[1];
     if (separator !== undefined) {
       separators++;

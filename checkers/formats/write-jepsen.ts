@@ -1,7 +1,7 @@
 import type { History, HistoryEvent, ProcessId, Value } from '../../engine/history.js';
 import { isList } from '../values.js';
 import { ednText, writeEdn } from './edn-value.js';
-import { keysStandInValues } from './independent-keys.js';
+import { writesKeysAsPairs } from './independent-keys.js';
 import { NS_PER_US } from './jepsen.js';
 
 /** Formats a name as a keyword, or as a string if it is not a valid keyword. */
@@ -84,7 +84,7 @@ function answer({ type, f, value, error }: HistoryEvent, asked: Value): Partial<
 }
 
 /** Yields a history as Jepsen maps, one per line. With `independent`, values are `[key value]` pairs. */
-export function* jepsenLines(history: History, independent = keysStandInValues(history)): Generator<string, void> {
+export function* jepsenLines(history: History, independent = writesKeysAsPairs(history)): Generator<string, void> {
   for (const event of asKnossosReads(history)) yield `${jepsenLine(event, independent)}\n`;
 }
 
@@ -96,7 +96,7 @@ export function* jepsenLines(history: History, independent = keysStandInValues(h
 export function writeJepsen(
   history: History,
   layout: 'lines' | 'vector' = 'lines',
-  independent: boolean = keysStandInValues(history),
+  independent: boolean = writesKeysAsPairs(history),
 ): string {
   const lines = [...jepsenLines(history, independent)];
   return layout === 'lines' ? lines.join('') : `[${lines.join(' ').trimEnd()}]\n`;

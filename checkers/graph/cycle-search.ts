@@ -1,4 +1,4 @@
-import type { Allowance } from '../budget.js';
+import type { BudgetMeter } from '../budget.js';
 import { RW, type Graph } from './edges.js';
 
 /**
@@ -37,17 +37,17 @@ const SECOND_RW = 2;
 export function* shortestCycles(
   graph: Graph,
   wanted: Wanted,
-  allowance: Allowance,
+  meter: BudgetMeter,
   usable?: (from: number, to: number) => boolean,
 ): Generator<Cycle, void> {
-  const search = new WalkSearch(graph, wanted, allowance);
+  const search = new WalkSearch(graph, wanted, meter);
   let longest = Infinity;
   for (let from = 0; from < graph.nodes; from++) {
     const end = graph.start[from + 1] as number;
     for (let at = graph.start[from] as number; at < end; at++) {
       if (((graph.kind[at] as number) & wanted.start) === 0) continue;
       if (usable !== undefined && !usable(from, graph.to[at] as number)) continue;
-      if (allowance.out !== undefined) return;
+      if (meter.out !== undefined) return;
       const cycle = search.from(from, at, longest - 1);
       if (cycle === undefined) continue;
       longest = cycle.nodes.length;
@@ -68,7 +68,7 @@ class WalkSearch {
   constructor(
     private readonly graph: Graph,
     private readonly wanted: Wanted,
-    private readonly allowance: Allowance,
+    private readonly meter: BudgetMeter,
   ) {
     this.states = wanted.pattern === 'apart' ? 4 : 1;
     const places = graph.nodes * this.states;
@@ -93,7 +93,7 @@ class WalkSearch {
       for (const place of level) {
         const node = Math.floor(place / states);
         const end = graph.start[node + 1] as number;
-        this.allowance.spend(end - (graph.start[node] as number));
+        this.meter.spend(end - (graph.start[node] as number));
         for (let at = graph.start[node] as number; at < end; at++) {
           const reached = this.step(place, at, length);
           if (reached === -1 || this.round[reached] === this.rounds) continue;

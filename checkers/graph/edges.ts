@@ -19,7 +19,7 @@ const ORDER: readonly number[] = [WW, WR, PROCESS, REALTIME, INFERRED, RW];
 export const EDGE_BYTES = 40;
 /** Peak memory per node, including the component and cycle searches. */
 export const NODE_BYTES = 64;
-const FIRST_ROOM = 64;
+const INITIAL_CAPACITY = 64;
 
 /** A growable list of edges, stored in typed arrays. */
 export class EdgeList {
@@ -49,7 +49,7 @@ export class EdgeList {
 
   /** Doubles the capacity, or grows as far as the memory budget allows. */
   private grow(): boolean {
-    const wanted = Math.max(FIRST_ROOM, this.size);
+    const wanted = Math.max(INITIAL_CAPACITY, this.size);
     const more = Math.min(wanted, Math.floor((this.memory?.freeBytes ?? Infinity) / EDGE_BYTES));
     if (more < 1) return false;
     const room = this.size + more;

@@ -42,7 +42,7 @@ export function causesOf(problems: readonly HistoryProblem[]): readonly ProblemC
 }
 
 /** Describes the problem and what was expected, with the number of further occurrences. */
-export function causeInWords({ first, places }: ProblemCause): string {
+export function describeCause({ first, places }: ProblemCause): string {
   return `${first.message}; expected ${first.expected}${andMore(places)}`;
 }
 
@@ -64,7 +64,7 @@ export class HistoryError extends CheckError {
 
   constructor(readonly problems: readonly HistoryProblem[]) {
     const causes = causesOf(problems);
-    const shown = causes.slice(0, CAUSES_SHOWN).map((cause) => `event ${cause.first.index}: ${causeInWords(cause)}`);
+    const shown = causes.slice(0, CAUSES_SHOWN).map((cause) => `event ${cause.first.index}: ${describeCause(cause)}`);
     const more = causes.length > CAUSES_SHOWN ? [`and ${causes.length - CAUSES_SHOWN} more kinds of problems`] : [];
     super([...shown, ...more].join('\n'));
     this.hint = problems[0]?.hint ?? '';

@@ -13,7 +13,7 @@ export const MONITOR_BYTES_PER_OPERATION = 512;
  * Decides the operations with a monitor, avoiding a search. Returns undefined if no monitor applies or there is not
  * enough memory.
  */
-export function judgeByMonitor(
+export function checkByMonitor(
   model: AnyModel,
   operations: readonly Operation[],
   cut: number,

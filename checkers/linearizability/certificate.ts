@@ -1,7 +1,7 @@
 import type { History } from '../../engine/history.js';
 import { operationsOf, type Operation } from '../history/operation.js';
 import { counts, type AnyModel } from '../models/model.js';
-import { withOnly, type Claimed } from '../models/spare.js';
+import { withOnly, type Claimed } from '../models/omittable.js';
 import { after, afterAny, eachKind, foreseen, stepsOf, stepwise } from '../models/steps.js';
 import { canonical, sameValue } from '../values.js';
 import type { KeyVerdict, LinearizabilityResult } from './verdict.js';

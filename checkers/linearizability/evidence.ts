@@ -2,12 +2,12 @@ import type { Operation } from '../history/operation.js';
 import { describe, type AnyModel } from '../models/model.js';
 import { stepwise } from '../models/steps.js';
 import { canonical, showValue } from '../values.js';
-import { ShareOfMemory, type Allowance } from '../budget.js';
-import { calledBefore, claimOf, fitsNowhere, smallPart, Trial, type Claim } from './minimise.js';
+import { MemoryShare, type BudgetMeter } from '../budget.js';
+import { calledBefore, claimOf, fitsNowhere, minimiseClaim, Trial, type Claim } from './minimise.js';
 import { problemOf, PROBLEM_BYTES_PER_OPERATION } from './problem.js';
 import { Search, type PartialOrder } from './search.js';
 import type { Evidence, ShownOperation } from './verdict.js';
-import { whyNowhere } from './why.js';
+import { describeViolation } from './describe-violation.js';
 
 const LONGEST_SHOWN = 3;
 const EXPLAIN_STEPS_MAX = 10_000;
@@ -23,25 +23,25 @@ export interface Violated {
   /** The failed operations of all keys. */
   readonly failed: readonly Operation[];
   /** The budget left after the verdict. If it is small, the counterexample is not minimized. */
-  readonly allowance: Allowance;
+  readonly meter: BudgetMeter;
   readonly shouldStop: (() => boolean) | undefined;
 }
 
 /** Finds a small non-linearizable subset of a key's operations and explains the violation. */
 export function explain(violated: Violated): Evidence {
-  const { model, operations, allowance } = violated;
-  const trial = new Trial(model, operations, allowance, violated.shouldStop);
+  const { model, operations, meter } = violated;
+  const trial = new Trial(model, operations, meter, violated.shouldStop);
   const { claim, failing } = firstClaim(trial, violated);
   const cut = failing.return;
-  const { part, free, minimal } = smallPart(trial, claim, failing);
-  const longest = longestOrders(model, trial.asJudged({ part, free }, cut), cut, free.length > 0, allowance);
+  const { part, free, minimal } = minimiseClaim(trial, claim, failing);
+  const longest = longestOrders(model, trial.asChecked({ part, free }, cut), cut, free.length > 0, meter);
   const key = canonical(failing.key);
   const aborted = violated.failed.filter((operation) => canonical(operation.key) === key);
   const { show = showValue } = stepwise(model);
   const states = longest.map((order) => show(order.state));
   return {
     fitsNowhere: failing.id,
-    why: whyNowhere({ model, failing, part, all: operations, aborted, states }),
+    why: describeViolation({ model, failing, part, all: operations, aborted, states }),
     cut,
     part: part.map((operation) => shown(model, operation, cut)),
     free: free.map((operation) => ({ id: operation.id, text: describe(model, operation) })),
@@ -64,7 +64,7 @@ function firstClaim(trial: Trial, { operations, part, failing }: Violated): { cl
   }
   // Start from the monitor's counterexample for the whole history, and locate the failing operation within it.
   const claim = confirmed(trial, part ?? operations, operations, Infinity);
-  const { id } = fitsNowhere(trial, trial.asJudged(claim, Infinity));
+  const { id } = fitsNowhere(trial, trial.asChecked(claim, Infinity));
   const last = claim.part.find((operation) => operation.id === id) as Operation;
   const before = calledBefore(claim.part, last.return);
   return { claim: confirmed(trial, before, operations, last.return), failing: last };
@@ -93,12 +93,12 @@ function longestOrders(
   operations: readonly Operation[],
   cut: number,
   lookAhead: boolean,
-  whole: Allowance,
+  whole: BudgetMeter,
 ): PartialOrder[] {
-  const allowance = whole.part({ steps: EXPLAIN_STEPS_MAX });
+  const meter = whole.part({ steps: EXPLAIN_STEPS_MAX });
   const tablesBytes = operations.length * PROBLEM_BYTES_PER_OPERATION;
-  if (allowance.take(operations.length, tablesBytes) !== undefined) return [];
-  const memory = new ShareOfMemory(allowance.memory);
+  if (meter.take(operations.length, tablesBytes) !== undefined) return [];
+  const memory = new MemoryShare(meter.memory);
   const byState = new Map<string, PartialOrder>();
   const noteStuck = (at: number, order: () => PartialOrder): void => {
     if (at !== cut) return;
@@ -107,10 +107,10 @@ function longestOrders(
     if ((byState.get(state)?.operations.length ?? -1) < found.operations.length) byState.set(state, found);
   };
   const search = new Search(problemOf(model, operations, cut), memory, noteStuck, lookAhead);
-  search.run(allowance.left);
-  allowance.spend(search.steps);
+  search.run(meter.left);
+  meter.spend(search.steps);
   memory.release();
-  allowance.memory.give(tablesBytes);
+  meter.memory.give(tablesBytes);
   return [...byState.values()].sort((a, b) => b.operations.length - a.operations.length).slice(0, LONGEST_SHOWN);
 }
 

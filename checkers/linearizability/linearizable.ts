@@ -3,8 +3,8 @@ import { merged } from '../history/merged.js';
 import { operationsFrom, operationsOf, pairingOf, type Operation } from '../history/operation.js';
 import { assertKnownOperations, counts, type AnyModel } from '../models/model.js';
 import { registerMonitor } from '../monitors/register.js';
-import { Allowance, DEFAULT_BUDGET, type Budget, type Exhausted } from '../budget.js';
-import { judgeByMonitor } from './by-monitor.js';
+import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted } from '../budget.js';
+import { checkByMonitor } from './by-monitor.js';
 import { explain } from './evidence.js';
 import { apart, partsOf, type Part } from './parts.js';
 import { Race, TURN_STEPS } from './race.js';
@@ -59,8 +59,9 @@ export function linearizable(history: History, model: AnyModel, options: CheckOp
     return new Check(model, operations, options).run();
   };
   const tableBytes = history.length * ZONES_BYTES_PER_EVENT;
-  const isRoom = tableBytes <= (options.budget?.memoryBytes ?? DEFAULT_BUDGET.memoryBytes);
-  if (options.shouldStop?.() === true || !isRoom || !RegistersByZones.fits(model)) return check(operationsOf(history));
+  const fitsInMemory = tableBytes <= (options.budget?.memoryBytes ?? DEFAULT_BUDGET.memoryBytes);
+  if (options.shouldStop?.() === true || !fitsInMemory || !RegistersByZones.fits(model))
+    return check(operationsOf(history));
   const zones = new RegistersByZones(history, model);
   const pairing = pairingOf(history, zones);
   const registers = zones.ordered(pairing);
@@ -124,7 +125,7 @@ function settle(cell: Cell, order: readonly Operation[]): void {
 const idsOf = (order: readonly Operation[]): number[] => order.map((operation) => operation.id);
 
 class Check {
-  private readonly allowance: Allowance;
+  private readonly meter: BudgetMeter;
   private readonly tasks: readonly Task[];
   private exhausted: Exhausted | undefined;
   /** The step count at which the remaining keys are left undecided. */
@@ -135,7 +136,7 @@ class Check {
     private readonly all: readonly Operation[],
     private readonly options: CheckOptions,
   ) {
-    this.allowance = new Allowance({ ...DEFAULT_BUDGET, ...options.budget });
+    this.meter = new BudgetMeter({ ...DEFAULT_BUDGET, ...options.budget });
     const parts = partsOf(all, (operation) => counts(model, operation));
     this.tasks = parts.map((part) => ({
       part,
@@ -144,7 +145,7 @@ class Check {
   }
 
   run(): LinearizabilityResult {
-    this.judgeAll();
+    this.checkAll();
     const keys = this.tasks.map((task) => this.verdictOf(task));
     const violated = keys.some((key) => key.verdict === 'violation');
     const undecided = keys.find((key) => key.verdict === 'undecided');
@@ -155,7 +156,7 @@ class Check {
       model: this.model.name,
       operations: keys.reduce((sum, key) => sum + key.operations, 0),
       keys,
-      ...this.allowance.spent,
+      ...this.meter.spent,
       ...(exhausted !== undefined && { exhausted }),
     };
   }
@@ -164,9 +165,9 @@ class Check {
    * Runs the cells in turns, so that a hard cell does not hide a violation in an easy one. A cell that is making good
    * progress keeps its turn, because it will finish soon and switching would evict its data from the CPU cache.
    */
-  private judgeAll(): void {
+  private checkAll(): void {
     let open = this.tasks.flatMap((task) => task.cells);
-    while (open.length > 0 && this.allowance.spent.steps < this.shareEnds) {
+    while (open.length > 0 && this.meter.spent.steps < this.shareEnds) {
       for (const cell of open) {
         do {
           this.exhausted = this.outOf();
@@ -175,7 +176,7 @@ class Check {
           if (cell.violation === undefined) continue;
           if (this.options.evidence !== true) return;
           this.limitOthers();
-        } while (isOpen(cell) && cell.race?.goesWell === true);
+        } while (isOpen(cell) && cell.race?.isProgressing === true);
       }
       open = open.filter(isOpen);
     }
@@ -184,21 +185,21 @@ class Check {
   /** One violated key settles the verdict, so limit the extra time spent on the other keys. */
   private limitOthers(): void {
     if (this.shareEnds !== Infinity || this.options.everyKey === true) return;
-    const { steps } = this.allowance.spent;
+    const { steps } = this.meter.spent;
     this.shareEnds = steps + Math.max(OTHERS_STEPS_MIN, steps);
   }
 
   private outOf(): Exhausted | undefined {
-    if (this.allowance.left === 0) return 'steps';
+    if (this.meter.left === 0) return 'steps';
     return this.options.shouldStop?.() === true ? 'stopped' : undefined;
   }
 
   private turn(cell: Cell): void {
-    if (cell.race === undefined && this.judgedWithoutSearch(cell)) return;
-    const race = (cell.race ??= new Race(this.model, cell.operations, Infinity, this.allowance.memory));
+    if (cell.race === undefined && this.decidedByMonitor(cell)) return;
+    const race = (cell.race ??= new Race(this.model, cell.operations, Infinity, this.meter.memory));
     const before = race.steps;
-    const outcome = race.run(Math.min(TURN_STEPS, this.allowance.left));
-    this.allowance.spend(race.steps - before);
+    const outcome = race.run(Math.min(TURN_STEPS, this.meter.left));
+    this.meter.spend(race.steps - before);
     if (outcome === 'running') return;
     if (outcome === 'memory') cell.outOfMemory = true;
     else {
@@ -210,12 +211,12 @@ class Check {
     race.release();
   }
 
-  private judgedWithoutSearch(cell: Cell): boolean {
+  private decidedByMonitor(cell: Cell): boolean {
     const n = cell.operations.length;
-    if (n > this.allowance.left) return false;
-    const judged = judgeByMonitor(this.model, cell.operations, Infinity, this.allowance.memory);
+    if (n > this.meter.left) return false;
+    const judged = checkByMonitor(this.model, cell.operations, Infinity, this.meter.memory);
     if (judged === undefined) return false;
-    this.allowance.spend(n);
+    this.meter.spend(n);
     cell.by = judged.by;
     if (judged.found.verdict === 'ok') settle(cell, judged.found.order);
     else cell.violation = { part: judged.found.part, failing: undefined };
@@ -259,7 +260,7 @@ class Check {
       part: violation?.part,
       failing: violation?.failing,
       failed,
-      allowance: this.allowance,
+      meter: this.meter,
       shouldStop: this.options.shouldStop,
     });
   }

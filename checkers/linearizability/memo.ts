@@ -1,6 +1,6 @@
 import type { MemoryBudget } from '../budget.js';
 
-const FIRST_PLACES = 64;
+const INITIAL_SLOTS = 64;
 const FIRST_ENTRIES = 32;
 
 /**
@@ -41,7 +41,7 @@ export class Memo {
     this.usedAt = 3 + missingWords;
     this.stride = this.usedAt + groups;
     this.entries = new Int32Array(Math.max(FIRST_ENTRIES, expected + 1) * this.stride);
-    let places = FIRST_PLACES;
+    let places = INITIAL_SLOTS;
     while (places < expected) places *= 2;
     this.places = new Int32Array(places);
     memory.take(this.bytes);

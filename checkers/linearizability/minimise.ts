@@ -1,8 +1,8 @@
 import type { Operation } from '../history/operation.js';
 import { isBlind, isPure, type AnyModel, type MonitorVerdict } from '../models/model.js';
-import { projected, spareOperations } from '../models/spare.js';
-import { ShareOfMemory, type Allowance } from '../budget.js';
-import { judgeByMonitor } from './by-monitor.js';
+import { projected, omittableOperations } from '../models/omittable.js';
+import { MemoryShare, type BudgetMeter } from '../budget.js';
+import { checkByMonitor } from './by-monitor.js';
 import { partFault } from './certificate.js';
 import { Frontier } from './frontier.js';
 import { problemOf, PROBLEM_BYTES_PER_OPERATION } from './problem.js';
@@ -34,36 +34,36 @@ type Shrunk = Claim & { readonly minimal: boolean };
 
 /** Checks candidate counterexamples against a shared budget. */
 export class Trial {
-  private allowance: Allowance;
+  private meter: BudgetMeter;
   private readonly freed = new Map<Operation, Operation>();
 
   constructor(
     readonly model: AnyModel,
     /** The operations of the whole history. */
     readonly whole: readonly Operation[],
-    private readonly given: Allowance,
+    private readonly given: BudgetMeter,
     private readonly shouldStop: (() => boolean) | undefined,
   ) {
-    this.allowance = this.given.part({ steps: BISECT_STEPS_MAX });
+    this.meter = this.given.part({ steps: BISECT_STEPS_MAX });
   }
 
   /** Returns true if the claim is not linearizable up to the cut, or undefined if the budget ran out. */
   violated({ part, free }: Claim, cut: number): boolean | undefined {
     // Preparing the operations also costs steps.
-    if (this.shouldStop?.() === true || this.allowance.take(part.length + free.length) !== undefined) return undefined;
-    const operations = this.asJudged({ part, free }, cut);
-    const judged = judgeByMonitor(this.model, operations, cut, this.allowance.memory);
+    if (this.shouldStop?.() === true || this.meter.take(part.length + free.length) !== undefined) return undefined;
+    const operations = this.asChecked({ part, free }, cut);
+    const judged = checkByMonitor(this.model, operations, cut, this.meter.memory);
     if (judged !== undefined) return judged.found.verdict === 'violation';
-    const race = new Race(this.model, operations, cut, this.allowance.memory);
-    const outcome = race.run(this.allowance.left);
-    this.allowance.spend(race.steps);
+    const race = new Race(this.model, operations, cut, this.meter.memory);
+    const outcome = race.run(this.meter.left);
+    this.meter.spend(race.steps);
     race.release();
     return outcome === 'violation' ? true : outcome === 'ok' ? false : undefined;
   }
 
   byMonitor(operations: readonly Operation[], cut: number): MonitorVerdict | undefined {
-    if (this.allowance.take(operations.length) !== undefined) return undefined;
-    return judgeByMonitor(this.model, operations, cut, this.allowance.memory)?.found;
+    if (this.meter.take(operations.length) !== undefined) return undefined;
+    return checkByMonitor(this.model, operations, cut, this.meter.memory)?.found;
   }
 
   /**
@@ -71,31 +71,31 @@ export class Trial {
    */
   byFrontier(operations: readonly Operation[]): Operation | undefined {
     const bytes = operations.length * PROBLEM_BYTES_PER_OPERATION;
-    if (this.allowance.take(operations.length, bytes) !== undefined) return undefined;
-    const memory = new ShareOfMemory(this.allowance.memory);
+    if (this.meter.take(operations.length, bytes) !== undefined) return undefined;
+    const memory = new MemoryShare(this.meter.memory);
     const frontier = new Frontier(problemOf(this.model, operations), memory, false);
-    const outcome = frontier.run(Math.min(FRONTIER_STEPS_MAX, this.allowance.left));
-    this.allowance.spend(frontier.steps);
+    const outcome = frontier.run(Math.min(FRONTIER_STEPS_MAX, this.meter.left));
+    this.meter.spend(frontier.steps);
     memory.release();
-    this.allowance.memory.give(bytes);
+    this.meter.memory.give(bytes);
     return outcome === 'violation' ? operations.find(({ id }) => id === frontier.failing?.id) : undefined;
   }
 
   /** Charges steps for other work. Returns false if the budget is exhausted. */
   take(steps: number): boolean {
-    return this.allowance.take(steps) === undefined;
+    return this.meter.take(steps) === undefined;
   }
 
   /** Resets the step limit for the next phase. */
   allow(steps: number): void {
-    this.allowance = this.given.part({ steps });
+    this.meter = this.given.part({ steps });
   }
 
   /**
    * Returns the operations of a claim in invocation order, with the responses of the `free` ones erased. Values
    * contributed only by omitted operations are removed from the read results.
    */
-  asJudged({ part, free }: Claim, cut: number): readonly Operation[] {
+  asChecked({ part, free }: Claim, cut: number): readonly Operation[] {
     const kept = new Set([...part, ...free]);
     const leftOut = this.whole.filter((operation) => operation.call < cut && !kept.has(operation));
     const all = free.length === 0 ? part : [...part, ...free.map((one) => this.free(one))].sort(byCall);
@@ -154,24 +154,24 @@ export function fitsNowhere(trial: Trial, operations: readonly Operation[]): Ope
 export function claimOf(model: AnyModel, part: readonly Operation[], operations: readonly Operation[]): Claim {
   const kept = new Set(part);
   const others = operations.filter((operation) => !kept.has(operation));
-  const spare = spareOperations(model, part, others, true);
+  const spare = omittableOperations(model, part, others, true);
   return { part: operations.filter((one) => kept.has(one)), free: others.filter((one) => !spare.has(one)) };
 }
 
 /**
- * Shrinks a counterexample by omitting operations that cannot be the cause (see `spareOperations`) and by erasing the
+ * Shrinks a counterexample by omitting operations that cannot be the cause (see `omittableOperations`) and by erasing the
  * responses of others. Both steps are sound: if the result is not linearizable, neither is the full history.
  */
-export function smallPart(trial: Trial, claim: Claim, failing: Operation): Shrunk {
-  const withoutSpare = shrunkBySparing(trial, claim, failing);
+export function minimiseClaim(trial: Trial, claim: Claim, failing: Operation): Shrunk {
+  const withoutSpare = shrinkByOmitting(trial, claim, failing);
   // Erasing responses is slow for a long counterexample, so try its suffix first.
   const isLong = withoutSpare.part.length > LONG_PART;
-  const early = isLong ? shrunkEnd(trial, failing) : undefined;
+  const early = isLong ? shrinkSuffix(trial, failing) : undefined;
   if (early !== undefined && sizeOf(early) <= LARGE_PART) return early;
   if (isLong) trial.allow(SHRINK_STEPS_MAX);
-  const fromWhole = shrunkByTakingBack(trial, withoutSpare, failing);
+  const fromWhole = shrinkByErasingResponses(trial, withoutSpare, failing);
   if (sizeOf(fromWhole) <= LARGE_PART) return fromWhole;
-  const fromEnd = isLong ? early : shrunkEnd(trial, failing);
+  const fromEnd = isLong ? early : shrinkSuffix(trial, failing);
   return fromEnd !== undefined && sizeOf(fromEnd) < sizeOf(fromWhole) ? fromEnd : fromWhole;
 }
 
@@ -182,7 +182,7 @@ const sizeOf = ({ part, free }: Claim): number => part.length + free.length;
  * whole history fails if values repeat: every compare-and-set needs the writes of its expected value, so no operation
  * can be removed on its own.
  */
-function shrunkEnd(trial: Trial, failing: Operation): Shrunk | undefined {
+function shrinkSuffix(trial: Trial, failing: Operation): Shrunk | undefined {
   const { model } = trial;
   const cut = failing.return;
   const before = calledBefore(trial.whole, cut);
@@ -236,7 +236,7 @@ function claimAmong(model: AnyModel, chosen: readonly Operation[], operations: r
   );
 }
 
-function shrunkBySparing(trial: Trial, claim: Claim, failing: Operation): Shrunk {
+function shrinkByOmitting(trial: Trial, claim: Claim, failing: Operation): Shrunk {
   const { model } = trial;
   const cut = failing.return;
   // A read-only operation that is still pending at the cut imposes no constraint.
@@ -244,12 +244,12 @@ function shrunkBySparing(trial: Trial, claim: Claim, failing: Operation): Shrunk
   trial.allow(SHRINK_STEPS_MAX);
   return shrink(trial, { part, free: claim.free }, failing, (smaller, chosen) => {
     const stays = [...smaller.part.filter((one) => !chosen.has(one)), ...smaller.free];
-    const spare = spareOperations(model, stays, [...chosen], true);
+    const spare = omittableOperations(model, stays, [...chosen], true);
     return { part: smaller.part.filter((one) => !spare.has(one)), free: smaller.free };
   });
 }
 
-function shrunkByTakingBack(trial: Trial, withoutSpare: Shrunk, failing: Operation): Shrunk {
+function shrinkByErasingResponses(trial: Trial, withoutSpare: Shrunk, failing: Operation): Shrunk {
   const { model } = trial;
   const cut = failing.return;
   const { length } = withoutSpare.part;
@@ -270,7 +270,7 @@ function shrunkByTakingBack(trial: Trial, withoutSpare: Shrunk, failing: Operati
 
 /** Returns the indeterminate operations that the claim has to keep. */
 function needed(trial: Trial, { part, free }: Claim, cut: number): readonly Operation[] {
-  const spare = spareOperations(trial.model, part, free, true);
+  const spare = omittableOperations(trial.model, part, free, true);
   if (spare.size === 0) return free;
   const stay = free.filter((operation) => !spare.has(operation));
   // Omitting operations also removes their values from reads, and one of those values may have been the violation.

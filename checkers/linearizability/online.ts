@@ -197,7 +197,7 @@ class OnlineObject {
   private readEarlier(read: Pending, configuration: Configuration): Configuration[] {
     const found: Configuration[] = [];
     const { order } = configuration;
-    for (let place = order.length - 1; place >= 0 && mayStandAt(read, order, place); place--) {
+    for (let place = order.length - 1; place >= 0 && respectsRealTimeAt(read, order, place); place--) {
       this.readAt(read, configuration, place, found);
     }
     return found;
@@ -210,7 +210,7 @@ class OnlineObject {
     const withIt = this.ordered(base, order.toSpliced(place, 0, read), used);
     if (withIt !== undefined) found.push(withIt);
     for (const lost of this.changes) {
-      if (lost.phase !== 'lost' || isPlaced(configuration, lost) || !mayStandAt(lost, order, place)) continue;
+      if (lost.phase !== 'lost' || isPlaced(configuration, lost) || !respectsRealTimeAt(lost, order, place)) continue;
       if (loose && this.overwrites(lost)) continue;
       const next = { ...configuration, order: order.toSpliced(place, 0, lost), loose: true };
       this.readAt(read, next, place + 1, found);
@@ -277,7 +277,7 @@ function isPlaced({ order, used }: Configuration, pending: Pending): boolean {
 }
 
 /** True if real time allows the operation at `place`: no operation from there on returned before it was invoked. */
-function mayStandAt({ operation }: Pending, order: readonly Pending[], place: number): boolean {
+function respectsRealTimeAt({ operation }: Pending, order: readonly Pending[], place: number): boolean {
   return order.slice(place).every((later) => later.operation.return > operation.call);
 }
 

@@ -2,19 +2,19 @@ import type { Operation } from '../history/operation.js';
 import type { MemoryBudget } from '../budget.js';
 import type { Problem } from './problem.js';
 
-const FIRST_ROOM = 1_024;
+const INITIAL_CAPACITY = 1_024;
 
 /** Stores many orders with shared prefixes as a tree, in which each step points to its predecessor. */
 export class OrderLog {
-  private before = new Int32Array(FIRST_ROOM);
-  private moves = new Int32Array(FIRST_ROOM);
+  private before = new Int32Array(INITIAL_CAPACITY);
+  private moves = new Int32Array(INITIAL_CAPACITY);
   private count = 0;
 
   constructor(
     private readonly problem: Problem,
     private readonly memory: MemoryBudget,
   ) {
-    memory.take(8 * FIRST_ROOM);
+    memory.take(8 * INITIAL_CAPACITY);
   }
 
   /** Appends `move` after step `before` (-1 for the first step) and returns the index of the new step. */

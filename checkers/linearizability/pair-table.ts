@@ -1,6 +1,6 @@
 // Marks an empty slot. The first number of a pair is stored plus one, so that it is never 0.
 const FREE = 0;
-const FIRST_PLACES = 16;
+const INITIAL_SLOTS = 16;
 const WORDS = 3;
 
 /**
@@ -14,7 +14,7 @@ export class PairTable {
 
   /** @param expected the initial capacity, in pairs. */
   constructor(expected = 0) {
-    let places = FIRST_PLACES;
+    let places = INITIAL_SLOTS;
     while (places < 2 * expected) places *= 2;
     this.mask = places - 1;
     this.table = new Int32Array(WORDS * places);

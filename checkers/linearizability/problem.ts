@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.js';
 import { isPure, type AnyModel } from '../models/model.js';
-import { spareOperations } from '../models/spare.js';
+import { omittableOperations } from '../models/omittable.js';
 import { stepsOf, stepwise } from '../models/steps.js';
 import { ValueMap } from '../value-map.js';
 import { PairTable } from './pair-table.js';
@@ -91,7 +91,7 @@ export function problemOf(model: AnyModel, operations: readonly Operation[], cut
 /** Returns the optional operations whose effect may have been observed. The others can be dropped before the search. */
 function wanted(model: AnyModel, required: readonly Operation[], possible: readonly Operation[]): readonly Operation[] {
   if (possible.length === 0) return possible;
-  const spare = spareOperations(model, required, possible);
+  const spare = omittableOperations(model, required, possible);
   return possible.filter((operation) => !spare.has(operation));
 }
 

@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.js';
 import type { AnyModel } from '../models/model.js';
-import { ShareOfMemory, type MemoryBudget } from '../budget.js';
+import { MemoryShare, type MemoryBudget } from '../budget.js';
 import { Frontier } from './frontier.js';
 import { problemOf, PROBLEM_BYTES_PER_OPERATION, type Problem } from './problem.js';
 import { RegisterWalk, WALK_BYTES_PER_OPERATION } from './register-walk.js';
@@ -32,11 +32,11 @@ const SEARCH_BYTES_PER_OPERATION = 76;
 export class Race {
   /** Undefined if there is not enough memory to prepare the problem, in which case nothing can run. */
   private readonly problem: Problem | undefined;
-  private readonly tables: ShareOfMemory;
-  private readonly searching: Runner<Search>;
-  private readonly urging: Runner<Search>;
-  private readonly walking: Runner<Frontier>;
-  private readonly choosing: Runner<RegisterWalk>;
+  private readonly tables: MemoryShare;
+  private readonly callOrderSearch: Runner<Search>;
+  private readonly deadlineSearch: Runner<Search>;
+  private readonly frontierScan: Runner<Frontier>;
+  private readonly registerWalk: Runner<RegisterWalk>;
   private orderFound: (() => readonly Operation[]) | undefined;
   private kept: FrontierSummary | undefined;
   /** The algorithm that produced the verdict. */
@@ -49,7 +49,7 @@ export class Race {
     cut: number,
     memory: MemoryBudget,
   ) {
-    this.tables = new ShareOfMemory(memory);
+    this.tables = new MemoryShare(memory);
     const tableBytes = operations.length * PROBLEM_BYTES_PER_OPERATION;
     const problem = this.tables.fits(tableBytes) ? problemOf(model, operations, cut) : undefined;
     this.problem = problem;
@@ -61,9 +61,9 @@ export class Race {
         firstBytes,
         problem && ((share) => new Search(problem, share, undefined, undefined, byDeadline)),
       );
-    this.searching = search(false);
-    this.urging = search(true);
-    this.walking = new Runner(
+    this.callOrderSearch = search(false);
+    this.deadlineSearch = search(true);
+    this.frontierScan = new Runner(
       memory,
       0,
       problem && ((share) => new Frontier(problem, share)),
@@ -71,27 +71,31 @@ export class Race {
     );
     const choose = problem && RegisterWalk.fits(problem) ? problem : undefined;
     const walkBytes = operations.length * WALK_BYTES_PER_OPERATION;
-    this.choosing = new Runner(memory, walkBytes, choose && ((share) => new RegisterWalk(choose, share)));
+    this.registerWalk = new Runner(memory, walkBytes, choose && ((share) => new RegisterWalk(choose, share)));
   }
 
   get steps(): number {
-    return this.searching.steps + this.urging.steps + this.walking.steps + this.choosing.steps;
+    return this.callOrderSearch.steps + this.deadlineSearch.steps + this.frontierScan.steps + this.registerWalk.steps;
   }
 
   /** The furthest history position such that all operations that returned before it are known to be linearizable. */
   get furthest(): number {
-    return Math.max(...[this.searching, this.urging, this.walking, this.choosing].map(({ reached }) => reached));
+    return Math.max(
+      ...[this.callOrderSearch, this.deadlineSearch, this.frontierScan, this.registerWalk].map(
+        ({ reached }) => reached,
+      ),
+    );
   }
 
   /** True if the search has hardly backtracked so far, and is therefore likely to finish soon. */
-  get goesWell(): boolean {
-    const search = this.searching.part;
+  get isProgressing(): boolean {
+    const search = this.callOrderSearch.part;
     return search !== undefined && search.steps <= STRAIGHT_STEPS_PER_OPERATION * search.ordered;
   }
 
   /** A summary of the frontier at its current position, or at the point where it ran out of memory. */
   get standing(): FrontierSummary | undefined {
-    const frontier = this.walking.part;
+    const frontier = this.frontierScan.part;
     if (frontier === undefined || this.problem === undefined) return this.kept;
     return summaryOfFrontier(this.problem.model, frontier);
   }
@@ -100,7 +104,7 @@ export class Race {
    * The first operation that cannot be linearized. Only known if the frontier found the violation without look-ahead.
    */
   get failing(): Operation | undefined {
-    const frontier = this.walking.part;
+    const frontier = this.frontierScan.part;
     if (frontier?.exact !== true) return undefined;
     return this.operations.find(({ id }) => id === frontier.failing?.id);
   }
@@ -112,7 +116,7 @@ export class Race {
       const runner = this.next();
       if (runner === undefined) return 'memory';
       const outcome = runner.run(Math.min(TURN_STEPS, until - this.steps));
-      this.winner = runner === this.walking ? 'frontier' : 'search';
+      this.winner = runner === this.frontierScan ? 'frontier' : 'search';
       if (outcome === 'ok') this.orderFound = () => runner.part?.order().operations ?? [];
       if (outcome === 'ok' || outcome === 'violation') return outcome;
     }
@@ -125,23 +129,26 @@ export class Race {
   }
 
   release(): void {
-    this.searching.drop();
-    this.urging.drop();
-    this.walking.drop();
-    this.choosing.drop();
+    this.callOrderSearch.drop();
+    this.deadlineSearch.drop();
+    this.frontierScan.drop();
+    this.registerWalk.drop();
     this.tables.release();
   }
 
   private next(): Runner<Search> | Runner<Frontier> | Runner<RegisterWalk> | undefined {
     const n = this.problem?.operations.length ?? 0;
     const ahead = AHEAD_STEPS + AHEAD_STEPS_PER_OPERATION * n;
-    if (!this.searching.gaveUp && this.searching.steps < ahead) return this.searching;
-    this.searching.drop();
-    const others = this.urging.steps + this.walking.steps;
-    const isLate = others >= OTHERS_STEPS_PER_OPERATION * n && this.choosing.steps <= others;
-    if (!this.choosing.gaveUp && (isLate || (this.urging.gaveUp && this.walking.gaveUp))) return this.choosing;
-    if (this.urging.gaveUp) return this.walking.gaveUp ? undefined : this.walking;
-    return this.walking.gaveUp || this.urging.steps <= this.walking.steps ? this.urging : this.walking;
+    if (!this.callOrderSearch.gaveUp && this.callOrderSearch.steps < ahead) return this.callOrderSearch;
+    this.callOrderSearch.drop();
+    const others = this.deadlineSearch.steps + this.frontierScan.steps;
+    const isLate = others >= OTHERS_STEPS_PER_OPERATION * n && this.registerWalk.steps <= others;
+    if (!this.registerWalk.gaveUp && (isLate || (this.deadlineSearch.gaveUp && this.frontierScan.gaveUp)))
+      return this.registerWalk;
+    if (this.deadlineSearch.gaveUp) return this.frontierScan.gaveUp ? undefined : this.frontierScan;
+    return this.frontierScan.gaveUp || this.deadlineSearch.steps <= this.frontierScan.steps
+      ? this.deadlineSearch
+      : this.frontierScan;
   }
 }
 
@@ -160,17 +167,17 @@ class Runner<P extends Part> {
   gaveUp = false;
   steps = 0;
   reached = 0;
-  private readonly share: ShareOfMemory;
+  private readonly share: MemoryShare;
 
   constructor(
     memory: MemoryBudget,
     /** The memory that the algorithm needs in order to start. */
     private readonly firstBytes: number,
-    private readonly make: ((share: ShareOfMemory) => P) | undefined,
+    private readonly make: ((share: MemoryShare) => P) | undefined,
     /** Called before the algorithm is discarded for lack of memory. */
     private readonly beforeDrop: (part: P) => unknown = () => undefined,
   ) {
-    this.share = new ShareOfMemory(memory);
+    this.share = new MemoryShare(memory);
   }
 
   run(stepsMax: number): Outcome {

@@ -17,7 +17,7 @@ interface Change {
 }
 
 /** One candidate configuration of the register at the current history position. */
-interface Standing {
+interface Candidate {
   readonly value: number;
   /** The history position at which `value` was written. */
   readonly since: number;
@@ -51,7 +51,7 @@ export class RegisterWalk {
   private returned = 0;
   /** The pending operations, sorted by return position. */
   private readonly open: number[] = [];
-  private standings: Standing[];
+  private standings: Candidate[];
   /** True if a candidate was ever dropped because the beam was full. */
   private dropped = false;
 
@@ -110,7 +110,7 @@ export class RegisterWalk {
     const returning = this.byReturn[this.returned++] as number;
     const at = this.problem.return[returning] as number;
     while (this.called < this.value.length && this.callOf(this.called) < at) this.call(this.called++);
-    const next: Standing[] = [];
+    const next: Candidate[] = [];
     for (const standing of this.standings) {
       if (this.isLeft(standing, returning)) this.serve(standing, returning, next);
       else next.push(standing);
@@ -135,7 +135,7 @@ export class RegisterWalk {
    * the read's value) either happened just before the last change and was overwritten at once, or it happens now. Other
    * values can wait until their own write or a read of them returns.
    */
-  private serve(standing: Standing, returning: number, next: Standing[]): void {
+  private serve(standing: Candidate, returning: number, next: Candidate[]): void {
     const { pure, return: returns } = this.problem;
     const at = returns[returning] as number;
     const writeBefore = (place: number): number =>
@@ -154,13 +154,13 @@ export class RegisterWalk {
     return this.problem.pure[i] === 1 && this.value[i] === value;
   }
 
-  private isLeft({ left }: Standing, i: number): boolean {
+  private isLeft({ left }: Candidate, i: number): boolean {
     const slot = this.problem.slot[i] as number;
     return ((left[slot >>> 5] as number) & (1 << (slot & 31))) !== 0;
   }
 
   /** Returns the unused write of `value`, invoked before position `before`, that returns first. */
-  private firstWrite(standing: Standing, value: number, before: number): number {
+  private firstWrite(standing: Candidate, value: number, before: number): number {
     const { pure } = this.problem;
     for (const i of this.open) {
       if (pure[i] === 0 && this.value[i] === value && this.callOf(i) < before && this.isLeft(standing, i)) return i;
@@ -168,13 +168,13 @@ export class RegisterWalk {
     return NONE;
   }
 
-  private changed(standing: Standing, write: number, at: number): Standing {
+  private changed(standing: Candidate, write: number, at: number): Candidate {
     const changes = { write, at, before: standing.changes };
     return { value: this.value[write] as number, since: at, left: this.without(standing, write, at), changes };
   }
 
   /** Places the write just before the last change, so the current value stays the same. */
-  private passing(standing: Standing, write: number): Standing {
+  private passing(standing: Candidate, write: number): Candidate {
     const { value, since } = standing;
     const changes = { write, at: since, before: standing.changes };
     return { value, since, left: this.without(standing, write, since), changes };
@@ -184,7 +184,7 @@ export class RegisterWalk {
    * Returns the `left` bits after placing a write just before `at`. This clears the write and the reads of its value
    * that were pending there.
    */
-  private without(standing: Standing, write: number, at: number): Int32Array {
+  private without(standing: Candidate, write: number, at: number): Int32Array {
     const value = this.value[write] as number;
     const left = standing.left.slice();
     for (const i of this.open) {
@@ -195,16 +195,16 @@ export class RegisterWalk {
   }
 
   /** Keeps the most promising candidates that are not dominated by another one. */
-  private best(found: readonly Standing[]): Standing[] {
+  private best(found: readonly Candidate[]): Candidate[] {
     const { pure, slot, slots } = this.problem;
     const reads = new Int32Array(Math.ceil(slots / 32));
     for (const i of this.open) if (pure[i] === 1) flip(reads, slot[i] as number);
     this.steps += found.length * (1 + (this.open.length >>> 3));
-    const ranked = found.map((standing) => ({ standing, wanting: this.wanting(standing) }));
-    ranked.sort((a, b) => a.wanting - b.wanting);
-    const kept: Standing[] = [];
+    const ranked = found.map((standing) => ({ standing, score: this.score(standing) }));
+    ranked.sort((a, b) => a.score - b.score);
+    const kept: Candidate[] = [];
     for (const { standing } of ranked) {
-      if (kept.some((one) => canAll(one, standing, reads))) continue;
+      if (kept.some((one) => dominates(one, standing, reads))) continue;
       if (kept.length === this.width) {
         this.dropped = true;
         break;
@@ -215,13 +215,13 @@ export class RegisterWalk {
   }
 
   /** Scores a candidate by its outstanding obligations minus its unused writes. Lower is better. */
-  private wanting(standing: Standing): number {
-    let wanting = 0;
+  private score(standing: Candidate): number {
+    let score = 0;
     for (const i of this.open) {
-      if (this.callOf(i) > standing.since) wanting++;
-      if (this.isLeft(standing, i)) wanting += this.problem.pure[i] === 1 ? 1 : -1;
+      if (this.callOf(i) > standing.since) score++;
+      if (this.isLeft(standing, i)) score += this.problem.pure[i] === 1 ? 1 : -1;
     }
-    return wanting;
+    return score;
   }
 
   /** Returns a linearization, once `run` has returned `ok`. */
@@ -260,7 +260,7 @@ export class RegisterWalk {
  * True if `one` dominates `other`: it has the same value, written no earlier, no additional unsatisfied reads, and all
  * of the other's unused writes.
  */
-function canAll(one: Standing, other: Standing, reads: Int32Array): boolean {
+function dominates(one: Candidate, other: Candidate, reads: Int32Array): boolean {
   if (one.value !== other.value || one.since < other.since) return false;
   return reads.every((mask, w) => {
     const [own, theirs] = [one.left[w] as number, other.left[w] as number];

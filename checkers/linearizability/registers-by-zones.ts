@@ -30,7 +30,7 @@ export const ZONES_BYTES_PER_EVENT = 128;
  */
 export class RegistersByZones implements EndVisitor {
   private qualifies = true;
-  private readonly at = new AtOperation();
+  private readonly at = new ReusableOperation();
   private f: string | undefined;
   private rule: OperationRule<unknown> | undefined;
   // Indexed by operation: its id, the cluster of its value, and the next read in that cluster.
@@ -114,7 +114,7 @@ export class RegistersByZones implements EndVisitor {
       const call = calls[i] as number;
       this.ended(i, call, this.history[call] as HistoryEvent, UNENDED, undefined);
     }
-    if (!this.qualifies || !this.areFounded(calls)) return undefined;
+    if (!this.qualifies || !this.areReadsExplained(calls)) return undefined;
     this.listReads(size);
     return this.inOrder();
   }
@@ -151,7 +151,7 @@ export class RegistersByZones implements EndVisitor {
   }
 
   /** True if every value that was read was also written, and no read of it returned before its write was invoked. */
-  private areFounded(calls: Int32Array): boolean {
+  private areReadsExplained(calls: Int32Array): boolean {
     for (const initial of this.initials) this.firstReturn[initial] = NONE;
     for (let cluster = 1; cluster < this.clusters; cluster++) {
       if (!this.hasZone(cluster)) continue;
@@ -233,7 +233,7 @@ export class RegistersByZones implements EndVisitor {
  * A reusable `Operation` that avoids one allocation per operation. This is safe because model rules do not retain their
  * argument.
  */
-class AtOperation implements Operation {
+class ReusableOperation implements Operation {
   id = 0;
   process: ProcessId = 0;
   f = '';

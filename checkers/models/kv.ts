@@ -76,7 +76,7 @@ function alongReads(
   const reads = required.flatMap(({ f, output }) => (readNames.has(f) && typeof output === 'string' ? output : []));
   for (const text of reads.sort((a, b) => b.length - a.length)) {
     if (beginnings.has(text)) continue;
-    const stopped = pieces.takeApart(text, (number, end) => {
+    const stopped = pieces.split(text, (number, end) => {
       const beginning = text.slice(0, end);
       if (!beginnings.has(beginning)) unread[number]!--;
       beginnings.add(beginning);

@@ -202,7 +202,7 @@ export interface Monitor {
 
 /**
  * Either a linearization of the operations, or a `part` of them that is non-linearizable on its own. The part must
- * remain a violation when the other operations are omitted as in `spareOperations`, and their values are removed from
+ * remain a violation when the other operations are omitted as in `omittableOperations`, and their values are removed from
  * reads (`project`).
  */
 export type MonitorVerdict =

@@ -10,8 +10,8 @@ function name(operation: Operation): string {
 }
 
 // The errors with which splitbrain, Maelstrom and Jepsen's etcd tests report a compare-and-set mismatch.
-const metAnother = failedWith(['mismatch', 'precondition-failed', 'did-not-succeed', 'not-found'], 22);
-const metNothing = failedWith(['key-does-not-exist'], 20);
+const isMismatch = failedWith(['mismatch', 'precondition-failed', 'did-not-succeed', 'not-found'], 22);
+const isMissingKey = failedWith(['key-does-not-exist'], 20);
 
 /** Aliases of `read`. */
 export const READ_SYNONYMS: readonly string[] = ['get', 'r'];
@@ -27,7 +27,7 @@ export const writeNames: ReadonlySet<string> = new Set(['write', ...WRITE_SYNONY
  */
 export function readRule(absent: Value, { nil }: ModelOptions): OperationRule<Value> {
   const seen = (operation: Operation): Value | undefined =>
-    operation.output === null || metNothing(operation) ? absent : operation.output;
+    operation.output === null || isMissingKey(operation) ? absent : operation.output;
   const isSilent = ({ output }: Operation): boolean => output === null && nil === 'unknown';
   return {
     also: READ_SYNONYMS,
@@ -38,10 +38,10 @@ export function readRule(absent: Value, { nil }: ModelOptions): OperationRule<Va
     },
     reads: seen,
     accesses: (operation) => [{ sees: isSilent(operation) ? undefined : seen(operation) }],
-    observed: metNothing,
+    observed: isMissingKey,
     silent: isSilent,
     describe(operation) {
-      const value = metNothing(operation) ? 'nothing' : operation.output;
+      const value = isMissingKey(operation) ? 'nothing' : operation.output;
       return `read${name(operation)}${value === undefined ? '' : ` → ${showExactly(value)}`}`;
     },
   };
@@ -63,7 +63,7 @@ export function writeRule(absent: Value): OperationRule<Value> {
  */
 function refused(operation: Operation): boolean {
   if (operation.outcome === 'ok') return operation.output === false;
-  return metAnother(operation) || metNothing(operation);
+  return isMismatch(operation) || isMissingKey(operation);
 }
 
 export function casRule(absent: Value): OperationRule<Value> {
@@ -75,17 +75,17 @@ export function casRule(absent: Value): OperationRule<Value> {
     also: ['compare-and-set', 'compare-and-swap'],
     step(state, operation) {
       const [from, to] = pair(operation) as readonly [Value, Value];
-      if (metNothing(operation)) return sameValue(state, absent) ? [state] : [];
+      if (isMissingKey(operation)) return sameValue(state, absent) ? [state] : [];
       if (refused(operation)) return sameValue(state, from) ? [] : [state];
       return sameValue(state, from) ? [to] : [];
     },
     pure: refused,
     observed: refused,
-    reads: (operation) => (metNothing(operation) ? absent : refused(operation) ? undefined : pair(operation)[0]),
+    reads: (operation) => (isMissingKey(operation) ? absent : refused(operation) ? undefined : pair(operation)[0]),
     writes: (operation) => (refused(operation) ? undefined : pair(operation)[1]),
     accesses(operation) {
       const [expects, writes] = pair(operation);
-      if (metNothing(operation)) return [{ expects, sees: absent }];
+      if (isMissingKey(operation)) return [{ expects, sees: absent }];
       // A compare-and-set that failed for another reason usually also found a different value, and it wrote nothing.
       if (refused(operation) || operation.outcome === 'failed') return [{ expects }];
       return [{ expects, writes, ...(operation.outcome === 'ok' && { sees: expects }) }];

@@ -9,7 +9,7 @@ import { log } from './log.js';
 import type { AnyModel } from './model.js';
 import { casRegister, register } from './register.js';
 import { set } from './set.js';
-import { exchanger, writeSnapshot } from './spanning.js';
+import { exchanger, writeSnapshot } from './interval-sequential.js';
 import { multiRegister, transactionalRegister } from './several-registers.js';
 import { uniqueIds } from './unique-ids.js';
 

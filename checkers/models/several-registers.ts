@@ -31,14 +31,14 @@ function heldFrom(initial: InitialValues): At {
 }
 
 /** Returns a function that gives the value a read observed, or undefined for a null result with `nil: 'unknown'`. */
-function toldWith({ nil }: ModelOptions): (seen: Value) => Value | undefined {
+function observedWith({ nil }: ModelOptions): (seen: Value) => Value | undefined {
   return (seen) => (seen === null && nil === 'unknown' ? undefined : seen);
 }
 
 function multiRegisterGiven(known: ModelOptions): Model<Registers> {
   const initial = initially(known, null);
   const at = heldFrom(initial);
-  const told = toldWith(known);
+  const observed = observedWith(known);
   return defineModel<Registers>({
     name: 'multi-register',
     summary: 'several registers written and read atomically: write {x: 1, y: 2}, read [x, y]',
@@ -57,19 +57,20 @@ function multiRegisterGiven(known: ModelOptions): Model<Registers> {
         also: READ_SYNONYMS,
         pure: true,
         blind: ({ input, output }) =>
-          isRecord(output) && (input as readonly string[]).every((name) => told(output[name] ?? null) === undefined),
+          isRecord(output) &&
+          (input as readonly string[]).every((name) => observed(output[name] ?? null) === undefined),
         step(state, { key, input, output }) {
           if (output === undefined) return [state];
           if (!isRecord(output)) return [];
           const fits = (input as readonly Value[]).every((name) => {
-            const seen = told(output[String(name)] ?? null);
+            const seen = observed(output[String(name)] ?? null);
             return seen === undefined || sameValue(seen, at(state, key, name));
           });
           return fits ? [state] : [];
         },
         accesses({ input, output }) {
           if (!isRecord(output)) return [];
-          return (input as readonly string[]).map((name) => ({ name, sees: told(output[name] ?? null) }));
+          return (input as readonly string[]).map((name) => ({ name, sees: observed(output[name] ?? null) }));
         },
         badInput: (input) =>
           Array.isArray(input) && input.every((name) => typeof name === 'string') ? undefined : 'a list of names',
@@ -94,7 +95,7 @@ const isWrite = (f: Value | undefined): boolean => f === 'write' || WRITE_SYNONY
 
 function transactionRule(known: ModelOptions): OperationRule<Registers> {
   const at = heldFrom(initially(known, null));
-  const told = toldWith(known);
+  const observed = observedWith(known);
   const stepsOf = ({ input, output }: Operation): readonly Micro[] => (output ?? input) as unknown as readonly Micro[];
   return {
     also: ['transaction'],
@@ -103,17 +104,18 @@ function transactionRule(known: ModelOptions): OperationRule<Registers> {
       let now = state;
       for (const [f, name, value] of stepsOf(operation)) {
         if (isWrite(f)) now = written(now, [[name, value]]);
-        else if (output !== undefined && told(value) !== undefined && !sameValue(value, at(now, key, name))) return [];
+        else if (output !== undefined && observed(value) !== undefined && !sameValue(value, at(now, key, name)))
+          return [];
       }
       return [now];
     },
     accesses: (operation) =>
       stepsOf(operation).map(([f, name, value]) => {
         if (isWrite(f)) return { name, writes: value };
-        return { name, sees: operation.output === undefined ? undefined : told(value) };
+        return { name, sees: operation.output === undefined ? undefined : observed(value) };
       }),
     pure: ({ input }) => (input as unknown as readonly Micro[]).every(([f]) => isRead(f)),
-    blind: (operation) => stepsOf(operation).every(([f, , value]) => isWrite(f) || told(value) === undefined),
+    blind: (operation) => stepsOf(operation).every(([f, , value]) => isWrite(f) || observed(value) === undefined),
     badInput: (input) =>
       Array.isArray(input) && input.every(isMicro) ? undefined : 'a list of ["r", name, null] and ["w", name, value]',
   };

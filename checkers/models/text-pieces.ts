@@ -35,7 +35,7 @@ export class TextPieces {
    * Splits a string, calling `each` with the number and end offset of every piece. Returns the reason if it cannot
    * finish.
    */
-  takeApart(text: string, each: (number: number, end: number) => void): Stopped | undefined {
+  split(text: string, each: (number: number, end: number) => void): Stopped | undefined {
     for (let place = 0; place < text.length;) {
       let [found, end] = [-1, place];
       for (const length of this.lengths) {

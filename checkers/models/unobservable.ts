@@ -41,7 +41,7 @@ export function barriersOf(model: AnyModel, part: readonly Operation[], candidat
  * linearizable without them, provided that all remaining operations outside `part` are treated as indeterminate.
  *
  * These are the updates that returned before a barrier was invoked. In an object with several registers, they also
- * include writes of values that `part` never reads. (For a single register, `spareOperations` applies that rule.)
+ * include writes of values that `part` never reads. (For a single register, `omittableOperations` applies that rule.)
  *
  * @param kept `part` and the other operations of the counterexample. Only these can be barriers, so that the report
  *   shows the barrier.

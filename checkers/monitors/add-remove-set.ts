@@ -51,12 +51,12 @@ export function addRemoveSetMonitor(role: (operation: Operation) => MemberRole |
         else if (updates[what] !== undefined) return undefined;
         else updates[what] = operation;
       }
-      return judged({ add: updates.add, remove: updates.remove, there, absent, returned });
+      return checkMember({ add: updates.add, remove: updates.remove, there, absent, returned });
     },
   };
 }
 
-function judged(member: Member): MonitorVerdict {
+function checkMember(member: Member): MonitorVerdict {
   const { add, remove, there, absent, returned } = member;
   for (const stay of stays(member)) {
     if (stay !== undefined) return { verdict: 'ok', order: inOrder(member, stay) };
@@ -85,19 +85,23 @@ function stays(member: Member): (Stay | undefined)[] {
     !mustAdd && there.length === 0
       ? { from: Infinity, to: Infinity, idle: mustRemove ? remove : undefined }
       : undefined,
-    add !== undefined && !mustRemove ? forEver(member, add, undefined) : undefined,
-    add !== undefined && remove !== undefined ? forAWhile(member, add, remove) : undefined,
-    add !== undefined && remove !== undefined ? forEver(member, add, remove) : undefined,
+    add !== undefined && !mustRemove ? neverRemoved(member, add, undefined) : undefined,
+    add !== undefined && remove !== undefined ? addedThenRemoved(member, add, remove) : undefined,
+    add !== undefined && remove !== undefined ? neverRemoved(member, add, remove) : undefined,
   ];
 }
 
-function forEver({ there, absent, returned }: Member, add: Operation, idle: Operation | undefined): Stay | undefined {
+function neverRemoved(
+  { there, absent, returned }: Member,
+  add: Operation,
+  idle: Operation | undefined,
+): Stay | undefined {
   const from = Math.max(add.call, idle?.call ?? -1, ...callsOf(greatest(absent, (one) => one.call)));
   const by = Math.min(returned(add), ...returnsOf(least(there, returned)));
   return from < by ? { from: from + 0.5, to: Infinity, idle } : undefined;
 }
 
-function forAWhile(member: Member, add: Operation, remove: Operation): Stay | undefined {
+function addedThenRemoved(member: Member, add: Operation, remove: Operation): Stay | undefined {
   const { absent, returned } = member;
   const { latest, earliest } = bounds(member, add, remove);
   if (add.call > latest || returned(remove) < earliest) return undefined;

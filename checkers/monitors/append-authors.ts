@@ -21,7 +21,7 @@ const WAYS_MAX = 64;
  *
  * @returns undefined if there are too many ways.
  */
-export function waysToAppend(
+export function matchAppends(
   epochs: readonly Epoch[],
   updates: readonly Updates[],
   returned: (operation: Operation) => number,

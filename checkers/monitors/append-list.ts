@@ -74,7 +74,7 @@ function ranked(
   const operations: Operation[] = [];
   const ranks: number[] = [];
   for (const { items, operation } of reads) {
-    if (longest !== undefined && !isBeginning(items, longest.items)) {
+    if (longest !== undefined && !isPrefix(items, longest.items)) {
       return violation(operation, longest.operation, ...appendsThatDiffer(items, longest.items, appends));
     }
     operations.push(operation);
@@ -100,6 +100,6 @@ function appendsThatDiffer(items: Items, longest: Items, appends: readonly Appen
   return appends.filter(({ value }) => either.some((item) => sameValue(item, value))).map(({ operation }) => operation);
 }
 
-function isBeginning(items: Items, of: Items): boolean {
+function isPrefix(items: Items, of: Items): boolean {
   return items.every((item, i) => sameValue(item, of[i]));
 }

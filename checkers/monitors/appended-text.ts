@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.js';
 import { isPure, type AnyModel, type Monitor, type MonitorVerdict } from '../models/model.js';
 import { TextPieces } from '../models/text-pieces.js';
-import { waysToAppend, type Authors } from './append-authors.js';
+import { matchAppends, type Authors } from './append-authors.js';
 import { inOrderOfRanks } from './ranks.js';
 import { inOrderOfZones, newCluster, widen, type Cluster } from './register.js';
 import { epochsOf, violation, type Read, type Updates } from './text-epochs.js';
@@ -61,7 +61,7 @@ function provedWith(
   const wasRead = new Uint8Array(pieces.size);
   for (const [what, operation] of roles) {
     if (!('read' in what)) times[numberOf(what) as number]!++;
-    else if (shown.has(operation)) pieces.takeApart(what.read, (number) => (wasRead[number] = 1));
+    else if (shown.has(operation)) pieces.split(what.read, (number) => (wasRead[number] = 1));
   }
   const isTwin = (what: TextRole): boolean => !('read' in what) && (times[numberOf(what) as number] as number) > 1;
   const more: readonly ((what: TextRole) => boolean)[] = [
@@ -92,7 +92,7 @@ function judge(roles: readonly Role[], pieces: TextPieces, cut: number): Monitor
   const returned = ({ return: at }: Operation): number => (at <= cut ? at : Infinity);
   const epochs = epochsOf(reads, pieces, updates, returned);
   if (epochs === undefined || 'verdict' in epochs) return epochs;
-  const ways = waysToAppend(epochs, updates, returned);
+  const ways = matchAppends(epochs, updates, returned);
   if (ways === undefined || 'verdict' in ways) return ways;
   let first: MonitorVerdict | undefined;
   for (const authors of ways) {

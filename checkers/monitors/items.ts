@@ -108,7 +108,7 @@ function itemOf({ value, put, take, may }: Entry, putReturned: number): Item {
 }
 
 /** A value without a known take that must have been taken anyway, because later operations show that it was gone. */
-export interface MustGo {
+export interface MustBeTaken {
   readonly item: Item;
   readonly because: readonly Operation[];
   /** The latest position at which the value can have been taken. */
@@ -129,12 +129,12 @@ export interface MustGo {
  */
 export function withPendingTakes(
   found: Items,
-  mustGo: (items: Items) => readonly MustGo[],
+  mustBeTaken: (items: Items) => readonly MustBeTaken[],
   judge: (items: Items) => MonitorVerdict,
 ): MonitorVerdict | undefined {
   const { items, foundNothing, pending } = found;
   if (pending.length === 0 && items.every(({ may }) => may === undefined)) return judge(found);
-  const stuck = [...mustGo(found)].sort((a, b) => a.by - b.by);
+  const stuck = [...mustBeTaken(found)].sort((a, b) => a.by - b.by);
   const others = stuck.filter(({ item }) => item.may === undefined);
   if (others.length > pending.length) {
     const some = others.slice(0, pending.length + 1);

@@ -48,7 +48,7 @@ export function mutexMonitor(role: (operation: Operation) => LockRole): Monitor 
       const returned = ({ return: at }: Operation): number => (at <= cut ? at : Infinity);
       const pairing = new Pairing(role, returned);
       for (const operation of operations) if (!pairing.add(operation)) return undefined;
-      if (pairing.lonely !== undefined) return violation(pairing.lonely);
+      if (pairing.unmatchedRelease !== undefined) return violation(pairing.unmatchedRelease);
       const zones = zonesOf(pairing.holds, returned);
       const clash = overlapping(zones);
       if (clash !== undefined)
@@ -86,7 +86,7 @@ class Pairing {
   /** True if some operation has no holder name, so that the matching is a guess. */
   unsure = false;
   /** A release by a client that did not hold the lock, together with that client's earlier operations. */
-  lonely: readonly Operation[] | undefined;
+  unmatchedRelease: readonly Operation[] | undefined;
   private readonly names = new ValueMap<Name>();
   private readonly processes = new Map<ProcessId, Name>();
 
@@ -113,7 +113,7 @@ class Pairing {
     } else if (own.hold?.release === undefined && own.hold !== undefined) own.hold.release = operation;
     else if (this.returned(operation) !== Infinity) {
       if (what.release === null) return false;
-      this.lonely ??= own.operations.slice();
+      this.unmatchedRelease ??= own.operations.slice();
     }
     return true;
   }

@@ -8,7 +8,7 @@ import {
   withPendingTakes,
   type Item,
   type Items,
-  type MustGo,
+  type MustBeTaken,
   type RoleOf,
 } from './items.js';
 import { sortedBy } from './sorted-by.js';
@@ -33,7 +33,7 @@ export function priorityQueueMonitor(role: RoleOf, isLess: (a: Value, b: Value) 
       );
       const isStrict = sorted.every((item, i) => i === 0 || isLess((sorted[i - 1] as Item).value, item.value));
       if (!isStrict) return undefined;
-      return withPendingTakes({ ...found, items: sorted }, mustGo, (items) => new Line(items).judge());
+      return withPendingTakes({ ...found, items: sorted }, mustBeTaken, (items) => new Timeline(items).judge());
     },
   };
 }
@@ -42,8 +42,8 @@ export function priorityQueueMonitor(role: RoleOf, isLess: (a: Value, b: Value) 
  * Finds values without a take that must have been removed, because a larger value was taken or the queue was found
  * empty after they were put.
  */
-function mustGo({ items, foundNothing }: Items): MustGo[] {
-  const stuck: MustGo[] = [];
+function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
+  const stuck: MustBeTaken[] = [];
   let latest: { readonly from: number; readonly operations: readonly Operation[]; readonly by: number } | undefined;
   for (const operation of foundNothing) {
     if (operation.call > (latest?.from ?? -1))
@@ -64,7 +64,7 @@ function mustGo({ items, foundNothing }: Items): MustGo[] {
  * The candidate points at which values are taken. A point is free until a smaller value occupies the queue there and
  * becomes its owner.
  */
-class Line {
+class Timeline {
   private readonly moments: Float64Array;
   /** Union-find pointers from each point to the next free one. A free point refers to itself. */
   private readonly next: Int32Array;

@@ -7,7 +7,7 @@ import {
   withPendingTakes,
   type Item,
   type Items,
-  type MustGo,
+  type MustBeTaken,
   type RoleOf,
 } from './items.js';
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
@@ -24,7 +24,7 @@ export function queueMonitor(role: RoleOf): Monitor {
     judge(_model, operations, cut) {
       const items = itemsOf(operations, role, cut);
       if (items === undefined || 'verdict' in items) return items;
-      return withPendingTakes(items, mustGo, ordered);
+      return withPendingTakes(items, mustBeTaken, ordered);
     },
   };
 }
@@ -45,7 +45,7 @@ function ordered(items: Items): MonitorVerdict {
  * Finds values without a take that were definitely put before another value that was taken, or before the queue was
  * found empty.
  */
-function mustGo({ items, foundNothing }: Items): MustGo[] {
+function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
   const certain = items.filter((item) => item.take !== undefined && item.takeTo !== Infinity);
   const later = [
     ...certain.map((item) => ({ from: item.putFrom, because: operationsOfItem(item), by: item.takeTo })),
@@ -61,7 +61,7 @@ function mustGo({ items, foundNothing }: Items): MustGo[] {
     if (next.by < (byFrom[i] as typeof next).by) byFrom[i] = { ...next, from: (byFrom[i] as typeof next).from };
   }
   const left = items.filter((item) => item.take === undefined);
-  const stuck: MustGo[] = [];
+  const stuck: MustBeTaken[] = [];
   let at = 0;
   for (const i of sortedBy(left.length, (k) => (left[k] as Item).putTo)) {
     const item = left[i] as Item;

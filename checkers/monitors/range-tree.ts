@@ -105,7 +105,7 @@ export class CoverTree {
   }
 
   /** Returns the first uncovered position in [from, to], or -1 if there is none. */
-  firstBare(from: number, to: number): number {
+  firstUncovered(from: number, to: number): number {
     const { leaves, whole, least } = this;
     if (from > to) return -1;
     let node = leaves + from;

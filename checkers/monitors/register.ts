@@ -34,7 +34,7 @@ export const registerMonitor: Monitor = {
     const clusters = clustersOf(model, operations, cut);
     if (clusters === undefined) return undefined;
     const kept = clusters.filter((cluster) => cluster.first !== undefined);
-    return unfounded(clusters[0] as Cluster, kept) ?? inOrderOfZones(kept);
+    return unexplainedValue(clusters[0] as Cluster, kept) ?? inOrderOfZones(kept);
   },
 };
 
@@ -84,7 +84,7 @@ export function widen(cluster: Cluster, operation: Operation, returned: number):
 }
 
 /** Finds a value that was read but never written, or read before its write was invoked. */
-function unfounded(initial: Cluster, clusters: readonly Cluster[]): MonitorVerdict | undefined {
+function unexplainedValue(initial: Cluster, clusters: readonly Cluster[]): MonitorVerdict | undefined {
   for (const cluster of clusters) {
     if (cluster === initial) continue;
     if (cluster.write === undefined) return { verdict: 'violation', part: [cluster.reads[0] as Operation] };

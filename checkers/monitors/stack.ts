@@ -9,7 +9,7 @@ import {
   withPendingTakes,
   type Item,
   type Items,
-  type MustGo,
+  type MustBeTaken,
   type RoleOf,
 } from './items.js';
 import { CoverTree, MaximumTree } from './range-tree.js';
@@ -32,7 +32,7 @@ export function stackMonitor(role: RoleOf): Monitor {
     judge(_model, operations, cut) {
       const items = itemsOf(operations, role, cut);
       if (items === undefined || 'verdict' in items) return items;
-      return withPendingTakes(items, mustGo, ordered);
+      return withPendingTakes(items, mustBeTaken, ordered);
     },
   };
 }
@@ -54,7 +54,7 @@ function ordered(items: Items): MonitorVerdict {
  * Finds values without a take that must have been removed, because a value below them was taken or the stack was found
  * empty after they were put.
  */
-function mustGo({ items, foundNothing }: Items): MustGo[] {
+function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
   const nothing = foundNothing.reduce<Operation | undefined>(
     (a, b) => (a !== undefined && a.call > b.call ? a : b),
     undefined,
@@ -62,7 +62,7 @@ function mustGo({ items, foundNothing }: Items): MustGo[] {
   const below = items.filter((item) => item.take !== undefined && item.takeTo !== Infinity);
   const left = items.filter((item) => item.take === undefined);
   const byPutTo = sortedBy(below.length, (i) => (below[i] as Item).putTo);
-  const stuck: MustGo[] = [];
+  const stuck: MustBeTaken[] = [];
   let latest: Item | undefined;
   let at = 0;
   for (const i of sortedBy(left.length, (k) => (left[k] as Item).putFrom)) {
@@ -143,8 +143,8 @@ class Nesting {
   /** Splits a range into parts between which the stack may be empty. */
   private partsOf(from: number, to: number): (readonly [number, number])[] {
     const parts: (readonly [number, number])[] = [];
-    for (let begin = this.cover.firstBare(from, to); begin !== -1;) {
-      const next = this.cover.firstBare(begin + 1, to);
+    for (let begin = this.cover.firstUncovered(from, to); begin !== -1;) {
+      const next = this.cover.firstUncovered(begin + 1, to);
       parts.push([begin, next === -1 ? to : next - 1]);
       begin = next;
     }

@@ -65,7 +65,7 @@ function epochOf(
 ): Epoch | 'several fit' | 'nothing fits' {
   const own: number[] = [];
   const piecesAt = new Map([[0, 0]]);
-  const stopped = pieces.takeApart(longest.text, (number, end) => {
+  const stopped = pieces.split(longest.text, (number, end) => {
     own.push(number);
     piecesAt.set(end, own.length);
   });

@@ -13,7 +13,7 @@ type Found = PropertyFinding<BroadcastProperty> | undefined;
 /** For each node, the messages it delivered and the position of each first delivery. */
 type Delivered = ReadonlyMap<string, Map<string, number>>;
 
-function nothingYet(nodes: readonly string[]): Delivered {
+function emptyDeliveries(nodes: readonly string[]): Delivered {
   return new Map(nodes.map((node) => [node, new Map<string, number>()]));
 }
 
@@ -28,7 +28,7 @@ export class Integrity extends OnlineProperty<BroadcastEvent, BroadcastProperty>
     options?: PropertyOptions,
   ) {
     super(options);
-    this.delivered = nothingYet(nodes);
+    this.delivered = emptyDeliveries(nodes);
   }
 
   protected judge({ type, node, message }: BroadcastEvent, at: number): Found {
@@ -117,7 +117,7 @@ export class CausesFirst extends OnlineProperty<BroadcastEvent, BroadcastPropert
   ) {
     super(options);
     this.isCausal = property.endsWith('causal order');
-    this.delivered = nothingYet(nodes);
+    this.delivered = emptyDeliveries(nodes);
   }
 
   protected judge({ type, node, message }: BroadcastEvent, at: number): Found {

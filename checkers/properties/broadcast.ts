@@ -1,15 +1,15 @@
-import type { Allowance, Exhausted } from '../budget.js';
+import type { BudgetMeter, Exhausted } from '../budget.js';
 import { BROADCAST_PROPERTIES, type BroadcastEvent, type BroadcastProperty } from './broadcast-events.js';
 import { CausesFirst, Integrity, TotalOrder } from './broadcast-orders.js';
 import {
-  judgedWithin,
+  checkWithinBudget,
   kept,
   missing,
   type PropertyFinding,
   type PropertyOptions,
   type PropertyVerdict,
 } from './finding.js';
-import { ENTRY_BYTES, judgedOnline, type OnlineProperty } from './online-property.js';
+import { ENTRY_BYTES, checkOnline, type OnlineProperty } from './online-property.js';
 
 /** The options of `broadcastProperties`. */
 export interface BroadcastOptions extends PropertyOptions {
@@ -34,15 +34,15 @@ export function broadcastProperties(
   const correct = nodes.filter((node) => !crashed.has(node));
   return (options.properties ?? BROADCAST_PROPERTIES).map((property) => {
     const among = isUniform(property) ? nodes : correct;
-    const online = judgeOf(property, among, options);
-    if (online !== undefined) return judgedOnline(property, trace, online);
-    return judgedWithin(property, options, (allowance) => {
-      const run = whatHappened(trace, nodes, allowance);
+    const online = onlineCheckerOf(property, among, options);
+    if (online !== undefined) return checkOnline(property, trace, online);
+    return checkWithinBudget(property, options, (meter) => {
+      const run = indexTrace(trace, nodes, meter);
       if (typeof run === 'string') return run;
       const complete = options.complete === true;
       return property === 'validity'
         ? validity(run, correct, complete)
-        : agreement(property, run, { among, correct, complete }, allowance);
+        : agreement(property, run, { among, correct, complete }, meter);
     });
   });
 }
@@ -57,7 +57,7 @@ export function onlineBroadcast(
   nodes: readonly string[],
   options?: PropertyOptions,
 ): OnlineProperty<BroadcastEvent, BroadcastProperty> | undefined {
-  return isUniform(property) ? judgeOf(property, nodes, options) : undefined;
+  return isUniform(property) ? onlineCheckerOf(property, nodes, options) : undefined;
 }
 
 function isUniform(property: BroadcastProperty): boolean {
@@ -65,7 +65,7 @@ function isUniform(property: BroadcastProperty): boolean {
 }
 
 /** Returns undefined for a property that can only be checked at the end of the trace. */
-function judgeOf(
+function onlineCheckerOf(
   property: BroadcastProperty,
   among: readonly string[],
   options?: PropertyOptions,
@@ -93,15 +93,11 @@ interface Run {
   readonly delivered: ReadonlyMap<string, ReadonlyMap<string, number>>;
 }
 
-function whatHappened(
-  trace: readonly BroadcastEvent[],
-  nodes: readonly string[],
-  allowance: Allowance,
-): Run | Exhausted {
+function indexTrace(trace: readonly BroadcastEvent[], nodes: readonly string[], meter: BudgetMeter): Run | Exhausted {
   const sent = new Map<string, { node: string; at: number }>();
   const delivered = new Map(nodes.map((node) => [node, new Map<string, number>()]));
   for (const [at, { type, node, message }] of trace.entries()) {
-    const missing = allowance.take(1, type === 'crash' ? 0 : ENTRY_BYTES);
+    const missing = meter.take(1, type === 'crash' ? 0 : ENTRY_BYTES);
     if (missing !== undefined) return missing;
     if (message === undefined) continue;
     const mine = delivered.get(node);
@@ -136,11 +132,11 @@ function agreement(
   property: BroadcastProperty,
   { delivered }: Run,
   { among, correct, complete }: Bound,
-  allowance: Allowance,
+  meter: BudgetMeter,
 ): PropertyFinding<BroadcastProperty> | Exhausted {
   for (const node of among) {
     for (const [message, at] of delivered.get(node) ?? []) {
-      const out = allowance.take(correct.length);
+      const out = meter.take(correct.length);
       if (out !== undefined) return out;
       const without = correct.find((other) => delivered.get(other)?.has(message) !== true);
       if (without === undefined) continue;

@@ -7,7 +7,7 @@ import {
   type PropertyOptions,
   type PropertyVerdict,
 } from './finding.js';
-import { judgedOnline, OnlineProperty } from './online-property.js';
+import { checkOnline, OnlineProperty } from './online-property.js';
 
 /** A node became the leader of a term. */
 export interface LeadershipEvent {
@@ -20,7 +20,7 @@ export function leaderUniqueness(
   trace: readonly LeadershipEvent[],
   options?: PropertyOptions,
 ): PropertyVerdict<'one leader a term'> {
-  return judgedOnline('one leader a term', trace, new LeaderUniqueness(options));
+  return checkOnline('one leader a term', trace, new LeaderUniqueness(options));
 }
 
 /** The incremental form of `leaderUniqueness`. It stores the first leader of each term. */
@@ -52,7 +52,7 @@ export function mutualExclusion(
   trace: readonly LockEvent[],
   options?: PropertyOptions,
 ): PropertyVerdict<'mutual exclusion'> {
-  return judgedOnline('mutual exclusion', trace, new MutualExclusion(options));
+  return checkOnline('mutual exclusion', trace, new MutualExclusion(options));
 }
 
 /** The incremental form of `mutualExclusion`. It stores the current holders of each lock. */
@@ -167,7 +167,7 @@ export function conservation(
   total: number | bigint,
   options?: ConservationOptions,
 ): PropertyVerdict<'conservation'> {
-  return judgedOnline('conservation', reads, new Conservation(total, options));
+  return checkOnline('conservation', reads, new Conservation(total, options));
 }
 
 /** The incremental form of `conservation`. It uses constant memory. */

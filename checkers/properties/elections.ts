@@ -2,7 +2,7 @@ import type { Micros } from '../../engine/time.js';
 import { formatSeconds } from '../format-time.js';
 import {
   broken,
-  judgedWithin,
+  checkWithinBudget,
   kept,
   type PropertyFinding,
   type PropertyOptions,
@@ -45,13 +45,13 @@ export function shortElections(
   { from = 0, within, termsMax }: ElectionBounds,
   options: PropertyOptions = {},
 ): PropertyVerdict<'short elections'> {
-  return judgedWithin('short elections', options, (allowance) => {
+  return checkWithinBudget('short elections', options, (meter) => {
     const leaders = new Set<string>();
     const terms = new Set<string>();
     let since: Micros | null = from;
     for (const [at, { type, node, time, term = '' }] of events.entries()) {
-      const noRoom = allowance.take(1);
-      if (noRoom !== undefined) return noRoom;
+      const exceeded = meter.take(1);
+      if (exceeded !== undefined) return exceeded;
       if (type === 'leads') {
         if (since !== null && time - since > within) return leaderless(since, time, [at]);
         leaders.add(node);

@@ -1,5 +1,5 @@
-import { Allowance, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
-import { endedAfter } from '../report/spent.js';
+import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
+import { describeExhaustion } from '../report/exhaustion.js';
 
 /** The result of checking one property on a trace. */
 export interface PropertyFinding<Name extends string = string> {
@@ -49,18 +49,18 @@ export function missing<Name extends string>(
   return { property, verdict: complete ? 'violation' : 'undecided', says, events };
 }
 
-export function allowanceOf({ budget, shouldStop }: PropertyOptions): Allowance {
-  return new Allowance({ ...DEFAULT_BUDGET, ...budget }, shouldStop);
+export function meterOf({ budget, shouldStop }: PropertyOptions): BudgetMeter {
+  return new BudgetMeter({ ...DEFAULT_BUDGET, ...budget }, shouldStop);
 }
 
 /** Checks a property within its budget. */
-export function judgedWithin<Name extends string>(
+export function checkWithinBudget<Name extends string>(
   property: Name,
   options: PropertyOptions,
-  judge: (allowance: Allowance) => PropertyFinding<Name> | Exhausted,
+  check: (meter: BudgetMeter) => PropertyFinding<Name> | Exhausted,
 ): PropertyVerdict<Name> {
-  const allowance = allowanceOf(options);
-  return withSpent(property, judge(allowance), allowance.spent);
+  const meter = meterOf(options);
+  return withSpent(property, check(meter), meter.spent);
 }
 
 export function withSpent<Name extends string>(
@@ -69,5 +69,12 @@ export function withSpent<Name extends string>(
   spent: Spent,
 ): PropertyVerdict<Name> {
   if (typeof found !== 'string') return { ...found, ...spent };
-  return { property, verdict: 'undecided', says: endedAfter(found, spent), events: [], ...spent, exhausted: found };
+  return {
+    property,
+    verdict: 'undecided',
+    says: describeExhaustion(found, spent),
+    events: [],
+    ...spent,
+    exhausted: found,
+  };
 }

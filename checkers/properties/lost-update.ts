@@ -1,7 +1,7 @@
 import type { Value } from '../../engine/history.js';
 import { canonical, showValue } from '../values.js';
 import { broken, type PropertyFinding, type PropertyOptions, type PropertyVerdict } from './finding.js';
-import { judgedOnline, OnlineProperty } from './online-property.js';
+import { checkOnline, OnlineProperty } from './online-property.js';
 
 /** A client read or replaced the value of a key. */
 export interface UpdateEvent {
@@ -22,7 +22,7 @@ export function noLostUpdate(
   trace: readonly UpdateEvent[],
   options?: PropertyOptions,
 ): PropertyVerdict<'no lost update'> {
-  return judgedOnline('no lost update', trace, new NoLostUpdate(options));
+  return checkOnline('no lost update', trace, new NoLostUpdate(options));
 }
 
 /**

@@ -1,6 +1,6 @@
-import type { Allowance, Exhausted, Spent } from '../budget.js';
+import type { BudgetMeter, Exhausted, Spent } from '../budget.js';
 import {
-  allowanceOf,
+  meterOf,
   kept,
   withSpent,
   type PropertyFinding,
@@ -16,12 +16,12 @@ export const ENTRY_BYTES = 100;
  * use.
  */
 export abstract class OnlineProperty<Event, Name extends string = string> {
-  private readonly allowance: Allowance;
+  private readonly meter: BudgetMeter;
   private place = 0;
   private ranOut: Exhausted | undefined;
 
   constructor(options: PropertyOptions = {}) {
-    this.allowance = allowanceOf(options);
+    this.meter = meterOf(options);
   }
 
   /**
@@ -29,10 +29,10 @@ export abstract class OnlineProperty<Event, Name extends string = string> {
    * exhausted.
    */
   feed(event: Event): PropertyFinding<Name> | undefined {
-    this.ranOut ??= this.allowance.take(1);
+    this.ranOut ??= this.meter.take(1);
     if (this.ranOut !== undefined) return undefined;
     const found = this.judge(event, this.place++);
-    if (found === undefined && this.allowance.memory.exhausted) this.ranOut = 'memory';
+    if (found === undefined && this.meter.memory.exhausted) this.ranOut = 'memory';
     return found;
   }
 
@@ -43,7 +43,7 @@ export abstract class OnlineProperty<Event, Name extends string = string> {
 
   /** The resources used so far. */
   get spent(): Spent {
-    return this.allowance.spent;
+    return this.meter.spent;
   }
 
   /** Checks the event at position `at` of the trace (from 0), and returns the violation it causes, if any. */
@@ -51,17 +51,17 @@ export abstract class OnlineProperty<Event, Name extends string = string> {
 
   /** Charges steps in addition to the one step per event. */
   protected spend(steps: number): void {
-    this.allowance.spend(steps);
+    this.meter.spend(steps);
   }
 
   /** Charges memory for new map entries, or releases it if `names` is negative. */
   protected remember(names: number): void {
-    this.allowance.memory.take(names * ENTRY_BYTES);
+    this.meter.memory.take(names * ENTRY_BYTES);
   }
 }
 
 /** Runs an incremental checker over a whole trace, stopping at the first violation. */
-export function judgedOnline<Event, Name extends string>(
+export function checkOnline<Event, Name extends string>(
   name: Name,
   trace: readonly Event[],
   property: OnlineProperty<Event, Name>,

@@ -1,9 +1,9 @@
 import type { Micros } from '../../engine/time.js';
-import type { Allowance, Exhausted } from '../budget.js';
+import type { BudgetMeter, Exhausted } from '../budget.js';
 import { formatSeconds } from '../format-time.js';
 import {
   broken,
-  judgedWithin,
+  checkWithinBudget,
   kept,
   type PropertyFinding,
   type PropertyOptions,
@@ -39,7 +39,7 @@ export function always<State>(
   p: Holds<State>,
   options: PropertyOptions = {},
 ): PropertyVerdict<'always'> {
-  return judged('always', trace, options, () => {
+  return checkStates('always', trace, options, () => {
     const at = trace.states.findIndex(({ state }) => !p(state));
     return at === -1
       ? kept('always')
@@ -57,7 +57,7 @@ export function eventually<State>(
   { from = 0, within }: Window,
   options: PropertyOptions = {},
 ): PropertyVerdict<'eventually'> {
-  return judged('eventually', trace, options, () => {
+  return checkStates('eventually', trace, options, () => {
     const until = from + within;
     const found = trace.states.some(({ state }, at) => isDuring(trace, at, from, until) && p(state));
     return found
@@ -83,9 +83,9 @@ export function leadsTo<State>(
   { from = 0, within }: Window,
   options: PropertyOptions = {},
 ): PropertyVerdict<'leadsTo'> {
-  return judged('leadsTo', trace, options, (allowance) => {
-    const noRoom = allowance.take(trace.states.length, trace.states.length * PLACE_BYTES);
-    if (noRoom !== undefined) return noRoom;
+  return checkStates('leadsTo', trace, options, (meter) => {
+    const exceeded = meter.take(trace.states.length, trace.states.length * PLACE_BYTES);
+    if (exceeded !== undefined) return exceeded;
     // For each position, the first state at or after it in which q holds.
     const next: number[] = [];
     for (let at = trace.states.length - 1; at >= 0; at--)
@@ -118,7 +118,7 @@ export function eventuallyAlways<State>(
   { from = 0, within }: Window,
   options: PropertyOptions = {},
 ): PropertyVerdict<'eventuallyAlways'> {
-  return judged('eventuallyAlways', trace, options, () => {
+  return checkStates('eventuallyAlways', trace, options, () => {
     const until = from + within;
     const last = trace.states.findLastIndex(({ state }) => !p(state));
     if (trace.states.length === 0 || trace.end < until)
@@ -139,13 +139,13 @@ export function eventuallyAlways<State>(
 const PLACE_BYTES = 8;
 
 /** Charges one step per state, then runs the check. */
-function judged<State, Name extends string>(
+function checkStates<State, Name extends string>(
   name: Name,
   { states }: ObservedTrace<State>,
   options: PropertyOptions,
-  judge: (allowance: Allowance) => PropertyFinding<Name> | Exhausted,
+  check: (meter: BudgetMeter) => PropertyFinding<Name> | Exhausted,
 ): PropertyVerdict<Name> {
-  return judgedWithin(name, options, (allowance) => allowance.take(states.length) ?? judge(allowance));
+  return checkWithinBudget(name, options, (meter) => meter.take(states.length) ?? check(meter));
 }
 
 /** True if the state overlaps the interval [from, until]. */

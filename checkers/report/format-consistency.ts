@@ -1,13 +1,13 @@
 import type { ConsistencyResult, LevelVerdict } from '../consistency/consistency.js';
-import type { Unjudged } from '../consistency/judge.js';
+import type { Unjudged } from '../consistency/level-checker.js';
 import type { LevelEvidence } from '../consistency/evidence.js';
-import { consistencyLevels, presentName, type ConsistencyLevel } from '../consistency/levels.js';
+import { consistencyLevels, currentName, type ConsistencyLevel } from '../consistency/levels.js';
 import { formatMillis } from '../format-time.js';
 import { describeImplication } from '../lattice.js';
 import { drawBars } from './bars.js';
 import { formatVerdict, type FormatOptions } from './format-verdict.js';
 import { mark, painter, type Painter } from './paint.js';
-import { endedAfter } from './spent.js';
+import { describeExhaustion } from './exhaustion.js';
 
 const COLUMNS_MAX = 120;
 const NAME_WIDTH = 20;
@@ -21,7 +21,7 @@ const OTHER_OPERATIONS = 'only checked for reads and writes, and this history ha
  */
 export function formatConsistency(all: ConsistencyResult, options: FormatOptions = {}): string {
   // An alias needs no row if its level already has one.
-  const result = { ...all, levels: all.levels.filter(({ level, follows }) => follows !== presentName(level)) };
+  const result = { ...all, levels: all.levels.filter(({ level, follows }) => follows !== currentName(level)) };
   const paint = painter(options.colour === true);
   const counted = paint.dim(`${result.operations} operations, model ${result.model}`);
   const lines: string[] = [];
@@ -70,7 +70,7 @@ export function whyUndecided(unjudged: Unjudged, { spent, longest }: Partial<Lev
   if (unjudged === 'hidden') return 'the results do not reveal which updates each read saw';
   if (unjudged === 'no-late-reads') return 'there are no reads after the last write completed';
   const order = longest && `; the longest order found has ${longest.operations} of ${longest.of} operations`;
-  return `${endedAfter(unjudged, spent)}${order ?? ''}`;
+  return `${describeExhaustion(unjudged, spent)}${order ?? ''}`;
 }
 
 /** Lists, as one entry, the levels that cannot be checked because of the kinds of operation in the history. */

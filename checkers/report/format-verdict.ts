@@ -2,7 +2,7 @@ import type { Evidence, KeyVerdict, LinearizabilityResult } from '../linearizabi
 import { showValue } from '../values.js';
 import { drawBars } from './bars.js';
 import { painter, type Painter } from './paint.js';
-import { endedAfter } from './spent.js';
+import { describeExhaustion } from './exhaustion.js';
 
 /** The options of the text reports. */
 export interface FormatOptions {
@@ -54,14 +54,14 @@ function leftOpen(keys: readonly KeyVerdict[], paint: Painter): string[] {
 function undecided(result: LinearizabilityResult, paint: Painter, counted: string): string {
   const open = result.keys.filter((key) => key.verdict === 'undecided');
   const lines = open.slice(0, KEYS_SHOWN).map((key) => {
-    return `    ${named(key)}the first ${key.returnedBefore ?? 0} of ${key.operations} operations to return are linearizable; the rest are undecided${standing(key)}`;
+    return `    ${named(key)}the first ${key.returnedBefore ?? 0} of ${key.operations} operations to return are linearizable; the rest are undecided${describeFrontier(key)}`;
   });
-  const head = `${paint.unsure('?')} undecided: ${endedAfter(result.exhausted ?? 'steps', result)}   ${paint.dim(counted)}`;
+  const head = `${paint.unsure('?')} undecided: ${describeExhaustion(result.exhausted ?? 'steps', result)}   ${paint.dim(counted)}`;
   return [head, ...lines].join('\n');
 }
 
 /** Describes the possible states at the position that the frontier reached. */
-function standing({ frontier }: KeyVerdict): string {
+function describeFrontier({ frontier }: KeyVerdict): string {
   const first = frontier?.shown[0];
   if (frontier === undefined || first === undefined) return '';
   const { configurations } = frontier;
@@ -82,7 +82,7 @@ function violation(key: KeyVerdict, paint: Painter, counted: string, columnsMax:
     head,
     ...drawBars(evidence, paint, columnsMax),
     ...longest(evidence, paint),
-    footing(key, evidence, paint),
+    footer(key, evidence, paint),
   ].join('\n');
 }
 
@@ -101,7 +101,7 @@ function longest(evidence: Evidence, paint: Painter): string[] {
   return [paint.dim(`  longest valid order: ${order}; the state is then ${best.state}${others}`)];
 }
 
-function footing(key: KeyVerdict, evidence: Evidence, paint: Painter): string {
+function footer(key: KeyVerdict, evidence: Evidence, paint: Painter): string {
   const size = evidence.part.length;
   const free = evidence.free.length === 0 ? '' : `, plus ${evidence.free.length} whose results are ignored`;
   const kept = size === key.operations ? `all ${size} operations` : `${size} of ${key.operations} operations${free}`;

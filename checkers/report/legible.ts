@@ -2,14 +2,14 @@
  * Characters that a terminal interprets or hides: control characters (including ESC and the 8-bit CSI), line and
  * paragraph separators, lone surrogates and bidirectional controls.
  */
-const UNSHOWN = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
+const UNPRINTABLE = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 
 /**
  * Makes untrusted text safe to print on one line. Characters that a terminal would interpret are replaced by JSON
  * escapes, so JSON text keeps its meaning.
  */
 export function legible(text: string): string {
-  return text.replace(UNSHOWN, escaped);
+  return text.replace(UNPRINTABLE, escaped);
 }
 
 function escaped(character: string): string {

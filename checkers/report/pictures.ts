@@ -18,7 +18,7 @@ export function pictureOfTransactions(found: TransactionsFound): Picture {
     operations: one.transactions.map(({ id }) => id),
     fitsNowhere: -1,
     orders: [],
-    ...circleOf(one.cycle),
+    ...cycleOf(one.cycle),
     ...(one.cycle.length === 0 && { arrows: arrowsOf(one) }),
   }));
   const { verdict, consistency: level, strongest = [] } = found;
@@ -47,7 +47,7 @@ export function pictureOfLevels({ verdict, levels, strongest, linearizability }:
       operations: evidence.operations.map(({ id }) => id),
       fitsNowhere: -1,
       orders: [],
-      ...circleOf(evidence.steps),
+      ...cycleOf(evidence.steps),
     });
   }
   const [only] = levels;
@@ -66,13 +66,13 @@ function keysFound(keys: LinearizabilityResult['keys']): EvidenceFinding[] {
         operations: evidence.part.map(({ id }) => id),
         fitsNowhere: evidence.fitsNowhere,
         orders: evidence.longest.map(({ order, state }) => ({ operations: order, state })),
-        ...circleOf([]),
+        ...cycleOf([]),
       },
     ];
   });
 }
 
-function circleOf(
+function cycleOf(
   steps: readonly { readonly from: number; readonly to: number; readonly type: string; readonly says: string }[],
 ): Pick<EvidenceFinding, 'steps' | 'arrows'> {
   const labelled = steps.map(({ from, to, type, says }) => ({ from, to, label: type, says }));

@@ -1,7 +1,7 @@
 import type { Exhausted } from '../budget.js';
 import { sizeOf, type Anomaly } from './anomaly.js';
-import type { CommitOrder } from './commit-order.js';
-import type { Judged } from './judge-level.js';
+import type { CommitOrder } from './certificate/commit-order.js';
+import type { LevelOutcome } from './order/level-checker.js';
 import { guaranteeOf, impliesLevel, LEVELS, type IsolationLevel } from './levels.js';
 
 /** The verdict for one isolation level. */
@@ -23,13 +23,13 @@ export interface IsolationVerdict {
 
 /** Records the verdict of each level and derives the verdicts that it implies. */
 export class IsolationVerdicts {
-  private readonly judged = new Map<IsolationLevel, Judged>();
+  private readonly judged = new Map<IsolationLevel, LevelOutcome>();
   private readonly serial = new Map<CommitOrder, CommitOrder>();
 
   /** @param refuted the levels refuted by anomalies. The caller adds to this set as it finds more. */
   constructor(private readonly refuted: ReadonlySet<IsolationLevel>) {}
 
-  note(level: IsolationLevel, judged: Judged): void {
+  note(level: IsolationLevel, judged: LevelOutcome): void {
     this.judged.set(level, judged);
   }
 
@@ -59,7 +59,7 @@ export class IsolationVerdicts {
     if (own?.verdict === 'ok') return { level, verdict: 'ok', certificate: own.certificate };
     const stronger = LEVELS.find((one) => impliesLevel(one, level) && this.judged.get(one)?.verdict === 'ok');
     if (stronger !== undefined) {
-      const { certificate } = this.judged.get(stronger) as Judged & { verdict: 'ok' };
+      const { certificate } = this.judged.get(stronger) as LevelOutcome & { verdict: 'ok' };
       return { level, verdict: 'ok', follows: stronger, certificate: this.fitted(certificate, level) };
     }
     return { level, verdict: 'undecided', unjudged: own?.verdict === 'undecided' ? own.unjudged : 'not asked for' };

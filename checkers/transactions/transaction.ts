@@ -127,7 +127,7 @@ class TransactionReader implements EndVisitor {
 
   private done(input: Value, call: number, output: Value, at: number): readonly MicroOperation[] {
     const done = this.steps(output, at);
-    const settled = input === null || (done !== undefined && plainlySame(input, output));
+    const settled = input === null || (done !== undefined && isShallowlySame(input, output));
     const asked = settled ? undefined : this.steps(input, call);
     if (done !== undefined && asked !== undefined) this.compare(asked, done, at);
     return done ?? [];
@@ -221,7 +221,7 @@ class TransactionReader implements EndVisitor {
 }
 
 /** A fast shallow comparison of the steps. If it succeeds, the invocation does not need to be parsed. */
-function plainlySame(asked: Value, done: Value): boolean {
+function isShallowlySame(asked: Value, done: Value): boolean {
   if (!isList(asked) || !isList(done) || asked.length !== done.length) return false;
   for (let i = 0; i < asked.length; i++) {
     const want = asked[i] as Value;

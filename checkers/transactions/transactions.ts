@@ -1,8 +1,8 @@
 import type { History, Value } from '../../engine/history.js';
 import type { Anomaly } from './anomaly.js';
-import { Allowance, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
-import type { CommitOrder } from './commit-order.js';
-import { Examination } from './examination.js';
+import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
+import type { CommitOrder } from './certificate/commit-order.js';
+import { Analysis } from './analysis.js';
 import {
   countsTime,
   impliesLevel,
@@ -14,7 +14,7 @@ import {
   type Standing,
 } from './levels.js';
 import type { IsolationVerdict } from './isolation-verdicts.js';
-import { explainMissingOrders } from './missing-order.js';
+import { explainMissingOrders } from './explain/missing-order.js';
 import { transactionsFrom } from './initial-values.js';
 import type { Phenomenon } from './phenomena.js';
 import type { TransactionKind } from './transaction.js';
@@ -114,19 +114,19 @@ export function transactions(history: History, options: TransactionOptions = {})
   const consistency = options.consistency ?? 'strict-serializable';
   if (consistency !== 'all' && !LEVELS.includes(consistency)) throw new UnknownLevelError(consistency);
   const { kind, transactions: all } = transactionsFrom(history, options.kind ?? 'auto', options.initial);
-  const allowance = new Allowance({ ...DEFAULT_BUDGET, ...options.budget }, options.shouldStop);
+  const meter = new BudgetMeter({ ...DEFAULT_BUDGET, ...options.budget }, options.shouldStop);
   const linearizableKeys = options.linearizableKeys === true;
-  const examination = new Examination(all, kind, { linearizableKeys }, allowance, options.shouldStop);
-  examination.judgeLevels(consistency);
-  explainMissingOrders(examination, { linearizableKeys }, allowance);
-  examination.release();
-  const { table, findings, dependencies } = examination;
+  const analysis = new Analysis(all, kind, { linearizableKeys }, meter, options.shouldStop);
+  analysis.checkLevels(consistency);
+  explainMissingOrders(analysis, { linearizableKeys }, meter);
+  analysis.release();
+  const { table, findings, dependencies } = analysis;
   const known = options.hasTimes === false ? LEVELS.filter((level) => !countsTime(level)) : LEVELS;
   const anomalies = findings.anomalies.filter(
     ({ refutes }) => refutes.length === 0 || refutes.some((level) => known.includes(level)),
   );
   const counts = [...findings.counts].filter(([name]) => options.hasTimes !== false || !name.endsWith('-realtime'));
-  const levels = examination.verdicts.rows(anomalies).filter(({ level }) => known.includes(level));
+  const levels = analysis.verdicts.rows(anomalies).filter(({ level }) => known.includes(level));
   const { verdict, unjudged } = verdictAbout(levels, consistency);
   const certificate = levels.find(({ level }) => level === consistency)?.certificate;
   return {
@@ -140,8 +140,8 @@ export function transactions(history: History, options: TransactionOptions = {})
     ...standing(findings.refuted, known),
     phenomena: findings.phenomena(),
     assumptions: dependencies.assumptions,
-    graph: { transactions: all.length, edges: examination.edgeCount, complete: examination.isWhole },
-    ...allowance.spent,
+    graph: { transactions: all.length, edges: analysis.edgeCount, complete: analysis.isWhole },
+    ...meter.spent,
     ...(certificate !== undefined && { certificate }),
     ...(unjudged !== undefined && unjudged !== 'not asked for' && { exhausted: unjudged }),
   };

@@ -35,7 +35,7 @@ export function judgeOperations(
   level: string,
   options: OperationsOptions = {},
 ): Judgement {
-  const judgement = judgeLevel(history, model, level, options);
+  const judgement = checkLevel(history, model, level, options);
   return unlessVacuous(judgement, level, () => whyOperationsVacuous(history, model, level));
 }
 
@@ -49,7 +49,7 @@ function unlessVacuous(judgement: Judgement, level: string | undefined, why: () 
   return reason === null ? judgement : nothingCompared(judgement, reason);
 }
 
-function judgeLevel(history: History, model: AnyModel, level: string, options: OperationsOptions): Judgement {
+function checkLevel(history: History, model: AnyModel, level: string, options: OperationsOptions): Judgement {
   if (level === 'linearizable') return ofLinearizability(linearizable(history, model, { evidence: true, ...options }));
   const levels = level === 'all' ? {} : { levels: [consistencyNamed(level)] };
   return ofLevels(consistency(history, model, { ...options, ...levels }), level);

@@ -15,7 +15,7 @@ export function ofLevels(result: ConsistencyResult, asked: string): Judged<'leve
     result,
     verdict,
     judged: levels.map(({ level }) => `${level} (${model}, ${operations} operations)`),
-    breaches: broken.map(breachOf),
+    breaches: broken.map(violationOf),
     open:
       verdict !== 'undecided' || open === undefined
         ? null
@@ -41,7 +41,7 @@ export function ofLevels(result: ConsistencyResult, asked: string): Judged<'leve
   };
 }
 
-function breachOf({ level, evidence }: LevelVerdict): Breach {
+function violationOf({ level, evidence }: LevelVerdict): Breach {
   return {
     property: level,
     message: `not ${level}${evidence === undefined ? '' : `: ${evidence.says}`}`,

@@ -1,7 +1,7 @@
 import type { LinearizabilityResult } from '../linearizability/verdict.js';
 import { formatVerdict } from '../report/format-verdict.js';
 import { pictureOfKeys } from '../report/pictures.js';
-import { ranOut } from '../report/spent.js';
+import { ranOut } from '../report/exhaustion.js';
 import { showValue } from '../values.js';
 import type { Breach, FoundOrder, Judged } from './judgement.js';
 
@@ -14,7 +14,7 @@ export function ofLinearizability(result: LinearizabilityResult): Judged<'linear
     result,
     verdict,
     judged: [`linearizable (${model}, ${operations} operations)`],
-    breaches: broken.map(breachOf),
+    breaches: broken.map(violationOf),
     open:
       verdict === 'undecided'
         ? `linearizability is undecided: ${ranOut(exhausted ?? 'steps')} after ${steps} steps`
@@ -43,7 +43,7 @@ export function ordersOfKeys(keys: LinearizabilityResult['keys']): readonly Foun
   }));
 }
 
-function breachOf({ key, evidence }: LinearizabilityResult['keys'][number]): Breach {
+function violationOf({ key, evidence }: LinearizabilityResult['keys'][number]): Breach {
   const which = key === undefined ? '' : ` (key ${showValue(key)})`;
   const shown = evidence?.part.find(({ id }) => id === evidence.fitsNowhere);
   return {

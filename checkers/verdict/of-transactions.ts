@@ -1,6 +1,6 @@
 import { pictureOfTransactions } from '../report/pictures.js';
-import { ranOut } from '../report/spent.js';
-import { formatTransactions } from '../transactions/format-transactions.js';
+import { ranOut } from '../report/exhaustion.js';
+import { formatTransactions } from '../report/format-transactions.js';
 import { breaks, type TransactionsResult } from '../transactions/transactions.js';
 import type { Breach, Judged } from './judgement.js';
 
@@ -12,7 +12,7 @@ export function ofTransactions(result: TransactionsResult): Judged<'transactions
     result,
     verdict,
     judged: [`${consistency} (${kind}, ${transactions} transactions)`],
-    breaches: verdict === 'violation' ? [breachOf(result)] : [],
+    breaches: verdict === 'violation' ? [violationOf(result)] : [],
     open: verdict === 'undecided' ? `${consistency} is undecided: ${ranOut(exhausted ?? 'steps')}` : null,
     orders: () => (certificate === undefined ? [] : [{ of: '', operations: certificate.order }]),
     text: (options) => formatTransactions(result, options),
@@ -22,7 +22,7 @@ export function ofTransactions(result: TransactionsResult): Judged<'transactions
 }
 
 /** Describes the violation by the first anomaly that the level forbids. */
-function breachOf({ consistency, anomalies }: TransactionsResult): Breach {
+function violationOf({ consistency, anomalies }: TransactionsResult): Breach {
   const found = anomalies.find((anomaly) => breaks(anomaly, consistency));
   if (found === undefined) {
     return { property: consistency, message: `not ${consistency}`, at: undefined, evidence: { operations: [] } };

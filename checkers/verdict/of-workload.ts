@@ -1,5 +1,5 @@
 import { painter } from '../report/paint.js';
-import { endedAfter } from '../report/spent.js';
+import { describeExhaustion } from '../report/exhaustion.js';
 import type { WorkloadResult } from '../workloads/workload.js';
 import type { FormatOptions } from '../report/format-verdict.js';
 import type { Judged } from './judgement.js';
@@ -56,7 +56,7 @@ export function ofWorkload(result: WorkloadResult): Judged<'workload', WorkloadR
 }
 
 function whyOpen(result: WorkloadResult): string {
-  return result.exhausted === undefined ? (result.open ?? '') : endedAfter(result.exhausted, result);
+  return result.exhausted === undefined ? (result.open ?? '') : describeExhaustion(result.exhausted, result);
 }
 
 function textOf(result: WorkloadResult, { colour = false }: FormatOptions = {}): string {

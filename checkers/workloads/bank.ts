@@ -50,10 +50,11 @@ export const bank = eachKey<BankOptions>({
       if (!findings.take(1 + statement.balances.size, 100 * statement.balances.size)) break;
       statements.push(statement);
     }
-    const total = options.total === undefined ? mostOften(statements.map((one) => one.total)) : BigInt(options.total);
+    const total =
+      options.total === undefined ? mostFrequent(statements.map((one) => one.total)) : BigInt(options.total);
     const accounts = accountsOf(operations, statements, options.accounts);
     for (const statement of statements)
-      judgeStatement(statement, total, accounts, options.mayOverdraw === true, findings);
+      checkStatement(statement, total, accounts, options.mayOverdraw === true, findings);
     const isMoved = statements.some(({ read }) => !sameValue(read.output, statements[0]?.read.output));
     findings.requireWrite(
       operations.filter(({ f }) => f === 'transfer'),
@@ -104,7 +105,7 @@ function accountsOf(
 }
 
 /** Reports the most serious anomaly in one read. */
-function judgeStatement(
+function checkStatement(
   { read, balances, total }: Statement,
   expected: bigint,
   accounts: ReadonlySet<string>,
@@ -130,7 +131,7 @@ function judgeStatement(
 }
 
 /** Returns the most frequent total, preferring the first in a tie. */
-function mostOften(totals: readonly bigint[]): bigint {
+function mostFrequent(totals: readonly bigint[]): bigint {
   const times = new Map<bigint, number>();
   for (const total of totals) times.set(total, (times.get(total) ?? 0) + 1);
   let best = 0n;

@@ -82,7 +82,7 @@ function merged(workload: string, results: readonly (readonly [Value, WorkloadRe
   for (const [, result] of results) {
     for (const [anomaly, count] of Object.entries(result.counts)) counts[anomaly] = (counts[anomaly] ?? 0) + count;
   }
-  const told = (key: Value, text: string): string => `key ${showValue(key)}: ${text}`;
+  const withKey = (key: Value, text: string): string => `key ${showValue(key)}: ${text}`;
   const broken = results.filter(([, { verdict }]) => verdict === 'violation');
   const open = results.filter(([, { verdict }]) => verdict === 'undecided');
   const [first] = broken.length > 0 ? [] : open;
@@ -92,12 +92,12 @@ function merged(workload: string, results: readonly (readonly [Value, WorkloadRe
     operations: results.reduce((sum, [, { operations }]) => sum + operations, 0),
     findings: broken
       .slice(0, KEYS_SHOWN)
-      .flatMap(([key, { findings }]) => findings.map((one) => ({ ...one, says: told(key, one.says) }))),
+      .flatMap(([key, { findings }]) => findings.map((one) => ({ ...one, says: withKey(key, one.says) }))),
     counts,
-    notes: results.slice(0, KEYS_SHOWN).flatMap(([key, { notes }]) => notes.map((note) => told(key, note))),
+    notes: results.slice(0, KEYS_SHOWN).flatMap(([key, { notes }]) => notes.map((note) => withKey(key, note))),
     steps: results.reduce((sum, [, { steps }]) => sum + steps, 0),
     memoryBytes: results.reduce((most, [, { memoryBytes }]) => Math.max(most, memoryBytes), 0),
-    ...(first?.[1].open !== undefined && { open: told(first[0], first[1].open) }),
+    ...(first?.[1].open !== undefined && { open: withKey(first[0], first[1].open) }),
     ...(results.every(([, { comparedNothing }]) => comparedNothing === true) && { comparedNothing: true }),
     ...(first?.[1].exhausted !== undefined && { exhausted: first[1].exhausted }),
   };

@@ -62,8 +62,8 @@ export class KafkaHistory {
     for (const [i, operation] of this.operations.entries()) {
       if (!exchanges.has(operation)) continue;
       const end = pairing.ends[i] as number;
-      const told = end === UNENDED ? null : (history[end] as HistoryEvent).value;
-      this.exchanges.set(operation, this.exchange(operation, told));
+      const completion = end === UNENDED ? null : (history[end] as HistoryEvent).value;
+      this.exchanges.set(operation, this.exchange(operation, completion));
     }
     for (const exchange of this.exchanges.values()) {
       const { sent, polled } = exchange;
@@ -78,9 +78,9 @@ export class KafkaHistory {
     for (const log of this.logs.values()) lineUp(log);
   }
 
-  private exchange(operation: Operation, told: Value): Exchange {
+  private exchange(operation: Operation, completion: Value): Exchange {
     const asked = stepsOf(operation, operation.input);
-    const done = told === null ? asked : stepsOf(operation, told);
+    const done = completion === null ? asked : stepsOf(operation, completion);
     const sent: Message[] = [];
     const polled: Message[] = [];
     for (const [step, [f, key, message]] of asked.entries()) {
@@ -165,9 +165,9 @@ function stepsOf(operation: Operation, value: Value): readonly (readonly Value[]
 }
 
 /** Extracts the offset from a completed send, which has `[offset, message]` in place of the message. */
-function offsetOf(told: Value | undefined, message: Value | undefined): number | undefined {
-  if (!Array.isArray(told) || told.length !== 2 || !sameValue(told[1], message)) return undefined;
-  return typeof told[0] === 'number' ? told[0] : undefined;
+function offsetOf(completion: Value | undefined, message: Value | undefined): number | undefined {
+  if (!Array.isArray(completion) || completion.length !== 2 || !sameValue(completion[1], message)) return undefined;
+  return typeof completion[0] === 'number' ? completion[0] : undefined;
 }
 
 function lineUp(log: Log): void {

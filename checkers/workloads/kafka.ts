@@ -37,9 +37,9 @@ export const kafka: Workload = eachKey({
       const all = [...exchanges.values()];
       const withoutResult = all.filter(({ lacksResult }) => lacksResult).length;
       let unseen = 0;
-      for (const log of logs.values()) unseen += judgeLog(log, withoutResult === 0, findings);
-      for (const exchange of all) judgeExchange(exchange, findings);
-      judgeClients(found, findings);
+      for (const log of logs.values()) unseen += checkLog(log, withoutResult === 0, findings);
+      for (const exchange of all) checkExchange(exchange, findings);
+      checkClients(found, findings);
       // These messages might have been polled later, so the history ends too early for a verdict.
       if (unseen > 0) findings.open = `${unseen} unseen: acknowledged but not polled by the end of the history`;
       else if (messages === exchanges.size) findings.comparedNothing('nothing was sent or polled');
@@ -63,7 +63,7 @@ function isStep(step: Value, f: string): boolean {
  * @param hasAllPolls false if the result of a successful poll is missing. That poll may have returned any message, so
  *   none is known to be lost.
  */
-function judgeLog(log: Log, hasAllPolls: boolean, findings: WorkloadFindings): number {
+function checkLog(log: Log, hasAllPolls: boolean, findings: WorkloadFindings): number {
   const { name, entries, places, senders, pollers } = log;
   const senderOf = (value: Value): number[] => {
     const sender = senders.get(value);
@@ -107,7 +107,7 @@ function judgeLog(log: Log, hasAllPolls: boolean, findings: WorkloadFindings): n
 }
 
 /** Finds the anomalies in one operation that do not depend on its client's earlier operations. */
-function judgeExchange({ operation, polled }: Exchange, findings: WorkloadFindings): void {
+function checkExchange({ operation, polled }: Exchange, findings: WorkloadFindings): void {
   const { id, outcome } = operation;
   for (const { log, value } of polled) {
     const sender = log.senders.get(value);
@@ -140,7 +140,7 @@ interface Client {
  * Checks that each client polls on from its previous position until it is reassigned, and that its sends get increasing
  * offsets.
  */
-function judgeClients({ operations, exchanges }: KafkaHistory, findings: WorkloadFindings): void {
+function checkClients({ operations, exchanges }: KafkaHistory, findings: WorkloadFindings): void {
   const clients = new Map<Operation['process'], Client>();
   for (const operation of operations) {
     const client = clients.get(operation.process) ?? { polled: new Map(), sent: new Map(), subscribed: false };
@@ -155,13 +155,13 @@ function judgeClients({ operations, exchanges }: KafkaHistory, findings: Workloa
     if (exchange.lacksResult) client.polled.clear();
     const polled = moved(client.polled, operation, exchange.polled, (before, message) => {
       const sameStep = before.operation === operation && before.message.step === message.step;
-      if (sameStep || !client.subscribed) judgePoll(before, { message, operation }, findings);
+      if (sameStep || !client.subscribed) checkPoll(before, { message, operation }, findings);
     });
     // After a failed operation, the consumer returns to its previous position.
     if (outcome === 'ok') for (const [log, position] of polled) client.polled.set(log, position);
     if (outcome === 'failed') continue;
     const sent = moved(client.sent, operation, exchange.sent, (before, message) => {
-      judgeSend(before, { message, operation }, findings);
+      checkSend(before, { message, operation }, findings);
     });
     for (const [log, position] of sent) client.sent.set(log, position);
   }
@@ -189,7 +189,7 @@ function distance({ message: { log, value } }: Place, next: Place): number | und
   return from === undefined || to === undefined ? undefined : to - from;
 }
 
-function judgePoll(before: Place, next: Place, findings: WorkloadFindings): void {
+function checkPoll(before: Place, next: Place, findings: WorkloadFindings): void {
   const by = distance(before, next) ?? 1;
   if (by === 1) return;
   const inner = before.operation === next.operation ? 'int-' : '';
@@ -211,7 +211,7 @@ function judgePoll(before: Place, next: Place, findings: WorkloadFindings): void
   }
 }
 
-function judgeSend(before: Place, next: Place, findings: WorkloadFindings): void {
+function checkSend(before: Place, next: Place, findings: WorkloadFindings): void {
   if ((distance(before, next) ?? 1) > 0) return;
   const inner = before.operation === next.operation ? 'int-' : '';
   findings.add(

@@ -63,7 +63,7 @@ export const setFull = eachKey<SetFullOptions>({
       );
     noteAbsence(all, reads, findings);
     const tally: Tally = { latencies: [], stale: 0, neverRead: 0, recovered: 0 };
-    for (const element of all) judgeElement(element, options.linearizable === true, findings, tally);
+    for (const element of all) checkElement(element, options.linearizable === true, findings, tally);
     findings.notes.push(...notesOf(tally));
     if (tally.latencies.length === 0) {
       findings.comparedNothing(reads.length === 0 ? 'the set was never read' : 'no element became stable');
@@ -81,7 +81,7 @@ interface Tally {
   recovered: number;
 }
 
-function judgeElement(element: Element, linearizable: boolean, findings: WorkloadFindings, tally: Tally): void {
+function checkElement(element: Element, linearizable: boolean, findings: WorkloadFindings, tally: Tally): void {
   const { add, known, present, absent } = element;
   const missed = known !== undefined && absent !== undefined && absent.call > known.at ? absent : undefined;
   if (present !== undefined && (absent === undefined || absent.call < present.call)) {

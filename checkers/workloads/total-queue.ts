@@ -41,13 +41,13 @@ export const totalQueue: Workload = eachKey({
       for (const value of taken) elementOf(value).dequeues.push(operation);
     }
     if (!operations.some((one) => takenBy(one).length > 0)) findings.comparedNothing('no element was dequeued');
-    judgeLost(judgeElements([...elements.values()], findings), operations, findings);
+    checkLost(checkElements([...elements.values()], findings), operations, findings);
     return findings.result('total-queue', operations.length);
   },
 });
 
 /** Reports unexpected elements, and returns the acknowledged enqueues whose element was not dequeued. */
-function judgeElements(elements: readonly Element[], findings: WorkloadFindings): Operation[] {
+function checkElements(elements: readonly Element[], findings: WorkloadFindings): Operation[] {
   const lost: Operation[] = [];
   let [duplicated, recovered] = [0, 0];
   for (const { value, enqueues, dequeues } of elements) {
@@ -74,7 +74,7 @@ function judgeElements(elements: readonly Element[], findings: WorkloadFindings)
  * Reports missing elements as lost if the queue was found empty, unless indeterminate operations may have removed them
  * all.
  */
-function judgeLost(lost: readonly Operation[], operations: readonly Operation[], findings: WorkloadFindings): void {
+function checkLost(lost: readonly Operation[], operations: readonly Operation[], findings: WorkloadFindings): void {
   if (lost.length === 0) return;
   const open = operations.filter(({ f, outcome }) => f !== 'enqueue' && outcome === 'unknown');
   const empty = foundEmpty(operations);

@@ -1,5 +1,5 @@
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
-import { Allowance, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
+import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
 import type { Operation } from '../history/operation.js';
 import { HistoryError } from '../history/well-formed.js';
 import { noWriteApplied } from '../verdict/vacuity.js';
@@ -76,12 +76,12 @@ export class WorkloadFindings {
   open: string | undefined;
   private readonly findings: WorkloadFinding[] = [];
   private readonly counts = new Map<string, number>();
-  private readonly allowance: Allowance;
+  private readonly meter: BudgetMeter;
   private exhausted: Exhausted | undefined;
   private isVacuous = false;
 
   constructor({ budget, shouldStop }: WorkloadOptions) {
-    this.allowance = new Allowance({ ...DEFAULT_BUDGET, ...budget }, shouldStop);
+    this.meter = new BudgetMeter({ ...DEFAULT_BUDGET, ...budget }, shouldStop);
   }
 
   /** @param says is only called if the finding is kept. */
@@ -107,7 +107,7 @@ export class WorkloadFindings {
 
   /** Charges the budget for upcoming work. Returns false from the point at which the budget runs out. */
   take(steps: number, bytes = 0): boolean {
-    this.exhausted ??= this.allowance.take(steps, bytes);
+    this.exhausted ??= this.meter.take(steps, bytes);
     return this.exhausted === undefined;
   }
 
@@ -122,7 +122,7 @@ export class WorkloadFindings {
       findings,
       counts: Object.fromEntries(this.counts),
       notes,
-      ...this.allowance.spent,
+      ...this.meter.spent,
       ...(undecided && open !== undefined && { open }),
       ...(undecided && this.isVacuous && { comparedNothing: true }),
       ...(undecided && exhausted !== undefined && { exhausted }),

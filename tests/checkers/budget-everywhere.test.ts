@@ -18,7 +18,7 @@ import {
 } from '../../checkers/index.js';
 import { weakIsolation } from '../../checkers/transactions/weak-isolation.js';
 import { properties } from './budget-properties.js';
-import { weakHistory } from './consistency-histories.js';
+import { weakHistory } from './consistency/consistency-histories.js';
 import { inSequence, planted } from './planted.js';
 import { randomHistory, type HistoryShape } from './random-history.js';
 import { simulate } from './transactions-stores.js';

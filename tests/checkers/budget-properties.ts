@@ -19,7 +19,7 @@ import {
   type PropertyOptions,
   type PropertyVerdict,
 } from '../../checkers/index.js';
-import { NODES } from './broadcast-oracle.js';
+import { NODES } from './properties/broadcast-oracle.js';
 
 /** A trace property, checked on one trace that satisfies it and one that violates it. */
 export interface CheckedProperty {

@@ -1,9 +1,9 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
 const beginnings = mutantsIn('checkers/models', 'tests/cli/beginnings.test.ts');
-const models = mutantsIn('checkers/models', 'tests/checkers/known.test.ts');
-const evidence = mutantsIn('checkers/models', 'tests/checkers/long-evidence.test.ts');
-const vacuity = mutantsIn('checkers/verdict', 'tests/checkers/vacuity.test.ts');
+const models = mutantsIn('checkers/models', 'tests/checkers/models/model-options.test.ts');
+const evidence = mutantsIn('checkers/models', 'tests/checkers/linearizability/long-evidence.test.ts');
+const vacuity = mutantsIn('checkers/verdict', 'tests/checkers/verdict/vacuity.test.ts');
 
 export const mutants: readonly Mutant[] = [
   beginnings('first-before-writes', 'beginnings', 'by.call < this.acknowledged', 'by.call > -1'),
@@ -45,7 +45,7 @@ export const mutants: readonly Mutant[] = [
   models(
     'refused-for-lack-of-a-key',
     'register',
-    'if (metNothing(operation)) return sameValue(state, absent) ? [state] : [];',
+    'if (isMissingKey(operation)) return sameValue(state, absent) ? [state] : [];',
     '',
   ),
   models('null-tells-nothing', 'model', ' : rule?.silent?.(operation) !== true', ' : true'),

@@ -1,10 +1,10 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const CERTIFICATE = 'tests/checkers/certificate.test.ts';
+const CERTIFICATE = 'tests/checkers/linearizability/certificate.test.ts';
 
 const mutant = mutantsIn('checkers/linearizability', CERTIFICATE);
 const model = mutantsIn('checkers/models', CERTIFICATE);
-const monitor = mutantsIn('checkers/monitors', 'tests/checkers/monitors.test.ts');
+const monitor = mutantsIn('checkers/monitors', 'tests/checkers/monitors/monitors.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('lacks-one', 'certificate', 'return lost && `', 'return undefined && `'),
@@ -13,13 +13,13 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'there-twice',
     'certificate',
-    'if (one === undefined) return `operation ${id} is not there, or there twice`;',
+    'if (one === undefined) return `operation ${id} is unknown or appears twice`;',
     'if (one === undefined) continue;',
   ),
-  model('left-out', 'spare', 'if (omitted.some((one) => !spare.has(one))) return undefined;', ''),
+  model('left-out', 'omittable', 'if (omitted.some((one) => !spare.has(one))) return undefined;', ''),
   mutant('of-another-key', 'certificate', 'keys.every(({ key }, i) => sameValue(key, parts[i]!.key))', 'true'),
   mutant('lacks-a-key', 'certificate', "proved < (verdict === 'ok' ? keys.length : 1)", 'false'),
-  mutant('part-fits', 'certificate', "return 'the part is linearizable';", 'return undefined;'),
+  mutant('part-fits', 'certificate', "return 'the counterexample is linearizable';", 'return undefined;'),
   mutant('part-after-the-cut', 'certificate', '(left[0]?.return ?? Infinity) > evidence.cut', 'left.length === 0'),
   mutant(
     'part-against-time',
@@ -27,10 +27,10 @@ export const mutants: readonly Mutant[] = [
     'eachKind(left.filter(({ call }) => call < left[0]!.return))',
     'left.slice(0, 1)',
   ),
-  mutant('part-too-large', 'certificate', "if (reached.size > most) return 'the part is too large';", ''),
-  model('part-of-another-history', 'spare', 'if (kept.length !== part.length + free.length) return undefined;', ''),
-  model('part-with-other-answers', 'spare', 'sameValue(told(one), told(shown))', 'true'),
-  model('part-counts-answers-taken-back', 'spare', '(isFree.has(one.id) ? unanswered(one) : one)', 'one'),
+  mutant('part-too-large', 'certificate', "if (reached.size > most) return 'the counterexample is too large';", ''),
+  model('part-of-another-history', 'omittable', 'if (kept.length !== part.length + free.length) return undefined;', ''),
+  model('part-with-other-answers', 'omittable', 'sameValue(told(one), told(shown))', 'true'),
+  model('part-counts-answers-taken-back', 'omittable', '(isFree.has(one.id) ? unanswered(one) : one)', 'one'),
   mutant(
     'evidence-from-what-is-none',
     'evidence',

@@ -1,12 +1,12 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const FORMATS = 'tests/checkers/formats.test.ts';
+const FORMATS = 'tests/checkers/formats/formats.test.ts';
 
 const mutant = mutantsIn('checkers/formats', FORMATS);
-const interchange = mutantsIn('checkers/formats', 'tests/checkers/interchange.test.ts', FORMATS);
-const others = mutantsIn('checkers/formats', 'tests/checkers/written-for-others.test.ts');
-const foreign = mutantsIn('checkers/formats', 'tests/checkers/foreign-histories.test.ts');
-const edn = mutantsIn('checkers/formats', 'tests/checkers/edn.test.ts', FORMATS);
+const interchange = mutantsIn('checkers/formats', 'tests/checkers/formats/interchange.test.ts', FORMATS);
+const others = mutantsIn('checkers/formats', 'tests/checkers/formats/export-verdicts.test.ts');
+const foreign = mutantsIn('checkers/formats', 'tests/checkers/formats/foreign-histories.test.ts');
+const edn = mutantsIn('checkers/formats', 'tests/checkers/formats/edn.test.ts', FORMATS);
 
 export const mutants: readonly Mutant[] = [
   interchange('jepsen-nanoseconds', 'write-jepsen', 'BigInt(event.time) * BigInt(NS_PER_US)', 'BigInt(event.time)'),
@@ -89,7 +89,7 @@ export const mutants: readonly Mutant[] = [
   interchange(
     'independent-written-where-recognised',
     'write-jepsen',
-    'independent: boolean = keysStandInValues(history)',
+    'independent: boolean = writesKeysAsPairs(history)',
     'independent = true',
   ),
   others('porcupine-names', 'write-porcupine', 'model.rule(name) === model.rule(f)', 'true'),
@@ -123,7 +123,7 @@ export const mutants: readonly Mutant[] = [
   others('elle-has-short-names', 'write-jepsen', 'STEPS.get(step[0]) ?? step[0]', 'step[0]'),
   mutant('jsonl-special-objects', 'json-value', 'SPECIAL.some((name) => Object.hasOwn(value, name))', 'false'),
   mutant('jsonl-exact-numbers', 'json-value', "typeof json === 'number' && !exact(json)", 'false'),
-  mutant('jsonl-depth', 'json-value', 'depth > DEPTH_MAX', 'false', 'tests/checkers/formats-fuzz.test.ts'),
+  mutant('jsonl-depth', 'json-value', 'depth > DEPTH_MAX', 'false', 'tests/checkers/formats/formats-fuzz.test.ts'),
   interchange('lines-crlf', 'line-splitter', "unmarked.endsWith('\\r') ? unmarked.slice(0, -1) : unmarked", 'unmarked'),
   mutant(
     'lines-byte-order-mark',
@@ -136,7 +136,7 @@ export const mutants: readonly Mutant[] = [
   edn('edn-namespaces-of-keys', 'edn', 'namespace === undefined ? written :', 'true ? written :'),
   edn('edn-keys-without-a-namespace', 'edn', "name.startsWith('_/') && name.length > 2", 'false'),
   edn('edn-keys-with-their-own', 'edn', "name.includes('/') && name !== '/'", 'false'),
-  edn('edn-metadata-of-something', 'edn', 'if (!isMetadata) throw', 'if (false) throw'),
+  edn('edn-metadata-of-something', 'edn', 'if (!isMetadata)', 'if (false)'),
   interchange('edn-metadata-at-the-top', 'edn', "while (this.text[at] === '^') at = this.metadata(0);", ''),
   edn('edn-comments', 'edn', "if (text[this.at] === ';')", 'if (false)'),
   edn('edn-depth', 'edn', 'if (depth <= this.limits.depthMax) return;', 'return;'),
@@ -170,18 +170,18 @@ export const mutants: readonly Mutant[] = [
   foreign('json-fields-in-capitals', 'json-event', "if (json['type'] !== undefined) return json;", 'return json;'),
   foreign('json-transactions-without-a-name', 'json-event', 'f === undefined && mayBeNameless', 'false'),
   foreign('types-in-capitals', 'event-shape', ".replace(/^:/, '').toLowerCase()", ".replace(/^:/, '')"),
-  foreign('one-client-without-a-process', 'left-out', 'if (alternate) return', 'if (false) return'),
-  foreign('one-client-goes-on-after-info', 'left-out', "process !== 'nemesis' && type === 'info'", 'false'),
-  foreign('several-open-operations-fit', 'left-out', 'fitting.length > 1', 'false'),
-  foreign('some-name-their-process', 'left-out', 'missing.length < clients.length', 'false'),
-  foreign('completions-alone-began-early', 'left-out', 'invoke(next[at], event.time);', ''),
+  foreign('one-client-without-a-process', 'infer-missing-fields', 'if (alternate) return', 'if (false) return'),
+  foreign('one-client-goes-on-after-info', 'infer-missing-fields', "process !== 'nemesis' && type === 'info'", 'false'),
+  foreign('several-open-operations-fit', 'infer-missing-fields', 'fitting.length > 1', 'false'),
+  foreign('some-name-their-process', 'infer-missing-fields', 'missing.length < clients.length', 'false'),
+  foreign('completions-alone-began-early', 'infer-missing-fields', 'invoke(next[at], event.time);', ''),
   foreign(
     'completions-alone-of-transactions',
-    'left-out',
+    'infer-missing-fields',
     "event.type === 'invoke' || event.f !== 'txn'",
     "event.type === 'invoke'",
   ),
-  foreign('log-errors-go-on', 'jepsen-log', 'index > 0 && !isLog && !mayGoOn', 'index > 0 && !isLog'),
+  foreign('log-errors-go-on', 'jepsen-log', 'index > 0 && !isLog && !mayContinue', 'index > 0 && !isLog'),
   foreign('history-txt-is-whole', 'jepsen-log', 'if (isBroken) throw', 'if (false) throw'),
   foreign('log-has-leap-days', 'jepsen-log', 'Math.floor(years / 4) -', '0 -'),
   foreign('operations-by-time', 'porcupine-operations', 'compare(a.at, b.at) ||', ''),

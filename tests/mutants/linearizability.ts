@@ -1,9 +1,9 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const zones = mutantsIn('checkers/linearizability', 'tests/checkers/registers-by-zones.test.ts');
-const search = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability-oracle.test.ts');
-const frontier = mutantsIn('checkers/linearizability', 'tests/checkers/frontier.test.ts');
-const everyKey = mutantsIn('checkers/linearizability', 'tests/checkers/every-key.test.ts');
+const zones = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/registers-by-zones.test.ts');
+const search = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/linearizability-oracle.test.ts');
+const frontier = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/frontier.test.ts');
+const everyKey = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/every-key.test.ts');
 const budget = mutantsIn('checkers/linearizability', 'tests/checkers/budget-everywhere.test.ts');
 
 export const mutants: readonly Mutant[] = [
@@ -51,14 +51,14 @@ export const mutants: readonly Mutant[] = [
   budget(
     'trials-within-the-budget',
     'minimise',
-    '|| this.allowance.take(part.length + free.length) !== undefined) return undefined;',
+    '|| this.meter.take(part.length + free.length) !== undefined) return undefined;',
     ') return undefined;',
   ),
   budget(
     'explanations-by-monitors-within-the-budget',
     'minimise',
-    'if (this.allowance.take(operations.length) !== undefined) return undefined;',
-    'this.allowance.spend(operations.length);',
+    'if (this.meter.take(operations.length) !== undefined) return undefined;',
+    'this.meter.spend(operations.length);',
   ),
   everyKey(
     'share-of-the-others',

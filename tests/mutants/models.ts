@@ -1,16 +1,21 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/models', 'tests/checkers/models-oracle.test.ts');
+const mutant = mutantsIn('checkers/models', 'tests/checkers/models/models-oracle.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('spans-begin-first', 'steps', 'if (!begun.includes(id)) return [];', ''),
   mutant(
     'spare-everything',
-    'spare',
+    'omittable',
     'if (value === EVERYTHING) everything = true;',
     'if (value === EVERYTHING) return;',
   ),
-  mutant('spare-by-what-it-is-about', 'spare', 'everything || wanted.has(canonical(isAbout(operation)))', 'everything'),
+  mutant(
+    'spare-by-what-it-is-about',
+    'omittable',
+    'everything || wanted.has(canonical(isAbout(operation)))',
+    'everything',
+  ),
   mutant(
     'foresee-of-containers',
     'containers',

@@ -1,7 +1,7 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/monitors', 'tests/checkers/monitors.test.ts');
-const byDefinition = mutantsIn('checkers/monitors', 'tests/checkers/models-oracle.test.ts');
+const mutant = mutantsIn('checkers/monitors', 'tests/checkers/monitors/monitors.test.ts');
+const byDefinition = mutantsIn('checkers/monitors', 'tests/checkers/models/models-oracle.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant(
@@ -77,7 +77,7 @@ export const mutants: readonly Mutant[] = [
   mutant('set-for-ever', 'add-remove-set', 'return from < by ? ', 'return true ? '),
   mutant('set-must-be-added', 'add-remove-set', '!mustAdd && there.length === 0', '!mustAdd'),
   mutant('mutex-double-grant', 'mutex', 'if (isLong || zone.surely < held.until) return [held, zone];', ''),
-  mutant('mutex-lonely-release', 'mutex', 'this.lonely ??= own.operations.slice();', ''),
+  mutant('mutex-lonely-release', 'mutex', 'this.unmatchedRelease ??= own.operations.slice();', ''),
   mutant(
     'mutex-refused-though-free',
     'mutex',
@@ -115,7 +115,7 @@ export const mutants: readonly Mutant[] = [
     "if (add === undefined) return { verdict: 'violation', part: [operation] };",
     'if (add === undefined) continue;',
   ),
-  mutant('append-not-a-beginning', 'append-list', '&& !isBeginning(items, longest.items)', '&& false'),
+  mutant('append-not-a-beginning', 'append-list', '&& !isPrefix(items, longest.items)', '&& false'),
   mutant('text-not-a-beginning', 'text-epochs', '&& known.longest.text.startsWith(text)', ''),
   mutant('text-overwritten', 'text-epochs', '&& this.returned(one) > overwritten', ''),
   mutant('text-appended-twice', 'append-authors', 'if (spots.length > appends.length)', 'if (false)'),

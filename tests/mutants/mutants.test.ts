@@ -51,7 +51,7 @@ describe('npm run mutants', { timeout: 180_000 }, () => {
   it('reports surviving, stale and unloadable mutants and exits with status 1', () => {
     const lists = mkdtempSync(path.join(os.tmpdir(), 'splitbrain-lists-'));
     const file = 'checkers/properties/finding.ts';
-    const tests = ['tests/checkers/properties.test.ts'];
+    const tests = ['tests/checkers/properties/properties.test.ts'];
     const find = "verdict: complete ? 'violation' : 'undecided'";
     const planted: Mutant[] = [
       { name: 'kept', file, find, replace: `${find} `, tests },

@@ -1,7 +1,7 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability-online.test.ts');
-const running = mutantsIn('scenarios', 'tests/search/online.test.ts', 'tests/scenarios/properties.test.ts');
+const mutant = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/linearizability-online.test.ts');
+const running = mutantsIn('scenarios/check', 'tests/search/online.test.ts', 'tests/scenarios/properties.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('no-order-left', 'online', "return done.size === 0 ? 'violation' : 'ok';", "return 'ok';"),
@@ -28,12 +28,12 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant('answers-worked-out-anew', 'online', 'this.ordered(base, kept, used));', 'configuration);'),
   mutant('reads-go-earlier', 'online', 'if (isRead && happened) for', 'if (false) for'),
-  mutant('reads-not-before-their-call', 'online', 'place >= 0 && mayStandAt(read, order, place)', 'place >= 0'),
+  mutant('reads-not-before-their-call', 'online', 'place >= 0 && respectsRealTimeAt(read, order, place)', 'place >= 0'),
   mutant('reads-see-the-lost', 'online', "if (lost.phase !== 'lost' ||", "if (true || lost.phase !== 'lost' ||"),
   mutant(
     'the-lost-not-before-their-call',
     'online',
-    'isPlaced(configuration, lost) || !mayStandAt(lost, order, place)',
+    'isPlaced(configuration, lost) || !respectsRealTimeAt(lost, order, place)',
     'isPlaced(configuration, lost)',
   ),
   mutant(

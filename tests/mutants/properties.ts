@@ -1,7 +1,7 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/properties', 'tests/checkers/properties.test.ts');
-const online = mutantsIn('checkers/properties', 'tests/checkers/properties-online.test.ts');
+const mutant = mutantsIn('checkers/properties', 'tests/checkers/properties/properties.test.ts');
+const online = mutantsIn('checkers/properties', 'tests/checkers/properties/properties-online.test.ts');
 const budget = mutantsIn('checkers/properties', 'tests/checkers/budget-everywhere.test.ts');
 
 export const mutants: readonly Mutant[] = [
@@ -25,8 +25,8 @@ export const mutants: readonly Mutant[] = [
   online(
     'online-only-what-no-crash-makes-good',
     'broadcast',
-    'isUniform(property) ? judgeOf(property, nodes, options) : undefined',
-    'judgeOf(property, nodes, options)',
+    'isUniform(property) ? onlineCheckerOf(property, nodes, options) : undefined',
+    'onlineCheckerOf(property, nodes, options)',
   ),
   mutant(
     'integrity-of-whom',
@@ -125,13 +125,13 @@ export const mutants: readonly Mutant[] = [
   mutant('conservation-overdraft', 'coordination', 'if (!this.mayOverdraw && balance < 0)', 'if (false)'),
   mutant('conservation-may-overdraw', 'coordination', '!this.mayOverdraw && balance', 'balance'),
   mutant('incomplete-traces-cannot-tell', 'finding', "complete ? 'violation' : 'undecided'", "'violation'"),
-  budget('budget-of-steps', 'online-property', 'this.ranOut ??= this.allowance.take(1);', ''),
+  budget('budget-of-steps', 'online-property', 'this.ranOut ??= this.meter.take(1);', ''),
   budget(
     'budget-of-memory',
     'online-property',
-    'if (found === undefined && this.allowance.memory.exhausted)',
+    'if (found === undefined && this.meter.memory.exhausted)',
     'if (false)',
   ),
   budget('budget-of-what-needs-the-end', 'broadcast', 'if (missing !== undefined) return missing;', ''),
-  budget('budget-of-states', 'temporal', 'allowance.take(states.length) ?? judge(allowance)', 'judge(allowance)'),
+  budget('budget-of-states', 'temporal', 'meter.take(states.length) ?? check(meter)', 'check(meter)'),
 ];

@@ -1,9 +1,9 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/linearizability', 'tests/checkers/register-walk.test.ts');
+const mutant = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/register-walk.test.ts');
 
 export const mutants: readonly Mutant[] = [
-  mutant('joins-the-race', 'race', '&& this.choosing.steps <= others;', '&& false;'),
+  mutant('joins-the-race', 'race', '&& this.registerWalk.steps <= others;', '&& false;'),
   mutant('overwritten-only-where-it-was-open', 'register-walk', ' && this.callOf(returning) < standing.since)', ')'),
   mutant(
     'seen-only-by-who-was-open',

@@ -1,9 +1,9 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/properties', 'tests/checkers/properties.test.ts');
+const mutant = mutantsIn('checkers/properties', 'tests/checkers/properties/properties.test.ts');
 
 export const mutants: readonly Mutant[] = [
-  mutant('always', 'temporal', "at === -1 ? kept('always') : broken(", "true ? kept('always') : broken("),
+  mutant('always', 'temporal', 'return at === -1', 'return true'),
   mutant('eventually', 'temporal', 'return found\n', 'return true\n'),
   mutant(
     'eventually-within',

@@ -2,8 +2,8 @@ import { mutantsIn, type Mutant } from './harness/mutant.js';
 
 const mutant = mutantsIn(
   'checkers/workloads',
-  'tests/checkers/workloads.test.ts',
-  'tests/checkers/workload-kafka.test.ts',
+  'tests/checkers/workloads/workloads.test.ts',
+  'tests/checkers/workloads/kafka.test.ts',
 );
 
 export const mutants: readonly Mutant[] = [

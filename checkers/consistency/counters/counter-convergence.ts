@@ -1,0 +1,95 @@
+import type { BudgetMeter } from '../../budget.js';
+import { partitionPoint } from '../../partition-point.js';
+import { settledAt, type Settling } from '../consistency-options.js';
+import type { CounterHistory, Counted } from './counter-history.js';
+import type { Finding, Search } from '../finding.js';
+import { lastReads } from '../last-reads.js';
+
+const SUMS_MAX = 10_000;
+
+/**
+ * Checks eventual consistency of counters. Each final read must include every acknowledged update, and any
+ * indeterminate update that an earlier read definitely included.
+ *
+ * @returns `nothing` if no read is late enough; `hidden` if the amounts differ and it is unclear which updates a sum
+ *   includes.
+ */
+export function eventualCounters(
+  history: CounterHistory,
+  settling: Settling,
+  meter: BudgetMeter,
+): Search | 'nothing' | 'hidden' {
+  const late = new Set(settling.settleUs === undefined ? lastReads(history) : history.operations.keys());
+  let isTested = false;
+  let isHidden = false;
+  for (const counter of history.counters) {
+    const reads = counter.reads.filter((read) => late.has(read));
+    const found = ofCounter(history, counter, reads, settling, meter);
+    if (typeof found === 'object') return found;
+    if (found === 'told') isTested = true;
+    if (found === 'hidden') isHidden = true;
+  }
+  return isHidden ? 'hidden' : isTested ? undefined : 'nothing';
+}
+
+function ofCounter(
+  history: CounterHistory,
+  counter: Counted,
+  reads: readonly number[],
+  settling: Settling,
+  meter: BudgetMeter,
+): Finding | 'told' | 'hidden' | undefined {
+  const { updates, unit } = counter;
+  const returned = (i: number): number => history.operations[i]!.return;
+  const ended = updates.filter((i) => returned(i) < Infinity).sort((a, b) => returned(a) - returned(b));
+  const before = [...counter.reads].sort((a, b) => returned(a) - returned(b));
+  const seen = before.map((i) => history.seen(i));
+  for (let n = 1; n < seen.length; n++) seen[n] = Math.max(seen[n] as number, seen[n - 1] as number);
+  let told = 0;
+  let isHidden = false;
+  for (const read of reads) {
+    const { call, invokedAt } = history.operations[read]!;
+    const isDue = (i: number): boolean =>
+      returned(i) < call && settledAt(history.operations[i]!.returnedAt ?? 0, settling) <= invokedAt;
+    const due = partitionPoint(ended, isDue);
+    if (updates.length === 0 ? invokedAt >= settledAt(0, settling) : due > 0) told += updates.length === 0 ? 1 : 2;
+    if (unit === undefined) {
+      const fits = canMake(history, counter, read, ended.slice(0, due), meter);
+      if (fits === 'no') return lostUpdates(history, read, ended.slice(0, due));
+      if (fits === 'open' || due < updates.length) isHidden = true;
+      continue;
+    }
+    // An earlier sum that exceeds all acknowledged updates must have included some indeterminate ones.
+    const unanswered = (seen[partitionPoint(before, isDue) - 1] ?? 0) - ended.length;
+    if (history.seen(read) < due + Math.max(0, unanswered)) return lostUpdates(history, read, ended.slice(0, due));
+  }
+  return told < 2 ? undefined : isHidden ? 'hidden' : 'told';
+}
+
+function lostUpdates(history: CounterHistory, read: number, due: readonly number[]): Finding {
+  const sum = due.reduce((all, i) => all + (history.amount[i] as number), 0);
+  const says = `${history.client(read)}'s ${history.text(read)} is missing updates: the ${due.length} acknowledged updates add up to ${sum}`;
+  return { pattern: 'Diverged', says, involved: [...due.slice(-1), read], steps: [] };
+}
+
+/**
+ * Tests whether the required updates plus some subset of the others add up to the value read. Returns `open` if there
+ * are too many sums to try.
+ */
+function canMake(
+  history: CounterHistory,
+  { initial, updates }: Counted,
+  read: number,
+  due: readonly number[],
+  meter: BudgetMeter,
+): 'yes' | 'no' | 'open' {
+  const isDue = new Set(due);
+  const base = due.reduce((sum, i) => sum + (history.amount[i] as number), initial);
+  let sums = new Set([base]);
+  for (const i of updates) {
+    if (isDue.has(i)) continue;
+    if (sums.size > SUMS_MAX || meter.take(sums.size) !== undefined) return 'open';
+    sums = new Set([...sums].flatMap((sum) => [sum, sum + (history.amount[i] as number)]));
+  }
+  return sums.has(history.amount[read] as number) ? 'yes' : 'no';
+}

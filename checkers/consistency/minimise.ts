@@ -1,0 +1,55 @@
+import type { Finding } from './finding.js';
+import type { ClientHistory } from './client-history.js';
+
+/** A sub-history that violates a level, and the violation found in it. */
+export interface BrokenPart {
+  readonly part: ClientHistory;
+  readonly finding: Finding;
+}
+
+/**
+ * Minimizes a violating history until no operation can be removed. Removing a write also removes its reads. This is
+ * sound only for levels where removing operations cannot introduce a violation.
+ *
+ * @param broken the full history and its violation.
+ * @param judge returns the violation in a sub-history, or undefined if there is none or the budget has run out.
+ */
+export function minimisePart(broken: BrokenPart, check: (part: ClientHistory) => Finding | undefined): BrokenPart {
+  let now = broken;
+  const isBroken = (part: ClientHistory): boolean => {
+    const finding = part.size < now.part.size ? check(part) : undefined;
+    if (finding !== undefined) now = { part, finding };
+    return finding !== undefined;
+  };
+  for (const guess of guesses(broken)) if (isBroken(broken.part.part(guess))) break;
+  for (let chunk = Math.ceil(now.part.size / 2), before = -1; chunk >= 1;) {
+    before = now.part.size;
+    for (let from = 0; from < now.part.size;) {
+      const to = from + chunk;
+      const { part } = now;
+      if (!isBroken(part.part([...part.operations.keys()].filter((i) => i < from || i >= to)))) from = to;
+    }
+    if (chunk === 1 && before === now.part.size) break;
+    chunk = Math.max(1, Math.floor(Math.min(chunk, now.part.size) / 2));
+  }
+  return now;
+}
+
+/**
+ * Returns candidate sub-histories of increasing size: the operations in the violation, all operations of their clients
+ * on their keys, and all operations of their clients.
+ */
+function guesses({ part: history, finding: { involved } }: BrokenPart): number[][] {
+  const whole = new Set(involved);
+  for (const i of involved)
+    for (let n = history.firstSource[i] as number; n < (history.firstSource[i + 1] as number); n++)
+      whole.add(history.sources[n] as number);
+  const clients = new Set([...whole].map((i) => history.session[i]));
+  const keys = new Set([...whole].map((i) => history.key[i]));
+  const all = [...history.operations.keys()];
+  return [
+    [...whole],
+    all.filter((i) => keys.has(history.key[i]) && clients.has(history.session[i])),
+    all.filter((i) => clients.has(history.session[i])),
+  ];
+}

@@ -1,0 +1,39 @@
+import type { BudgetMeter } from '../../budget.js';
+import type { Operation } from '../../history/operation.js';
+import { counts, describe, isPure, type AnyModel } from '../../models/model.js';
+import { shownOperation, type LevelEvidence } from '../evidence.js';
+import { sequentialOrder } from './sequential.js';
+
+const STEPS_MAX = 200_000;
+const JUDGED_MAX = 200;
+
+/**
+ * Finds a small sub-history that has no sequential order, for any model. Only whole keys and read-only operations are
+ * removed. Neither affects the remaining operations, so the violation in the result is also one of the full history.
+ *
+ * @param all operations that have no valid order. If one key alone has none, these are the operations of that key.
+ */
+export function minimiseUnorderable(model: AnyModel, all: readonly Operation[], meter: BudgetMeter): LevelEvidence {
+  let judged = 0;
+  const isBroken = (part: readonly Operation[]): boolean => {
+    if (judged++ >= JUDGED_MAX) return false;
+    return sequentialOrder(model, part, { meter: meter.part({ steps: STEPS_MAX }) }).verdict === 'violation';
+  };
+  const isRead = (operation: Operation): boolean => isPure(model, operation);
+  let part = all.filter((one) => counts(model, one) && !(one.outcome === 'unknown' && isRead(one)));
+  for (let chunk = part.filter(isRead).length; chunk >= 1; chunk = Math.floor(chunk / 2)) {
+    for (let from = 0; from < part.filter(isRead).length;) {
+      const without = new Set(part.filter(isRead).slice(from, from + chunk));
+      const smaller = part.filter((operation) => !without.has(operation));
+      if (isBroken(smaller)) part = smaller;
+      else from += chunk;
+    }
+  }
+  return {
+    pattern: 'NoOrder',
+    says: `no order of these ${part.length} operations respects every client's session order and produces these results`,
+    operations: part.map((operation) => shownOperation(operation, describe(model, operation))),
+    steps: [],
+    minimal: false,
+  };
+}

@@ -1,0 +1,50 @@
+import type { BudgetMeter } from '../../budget.js';
+import type { Operation } from '../../history/operation.js';
+import { counts, isPure, type AnyModel } from '../../models/model.js';
+import { canonical } from '../../values.js';
+import { SequentialSearch, type Outcome } from './sequential-search.js';
+
+export interface SequentialOptions {
+  readonly meter: BudgetMeter;
+  /** Maps an operation's `id` to the ids of operations known to precede it. */
+  readonly after?: ReadonlyMap<number, readonly number[]> | undefined;
+}
+
+/**
+ * Searches for a total order of all operations that respects session order and is legal for the model. This is
+ * NP-complete in general (Gibbons and Korach, 1997).
+ *
+ * Each key is searched separately first, smallest first, because one key without a valid order refutes the whole
+ * history much faster. Valid orders for all keys prove nothing, so the whole history is then searched with at least
+ * half of the steps.
+ */
+export function sequentialOrder(model: AnyModel, all: readonly Operation[], options: SequentialOptions): Outcome {
+  const { meter, after } = options;
+  const required = all.filter((one) => counts(model, one) && !(one.outcome === 'unknown' && isPure(model, one)));
+  const parts = ofOneKey(required);
+  if (parts.length > 1) {
+    const forKeys = meter.part({ steps: Math.floor(meter.left / 2) });
+    for (const [i, part] of parts.entries()) {
+      const share = forKeys.part({ steps: Math.floor(forKeys.left / (parts.length - i)) });
+      const outcome = new SequentialSearch(model, part, share, after).run();
+      share.release();
+      if (outcome.verdict === 'violation') return outcome;
+    }
+  }
+  const whole = meter.part();
+  const outcome = new SequentialSearch(model, required, whole, after).run();
+  whole.release();
+  return outcome;
+}
+
+/** Groups the operations by key, smallest group first. */
+function ofOneKey(all: readonly Operation[]): Operation[][] {
+  const parts = new Map<string, Operation[]>();
+  for (const operation of all) {
+    const key = canonical(operation.key);
+    const part = parts.get(key);
+    if (part === undefined) parts.set(key, [operation]);
+    else part.push(operation);
+  }
+  return [...parts.values()].sort((a, b) => a.length - b.length);
+}

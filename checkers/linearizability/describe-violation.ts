@@ -1,0 +1,124 @@
+import { formatSeconds } from '../format-time.js';
+import type { Operation } from '../history/operation.js';
+import { describe, type AnyModel } from '../models/model.js';
+import { canonical, sameValue, showExactly, showValue } from '../values.js';
+
+export interface Stuck {
+  readonly model: AnyModel;
+  /** The operation that cannot be linearized. */
+  readonly failing: Operation;
+  /** The minimized counterexample. */
+  readonly part: readonly Operation[];
+  /** All operations of this key. */
+  readonly all: readonly Operation[];
+  /** The failed operations of this key. */
+  readonly aborted: readonly Operation[];
+  /** The final states of the longest legal orders. */
+  readonly states: readonly string[];
+}
+
+/** Explains why the operation cannot be linearized, using the simplest reason that applies. */
+export function describeViolation(stuck: Stuck): string {
+  const { model, failing } = stuck;
+  const wanted = model.rule(failing.f)?.reads?.(failing);
+  if (wanted === undefined) return noValidPosition(stuck);
+  return (
+    neverWritten(stuck, wanted) ??
+    missingAppend(stuck, wanted) ??
+    overwritten(stuck, wanted) ??
+    observedNewer(stuck, wanted) ??
+    noValidPosition(stuck)
+  );
+}
+
+function writersOf(model: AnyModel, operations: readonly Operation[], value: unknown): Operation[] {
+  return operations.filter((operation) => {
+    const rule = model.rule(operation.f);
+    if (rule?.writes === undefined) return false;
+    const written = rule.writes(operation);
+    return written !== undefined && sameValue(written, value);
+  });
+}
+
+/** True if every update declares the value it writes. Otherwise a value may arise without a write of it. */
+function plainWriters(model: AnyModel, operations: readonly Operation[]): boolean {
+  return operations.every((operation) => {
+    const rule = model.rule(operation.f);
+    return rule?.writes !== undefined || rule?.pure === true;
+  });
+}
+
+function neverWritten({ model, failing, all, aborted }: Stuck, wanted: unknown): string | undefined {
+  if (sameValue(model.init(failing.key), wanted) || !plainWriters(model, all)) return undefined;
+  const writers = writersOf(model, all, wanted);
+  if (writers.some((writer) => writer.call < failing.return)) return undefined;
+  const what = showExactly(wanted);
+  const failed = writersOf(model, aborted, wanted).find((writer) => writer.call < failing.return);
+  if (failed !== undefined) return `saw ${what}, which was only written by the failed ${describe(model, failed)}`;
+  const later = writers[0];
+  if (later === undefined) return `saw ${what}, which was never written`;
+  return `returned before ${describe(model, later)} was invoked at ${moment(later.invokedAt, later.call, all)}`;
+}
+
+/** Explains a read of a list or string that lacks an acknowledged append. */
+function missingAppend({ model, failing, part, all }: Stuck, seen: unknown): string | undefined {
+  const items = typeof seen === 'string' ? seen : Array.isArray(seen) ? seen.map((item) => canonical(item)) : undefined;
+  if (items === undefined && seen !== null) return undefined;
+  const missing = part.filter((operation) => {
+    if (operation.f !== 'append' || operation.return > failing.call) return false;
+    const item = typeof items === 'string' ? (operation.input as string) : canonical(operation.input);
+    return items === undefined || !items.includes(item);
+  });
+  const last = latest(missing);
+  if (last === undefined) return undefined;
+  return `returned without ${describe(model, last)}, acknowledged at ${moment(last.returnedAt, last.return, all)}`;
+}
+
+/** Explains a stale read: a different value was written and acknowledged before the read began. */
+function overwritten({ model, failing, part, all }: Stuck, wanted: unknown): string | undefined {
+  if (!plainWriters(model, part)) return undefined;
+  const lastWritten = Math.max(-1, ...writersOf(model, part, wanted).map((writer) => writer.return));
+  const between = part.filter((operation) => {
+    const written = model.rule(operation.f)?.writes?.(operation);
+    if (written === undefined || sameValue(written, wanted)) return false;
+    return operation.call > lastWritten && operation.return < failing.call;
+  });
+  const last = latest(between);
+  if (last === undefined) return undefined;
+  return `returned after ${describe(model, last)} was acknowledged at ${moment(last.returnedAt, last.return, all)}`;
+}
+
+/** Explains a stale read: an earlier operation had already observed a different value. */
+function observedNewer({ model, failing, part, all }: Stuck, wanted: unknown): string | undefined {
+  if (!plainWriters(model, part)) return undefined;
+  const seen = part.filter((operation) => {
+    const reads = model.rule(operation.f)?.reads?.(operation);
+    return reads !== undefined && !sameValue(reads, wanted) && operation.return < failing.call;
+  });
+  const last = latest(seen);
+  if (last === undefined) return undefined;
+  return `was invoked after ${describe(model, last)} returned at ${moment(last.returnedAt, last.return, all)}`;
+}
+
+function noValidPosition({ states, failing }: Stuck): string {
+  const object = failing.key === undefined ? 'the state' : showValue(failing.key);
+  if (states.length === 0) return 'cannot be linearized in any order of the other operations';
+  const others = states.length === 1 ? '' : `, or ${states.length - 1} other state${states.length === 2 ? '' : 's'},`;
+  const found = `${object} is ${states[0]}${others} at every point where it could take effect`;
+  return failing.outcome === 'failed'
+    ? `failed with ${showValue(failing.error ?? null)}, but ${found}`
+    : `cannot be linearized: ${found}`;
+}
+
+function latest(operations: readonly Operation[]): Operation | undefined {
+  return operations.reduce<Operation | undefined>(
+    (best, operation) => (best === undefined || operation.return > best.return ? operation : best),
+    undefined,
+  );
+}
+
+/** Formats a time as `1.204 s`, or as the event's position if the history has no timestamps. */
+function moment(us: number | undefined, at: number, all: readonly Operation[]): string {
+  const timed = us !== undefined && all.some((operation) => operation.invokedAt !== operation.call);
+  return timed ? formatSeconds(us) : `event ${at}`;
+}

@@ -1,0 +1,83 @@
+import { PROCESS, REALTIME, RW, WR } from '../../graph/edges.js';
+import { sameValue, showValue } from '../../values.js';
+import type { CycleStep } from '../anomaly.js';
+import type { Link } from './order-proof.js';
+import type { Table } from '../table.js';
+import { showRead, type MicroOperation, type Transaction } from '../transaction.js';
+
+/** Describes the links of a proof about a sub-history, using the values of the original transactions. */
+export class LinkDescriber {
+  /** @param kept the index in the whole history of each transaction in the part. */
+  constructor(
+    private readonly whole: Table,
+    private readonly part: Table,
+    private readonly kept: readonly number[],
+  ) {}
+
+  stepOf(link: Link): CycleStep {
+    const common = { from: this.idOf(link.from), to: this.idOf(link.to), says: this.says(link) };
+    if (link.kind === PROCESS) return { ...common, type: 'process' };
+    if (link.kind === REALTIME) return { ...common, type: 'realtime' };
+    const type = link.kind === WR ? 'wr' : link.kind === RW ? 'rw' : 'ww';
+    return { ...common, type, key: this.part.key(link.key).name };
+  }
+
+  /** Describes an assumption, such as `T0 committed before T2`. */
+  assumed({ from, to }: Link): string {
+    return `${this.nameOf(from)} committed before ${this.nameOf(to)}`;
+  }
+
+  /** Returns all transactions in a cycle and in the reasons for its links. */
+  involvedIn(links: readonly Link[]): number[] {
+    const found = new Set<number>();
+    const add = (link: Link): void => {
+      found.add(this.kept[link.from] as number).add(this.kept[link.to] as number);
+      if (link.why !== 'assumed') link.why.forEach(add);
+    };
+    links.forEach(add);
+    return [...found];
+  }
+
+  private says(link: Link): string {
+    const { from, to, kind, why } = link;
+    const [a, b] = [this.nameOf(from), this.nameOf(to)];
+    if (kind === PROCESS) return `process ${this.transaction(from).process} ran ${a} before ${b}`;
+    if (kind === REALTIME) return `${a} completed before ${b} began`;
+    if (kind === WR) return `${this.read(to, link)} with ${a}’s ${this.wrote(from, link)}`;
+    const reasons = why === 'assumed' ? [] : why.filter((one) => one.why !== 'assumed').map((one) => this.says(one));
+    const because = reasons.length === 0 ? '' : `: ${reasons.join('; and ')}`;
+    if (kind === RW) return `${this.read(from, link)} without ${b}’s ${this.wrote(to, link)}${because}`;
+    return `${a}’s ${this.wrote(from, link)} to ${this.keyOf(link)} preceded ${b}’s ${this.wrote(to, link)}${because}`;
+  }
+
+  private read(t: number, link: Link): string {
+    const read = this.operationsOn(t, link).find(({ f }) => f === 'r');
+    return `${this.nameOf(t)} read ${this.keyOf(link)} = ${showRead(read?.recorded ?? read?.value ?? null)}`;
+  }
+
+  private wrote(t: number, link: Link): string {
+    const write = this.operationsOn(t, link).findLast(({ f }) => f !== 'r');
+    return `${write?.f === 'append' ? 'append' : 'write'} of ${showValue(write?.value)}`;
+  }
+
+  private operationsOn(t: number, { key }: Link): readonly MicroOperation[] {
+    const { name } = this.part.key(key);
+    return this.transaction(t).operations.filter((one) => sameValue(one.key, name));
+  }
+
+  private keyOf({ key }: Link): string {
+    return showValue(this.part.key(key).name);
+  }
+
+  private nameOf(t: number): string {
+    return this.whole.nameOf(this.kept[t] as number);
+  }
+
+  private idOf(t: number): number {
+    return this.transaction(t).id;
+  }
+
+  private transaction(t: number): Transaction {
+    return this.whole.transaction(this.kept[t] as number);
+  }
+}

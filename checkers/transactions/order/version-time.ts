@@ -1,0 +1,50 @@
+import { INFERRED, type EdgeList } from '../../graph/edges.js';
+import { partitionPoint } from '../../partition-point.js';
+import type { Accesses } from '../accesses.js';
+import { INITIAL } from '../dependencies.js';
+import type { Table } from '../table.js';
+
+/**
+ * Adds hints from real time: if a write of a key completed before a reader of another version began, it precedes that
+ * version. Only the most recent such writes get an edge, because the earlier ones precede them.
+ */
+export function addVersionTimes(table: Table, accesses: Accesses, edges: EdgeList): void {
+  const writers: number[][] = table.keys.map(() => []);
+  for (const [t, written] of accesses.written.entries()) for (const key of written) (writers[key] as number[]).push(t);
+  const calledAt = latestCalls(table, accesses);
+  for (const [key, all] of writers.entries()) {
+    const returned = all.filter((t) => table.transaction(t).return !== Infinity);
+    returned.sort((a, b) => table.transaction(a).return - table.transaction(b).return);
+    const lastCall: number[] = [];
+    for (const t of returned) lastCall.push(Math.max(lastCall.at(-1) ?? 0, table.transaction(t).call));
+    const returns = returned.map((t) => table.transaction(t).return);
+    for (const t of all) {
+      const end = placeOf(returns, calledAt.get(t)?.get(key) ?? 0);
+      const since = lastCall[end - 1] ?? Infinity;
+      for (let at = end - 1; at >= 0 && (returns[at] as number) >= since; at--) {
+        edges.add(returned[at] as number, t, INFERRED, key);
+      }
+    }
+  }
+}
+
+/** For each writer and key, the latest invocation of a transaction that read that version. */
+function latestCalls(table: Table, { reads }: Accesses): Map<number, Map<number, number>> {
+  const latest = new Map<number, Map<number, number>>();
+  for (const [t, of] of reads.entries()) {
+    const { call } = table.transaction(t);
+    for (const { key, from } of of) {
+      if (from === INITIAL) continue;
+      let byKey = latest.get(from);
+      if (byKey === undefined) latest.set(from, (byKey = new Map()));
+      // Transactions are in invocation order, so the last assignment wins.
+      byKey.set(key, call);
+    }
+  }
+  return latest;
+}
+
+/** Counts the numbers in a sorted list that are below `limit`. */
+function placeOf(rising: readonly number[], limit: number): number {
+  return partitionPoint(rising, (one) => one < limit);
+}

@@ -3,7 +3,10 @@ import type { Plain } from '../../engine/index.js';
 
 /** Serializes a value that may contain maps, sets and bigints. */
 export function jsonText(value: unknown): string {
-  return JSON.stringify(toJson(value as Plain));
+  // Convert only those parts, so that `toJSON` methods (such as that of a lazily decoded event) still apply.
+  return JSON.stringify(value, (_, part: unknown) =>
+    part instanceof Map || part instanceof Set || typeof part === 'bigint' ? toJson(part as Plain) : part,
+  );
 }
 
 /**

@@ -1,4 +1,4 @@
-import { notCheckedIn } from '../../scenarios/check/coverage.js';
+import { levelCoverage, notCheckedIn } from '../../scenarios/check/coverage.js';
 import type { ScenarioRun } from '../../scenarios/index.js';
 import type { RunReport } from './reports.js';
 
@@ -13,8 +13,7 @@ export function checksReport(run: ScenarioRun): Pick<RunReport, 'checked' | 'not
  */
 function checkedBy({ scenario, coverage, judgement, properties }: ScenarioRun): string[] {
   const violated = new Set(properties.filter(({ verdict }) => verdict === 'violation').map(({ property }) => property));
-  // The consistency level follows the invariants.
-  const level = judgement === null ? undefined : coverage[scenario.protocol.invariants?.length ?? 0];
+  const level = judgement === null ? undefined : levelCoverage(scenario, coverage);
   return coverage
     .filter(({ reason }) => reason === null)
     .flatMap((one) =>

@@ -45,7 +45,7 @@ describe('exporting a run', () => {
     const long = buildRunModel({ ...record, events });
     const lines = EXPORTS.mermaid.text(long, { from: 0, until: long.endTime }).trimEnd().split('\n');
     expect(lines.filter((line) => line.includes('crashes'))).toHaveLength(150);
-    expect(lines.at(-1)).toContain('more events omitted; export a shorter time range');
+    expect(lines.at(-1)).toContain('more events omitted#59; export a shorter<br/>time range');
   });
 
   it('svg: shows only the time range, and escapes user-supplied text', () => {

@@ -32,9 +32,9 @@ describe('reasons for rejection', () => {
   it.each([
     ['two-phase-commit/stormy-small', '2', 'Abort', /: (n\d votes No|it votes No|no vote from .* in time)/],
     ['transactions/deadlocks', '1', 'reply:fail', /aborted .*(victim of a deadlock|not enough in)/],
-    ['sagas/sold-out', '1', 'reply:ok', /refused .*: (payment|stock) refuses it/],
-    ['leases/paused-holder', '1', 'Refused', /fenced .*: it has seen token \d/],
-    ['split-brain/quorum-and-fencing', '1', 'Fenced', /fenced .*: it has seen epoch \d/],
+    ['sagas/sold-out', '1', 'reply:ok', /refused .*: the (payment|stock) service refused the order/],
+    ['leases/paused-holder', '1', 'Refused', /fenced .*: the storage has already seen token \d/],
+    ['split-brain/quorum-and-fencing', '1', 'Fenced', /fenced .*: the storage has already seen epoch \d/],
   ])('%s: a rejection names the rule that caused it', (name, seed, type, rule) => {
     const run = recorded(name, seed);
     const answers = run.events.filter((event) => event.kind === 'deliver' && event.name === type);
@@ -57,7 +57,9 @@ describe('reasons for rejection', () => {
         for (const wait of waits) said.add(wait.replaceAll(/\d+/g, '#'));
       }
     }
-    expect([...said]).toContain('does not lead: only n# voted for it, and a majority must');
-    expect([...said]).toContain('entry # is not committed: it is known to be on n#, and must be on a majority');
+    expect([...said]).toContain('is not the leader yet: it needs votes from a majority and has them only from n#');
+    expect([...said]).toContain(
+      'entry # is not committed: it must be stored on a majority and is confirmed only on n#',
+    );
   });
 });

@@ -108,7 +108,7 @@ it('shows the votes, and omits irrelevant messages', () => {
   ]);
   expect(links.map(({ time }) => time)).toEqual(links.map(({ time }) => time).toSorted((a, b) => a - b));
   expect(told.length).toBeLessThan(25);
-  expect(message).toMatch(/^n3 leads term 3 without entry 2/);
+  expect(message).toMatch(/^n3 is the leader of term 3 but is missing entry 2/);
 });
 
 it('shows why a request was rejected', async () => {

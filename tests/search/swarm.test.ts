@@ -145,11 +145,11 @@ describe('a swarm', () => {
     });
 
     it.each<[Partial<ScenarioInput>, string]>([
-      [{ faults: [{ do: 'crash', whom: ['n1', 'n5'], at: '1s' }] }, 'faults.0.whom.1: a seed may have no n5'],
-      [{ nodeOptions: { n4: { preVote: true } } }, 'nodeOptions.n4: a seed may have no n4'],
-      [{ options: { voters: ['n1', 'n4'] } }, 'options.voters.1: a seed may have no n4'],
-      [{ nodes: 2 }, 'swarm.nodesMin: at most 2 was expected'],
-      [{ nodes: ['a', 'b', 'c'] }, 'swarm.nodesMin: only a scenario that says how many nodes there are'],
+      [{ faults: [{ do: 'crash', whom: ['n1', 'n5'], at: '1s' }] }, 'faults.0.whom.1: n5 does not exist in every seed'],
+      [{ nodeOptions: { n4: { preVote: true } } }, 'nodeOptions.n4: n4 does not exist in every seed'],
+      [{ options: { voters: ['n1', 'n4'] } }, 'options.voters.1: n4 does not exist in every seed'],
+      [{ nodes: 2 }, 'swarm.nodesMin: expected at most 2'],
+      [{ nodes: ['a', 'b', 'c'] }, 'swarm.nodesMin: this setting requires "nodes" to be a number'],
     ])('rejects a nodesMin that could remove a node that the scenario names: %j', (more, message) => {
       expect(() => storm({ nodesMin: 3 }, { options: {}, ...more })).toThrow(message);
     });
@@ -159,11 +159,14 @@ describe('a swarm', () => {
     [{ options: { snapshotAftr: [1] } }, 'swarm.options.snapshotAftr: unknown option'],
     [
       { options: { snapshotAfter: [1, 'two'] } },
-      'swarm.options.snapshotAfter: a whole number from 1 was expected, found "two"',
+      'swarm.options.snapshotAfter: expected a whole number from 1, got "two"',
     ],
-    [{ late: true, families: ['crash'] }, 'swarm.late: link among the families was expected, found true'],
-    [{ powerCutsAfter: ['x'], families: ['link'] }, 'swarm.powerCutsAfter: crash among the families was expected'],
-    [{ powerCutsAfter: ['x'], disk: false }, 'swarm.powerCutsAfter: a power cut needs a disk that syncs late'],
+    [{ late: true, families: ['crash'] }, 'swarm.late: this setting requires link in swarm.families'],
+    [
+      { powerCutsAfter: ['x'], families: ['link'] },
+      'swarm.powerCutsAfter: this setting requires crash in swarm.families',
+    ],
+    [{ powerCutsAfter: ['x'], disk: false }, 'swarm.powerCutsAfter: power cuts require disks with delayed syncs'],
     [{ requests: [{ request: 'addSever' }] }, 'did you mean addServer?'],
   ] satisfies [ScenarioInput['swarm'], string][])('rejects %j', (swarm, message) => {
     expect(() => storm(swarm)).toThrow(message);

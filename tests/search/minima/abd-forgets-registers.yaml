@@ -7,7 +7,7 @@ bug: forgets-registers
 property: linearizable
 online: true
 digest: f39416f40fec30e1
-plan: # all that there is and happens
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   network: { latency: { uniform: [1 ms, 5 ms] } }
   clocks: true
@@ -18,8 +18,8 @@ plan: # all that there is and happens
     - { at: 0, do: partition, shape: { groups: [[n3], [n1, n2]] }, for: 20 ms }
     - { at: 20 ms, do: crash, whom: n2, for: 5 ms }
   until: 1 s
-others: dull # where chance decides, nothing interesting happens
-overrides: # but for these choices, each a number in [0, 1) or dull
-  net.latency c2>n3 request:read#1: 0 # the 1st request:read from c2 to n3 takes the shortest time
-  net.latency n2>n3 QueryReply#1: 0 # the 1st QueryReply from n2 to n3 takes the shortest time
-  net.latency n3>n2 Query#1: 0 # the 1st Query from n3 to n2 takes the shortest time
+others: default # random choices take their defaults: no loss, typical delays
+overrides: # exceptions, each a number in [0, 1) or "default"
+  net.latency c2>n3 request:read#1: 0 # the 1st request:read from c2 to n3 has the minimum latency
+  net.latency n2>n3 QueryReply#1: 0 # the 1st QueryReply from n2 to n3 has the minimum latency
+  net.latency n3>n2 Query#1: 0 # the 1st Query from n3 to n2 has the minimum latency

@@ -5,12 +5,12 @@ scenario: bully/returning-coordinator
 seed: 1/3
 bug: halts-nobody
 property: one coordinator
-digest: 2dc9088339a4b4df
-plan: # all that there is and happens
+digest: d3c261f357ca4816
+plan: # the complete setup: nodes, operations and faults
   nodes: 5
   options: { repairedAfterMs: 2500 }
   clocks: true
   faults:
     - { at: 0, do: crash, whom: n5, for: 200 ms }
   until: 6 s
-others: dull # where chance decides, nothing interesting happens
+others: default # random choices take their defaults: no loss, typical delays

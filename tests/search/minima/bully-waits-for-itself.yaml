@@ -5,8 +5,8 @@ scenario: bully/bug-unfinished-reorganization
 seed: "1"
 bug: waits-for-itself
 property: everybody settles
-digest: ef3fae662c4a19ff
-plan: # all that there is and happens
+digest: d1cb6d028dbb1e66
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   options: { electsAtStart: false, repairedAfterMs: 300 }
   network: { latency: { constant: 1 ms } }

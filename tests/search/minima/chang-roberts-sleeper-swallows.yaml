@@ -5,8 +5,8 @@ scenario: chang-roberts/one-starter
 seed: "1"
 bug: sleeper-swallows
 property: everybody learns
-digest: ecf484f4cfa6a22f
-plan: # all that there is and happens
+digest: 712bdc85783fedd9
+plan: # the complete setup: nodes, operations and faults
   nodes: 2
   options: { identities: [1, 5, 3, 8, 2, 6, 4, 7], starters: [n1] }
   clocks: true

@@ -5,8 +5,8 @@ scenario: lcr/random-placement
 seed: "1"
 bug: halts-before-relaying
 property: everybody learns
-digest: 1f4ff129037206b8
-plan: # all that there is and happens
+digest: d24e6a6a509fdc34
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   clocks: true
   survivable: true

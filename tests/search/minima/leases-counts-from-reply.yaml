@@ -5,8 +5,8 @@ scenario: leases/delayed-reply
 seed: 1/2
 bug: counts-from-reply
 property: one valid lease
-digest: c3c12668529ab153
-plan: # all that there is and happens
+digest: b55a1ae86f9cc123
+plan: # the complete setup: nodes, operations and faults
   nodes: [lock, storage, a, b]
   options: { patienceMs: 900, fencing: false }
   network: { links: [{ from: lock, to: a, types: [Granted], latency: { constant: 800 ms } }] }
@@ -17,4 +17,4 @@ plan: # all that there is and happens
   faults:
     - { at: 0, do: pause, whom: storage, for: 1.08 s }
   until: 4 s
-others: dull # where chance decides, nothing interesting happens
+others: default # random choices take their defaults: no loss, typical delays

@@ -5,8 +5,8 @@ scenario: leases/service-restart
 seed: 1/1
 bug: forgets-leases
 property: one valid lease
-digest: de6aeb9877c430b0
-plan: # all that there is and happens
+digest: 280a57904ec70576
+plan: # the complete setup: nodes, operations and faults
   nodes: [lock, storage, a, b]
   options: { fencing: false }
   clocks: true
@@ -16,6 +16,6 @@ plan: # all that there is and happens
   faults:
     - { at: 20 ms, do: crash, whom: lock, for: 2 ms }
   until: 6 s
-others: dull # where chance decides, nothing interesting happens
-overrides: # but for these choices, each a number in [0, 1) or dull
-  net.latency a>lock Acquire#1: 0 # the 1st Acquire from a to lock takes the shortest time
+others: default # random choices take their defaults: no loss, typical delays
+overrides: # exceptions, each a number in [0, 1) or "default"
+  net.latency a>lock Acquire#1: 0 # the 1st Acquire from a to lock has the minimum latency

@@ -5,8 +5,8 @@ scenario: leases/drifting-clocks
 seed: 1/2
 bug: ignores-drift
 property: one valid lease
-digest: 1d2e8241c73f9c91
-plan: # all that there is and happens
+digest: 86e1e9ac407eeb19
+plan: # the complete setup: nodes, operations and faults
   nodes: [lock, storage, a, b]
   options: { driftPpmMax: 100000, fencing: false }
   clocks: { driftPpmMax: 0, perNode: { lock: { driftPpm: 100000 }, a: { driftPpm: -100000 }, b: { driftPpm: -100000 } } }
@@ -16,4 +16,4 @@ plan: # all that there is and happens
   faults:
     - { at: 0, do: pause, whom: storage, for: 960 ms }
   until: 6 s
-others: dull # where chance decides, nothing interesting happens
+others: default # random choices take their defaults: no loss, typical delays

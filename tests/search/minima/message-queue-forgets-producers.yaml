@@ -5,8 +5,8 @@ scenario: message-queue/lost-replies
 seed: 1/1
 bug: forgets-producers
 property: at most once
-digest: 4737147132acf998
-plan: # all that there is and happens
+digest: 013fb2fd2dc89b4a
+plan: # the complete setup: nodes, operations and faults
   nodes: [queue, a]
   clocks: true
   clients:
@@ -22,4 +22,4 @@ plan: # all that there is and happens
   faults:
     - { at: 5.5 ms, do: link, from: queue, to: c3, rule: { loss: 1 }, for: 1 us }
   until: 8 s
-others: dull # where chance decides, nothing interesting happens
+others: default # random choices take their defaults: no loss, typical delays

@@ -5,8 +5,8 @@ scenario: message-queue/consumer-crash
 seed: 1/1
 bug: redelivers-to-nobody
 property: delivered in the end
-digest: 648ac8bd838e7f98
-plan: # all that there is and happens
+digest: 6ef801bc3b377272
+plan: # the complete setup: nodes, operations and faults
   nodes: [queue, a, b]
   clocks: true
   script:

@@ -5,8 +5,8 @@ scenario: multi-paxos/bug-forgotten-promise
 seed: "2"
 bug: forgets-promise
 property: Agreement
-digest: b526ab99a98cb013
-plan: # all that there is and happens
+digest: 18681328d46f5227
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   options: { checkQuorum: false }
   nodeOptions: { n1: { electionTimeoutMsMin: 150, electionTimeoutMsMax: 150 }, n2: { electionTimeoutMsMin: 60000, electionTimeoutMsMax: 60000 }, n3: { electionTimeoutMsMin: 300, electionTimeoutMsMax: 300 } }

@@ -5,8 +5,8 @@ scenario: paxos/bug-last-promise
 seed: "1"
 bug: adopts-last-promise
 property: Agreement
-digest: f838de1726c7b0c1
-plan: # all that there is and happens
+digest: 7bb93adf4866b3dc
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   options: { timeoutMs: 60000, cure: none }
   network: { latency: { uniform: [1 ms, 5 ms] } }
@@ -19,4 +19,4 @@ plan: # all that there is and happens
     - { at: 0, do: link, from: n3, to: n2, types: [Phase2b], rule: { loss: 1 } }
     - { at: 10 ms, do: partition, shape: { groups: [[n1], [n2, n3]] }, for: 20 ms }
   until: 600 ms
-others: dull # where chance decides, nothing interesting happens
+others: default # random choices take their defaults: no loss, typical delays

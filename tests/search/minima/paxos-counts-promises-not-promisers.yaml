@@ -5,8 +5,8 @@ scenario: paxos/bug-duplicated-promise
 seed: "187"
 bug: counts-promises-not-promisers
 property: Agreement
-digest: 94bf55ae81fd6747
-plan: # all that there is and happens
+digest: 5aa6fba7c3a26301
+plan: # the complete setup: nodes, operations and faults
   nodes: 5
   options: { timeoutMs: 60000, cure: none }
   clocks: true
@@ -17,4 +17,4 @@ plan: # all that there is and happens
     - { at: 0, do: link, rule: { duplicate: 1 } }
   until: 600 ms
 others: usual
-overrides: {} # but for these choices, each a number in [0, 1) or dull
+overrides: {} # exceptions, each a number in [0, 1) or "default"

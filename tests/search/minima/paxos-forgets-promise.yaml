@@ -5,8 +5,8 @@ scenario: paxos/bug-forgotten-promise
 seed: "1"
 bug: forgets-promise
 property: Agreement
-digest: 2baf1e2a9f1ee854
-plan: # all that there is and happens
+digest: dfb78da867d666ec
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   options: { timeoutMs: 60000, cure: none }
   network: { latency: { uniform: [1 ms, 5 ms] } }
@@ -19,4 +19,4 @@ plan: # all that there is and happens
     - { at: 0, do: link, from: n1, to: n2, types: [Phase2a], rule: { hold: true }, for: 30 ms }
     - { at: 30 ms, do: crash, whom: n2, for: 2 ms }
   until: 600 ms
-others: dull # where chance decides, nothing interesting happens
+others: default # random choices take their defaults: no loss, typical delays

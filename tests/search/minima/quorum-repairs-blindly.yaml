@@ -5,8 +5,8 @@ scenario: quorum/bug-late-repair
 seed: "1"
 bug: repairs-blindly
 property: Monotonic Replicas
-digest: 54edf7e079695866
-plan: # all that there is and happens
+digest: 023a6e96c167189a
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   options: { antiEntropyMs: 0, handoffMs: 0, hintedHandoff: false }
   network: { latency: { uniform: [1 ms, 3 ms] } }
@@ -19,6 +19,6 @@ plan: # all that there is and happens
     - { at: 0, do: partition, shape: { groups: [[n3], [n1, n2]] }, for: 6 ms }
     - { at: 4 ms, do: link, from: n1, to: n3, types: [Repair], rule: { hold: true }, for: 15 ms }
   until: 1.5 s
-others: dull # where chance decides, nothing interesting happens
-overrides: # but for these choices, each a number in [0, 1) or dull
-  net.latency n1>n3 Repair#1: 0 # the 1st Repair from n1 to n3 takes the shortest time
+others: default # random choices take their defaults: no loss, typical delays
+overrides: # exceptions, each a number in [0, 1) or "default"
+  net.latency n1>n3 Repair#1: 0 # the 1st Repair from n1 to n3 has the minimum latency

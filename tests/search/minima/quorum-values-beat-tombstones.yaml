@@ -5,8 +5,8 @@ scenario: quorum/deleted
 seed: 1/3
 bug: values-beat-tombstones
 property: No Resurrection
-digest: 2ed30f012bd6d9ac
-plan: # all that there is and happens
+digest: 9d1c95ff2e0b94eb
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   options: { hintedHandoff: false, readRepair: false, antiEntropyMs: 200, handoffMs: 100, settledAfterMs: 4000, graceMs: 60000 }
   clocks: true
@@ -16,7 +16,7 @@ plan: # all that there is and happens
   faults:
     - { at: 10 ms, do: partition, shape: { groups: [[n3], [n1, n2]] }, for: 60 ms }
   until: 5 s
-others: dull # where chance decides, nothing interesting happens
-overrides: # but for these choices, each a number in [0, 1) or dull
-  net.latency c1>n1 request:write#1: 0 # the 1st request:write from c1 to n1 takes the shortest time
-  net.latency n1>n3 Replicate#1: 0 # the 1st Replicate from n1 to n3 takes the shortest time
+others: default # random choices take their defaults: no loss, typical delays
+overrides: # exceptions, each a number in [0, 1) or "default"
+  net.latency c1>n1 request:write#1: 0 # the 1st request:write from c1 to n1 has the minimum latency
+  net.latency n1>n3 Replicate#1: 0 # the 1st Replicate from n1 to n3 has the minimum latency

@@ -5,8 +5,8 @@ scenario: raft/bug-early-change
 seed: "1"
 bug: changes-before-own-commit
 property: Leader Completeness
-digest: 76c390c01336c6ca
-plan: # all that there is and happens
+digest: 6a7b89b8acab4d61
+plan: # the complete setup: nodes, operations and faults
   nodes: 5
   options: { voters: [n1, n2, n3, n4] }
   nodeOptions: { n1: { electionTimeoutMsMin: 150, electionTimeoutMsMax: 150 }, n2: { electionTimeoutMsMin: 400, electionTimeoutMsMax: 400 }, n3: { electionTimeoutMsMin: 60000, electionTimeoutMsMax: 60000 }, n4: { electionTimeoutMsMin: 60000, electionTimeoutMsMax: 60000 }, n5: { electionTimeoutMsMin: 60000, electionTimeoutMsMax: 60000 } }
@@ -18,4 +18,4 @@ plan: # all that there is and happens
     - { at: 200 ms, do: partition, shape: { groups: [[n1, n5], [n2, n3, n4]] }, name: first, for: 500 ms }
     - { at: 0, do: link, from: n2, to: n4, types: [AppendEntries], rule: { loss: 1 } }
   until: 3 s
-others: dull # where chance decides, nothing interesting happens
+others: default # random choices take their defaults: no loss, typical delays

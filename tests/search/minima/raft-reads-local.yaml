@@ -7,7 +7,7 @@ bug: reads-local
 property: linearizable
 online: true
 digest: 67cf39086e6d322e
-plan: # all that there is and happens
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   options: { checkQuorum: false }
   nodeOptions: { n1: { electionTimeoutMsMin: 150, electionTimeoutMsMax: 150 }, n2: { electionTimeoutMsMin: 300, electionTimeoutMsMax: 300 }, n3: { electionTimeoutMsMin: 60000, electionTimeoutMsMax: 60000 } }
@@ -18,7 +18,7 @@ plan: # all that there is and happens
   faults:
     - { at: 300 ms, do: partition, shape: { groups: [[n1], [n2, n3]] }, for: 500 ms }
   until: 1.5 s
-others: dull # where chance decides, nothing interesting happens
-overrides: # but for these choices, each a number in [0, 1) or dull
-  net.latency c2>n1 request:read#1: 0 # the 1st request:read from c2 to n1 takes the shortest time
-  net.latency n1>c2 reply:ok#1: 0 # the 1st reply:ok from n1 to c2 takes the shortest time
+others: default # random choices take their defaults: no loss, typical delays
+overrides: # exceptions, each a number in [0, 1) or "default"
+  net.latency c2>n1 request:read#1: 0 # the 1st request:read from c2 to n1 has the minimum latency
+  net.latency n1>c2 reply:ok#1: 0 # the 1st reply:ok from n1 to c2 has the minimum latency

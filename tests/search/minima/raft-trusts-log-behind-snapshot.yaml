@@ -5,8 +5,8 @@ scenario: raft/bug-torn-snapshot
 seed: "63"
 bug: trusts-log-behind-snapshot
 property: Log Matching
-digest: dcfadd3f0e20db9f
-plan: # all that there is and happens
+digest: 89c44dbee3c5d293
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   options: { snapshotAfter: 1 }
   nodeOptions: { n1: { electionTimeoutMsMin: 150, electionTimeoutMsMax: 150 }, n2: { electionTimeoutMsMin: 300, electionTimeoutMsMax: 300 }, n3: { electionTimeoutMsMin: 500, electionTimeoutMsMax: 500 } }

@@ -5,8 +5,8 @@ scenario: split-brain/idle-successor
 seed: 1/1
 bug: mounts-without-fencing
 property: no write is lost
-digest: d4c46cbd92060003
-plan: # all that there is and happens
+digest: 9d95a728e16de383
+plan: # the complete setup: nodes, operations and faults
   nodes: [n1, n2, n3, n4, n5, storage]
   nodeOptions: { n1: { electionMs: 60 } }
   clocks: true
@@ -16,7 +16,7 @@ plan: # all that there is and happens
   faults:
     - { at: 300 ms, do: partition, shape: { groups: [[n1, n2], [n3, n4, n5]] } }
   until: 3 s
-others: dull # where chance decides, nothing interesting happens
-overrides: # but for these choices, each a number in [0, 1) or dull
-  node.election n1#1: 0 # the 1st election of n1 is the lowest
-  node.election n3#8: 0 # the 8th election of n3 is the lowest
+others: default # random choices take their defaults: no loss, typical delays
+overrides: # exceptions, each a number in [0, 1) or "default"
+  node.election n1#1: 0 # the 1st election of n1 has its minimum value
+  node.election n3#8: 0 # the 8th election of n3 has its minimum value

@@ -5,4 +5,4 @@ scenario: split-brain/rival-candidates
 seed: "1"
 bug: votes-twice
 property: one leader an epoch
-digest: ee25eb822ce9823b
+digest: 0bac2b3d9e509bea

@@ -5,8 +5,8 @@ scenario: three-phase-commit/cascading-crash
 seed: "1"
 bug: commits-over-uncertain
 property: AC1 agreement
-digest: 7f6b8fb94243939e
-plan: # all that there is and happens
+digest: 00f2fec226b3ad54
+plan: # the complete setup: nodes, operations and faults
   nodes: 4
   network: { latency: { constant: 5 ms }, links: [{ from: n1, to: [n3, n4], types: [PreCommit], latency: { constant: 20 ms } }] }
   clocks: true

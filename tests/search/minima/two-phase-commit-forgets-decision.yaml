@@ -5,8 +5,8 @@ scenario: two-phase-commit/coordinator-crash
 seed: 1/1
 bug: forgets-decision
 property: AC1 agreement
-digest: 71c035d37c1c1cd0
-plan: # all that there is and happens
+digest: 4666ad99d2b4adec
+plan: # the complete setup: nodes, operations and faults
   nodes: 2
   options: { repairedAfterMs: 3000 }
   clocks: true
@@ -15,4 +15,4 @@ plan: # all that there is and happens
   faults:
     - { at: 100 ms, do: crash, whom: n1, for: 1 s }
   until: 5 s
-others: dull # where chance decides, nothing interesting happens
+others: default # random choices take their defaults: no loss, typical delays

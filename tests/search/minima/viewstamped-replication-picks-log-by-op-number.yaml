@@ -5,8 +5,8 @@ scenario: viewstamped-replication/bug-longest-log
 seed: "1"
 bug: picks-log-by-op-number
 property: Committed Operations Survive
-digest: 652ff5f682311d82
-plan: # all that there is and happens
+digest: 38d13ecd634f7fa8
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   nodeOptions: { n1: { electionTimeoutMsMin: 60000, electionTimeoutMsMax: 60000 }, n2: { electionTimeoutMsMin: 200, electionTimeoutMsMax: 200 }, n3: { electionTimeoutMsMin: 300, electionTimeoutMsMax: 300 } }
   clocks: true
@@ -19,7 +19,7 @@ plan: # all that there is and happens
     - { at: 0, do: link, from: n2, to: n3, types: [Commit], rule: { loss: 1 } }
     - { at: 400 ms, do: partition, shape: { groups: [[n2], [n1, n3]] } }
   until: 1.5 s
-others: dull # where chance decides, nothing interesting happens
-overrides: # but for these choices, each a number in [0, 1) or dull
-  net.latency n2>n3 Prepare#1: 0 # the 1st Prepare from n2 to n3 takes the shortest time
-  net.latency n3>n1 StartViewChange#1: 0 # the 1st StartViewChange from n3 to n1 takes the shortest time
+others: default # random choices take their defaults: no loss, typical delays
+overrides: # exceptions, each a number in [0, 1) or "default"
+  net.latency n2>n3 Prepare#1: 0 # the 1st Prepare from n2 to n3 has the minimum latency
+  net.latency n3>n1 StartViewChange#1: 0 # the 1st StartViewChange from n3 to n1 has the minimum latency

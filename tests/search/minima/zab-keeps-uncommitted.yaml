@@ -5,8 +5,8 @@ scenario: zab/bug-kept-uncommitted
 seed: "1"
 bug: keeps-uncommitted
 property: Total Order
-digest: e798a45b70b2e977
-plan: # all that there is and happens
+digest: 694e0e7eb890608b
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   options: { synchronization: zookeeper }
   network: { latency: { uniform: [1 ms, 5 ms] } }
@@ -17,4 +17,4 @@ plan: # all that there is and happens
   faults:
     - { at: 40 ms, do: partition, shape: { groups: [[n3], [n1, n2]] }, for: 40 ms }
   until: 1.5 s
-others: dull # where chance decides, nothing interesting happens
+others: default # random choices take their defaults: no loss, typical delays

@@ -1,1 +1,0 @@
-export { STORY_KINDS, storyOf, storyOfFaults } from './model/story.js';

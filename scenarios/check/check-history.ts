@@ -175,7 +175,6 @@ function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): 
       consistency: level as IsolationLevel | typeof ALL,
       hasTimes,
       initial,
-      requireComparison: true,
       budget: asked.budget ?? {},
       shouldStop: asked.shouldStop,
     });
@@ -211,7 +210,6 @@ function judgeObjects(read: ReadHistory, asked: Asked): Judged {
   const options = {
     everyKey,
     shouldStop,
-    requireComparison: true,
     ...(staleness && { staleness }),
     ...(settleUs !== undefined && { settleUs }),
   };

@@ -339,13 +339,11 @@ function judgeHistory(scenario: Scenario, result: RunResult, evidence: boolean):
   const { check } = scenario;
   if (check === undefined) return null;
   const history = judgedHistory(scenario, result);
-  if ('isolation' in check)
-    return judgeTransactions(history, { consistency: check.isolation, requireComparison: true });
+  if ('isolation' in check) return judgeTransactions(history, { consistency: check.isolation });
   const model = modelOf(scenario);
   if (model === null || history.length === 0) return null;
   return judgeOperations(history, model, check.consistency, {
     evidence,
-    requireComparison: true,
     // // Replicas cannot be expected to converge while faults are active.
     ...(check.settle !== undefined && { settleUs: check.settle, quietSinceUs: result.quietSince }),
     staleness: stalenessOf(scenario),

@@ -165,7 +165,7 @@ describe('--set', () => {
     ['netwrk.loss', '0.1', /unknown key "netwrk"; did you mean network\?/],
     ['network.loss', 'much', /network\.loss: expected a number, got "much"/],
     ['clients.operations.0.weight', '0', /weight: expected more than 0, got 0/],
-    ['faults.9.at', '1s', /cannot set "faults\.9\.at": expected a list index below 1, got "9"/],
+    ['faults.9.at', '1s', /cannot set "faults\.9\.at": expected a list index below 3, got "9"/],
     ['name.x', '1', /cannot set "name\.x": the parent of "x" is not a mapping or a list/],
     ['__proto__.x', '1', /cannot set "__proto__\.x": "__proto__" is not a valid key/],
     ['until', '-1s', /expected a non-negative duration/],

@@ -73,7 +73,7 @@ describe("a check that does not match the clients' operations", () => {
     ],
     [
       { isolation: 'serializable' },
-      /^check "serializable" does not apply to this history: the value 1 is no transaction/,
+      /^check "serializable" does not apply to this history: the value 1 is not a transaction/,
     ],
   ])('%j is reported once', (check, message) => expect(run(check)).toThrow(message));
 });

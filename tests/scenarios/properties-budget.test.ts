@@ -14,6 +14,6 @@ it.each([[[]], [[{ do: 'crash', whom: 'n1', at: 1_000_000 } as const]]])(
     if (scenario.kind !== 'scenario') throw new Error('an experiment');
     const { verdict, undecided, properties } = runScenario(scenario, { seed: '1', faults });
     expect(properties.map(({ exhausted }) => exhausted)).toContain('steps');
-    expect([verdict, undecided]).toEqual(['undecided', expect.stringContaining('the budget of steps ended after')]);
+    expect([verdict, undecided]).toEqual(['undecided', expect.stringContaining('the step budget ran out after')]);
   },
 );

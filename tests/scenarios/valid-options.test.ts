@@ -39,7 +39,7 @@ describe('a scenario', () => {
 it('a simulation without a scenario also rejects invalid options', () => {
   const start = (options: Record<string, unknown>) => () =>
     new Simulation({ protocol: tuned, nodes: 1, seed: '1', until: 1, options });
-  expect(start({ acks: 'ALL' })).toThrow('expected option acks of tuned is "ALL" (leader or all)');
+  expect(start({ acks: 'ALL' })).toThrow('option acks of tuned: expected leader or all, got "ALL"');
   expect(start({ minMs: 20 })).toThrow('minMs (20) is above maxMs (10)');
 });
 

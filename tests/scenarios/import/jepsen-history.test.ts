@@ -19,7 +19,9 @@ const set = (...nodes: string[]): Value => ({ '#set': nodes });
 
 describe('partitions', () => {
   const shapeOf = (value: Value) =>
-    nemesisFaults(historyOf(did('start-partition', value))).strikes.map(({ deed }) => 'shape' in deed && deed.shape);
+    nemesisFaults(historyOf(did('start-partition', value))).strikes.map(
+      ({ action }) => 'shape' in action && action.shape,
+    );
 
   it('halves become groups in every notation that a nemesis uses', () => {
     const halves = { n1: set('n3'), n2: set('n3'), n3: set('n1', 'n2') };
@@ -56,10 +58,10 @@ describe('partitions', () => {
 
 describe('other faults', () => {
   const strikesOf = (...events: ReturnType<typeof did>[]) =>
-    nemesisFaults(historyOf(...events)).strikes.map(({ from, to, deed }) => [
+    nemesisFaults(historyOf(...events)).strikes.map(({ from, to, action }) => [
       from / 1e6,
       to === null ? null : to / 1e6,
-      deed,
+      action,
     ]);
 
   it("start at the nemesis's result, not its request, and last until they are undone", () => {
@@ -84,7 +86,7 @@ describe('other faults', () => {
   it('a clock reset undoes all earlier jumps', () => {
     const jump = (ms: number) => ({ do: 'clock', whom: 'n1', jump: `${ms} ms` });
     const clocks = [did('bump-clock', { n1: 250 }), did('bump-clock', { n1: -50 }), did('reset-clock', ['n1'])];
-    expect(strikesOf(...clocks).map(([, , deed]) => deed)).toEqual([jump(250), jump(-50), jump(-200)]);
+    expect(strikesOf(...clocks).map(([, , action]) => action)).toEqual([jump(250), jump(-50), jump(-200)]);
   });
 
   it('a strobe alternates jumps for its duration', () => {

@@ -20,13 +20,25 @@ const careless = { scenario: 'raft/unsynced-disk-careless' };
 
 describe('a repro', () => {
   it.each([
-    ['still fails', stale, 1, 'there', '✗ the failure is still there'],
-    ['no longer fails', { property: 'linearizable' }, 0, 'gone', '✓ the failure is gone: the repro is there to show'],
-    ['fails differently', { ...stale, property: 'Log Matching' }, 1, 'another', '✗ another failure: '],
-    ['names no property and fails', { bug: 'reads-local' }, 1, 'there', '✗ the failure is still there'],
+    ['still fails', stale, 1, 'there', '✗ the failure still occurs'],
+    [
+      'no longer fails',
+      { property: 'linearizable' },
+      0,
+      'gone',
+      '✓ the failure is gone: the repro expects a violation',
+    ],
+    ['fails differently', { ...stale, property: 'Log Matching' }, 1, 'another', '✗ a different failure occurs: '],
+    ['names no property and fails', { bug: 'reads-local' }, 1, 'there', '✗ the failure still occurs'],
     ['names no property and passes', {}, 0, 'gone', '✓ the failure is gone'],
-    ['was saved from a passing run', { digest: 'b3a1d879810a4c71' }, 0, 'gone', '✓ the run that was saved'],
-    ['ends undecided', { ...stale, settings: { 'budget.events': '20' } }, 3, null, '? this run does not tell'],
+    ['was saved from a passing run', { digest: 'b3a1d879810a4c71' }, 0, 'gone', '✓ identical to the saved run'],
+    [
+      'ends undecided',
+      { ...stale, settings: { 'budget.events': '20' } },
+      3,
+      null,
+      '? undecided: this run does not show',
+    ],
     [
       'names the violation that its scenario expects',
       { ...careless, property: 'Leader Completeness' },

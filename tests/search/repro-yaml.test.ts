@@ -36,7 +36,7 @@ scenario: raft/leader-crash
 seed: "7"
 bug: counts-votes-not-voters
 property: Leader Completeness
-plan: # all that there is and happens
+plan: # the complete setup: nodes, operations and faults
   nodes: 3
   clocks: true
   script:
@@ -44,14 +44,24 @@ plan: # all that there is and happens
   faults:
     - { at: 0, do: crash, whom: n1, for: 20.5 ms }
   until: 10 s
-others: dull # where chance decides, nothing interesting happens
-overrides: # but for these choices, each a number in [0, 1) or dull
+others: default # random choices take their defaults: no loss, typical delays
+overrides: # exceptions, each a number in [0, 1) or "default"
   net.duplicate n2>n3 Vote#3: 0 # the 3rd Vote from n2 to n3 arrives twice
-  node.election-timeout n1#12: 0.9 # the 12th election-timeout of n1 is higher than 90 % of them
-  net.latency n1>n2 Vote#1: dull # the 1st Vote from n1 to n2: nothing interesting happens
+  node.election-timeout n1#12: 0.9 # the 12th election-timeout of n1 is larger than 90% of samples
+  net.latency n1>n2 Vote#1: default # the 1st Vote from n1 to n2 takes its default value
 `);
     expect(readRepro(yaml, 'r.yaml')).toEqual(repro);
     expect(readRepro(reproText(repro), 'r.json')).toEqual(repro);
+  });
+
+  it('writes standard names for stored values, and still reads the old ones', () => {
+    const recovering: Repro = { ...repro, interventions: [{ do: 'reseed', seed: 'peace', afterTime: 2_000_000 }] };
+    for (const text of [reproYaml(recovering), reproText(recovering)]) {
+      expect(text).toMatch(/seed"?: "?recovery/);
+      expect(text).not.toMatch(/dull|peace/);
+      expect(readRepro(text, 'new')).toEqual(recovering);
+    }
+    expect(readRepro(JSON.stringify(recovering), 'old.json')).toEqual(recovering);
   });
 
   it('preserves any string', () => {
@@ -89,8 +99,8 @@ overrides: # but for these choices, each a number in [0, 1) or dull
 
   it('reports error locations correctly with either kind of comment', () => {
     const wrong = reproYaml(repro).replace('do: crash', 'do: crsh');
-    expect(() => readRepro(wrong, 'r.yaml')).toThrow(/^r\.yaml:13:20: plan\.faults\.0\.do: .* found "crsh"/);
+    expect(() => readRepro(wrong, 'r.yaml')).toThrow(/^r\.yaml:13:20: plan\.faults\.0\.do: .* got "crsh"/);
     const json = reproText(repro).replace('"seed": "7"', '// the 7th "seed"\n  "seed": 7');
-    expect(() => readRepro(json, 'r.json')).toThrow(/^r\.json:6:11: seed: a text was expected, found 7$/);
+    expect(() => readRepro(json, 'r.json')).toThrow(/^r\.json:6:11: seed: expected a string, got 7$/);
   });
 });

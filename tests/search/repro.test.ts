@@ -32,20 +32,24 @@ describe('a repro', () => {
   });
 
   it.each([
-    ['an unsupported version', { version: 2 }, /^r\.json:3:14: version: 1 was expected, found 2$/],
-    ['a seed that is not a string', { seed: 7 }, /^r\.json:5:11: seed: a text was expected, found 7$/],
+    ['an unsupported version', { version: 2 }, /^r\.json:3:14: version: expected 1, got 2$/],
+    ['a seed that is not a string', { seed: 7 }, /^r\.json:5:11: seed: expected a string, got 7$/],
     ['an unknown field', { sed: '7' }, /: sed: unknown key "sed"; did you mean seed\?$/],
     [
       'an unknown fault',
       { faults: [{ do: 'crsh' }] },
-      /: faults\.0\.do: one of .* found "crsh"; did you mean crash\?$/,
+      /: faults\.0\.do: expected one of .* got "crsh"; did you mean crash\?$/,
     ],
     ['an unknown network field', { network: { los: 1 } }, /: network\.los: unknown key "los"; did you mean loss\?$/],
-    ['a choice out of range', { overrides: { x: 1 } }, /: overrides\.x: .* found 1$/],
-    ['overrides that are a list', { overrides: [1] }, /: overrides: a mapping was expected, found \[1\]$/],
-    ['settings that are not strings', { settings: { nodes: 7 } }, /: settings\.nodes: a text was expected, found 7$/],
-    ['an unknown format', { format: 'x' }, /^r\.json:1:1: this is no repro/],
-    ['an oversized file', { seed: 'x'.repeat(1e7) }, /^r\.json:1:1: the file has \d+ characters \(at most 10000000/],
+    ['a choice out of range', { overrides: { x: 1 } }, /: overrides\.x: .* got 1$/],
+    ['overrides that are a list', { overrides: [1] }, /: overrides: expected a mapping, got \[1\]$/],
+    ['settings that are not strings', { settings: { nodes: 7 } }, /: settings\.nodes: expected a string, got 7$/],
+    ['an unknown format', { format: 'x' }, /^r\.json:1:1: this file is not a repro/],
+    [
+      'an oversized file',
+      { seed: 'x'.repeat(1e7) },
+      /^r\.json:1:1: the file is too large: \d+ characters \(the limit is 10000000/,
+    ],
   ])('rejects %s and reports its location', (_, change, message) => {
     expect(problem(JSON.stringify({ ...whole, ...change }, null, 2))).toMatch(message);
   });

@@ -96,6 +96,6 @@ describe('the latencies of a run', () => {
       seconds(2),
       seconds(14 * 86_400),
     ]);
-    expect(() => new Simulation({ ...config, latencyWindow: 10 })).toThrow('at least 300 µs was expected');
+    expect(() => new Simulation({ ...config, latencyWindow: 10 })).toThrow('expected at least 300 µs');
   });
 });

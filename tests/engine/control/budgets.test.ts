@@ -34,11 +34,11 @@ describe('a run ends', () => {
     const result = runQuiet({ protocol: pingPong, ...instant, budget: { eventsPerInstant: 1_000 } });
     expect(result.ending).toBe('livelock');
     expect(result.endingMessage).toBe(
-      "livelock: more than 1000 events at 0 µs: probe's onMessage.Pong at n1 → probe's onMessage.Ping at n2, again and again",
+      "livelock: more than 1000 events at 0 µs, repeating probe's onMessage.Pong at n1 → probe's onMessage.Ping at n2",
     );
     const timer = probe({ onStart: (n) => n.setTimer('now', 0), onTimer: { now: (n) => n.setTimer('now', 0) } });
     expect(runQuiet({ protocol: timer, nodes: 1 }).endingMessage).toBe(
-      "livelock: more than 100000 events at 0 µs: probe's onTimer.now at n1, again and again",
+      "livelock: more than 100000 events at 0 µs, repeating probe's onTimer.now at n1",
     );
   });
 
@@ -48,7 +48,7 @@ describe('a run ends', () => {
       onMessage: { Go: (node) => node.send(node.random.pick('whom', node.peers), { type: 'Go' }) },
     });
     const { endingMessage } = runQuiet({ protocol: random, nodes: 5, ...instant, budget: { eventsPerInstant: 1_000 } });
-    expect(endingMessage).toMatch(/, lately in probe's onMessage\.Go at n\d/);
+    expect(endingMessage).toMatch(/, most recently in probe's onMessage\.Go at n\d/);
   });
 
   it('normally when many nodes act at one instant', () => {

@@ -77,11 +77,13 @@ describe('a run that is stepped by its caller', () => {
   it('rejects a rewind unless it is live', () => {
     const simulation = new Simulation(calm);
     simulation.goTo({ event: 10 });
-    expect(() => simulation.goTo({ event: 5 })).toThrow('this run is not live, so it cannot go back');
-    expect(() => simulation.intervene({ do: 'heal' })).toThrow('this run is not live, so nothing can be done');
-    expect(() => live(calm).goTo({ event: 5 }, 1)).toThrow('there is no future 1');
+    expect(() => simulation.goTo({ event: 5 })).toThrow('this run is not live, so it cannot be rewound');
+    expect(() => simulation.intervene({ do: 'heal' })).toThrow(
+      'this run is not live, so it does not accept interventions',
+    );
+    expect(() => live(calm).goTo({ event: 5 }, 1)).toThrow('unknown branch 1');
     expect(() => new Simulation({ ...calm, live: true, observer: () => undefined })).toThrow(
-      'a live run has no observer',
+      'a live run cannot have an observer',
     );
   });
 
@@ -130,9 +132,9 @@ describe('interventions', () => {
     simulation.goTo({ time: ms(22) });
     const [first, second] = ['n1>n2 Ping#1', 'n1>n2 Ping#2'] as const;
     expect(() => simulation.intervene({ do: 'deliver', message: second })).toThrow(
-      `keeps its order: ${first} comes first`,
+      `delivers in order, and ${first} must arrive first`,
     );
-    expect(() => simulation.intervene({ do: 'lose', message: first })).toThrow('cut the link instead');
+    expect(() => simulation.intervene({ do: 'lose', message: first })).toThrow('partition the link instead');
     simulation.intervene({ do: 'delay', message: first, until: ms(40) });
     const times = simulation.pendingEvents().filter(({ at, kind }) => at === 'n2' && kind === 'message');
     expect(times.map(({ what, time }) => [what, time])).toEqual([
@@ -152,16 +154,16 @@ describe('interventions', () => {
   it.each<[HandAction, string]>([
     [
       { do: 'deliver', message: 'n1>n2 Ping#9' },
-      'n1>n2 Ping#9 is not on its way (others are: n1>n2 Ping#1, n2>n1 Ping#1)',
+      'cannot find the message n1>n2 Ping#9 (in flight: n1>n2 Ping#1, n2>n1 Ping#1)',
     ],
-    [{ do: 'lose', message: 'Ping' }, 'a message named "Ping"'],
-    [{ do: 'delay', message: 'n1>n2 Ping#1', until: ms(3) }, 'from 12 ms on'],
-    [{ do: 'crash', whom: 'n9' }, 'there is no node or client "n9"'],
-    [{ do: 'crash', whom: 'leader' }, 'crash: nothing is there to strike'],
+    [{ do: 'lose', message: 'Ping' }, 'invalid message name "Ping"'],
+    [{ do: 'delay', message: 'n1>n2 Ping#1', until: ms(3) }, 'no earlier than 12 ms'],
+    [{ do: 'crash', whom: 'n9' }, 'unknown node or client "n9"'],
+    [{ do: 'crash', whom: 'leader' }, 'crash: the selector matches no node'],
     [{ do: 'request', client: 'c5', request: 'count' }, '"c5"'],
-    [{ do: 'request', client: 'c1', request: 'write' }, 'no node takes the request "write"'],
-    [{ do: 'upgrade', whom: 'n1', version: 'next' }, 'no version "next"'],
-    [{ do: 'disk', whom: 'n1', how: 'full' }, 'perfect disks'],
+    [{ do: 'request', client: 'c1', request: 'write' }, 'the protocol has no handler for the request "write"'],
+    [{ do: 'upgrade', whom: 'n1', version: 'next' }, 'unknown version "next"'],
+    [{ do: 'disk', whom: 'n1', how: 'full' }, 'does not simulate disks'],
   ])('%o is rejected and changes nothing', (action, message) => {
     const simulation = at12();
     const { digest } = simulation;
@@ -242,8 +244,8 @@ describe('recorded interventions', () => {
     const late = { do: 'heal', afterTime: ms(500) } as const;
     const result = new Simulation({ ...calm, interventions: [lost, late] }).run();
     expect(result.unusedInterventions).toEqual([
-      { intervention: lost, why: expect.stringContaining('n1>n2 Ping#4 is not on its way') as string },
-      { intervention: late, why: 'the run ended before' },
+      { intervention: lost, why: expect.stringContaining('cannot find the message n1>n2 Ping#4') as string },
+      { intervention: late, why: 'the run ended before this point' },
     ]);
   });
 

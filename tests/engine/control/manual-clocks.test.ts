@@ -78,9 +78,11 @@ describe('manual clocks', () => {
       onTimer: { look: (node) => node.setTimer('look', 0) },
     });
     const tick = { do: 'tick', node: 'n1', by: ms(1) } as const;
-    expect(() => standing({ protocol: restless }).intervene(tick)).toThrow('the timers of n1 fire without end');
-    expect(() => standing({ clocks: {} }).intervene(tick)).toThrow('the clocks of this run go by themselves');
-    expect(() => standing().intervene({ ...tick, by: -1 })).toThrow('a whole number ≥ 0 was expected');
-    expect(() => standing().intervene({ do: 'clock', whom: 'n1', driftPpm: 10 })).toThrow('none can drift');
+    expect(() => standing({ protocol: restless }).intervene(tick)).toThrow('the timers of n1 keep firing without end');
+    expect(() => standing({ clocks: {} }).intervene(tick)).toThrow('the clocks of this run advance automatically');
+    expect(() => standing().intervene({ ...tick, by: -1 })).toThrow(
+      'expected a whole number of microseconds ≥ 0, got -1',
+    );
+    expect(() => standing().intervene({ do: 'clock', whom: 'n1', driftPpm: 10 })).toThrow('cannot set a clock drift');
   });
 });

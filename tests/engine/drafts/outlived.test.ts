@@ -24,13 +24,17 @@ describe('a durable draft stored in the volatile state, with a disk', () => {
   it('causes a violation with a hint if a later handler uses it', () => {
     const { violations } = runQuiet({ ...world, protocol: moving((node) => void node.volatile.last!.n) });
     expect(violations[0]).toMatchObject({ property: 'no-exceptions', node: 'n1' });
-    expect(violations[0]!.message).toMatch(/onTimer\.second at n1 used a part of a state .*copy what outlives a step/);
+    expect(violations[0]!.message).toMatch(
+      /onTimer\.second at n1 used a stale reference to state .*copy such values before storing them/,
+    );
   });
 
   it('causes a violation that names the field if no handler uses it', () => {
     const { violations } = runQuiet({ ...world, protocol: moving(() => undefined) });
     expect(violations[0]).toMatchObject({ property: 'plain-data', node: 'n1' });
-    expect(violations[0]!.message).toMatch(/^n1's volatile state holds, at last, a part of a state that an earlier/);
+    expect(violations[0]!.message).toMatch(
+      /^n1's volatile state, at last, contains a stale reference to state from an earlier/,
+    );
   });
 
   it('causes no violation if it was copied', () => {
@@ -51,7 +55,7 @@ describe('node state that is kept outside and used by another node', () => {
       },
     });
     const [violation] = runQuiet({ protocol, nodes: ['n1', 'n2'], speed: 'recorded' }).violations;
-    expect(violation!.message).toMatch(/onStart at n2 used a part of a state that an earlier step kept/);
+    expect(violation!.message).toMatch(/onStart at n2 used a stale reference to state from an earlier step/);
   });
 
   it('is not reachable through a kept Node, which always refers to the stepping node', () => {

@@ -152,9 +152,9 @@ describe('whom', () => {
   });
 
   it('rejects unknown names', () => {
-    expect(() => whom('n6')).toThrow(/no node or client "n6"/);
-    expect(() => whom({ zone: 'north' })).toThrow(/no zone "north"/);
-    expect(() => struck([{ do: 'upgrade', whom: 'n1', version: 'three', at: 0 }])).toThrow(/no version "three"/);
+    expect(() => whom('n6')).toThrow(/unknown node or client "n6"/);
+    expect(() => whom({ zone: 'north' })).toThrow(/unknown zone "north"/);
+    expect(() => struck([{ do: 'upgrade', whom: 'n1', version: 'three', at: 0 }])).toThrow(/unknown version "three"/);
   });
 });
 

@@ -172,7 +172,7 @@ describe('EventQueue', () => {
   );
 
   it.each([-1, 0.5, NaN, 2 ** 31, 2 ** 32])('rejects the item %d', (item) => {
-    expect(() => new EventQueue().push(1, item)).toThrow(`item ${item} `);
+    expect(() => new EventQueue().push(1, item)).toThrow(`item ${item}: `);
   });
 
   it('is reset by clear', () => {

@@ -121,7 +121,7 @@ describe('clocks', () => {
     for (const driftPpm of [-1_000_000, -2_000_000, NaN, 900_001]) {
       expect(() => ticks(ms(1), { clocks: { perNode: { n1: { driftPpm } } } })).toThrow(/drift/);
     }
-    expect(() => ticks(ms(1), { clocks: { perNode: { n9: { driftPpm: 1 } } } })).toThrow(/"n9", which is no node/);
+    expect(() => ticks(ms(1), { clocks: { perNode: { n9: { driftPpm: 1 } } } })).toThrow(/unknown node "n9"/);
   });
 
   it('can break a lease through drift', () => {

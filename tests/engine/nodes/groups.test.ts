@@ -57,6 +57,6 @@ describe('nodes in groups', () => {
   });
 
   it('cannot have a survivable plan', () => {
-    expect(() => new Simulation({ ...asking, survivable: true })).toThrow('nodes form groups');
+    expect(() => new Simulation({ ...asking, survivable: true })).toThrow('cannot be combined with groupSize');
   });
 });

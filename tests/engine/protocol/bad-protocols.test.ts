@@ -101,7 +101,7 @@ describe('a handler', () => {
     expect(violationOf(late)).toMatchObject({
       property: 'no-waiting',
       message:
-        "probe's onTimer.act at n2 returned a promise: handlers run to their end and return nothing (in probe's onTimer.act at n2)",
+        "probe's onTimer.act at n2 returned a promise; handlers must be synchronous and return nothing (in probe's onTimer.act at n2)",
     });
     await new Promise((resolve) => setTimeout(resolve, 5));
     process.off('unhandledRejection', listener);
@@ -130,7 +130,7 @@ describe('a handler', () => {
       (node) => node.members,
       (node) => node.bug('late' as never),
     ];
-    for (const use of uses) expect(() => use(kept!)).toThrow(/after it had returned/);
+    for (const use of uses) expect(() => use(kept!)).toThrow(/after returning/);
   });
 });
 
@@ -140,13 +140,13 @@ describe('invalid calls from a handler', () => {
       'sends to an unknown node',
       (n) => n.send('n9' as never, { type: 'Item' }),
       'known-receivers',
-      /n2 sends Item to "n9", which is no node/,
+      /n2 sends Item to the unknown node "n9"/,
     ],
     [
       'sends to undefined',
       (n) => n.send(undefined as never, { type: 'Item' }),
       'known-receivers',
-      /to undefined, which is no node/,
+      /to the unknown node undefined/,
     ],
     ['sends to a client', (n) => n.send('c1' as never, { type: 'Item' }), 'known-receivers', /"c1"/],
     [
@@ -159,7 +159,7 @@ describe('invalid calls from a handler', () => {
       'sends a message without a type',
       (n) => n.broadcast({ n: 1 } as never),
       'typed-messages',
-      /without a type: {"n":1}/,
+      /without a type: {n: 1}/,
     ],
     [
       'sets an unknown timer',
@@ -176,7 +176,7 @@ describe('invalid calls from a handler', () => {
       'replies to an unknown request',
       (n) => n.reply('c9#1.1' as never, 1),
       'known-requests',
-      /answers the request "c9#1.1", which no client made/,
+      /replies to the request "c9#1.1", which no client made/,
     ],
     ['replies to an empty reference', (n) => n.fail('' as never, 'no'), 'known-requests', /""/],
     ['draws from an empty range', (n) => n.random.integer('x', 5, 4), 'random', /n2 draws "x" from 5 to 4/],
@@ -218,7 +218,7 @@ describe('non-plain data', () => {
   it.each(contents)('%s in a message causes a violation with its path', (_, body, message) => {
     const violation = violationOf(doing((node) => node.send('n1' as never, { type: 'Item', body: body as never })));
     expect(violation).toMatchObject({ property: 'plain-data', node: 'n2' });
-    expect(violation.message).toMatch(/^n2's message holds /);
+    expect(violation.message).toMatch(/^n2's message must be plain data, but contains /);
     expect(violation.message).toMatch(message);
   });
 
@@ -226,13 +226,17 @@ describe('non-plain data', () => {
     [
       'a timer payload',
       (node: ProbeNode) => node.setTimer('act', 1, { f: oops }),
-      /n2's timer payload holds the function oops at f/,
+      /n2's timer payload must be plain data, but contains the function oops at f/,
     ],
-    ['a mark', (node: ProbeNode) => node.mark('m', { f: oops } as never), /n2's mark m holds the function oops at f/],
+    [
+      'a mark',
+      (node: ProbeNode) => node.mark('m', { f: oops } as never),
+      /n2's mark m must be plain data, but contains the function oops at f/,
+    ],
     [
       'a sync token',
       (node: ProbeNode) => node.sync(oops as never),
-      /n2's sync token holds the function oops at its top/,
+      /n2's sync token must be plain data, but contains the function oops at the top level/,
     ],
   ])('is detected in %s', (_, action, message) => {
     expect(violationOf(doing((node) => void action(node))).message).toMatch(message);
@@ -241,12 +245,14 @@ describe('non-plain data', () => {
   it('is detected in a reply', () => {
     const protocol = probe({ onRequest: { ask: (node, { ref }) => node.reply(ref, { list: [oops] }) } });
     const script = [{ at: 0, client: 'c1', request: 'ask', target: 'n1' }];
-    expect(violationOf(protocol, { script }).message).toMatch(/n1's reply holds the function oops at list\[0\]/);
+    expect(violationOf(protocol, { script }).message).toMatch(
+      /n1's reply must be plain data, but contains the function oops at list\[0\]/,
+    );
   });
 
   it.each([
-    ['volatile', 'volatile', /n2's volatile state holds an instance of Entry at list\[0\]/],
-    ['durable', 'durable', /n2's durable state holds an instance of Entry at log\[0\]/],
+    ['volatile', 'volatile', /n2's volatile state must be plain data, but contains an instance of Entry at list\[0\]/],
+    ['durable', 'durable', /n2's durable state must be plain data, but contains an instance of Entry at log\[0\]/],
   ] as const)('in the %s state is detected at the end of the run', (_, half, message) => {
     const protocol = doing((node) => void node[half][half === 'durable' ? 'log' : 'list'].push(new Entry()));
     expect(violationOf(protocol)).toMatchObject({

@@ -83,7 +83,7 @@ describe('strict replay', () => {
     again.draw(again.stream('a', 'n1', 0));
     const mismatch = thrown(() => again.draw(again.stream('c', 'n9', 0)));
     expect(mismatch).toMatchObject({ position: 1, expected: 'b', came: 'c n9' });
-    expect(mismatch.message).toBe('choice 2: the record has "b", the run asks for "c n9"');
+    expect(mismatch.message).toBe('choice 2: the recording has "b", but the run requests "c n9"');
   });
 
   it('rejects a run that makes too many or too few choices', () => {

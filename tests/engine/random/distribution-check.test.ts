@@ -14,7 +14,7 @@ describe('validation', () => {
     [[], '', [], 'one of constant'],
     [{}, '', {}, 'exactly one of'],
     [{ constant: 1, uniform: [1, 2] }, '', { constant: 1, uniform: [1, 2] }, 'exactly one of'],
-    [{ gauss: {} }, 'gauss', {}, 'no such field'],
+    [{ gauss: {} }, 'gauss', {}, 'one of these fields instead'],
     [{ constant: -1 }, 'constant', -1, 'whole number of microseconds'],
     [{ constant: 1.5 }, 'constant', 1.5, 'whole number of microseconds'],
     [{ constant: '10ms' }, 'constant', '10ms', 'whole number of microseconds'],
@@ -28,7 +28,7 @@ describe('validation', () => {
     [{ exponential: 5 }, 'exponential', 5, '{ mean, min? }'],
     [{ exponential: {} }, 'exponential.mean', undefined, 'mean'],
     [{ exponential: { mean: 5, median: 4 } }, 'exponential.median', 4, '{ mean, min? }'],
-    [{ exponential: { mean: 5, min: 6 } }, 'exponential.mean', 5, '6 µs or more'],
+    [{ exponential: { mean: 5, min: 6 } }, 'exponential.mean', 5, 'at least 6 µs'],
     [{ normal: { mean: 5, deviation: -1 } }, 'normal.deviation', -1, '[0, '],
     [{ normal: { mean: NaN, deviation: 1 } }, 'normal.mean', NaN, '[0, '],
     [{ normal: { mean: 5, deviation: 1, min: 9 }, max: 8 }, 'normal.min', 9, '[0, 8]'],
@@ -48,7 +48,7 @@ describe('validation', () => {
       },
       'empirical[0][0]',
       0.1,
-      '0 in the first pair',
+      '0, because the first pair',
     ],
     [
       {
@@ -59,7 +59,7 @@ describe('validation', () => {
       },
       'empirical[1][0]',
       0.9,
-      '1 in the last pair',
+      '1, because the last pair',
     ],
     [
       {
@@ -83,7 +83,7 @@ describe('validation', () => {
       },
       'empirical[1][1]',
       4,
-      '5 µs or more',
+      'at least 5 µs',
     ],
     [{ mixture: [] }, 'mixture', [], 'at least one'],
     [{ mixture: [{ weight: 0, of: { constant: 1 } }] }, 'mixture[0].weight', 0, 'above 0'],
@@ -118,6 +118,6 @@ describe('validation', () => {
   it('rejects a mixture that contains itself', () => {
     const parts: { weight: number; of: unknown }[] = [];
     parts.push({ weight: 1, of: { mixture: parts } });
-    expect(() => compileDistribution({ mixture: parts } as Distribution)).toThrow(/something cyclic/);
+    expect(() => compileDistribution({ mixture: parts } as Distribution)).toThrow(/at most 8 nested mixtures/);
   });
 });

@@ -102,7 +102,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
 
   it('shows an error for invalid request arguments', async () => {
     const { page } = opened;
-    await page.getByRole('button', { name: 'send request …' }).click();
+    await page.getByRole('button', { name: 'request …' }).click();
     const given = page.getByRole('textbox', { name: 'Arguments, as JSON' });
     await given.fill('{ x');
     await page.getByRole('button', { name: 'send', exact: true }).click();
@@ -125,7 +125,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     expect(await page.locator('.story-line[aria-current]').innerText()).toContain('partition {n1 n2} | {n3}');
 
     await page.getByRole('button', { name: 'compare with parent' }).click();
-    await page.getByRole('button', { name: 'send request …' }).click();
+    await page.getByRole('button', { name: 'request …' }).click();
     await page.getByRole('button', { name: 'send', exact: true }).click();
     await changed(page, 3);
     expect((await branches(page))[2]).toContain('c1 invokes write x 1');

@@ -36,7 +36,7 @@ export function ManualControls(): JSX.Element | null {
             aria-expanded={openTool.value === 'request'}
             onClick={() => toggleTool(view, 'request')}
           >
-            send request …
+            request …
           </button>
         )}
         <button

@@ -200,7 +200,7 @@ function MessageLegend(props: { readonly folded: number }): JSX.Element {
               checked={!foldsHeartbeats.value}
               onChange={(event) => (foldsHeartbeats.value = !event.currentTarget.checked)}
             />{' '}
-            {folded > 0 ? `${folded.toLocaleString('en')} heartbeats` : 'heartbeats'}
+            {folded === 0 ? 'heartbeats' : `${folded.toLocaleString('en')} heartbeat${folded === 1 ? '' : 's'}`}
           </label>
         </li>
       )}

@@ -115,7 +115,7 @@ export class Survival {
   }
 }
 
-/** Actions after which a node is up again at once, without its memory. */
+/** True for actions that restart a node immediately, without its volatile state. */
 function restarts(action: Action): boolean {
   return action.do === 'restart' || action.do === 'upgrade';
 }

@@ -79,7 +79,7 @@ describe('lists and maps as values', () => {
     expect([verdict, result.marks.get('learned')]).toEqual(['ok', 3]);
     assertSameAtBothSpeeds(simulationConfig(scenario, { seed: '1' }), ['1']);
     const [violation] = runScenario(scenario, { seed: '1', bug: 'keeps-own-value' }).violations;
-    expect(violation?.message).toMatch(/^\{"id":\[0\]\} was chosen .* \{"id":\[1\]\} is chosen/);
+    expect(violation?.message).toMatch(/^\{"id":\[0\]\} was chosen .* \{"id":\[1\]\} was chosen/);
   });
 
   it('do not include null for Paxos, which rejects it', () => {

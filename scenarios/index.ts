@@ -1,4 +1,4 @@
-// // Defining and running scenarios.
+// Defining and running scenarios.
 export { defineScenario, ScenarioError, type Scenario, type ScenarioParts } from './schema/scenario.js';
 export type { RunPlan, ScenarioData, ScenarioInput } from './schema/schema.js';
 export { readYamlScenario, ScenarioFileError } from './schema/yaml.js';
@@ -9,12 +9,12 @@ export type { Added } from './run/added.js';
 export type { JudgedProperty } from './check/properties.js';
 export type { Progress } from './check/progress.js';
 
-// // Built-in scenarios and protocols.
+// Built-in scenarios and protocols.
 export { catalogue, scenarioNamed } from './catalogue/index.js';
 export { protocolNamed, protocols } from './registry.js';
 export { VERSION } from './version.js';
 
-// // Latency summaries, traces and interactive runs.
+// Latency summaries, traces and interactive runs.
 export { summaryOf, traceFooter, traceHeader } from './run/run.js';
 export type { Latency, Phase, WorkloadSummary } from './run/summary.js';
 export { openRun, type LiveRun } from './run/live-run.js';
@@ -22,7 +22,7 @@ export { StillRun, type MessageInFlight, type Selection } from './script/scripte
 export { runScript, type ScriptDifference, type ScriptOptions, type ScriptOutcome } from './script/run-script.js';
 export { judge, simulationConfig } from './run/run.js';
 
-// // Experiments, which aggregate many runs into measurements.
+// Experiments, which aggregate many runs into measurements.
 export {
   compare,
   defineExperiment,

@@ -3,9 +3,9 @@ import { manifest } from '../../scenarios/manifest.js';
 import { defineScenario } from '../../scenarios/schema/scenario.js';
 
 /**
- * Loads a built-in scenario or experiment by name. The prefix of the name (`raft` in `raft/leader-crash`) selects the part
- * of the catalogue to load, which is three times as fast as loading all of it. If that part does not contain the name, the
- * whole catalogue is searched.
+ * Loads a built-in scenario or experiment by name. The prefix of the name (`raft` in `raft/leader-crash`) selects the
+ * part of the catalogue to load, which is three times as fast as loading all of it. If that part does not contain the
+ * name, the whole catalogue is searched.
  *
  * @throws UsageError if there is no such scenario. The hint suggests the closest name.
  */

@@ -213,11 +213,11 @@ function judgeObjects(read: ReadHistory, asked: Asked): Judged {
     ...(staleness && { staleness }),
     ...(settleUs !== undefined && { settleUs }),
   };
-  // // Repeated checks with other initial values share one step budget.
+  // Repeated checks with other initial values share one step budget.
   let steps = budget.steps ?? DEFAULT_BUDGET.steps;
   const plain = asked.model === undefined ? { ...register, name: 'none' } : modelNamed(asked.model);
   const recorded = asked.initial === undefined && plain.initial !== undefined ? asked.recorded?.initial : undefined;
-  // // The model defines the value of an empty register: null or the empty string.
+  // The model defines the value of an empty register: null or the empty string.
   const initial = recorded === undefined ? asked.initial : (recorded.value ?? plain.initial);
   const judged = judgeWithout(history, plain, { initial, nil: asked.nil }, (model) => {
     const judgement = judgeOperations(history, model, level, { ...options, budget: { ...budget, steps } });

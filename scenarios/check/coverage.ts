@@ -59,7 +59,7 @@ function scenarioChecks(
     return required(checked.property, checked.verdict === 'undecided' ? (checked.says ?? 'undecided') : null);
   });
   if (progress === null) return [...level, ...own];
-  // // Progress applies to the time after the last fault. It is disabled if there is no such time, as in a replayed
+  // Progress applies to the time after the last fault. It is disabled if there is no such time, as in a replayed
   // failure trace.
   const isDisabled = progress.unjudged !== null && result.quietSince >= scenario.until;
   return [
@@ -87,7 +87,7 @@ function levelOf(check: { readonly isolation: string } | { readonly consistency?
 function whyHistoryUnchecked(judgement: Judgement | null, history: History): string | null {
   if (judgement === null) return 'the history has no operation to check';
   if (judgement.verdict !== 'ok') return judgement.open;
-  // // A script sends no arguments unless it has `args` or the protocol declares `requests`. Losing a write without a
+  // A script sends no arguments unless it has `args` or the protocol declares `requests`. Losing a write without a
   // value is undetectable.
   const writes = history.filter(({ type, f }) => type === 'invoke' && f === 'write');
   const areEmpty = writes.length > 0 && writes.every(({ key, value }) => key === undefined && value === null);

@@ -18,7 +18,7 @@ import {
 } from '../../checkers/models/beginnings.js';
 import { legible } from '../../checkers/report/legible.js';
 import type { History, Value } from '../../engine/index.js';
-import { excerpt } from '../schema/problems.js';
+import { shorten } from '../../engine/content/format-plain.js';
 
 /** A check result and the model that produced it, which certificates and diagrams also need. */
 export interface JudgedWith {
@@ -79,7 +79,7 @@ export function judgeTransactionsWithout(
     const guessed = fromGuess(judge(initial), shown, startsAt(shown));
     return { judgement: withAssumptions(guessed.judgement, guessed.assumed), initial };
   } catch (error) {
-    // // A transaction writes the guessed value to another key, so that key cannot have started with it.
+    // A transaction writes the guessed value to another key, so that key cannot have started with it.
     if (error instanceof HistoryError && !isConventional(shown)) return { judgement, initial: given };
     throw error;
   }
@@ -193,7 +193,7 @@ export function withAssumptions<J extends Judgement>(judgement: J, assumed: read
 
 /** Formats a value in the syntax that `--initial` accepts. */
 function shown(value: Value): string {
-  return excerpt(valueToJson(value));
+  return shorten(legible(JSON.stringify(valueToJson(value))), 60);
 }
 
 function shownName(key: Value | undefined, name: Value | undefined): string {

@@ -23,7 +23,7 @@ export function readHistoryText(pieces: Iterable<string>, options: ReadOptions &
     read = readHistory(strays.noting(pieces), options);
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
-    // // A binary file has no known format either, but the encoding error is more helpful.
+    // A binary file has no known format either, but the encoding error is more helpful.
     if (error.code === 'unknown-format' || error.code === 'empty') strays.refuseIn(1, Infinity);
     if (error.code === 'empty') return EMPTY;
     strays.refuseIn(error.line, error.line);

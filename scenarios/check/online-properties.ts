@@ -45,7 +45,7 @@ export class OnlineProperties {
   /** Consumes an event, and returns the name of the first property that it violates. */
   see(event: ObservedEvent): string | undefined {
     let broken: string | undefined;
-    // // The checkers are stateful, so each one must see every event.
+    // The checkers are stateful, so each one must see every event.
     for (const { name, sees } of this.judges) if (sees(event)) broken ??= name;
     return broken;
   }

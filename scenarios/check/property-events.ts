@@ -88,7 +88,7 @@ export function balancesIn(
   const steps = value as readonly (readonly [f: string, key: string, value: number | null])[];
   const found = new Map<string, number>();
   for (const [f, key, balance] of steps) {
-    // // After its first write, a transaction may read its own writes.
+    // After its first write, a transaction may read its own writes.
     if (f !== 'r') break;
     if (accounts.includes(key)) found.set(key, balance ?? 0);
   }

@@ -20,7 +20,7 @@ export function frequencyInterval(probability: number, trials: number): { readon
     const half = (Z_9999 * Math.sqrt(variance)) / trials;
     return { from: probability - half, to: probability + half };
   }
-  // // Start with P(0 hits), and derive each binomial term from the previous one.
+  // Start with P(0 hits), and derive each binomial term from the previous one.
   let of = 1;
   for (let i = 0; i < trials; i++) of *= 1 - probability;
   let upTo = of;

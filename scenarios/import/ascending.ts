@@ -19,7 +19,7 @@ export function ascending(numbers: Float64Array): Uint32Array {
     const offset = LOWEST_FIRST ? digit : DIGITS - 1 - digit;
     const next = new Uint32Array(VALUES + 1);
     for (let at = offset; at < digits.length; at += DIGITS) next[digits[at]! + 1]!++;
-    // // Skip a digit that is the same in all values, which is common for integers.
+    // Skip a digit that is the same in all values, which is common for integers.
     if (next.includes(numbers.length)) continue;
     for (let value = 0; value < VALUES; value++) next[value + 1]! += next[value]!;
     for (const index of order) sorted[next[digits[index * DIGITS + offset]!]!++] = index;

@@ -6,7 +6,7 @@ const SEPARATORS = ['\t', ';', ',', '|'] as const;
 /** Detects a table's separator from its first lines. Returns null for whitespace. */
 export function separatorOf(lines: readonly string[]): string | null {
   const counts = SEPARATORS.map((separator) => lines.map((line) => cellsOf(line, separator).length));
-  // // Prefer the separator that gives the same column count on the most lines. A title above the table has no
+  // Prefer the separator that gives the same column count on the most lines. A title above the table has no
   // separators.
   const score = (perLine: readonly number[]): number => {
     const usual = Math.max(...perLine);

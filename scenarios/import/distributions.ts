@@ -96,7 +96,7 @@ const logNormal: Fit = (times) => {
     parameters: { median: Math.exp(centre), sigma: deviation },
     below(time) {
       const z = (Math.log(time) - centre) / deviation;
-      // // The error function is a special case of the incomplete gamma function.
+      // The error function is a special case of the incomplete gamma function.
       return z < 0 ? incompleteGamma(0.5, (z * z) / 2, true) / 2 : 1 - incompleteGamma(0.5, (z * z) / 2, true) / 2;
     },
     logDensity: (time) =>

@@ -42,7 +42,7 @@ export class OutageColumns {
     const index = this.length++;
     this.node[index] = node;
     this.line[index] = line;
-    // // Adding 0 turns −0 into 0. The radix sort would treat the bits of −0 as a large number.
+    // Adding 0 turns −0 into 0. The radix sort would treat the bits of −0 as a large number.
     this.from[index] = from + 0;
     this.to[index] = to;
     if (details !== null) this.describe(index, details);
@@ -56,7 +56,7 @@ export class OutageColumns {
     if (cause === undefined) return;
     this.cause ??= new Uint16Array(this.node.length);
     const known = this.causes.indexOf(cause);
-    // // 0 means no cause.
+    // 0 means no cause.
     this.cause[index] = known >= 0 ? known + 1 : this.causes.push(cause);
   }
 

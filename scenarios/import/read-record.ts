@@ -66,7 +66,7 @@ export class RecordReader {
 
   take(piece: string): void {
     const first = piece.indexOf('\n');
-    // // Finish the line from the previous chunk separately. Concatenated strings are slow to scan, so only one line is
+    // Finish the line from the previous chunk separately. Concatenated strings are slow to scan, so only one line is
     // concatenated.
     if (first >= 0 && this.rest !== '') {
       this.lines(withLineFeeds(`${this.rest}${piece.slice(0, first)}\n`));
@@ -102,7 +102,7 @@ export class RecordReader {
   private endFile(): void {
     if (this.rest !== '') this.next(this.rest, 0, this.rest.length);
     this.rest = '';
-    // // A file shorter than `ABOVE_MAX` lines has not been examined yet.
+    // A file shorter than `ABOVE_MAX` lines has not been examined yet.
     if (this.table === null) this.begin();
     if (this.open.length > 0) this.into.fail(this.line - this.open.length + 1, 'unterminated quoted cell');
     const { name, end } = this.table!;

@@ -65,7 +65,7 @@ export class Row {
 
   private takeCells(line: string): void {
     const cells = cellsOf(line, this.separator);
-    // // An odd number of quotes leaves a cell open only if the last quote starts a cell. Inside a cell, a quote means
+    // An odd number of quotes leaves a cell open only if the last quote starts a cell. Inside a cell, a quote means
     // inches.
     const last = line.lastIndexOf('"');
     this.isOpen = line.split('"').length % 2 === 0 && (last === 0 || line[last - 1] === this.separator);

@@ -114,11 +114,11 @@ export class TraceBuilder {
 
   /** Returns the index of the node with this name, adding the node if it is new. */
   node(name: string): number {
-    // // Consecutive lines usually refer to the same node.
+    // Consecutive lines usually refer to the same node.
     if (name === this.names[this.current]) return this.current;
     const known = this.indices.get(name);
     if (known !== undefined) return (this.current = known);
-    // // In V8 a substring keeps its parent string alive, so store a copy.
+    // In V8 a substring keeps its parent string alive, so store a copy.
     const copy = name.split('').join('');
     this.current = this.names.push(copy) - 1;
     this.indices.set(copy, this.current);

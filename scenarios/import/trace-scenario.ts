@@ -122,7 +122,7 @@ function choose(
   const indices = new Map(nodes.map((name, index) => [name, index]));
   const { count = 5 } = options;
   const byFailures = [...nodes.keys()].sort((a, b) => counts[b]! - counts[a]!);
-  // // If all nodes are used, keep their order. Sorting would put the least reliable nodes in the same group.
+  // If all nodes are used, keep their order. Sorting would put the least reliable nodes in the same group.
   const chosen =
     options.nodes ?? (count >= nodes.length ? nodes : byFailures.slice(0, count).map((index) => nodes[index]!));
   const kept = chosen.map((name) => {
@@ -157,7 +157,7 @@ function faultBuilder(
   };
   return (whom, { node, share }) => {
     if (share === undefined) return whole(whom, node);
-    // // Loss applies in both directions, to requests and replies.
+    // Loss applies in both directions, to requests and replies.
     return partial === 'slow' ? slow(whom, share) : { do: 'link', from: whom, bothWays: true, rule: { loss: share } };
   };
 }

@@ -59,7 +59,7 @@ export function followModel(trace: string, mapping: string, options: FollowOptio
   const run = new StillRun(how.scenario, { seed: how.seed, ...(bug !== undefined && { bug }), ...(host && { host }) });
   const names = new ModelNames(run.nodes, how.names);
   const comparison = new StateComparison(run, how, names);
-  // // A list of actions has no initial state.
+  // A list of actions has no initial state.
   const first = (steps[0]?.state ?? null) === null ? 1 : 0;
   const count = steps.length - 1 + first;
   const outcome = (departure: Departure | null, undecided: string | null): Followed => {
@@ -95,7 +95,7 @@ export function followModel(trace: string, mapping: string, options: FollowOptio
   if (missing.length > 0) return outcome(null, `these variables were never compared: ${missing.join(', ')}`);
   if (how.state.size > 0) return outcome(null, null);
   if (first === 0) return outcome(null, `no variable was compared: ${mappingFile} has no state section`);
-  // // For a list of actions, the only question is whether the protocol can perform them.
+  // For a list of actions, the only question is whether the protocol can perform them.
   return outcome(null, executed > 0 ? null : `${mappingFile} does not map any action of the trace to a script line`);
 }
 

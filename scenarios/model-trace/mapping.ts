@@ -49,7 +49,7 @@ export function readMapping(text: string, file: string, protocolNamed?: (name: s
   const { scenario, seed, bug } = readScript(withoutOwn(text), file, protocolNamed);
   const linesOf = (name: string, lines: string | null): { line: number; lines: string[] } => {
     const { line } = document.place(['actions', name]);
-    // // A block scalar starts on the line after its key.
+    // A block scalar starts on the line after its key.
     return { line: lines?.includes('\n') === true ? line + 1 : line, lines: (lines ?? '').split('\n') };
   };
   return {

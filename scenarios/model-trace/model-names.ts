@@ -26,7 +26,7 @@ export class ModelNames {
    */
   entriesOf(value: Plain): (readonly [key: Plain, value: Plain])[] | null {
     const entries = functionEntries(value);
-    // // This model numbers its servers from 0, so mapping server 1 to n1 would compare the wrong nodes.
+    // This model numbers its servers from 0, so mapping server 1 to n1 would compare the wrong nodes.
     if (entries === null || (this.countsFromOne && entries.some(([key]) => key === 0))) return entries;
     return entries.map(([key, item]) => [typeof key === 'number' ? this.ofNumber(key) : key, item]);
   }

@@ -35,7 +35,7 @@ export class TlaReader {
       this.needs('=');
       variables.push([name, this.value()]);
     } while (this.takes('/\\'));
-    // // Stopping in the middle of a line, or before another variable, would silently drop part of the state.
+    // Stopping in the middle of a line, or before another variable, would silently drop part of the state.
     if (/^[^\n]*\S|\/\\/.test(this.text.slice(this.at))) throw new TlaSyntaxError(this.at, 'the end of the value');
     return Object.fromEntries(variables);
   }

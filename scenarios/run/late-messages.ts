@@ -29,7 +29,7 @@ export function lateMessages(
   const lasts = Math.floor((0.4 + 0.2 * dice.unit('late for')) * until);
   const percent = dice.pick('late percent', LATE_PERCENT[transport]);
   const links = network.links ?? [];
-  // // A link override with its own latency keeps that latency and gets its own tail.
+  // A link override with its own latency keeps that latency and gets its own tail.
   const scopes = [
     { latency: network.latency ?? DEFAULT_LATENCY },
     ...links.filter(({ latency }) => latency !== undefined),

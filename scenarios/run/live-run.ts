@@ -19,7 +19,7 @@ export interface LiveRun {
  * @throws UsageError if the options are invalid.
  */
 export function openRun(scenario: Scenario, options: Omit<RunOptions, 'online' | 'live'>): LiveRun {
-  // // Properties are checked against the events in the trace.
+  // Properties are checked against the events in the trace.
   const trace = options.trace ?? 'events';
   const simulation = new Simulation(simulationConfig(scenario, { ...options, trace, live: true }));
   return {

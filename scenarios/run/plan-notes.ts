@@ -17,7 +17,7 @@ export function planNotes(run: ScenarioRun): string[] {
   if (nothing !== null) return [nothing];
   const end = formatDuration(scenario.until);
   const notes = [
-    // // The times in a repro's plan have already been converted to microseconds.
+    // The times in a repro's plan have already been converted to microseconds.
     ...(scenario.plan === undefined ? withoutUnit(scenario.input) : []),
     ...lateFaults([...(scenario.faults ?? []), ...(added.faults ?? [])], scenario.until),
     ...lateScript(scenario.script ?? [], scenario.until),

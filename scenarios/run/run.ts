@@ -257,7 +257,7 @@ export function judge(
     events: watch?.events ?? [],
     nodes: nodesOf(scenario),
     quietSince: Math.min(recoveryFrom, scenario.until),
-    // // A run that runs out of events stops before `until`, but counts as observed up to `until`.
+    // A run that runs out of events stops before `until`, but counts as observed up to `until`.
     end: result.ending === 'finished' ? scenario.until : result.virtualTime,
     finished: result.ending === 'finished',
     marks: declaredMarks(scenario),
@@ -344,7 +344,7 @@ function judgeHistory(scenario: Scenario, result: RunResult, evidence: boolean):
   if (model === null || history.length === 0) return null;
   return judgeOperations(history, model, check.consistency, {
     evidence,
-    // // Replicas cannot be expected to converge while faults are active.
+    // Replicas cannot be expected to converge while faults are active.
     ...(check.settle !== undefined && { settleUs: check.settle, quietSinceUs: result.quietSince }),
     staleness: stalenessOf(scenario),
   });

@@ -123,7 +123,7 @@ function longestSilence(operations: readonly Finished[], from: Micros, to: Micro
     changes.push({ time: Math.max(start, from), open: 1, served: false });
     changes.push({ time: Math.min(until, to), open: -1, served: isServed && until <= to });
   }
-  // // At equal times, process starts first: a client that immediately sends another request is still waiting.
+  // At equal times, process starts first: a client that immediately sends another request is still waiting.
   changes.sort((a, b) => a.time - b.time || b.open - a.open);
   let open = 0;
   let since = from;
@@ -152,7 +152,7 @@ function operationsIn(history: readonly HistoryEvent[]): Finished[] {
     const { type, process, time } = event;
     if (type === 'invoke') {
       open.set(process, finished.length);
-      // // The outcome is unknown until a completion event is found.
+      // The outcome is unknown until a completion event is found.
       finished.push({ start: time, end: time, answered: false, outcome: 'info', isServed: false });
     } else {
       const at = open.get(process);

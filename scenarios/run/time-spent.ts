@@ -113,7 +113,7 @@ class Lineages {
     for (let other = from; other > own; other = causes[other]!) {
       const last = this.lastAt(request, this.nodes[other]!, other) ?? 0;
       if (last > own) timers = 0;
-      // // Only one timer was set on behalf of this request; earlier timers belonged to other requests.
+      // Only one timer was set on behalf of this request; earlier timers belonged to other requests.
       if (last > own || (last === own && timers <= 1)) {
         own = last;
         met = other;
@@ -136,7 +136,7 @@ class Lineages {
     const [kind, node, name] = [this.kinds[event], this.nodes[event], plainName(this.names[event]!)];
     if (kind === 'deliver') return `${name} in transit`;
     if (kind !== 'send') return `${name} at ${node}`;
-    // // A send is delayed only if a node waits for a disk sync, or a client waits before retrying.
+    // A send is delayed only if a node waits for a disk sync, or a client waits before retrying.
     return CLIENT.test(node!) ? 'client retry' : `disk of ${node}`;
   }
 

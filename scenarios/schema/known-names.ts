@@ -27,7 +27,7 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
   const roles = protocols.map((protocol) => protocol.roles ?? (protocol.role === undefined ? [] : undefined));
   const told = roles.filter((list) => list !== undefined).flat();
   const all: Names = { what: 'role', owner, known: [...new Set(told)] };
-  // // If any version does not declare its roles, every role name is accepted.
+  // If any version does not declare its roles, every role name is accepted.
   const open = roles.includes(undefined);
   const inType = (name: string | undefined, path: Path): Problem[] =>
     name === undefined ? [] : unknownName(name, path, types);
@@ -70,7 +70,7 @@ function inShape(shape: object, path: Path, inWhom: (whom: Whom, path: Path) => 
   return Object.entries(shape).flatMap(([key, value]: [string, unknown]): Problem[] => {
     if (key === 'groups') return (value as readonly Whom[]).flatMap((group, i) => inWhom(group, [...path, key, i]));
     if (key === 'constrained') return inShape(value as object, [...path, key], inWhom);
-    // // `halves: true`, `ring: 'majorities'` and `chain: true` contain no selector.
+    // `halves: true`, `ring: 'majorities'` and `chain: true` contain no selector.
     return key === 'halves' || key === 'ring' || key === 'chain' ? [] : inWhom(value as Whom, [...path, key]);
   });
 }
@@ -92,6 +92,6 @@ function isList(whom: Exclude<Whom, string>): whom is readonly Whom[] {
 
 function isRole(name: string, { nodes, zones }: ScenarioData): boolean {
   if (EVERYBODY.includes(name) || Object.hasOwn(zones ?? {}, name)) return false;
-  // // Names such as n2 and c1 are validated during the run, because --set can change the number of nodes and clients.
+  // Names such as n2 and c1 are validated during the run, because --set can change the number of nodes and clients.
   return !/^[a-z]\d+$/.test(name) && !(Array.isArray(nodes) && nodes.includes(name));
 }

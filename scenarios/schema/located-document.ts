@@ -45,9 +45,9 @@ export class LocatedDocument {
 
   constructor(text: string) {
     const refused = tooLong(text) ?? nestedTooDeeply(text);
-    // // YAML also treats a lone carriage return as a line break.
+    // YAML also treats a lone carriage return as a line break.
     const lines = text.replace(/\r(?!\n)/g, '\n');
-    // // Do not parse rejected input, which could overflow the parser's stack.
+    // Do not parse rejected input, which could overflow the parser's stack.
     this.document = parseDocument(refused === null ? lines : '', {
       lineCounter: this.lines,
       prettyErrors: false,
@@ -60,7 +60,7 @@ export class LocatedDocument {
       this.errors = [refused];
     } else if (this.document.errors.length > 0) {
       const pasted = pasteArtefactsIn(lines).map(({ offset, message }) => ({ ...this.placeAt(offset), message }));
-      // // If there is a copy-and-paste artefact, report it instead of the parser errors that it causes.
+      // If there is a copy-and-paste artefact, report it instead of the parser errors that it causes.
       this.errors =
         pasted.length > 0
           ? pasted
@@ -91,7 +91,7 @@ export class LocatedDocument {
   /** Returns the position of the value at a path, or of its closest existing ancestor. */
   place(path: readonly (string | number)[]): Place {
     const { node, pair } = this.follow(path);
-    // // An empty value has no position, so use its key's.
+    // An empty value has no position, so use its key's.
     const empty = pair !== undefined && (!isNode(node) || node.range?.[0] === node.range?.[1]);
     return this.placeAt(offsetOf(empty ? pair.key : node));
   }
@@ -261,7 +261,7 @@ function nestedTooDeeply(text: string): Located | null {
     } else if (character === ']' || character === '}') {
       depth--;
     }
-    // // Block collections can also nest on a single line: "- - - - -".
+    // Block collections can also nest on a single line: "- - - - -".
     if (i - lineStart === 0 && /^(?:[ \t]*[-?:] ){200}/.test(text.slice(i, i + 2_000))) {
       return { line, column: 1, message: `lists are nested more than ${NESTING_MAX} levels deep` };
     }

@@ -26,7 +26,7 @@ export function scenarioOptionProblems(
     ),
     ...faults.flatMap((fault, i) => {
       if (fault.do !== 'upgrade') return [];
-      // // Without a version, the node keeps its current one, which an earlier upgrade may have changed.
+      // Without a version, the node keeps its current one, which an earlier upgrade may have changed.
       const named = fault.version === undefined ? undefined : versions[fault.version];
       const candidates = named === undefined ? [protocol, ...Object.values(versions)] : [named];
       const found = candidates.map((one) => optionProblems(fault.options ?? {}, ['faults', i, 'options'], one, null));

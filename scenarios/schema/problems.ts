@@ -20,7 +20,7 @@ export function parseWith<T>(
 ): { readonly data: T } | { readonly problems: readonly Problem[] } {
   let parsed: z.ZodSafeParseResult<T>;
   try {
-    // // Turn off zod's JIT: compiling the schema takes as long as parsing a hundred scenarios.
+    // Turn off zod's JIT: compiling the schema takes as long as parsing a hundred scenarios.
     parsed = schema.safeParse(input, { reportInput: true, jitless: true });
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
@@ -39,7 +39,7 @@ export function parseWith<T>(
 
 /** Finds `__proto__` keys, which parsing would silently drop. */
 function prototypeKeys(value: unknown, path: readonly (string | number)[], seen = new Set<object>()): Problem[] {
-  // // Shared and circular references are visited once.
+  // Shared and circular references are visited once.
   if (typeof value !== 'object' || value === null || seen.has(value)) return [];
   seen.add(value);
   if (Array.isArray(value)) return value.flatMap((item, i) => prototypeKeys(item, [...path, i], seen));
@@ -107,7 +107,7 @@ function ofUnion(branches: readonly (readonly Issue[])[], path: readonly (string
   };
   const best = found.reduce((a, b) => (score(b) > score(a) || (score(b) === score(a) && depth(b) > depth(a)) ? b : a));
   if (score(best) === 2) return best;
-  // // If no branch accepts a key, report that key rather than the fields that each branch is missing.
+  // If no branch accepts a key, report that key rather than the fields that each branch is missing.
   if (score(best) === 1) return best.filter(({ kind }) => kind === 'unknown-key');
   const all = found.flat();
   const names = all.flatMap((one) => one.names ?? []);

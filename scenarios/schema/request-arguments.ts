@@ -42,7 +42,7 @@ function wrongIn(args: Plain, path: Path, kinds: ArgumentKinds, request: string)
   const unknown = Object.keys(given).flatMap((name) =>
     unknownName(name, [...path, name], { what: 'argument', owner: request, known: names }),
   );
-  // // Do not also report a misspelt argument as missing.
+  // Do not also report a misspelt argument as missing.
   const needed = unknown.length > 0 ? [] : Object.keys(kinds).filter((name) => !name.endsWith('?'));
   const missing = needed
     .filter((name) => given[name] === undefined)
@@ -74,11 +74,11 @@ function isOfKind(value: Plain, kind: Exclude<ArgumentKind, readonly [readonly s
     typeof value === 'string' && value.startsWith('$')
       ? (ARGUMENT_VARIABLES[value as keyof typeof ARGUMENT_VARIABLES] ?? null)
       : typeof value;
-  // // The type of a saved or previously seen value is known only at run time.
+  // The type of a saved or previously seen value is known only at run time.
   if (type === null) return true;
   if (isOneOf(kind)) return kind.includes(value as string);
   if (kind === 'array') return Array.isArray(value);
-  // // YAML parses `key: 1` as a number, which stores accept as a key.
+  // YAML parses `key: 1` as a number, which stores accept as a key.
   return type === kind || (kind === 'string' && type === 'number');
 }
 
@@ -93,7 +93,7 @@ function isList(kind: ArgumentKinds): kind is readonly [readonly string[]] {
 /** Finds strings that start with `$` but are not known variables. */
 function variablesIn(value: Plain, path: Path, known: readonly string[]): Problem[] {
   if (typeof value === 'string' && value.startsWith('$')) {
-    // // A variable can select a field of a saved result: `$token.number`.
+    // A variable can select a field of a saved result: `$token.number`.
     const [whole = value] = value.split('.');
     const name = whole in ARGUMENT_VARIABLES ? value : whole;
     return unknownName(name, path, { what: 'variable', owner: 'the workload', known });

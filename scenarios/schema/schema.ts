@@ -29,7 +29,7 @@ import { count, distribution, duration, name, plain, probability, signedDuration
  * microseconds, and are parsed to microseconds. All objects are strict: an unknown key is an error.
  */
 
-// // Far more than one process can simulate in reasonable time. The limits stop a typo from exhausting memory.
+// Far more than one process can simulate in reasonable time. The limits stop a typo from exhausting memory.
 const NODES_MAX = 10_000;
 const CLIENTS_MAX = 100_000;
 

@@ -74,7 +74,7 @@ function inOrder(document: LocatedDocument, problems: readonly Problem[]): (Plac
   const seen = new Set<string>();
   const located = problems.flatMap((problem) => {
     const place = document.located(problem);
-    // // Report an error in aliased content once. If a line has a syntax warning, report only the warning.
+    // Report an error in aliased content once. If a line has a syntax warning, report only the warning.
     const one = `${place.line}:${place.column} ${problem.message}`;
     if (seen.has(one) || warnings.some(({ line }) => line === place.line)) return [];
     seen.add(one);

@@ -83,7 +83,7 @@ export function scenarioText(text: string, file: string): string {
   const name = named.replace(/^-|-$/g, '') || 'script';
   const usual = { name, summary: 'A run driven step by step by a script.', nodes: '3', until: '1h' };
   const missing = Object.entries(usual).filter(([key]) => !settings.some((line) => line.startsWith(`${key}:`)));
-  // // Blank the lines instead of removing them, so that line numbers in errors stay correct.
+  // Blank the lines instead of removing them, so that line numbers in errors stay correct.
   const own = settings.map((line) => (OWN.test(line) ? '' : line));
   return [...own, ...missing.map(([key, value]) => `${key}: ${value}`)].join('\n');
 }

@@ -97,7 +97,7 @@ function comparable(lines: readonly string[]): string {
 
 function whyChecksUndecided({ judged, hasFinalChecks, simulation }: StillRun): string | null {
   if (judged !== null) return judged.undecided;
-  // // An invariant violation ends the run before `judge` is reached.
+  // An invariant violation ends the run before `judge` is reached.
   return hasFinalChecks && simulation.ending === null
     ? 'check and properties were not checked: add judge as the last action'
     : null;
@@ -113,7 +113,7 @@ function whyNothingCompared(steps: readonly Step[]): string {
 function answered(step: Step, run: StillRun, answers: Answers, file: string): Result {
   if (run.simulation.ending !== null) return { lines: ['the run is over'], unmatched: 'the run had already ended' };
   const result = done(step, run, file);
-  // // If `tick … until` never reaches its goal, the full output would be pages long.
+  // If `tick … until` never reaches its goal, the full output would be pages long.
   const happened = answers.tell(run.news(), step.quietly || result.inVain === true);
   return { ...result, lines: [...happened, ...result.lines] };
 }

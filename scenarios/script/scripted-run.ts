@@ -126,7 +126,7 @@ export class StillRun {
   /** Returns the messages in flight between nodes, in the order in which they were sent. */
   messages(selection: Selection = {}): MessageInFlight[] {
     const all = this.simulation.pendingEvents().flatMap(({ kind, what, time, body }) => {
-      // // A message without a time has already arrived and is queued at a paused node.
+      // A message without a time has already arrived and is queued at a paused node.
       if (kind !== 'message' || time === null) return [];
       const [, from, to, type, number] = /^(\S+)>(\S+) (.+)#(\d+)$/.exec(what) as unknown as string[];
       return [{ name: what, from: from!, to: to!, type: type!, number: Number(number), body }];
@@ -211,7 +211,7 @@ export class StillRun {
   judge(): string[] {
     this.judged = this.live.finish();
     const { verdict, violations, undecided } = this.judged;
-    // // Discard the events of clients that were still waiting at the end; they are not the output of an action.
+    // Discard the events of clients that were still waiting at the end; they are not the output of an action.
     this.news();
     if (verdict === 'undecided') return [`undecided: ${undecided!}`];
     return verdict === 'ok' ? ['ok'] : violations.map(({ property, message }) => `BROKEN ${property}: ${message}`);

@@ -69,7 +69,7 @@ function ofNode(run: StillRun, node: string, asked: readonly Asked[]): string[] 
   if (wanted.length === 0) return [];
   const { up } = run.simulation.node(node)!;
   const state = stateOf(run, node);
-  // // A node that is down has only its durable state.
+  // A node that is down has only its durable state.
   const there = wanted.filter(({ path: [field] }) => field === undefined || field in state);
   const told = there.map(({ path }) =>
     path.length === 0 ? fieldsText(state) : `${path.join('.')}: ${valueText(partOf(state as Plain, path))}`,

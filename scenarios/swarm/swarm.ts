@@ -137,7 +137,7 @@ class Planner {
   private times(number: number): Pick<Fault, 'at' | 'when' | 'after' | 'for'> {
     const { dice, until } = this;
     const at = Math.floor(dice.unit(`at ${number}`) * FAULT_PERIOD * until);
-    // // Vary the order of magnitude: an outage of milliseconds finds bugs that an outage of seconds does not.
+    // Vary the order of magnitude: an outage of milliseconds finds bugs that an outage of seconds does not.
     const scale = dice.pick(`scale ${number}`, [0.01, 0.1, 1]);
     const lasts = Math.max(1, Math.floor(dice.unit(`for ${number}`) * LONGEST_OUTAGE * scale * until));
     return { at, for: lasts };

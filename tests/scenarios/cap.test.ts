@@ -39,7 +39,7 @@ describe('the class of a store', () => {
 });
 
 describe('availability', () => {
-  // // With two nodes, clients 1 and 3 use the first and clients 2 and 4 the second.
+  // With two nodes, clients 1 and 3 use the first and clients 2 and 4 the second.
   const line = (
     index: number,
     time: number,
@@ -168,7 +168,7 @@ describe('measured', () => {
     const store = capStores.find(
       (one) => one.protocol.name === name && one.configuration === (configuration ?? one.configuration),
     )!;
-    // // One quorum configuration is used by two tests.
+    // One quorum configuration is used by two tests.
     const report = measured.get(store) ?? measureCap(store, ['1'], () => undefined);
     measured.set(store, report);
     return report;
@@ -222,6 +222,6 @@ describe('measured', () => {
     const page = capPage([reportOf('control')]);
     expect(page.match(/class="cut"/g)).toHaveLength(CUTS.length);
     expect(page.match(/<pre>not linearizable|<pre>✗ not linearizable/g)).toHaveLength(CUTS.length);
-    expect(page).toContain('With 40 ms from node to node, a median read takes');
+    expect(page).toContain('With a delay of 40 ms between nodes, the median read takes');
   });
 });

@@ -88,18 +88,18 @@ describe('intervals', () => {
     expect(wilson(0, 10, Z_95).from).toBe(0);
     expect(wilson(0, 10, Z_95).to).toBeCloseTo(z2 / (10 + z2), 12);
     expect(wilson(10, 10, Z_95).to).toBeCloseTo(1, 12);
-    // // Its bounds are the probabilities from which the observed frequency is exactly z standard deviations away.
+    // Its bounds are the probabilities from which the observed frequency is exactly z standard deviations away.
     const { from, to } = wilson(30, 100, Z_95);
     for (const p of [from, to]) expect(Math.abs(0.3 - p) / Math.sqrt((p * (1 - p)) / 100)).toBeCloseTo(Z_95, 9);
   });
 
   it('a frequency interval is exact for few hits, and mirrored for few misses', () => {
-    // // Poisson approximation for 1,000 trials at 0.1%: P(X > 6) = 8e-5, P(X > 7) = 1e-5, and P(X = 0) = 37%.
+    // Poisson approximation for 1,000 trials at 0.1%: P(X > 6) = 8e-5, P(X > 7) = 1e-5, and P(X = 0) = 37%.
     expect(frequencyInterval(0.001, 1000)).toEqual({ from: 0, to: 0.007 });
     const { from, to } = frequencyInterval(0.999, 1000);
     expect(from).toBeCloseTo(0.993, 12);
     expect(to).toBe(1);
-    // // Test both sides of the switch to the normal approximation.
+    // Test both sides of the switch to the normal approximation.
     const [exact, bell] = [frequencyInterval(0.1, 1110), frequencyInterval(0.1, 1112)];
     expect(exact.from).toBeCloseTo(bell.from, 2);
     expect(exact.to).toBeCloseTo(bell.to, 2);
@@ -107,7 +107,7 @@ describe('intervals', () => {
 
   it('the median interval uses order statistics', () => {
     const sorted = Array.from({ length: 100 }, (_, i) => i + 1);
-    // // 50 ± 9.8 gives the 40th and the 61st value.
+    // 50 ± 9.8 gives the 40th and the 61st value.
     expect(medianInterval(sorted, Z_95)).toEqual({ from: 40, to: 61 });
   });
 });

@@ -35,7 +35,7 @@ describe('swarms', () => {
     },
   );
 
-  // // docs/reference/planted-bugs.md lists how many seeds find each bug.
+  // docs/reference/planted-bugs.md lists how many seeds find each bug.
   it.each([
     ['counts-votes-not-voters', 60],
     ['clears-vote-on-leader', 60],
@@ -51,7 +51,7 @@ describe('swarms', () => {
     expect(firstFound(named('raft/stormy'), bug, seedsMax)).not.toBeNull();
   });
 
-  // // These bugs need few nodes, an even number of nodes, or options and clocks that the protocol's standard storm
+  // These bugs need few nodes, an even number of nodes, or options and clocks that the protocol's standard storm
   // lacks.
   it.each([
     ['raft/stormy-small', 'forgets-vote', 15],

@@ -28,7 +28,7 @@ describe('the catalogue', () => {
   it('has unique names, each prefixed with its protocol', () => {
     const names = catalogue.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
-    // // Comparisons across stores and outages have their own prefixes.
+    // Comparisons across stores and outages have their own prefixes.
     const own = catalogue.filter(({ name }) => !/^(compare|outages)\//.test(name));
     for (const { name, protocol } of own) expect(name.startsWith(`${protocol.name}/`), name).toBe(true);
   });
@@ -109,7 +109,7 @@ describe('scenarios demonstrate what they describe', () => {
     const parted = Array.from({ length: 1000 }, (_, seed) => runScenario(generals, { seed: String(seed) })).filter(
       ({ verdict, violations }) => verdict === 'violation' && violations[0]?.property === 'coordinated attack',
     );
-    // // The expected rate is 0.8³ · 0.2, within four standard deviations.
+    // The expected rate is 0.8³ · 0.2, within four standard deviations.
     expect(Math.abs(parted.length / 1000 - 0.1024)).toBeLessThan(4 * Math.sqrt((0.1024 * 0.8976) / 1000));
   });
 });

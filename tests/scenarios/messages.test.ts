@@ -9,6 +9,6 @@ it("compare/messages matches every protocol's formula at three sizes", () => {
   const rows = tables[0]!.rows;
   expect(new Set(rows.map(([name]) => name))).toEqual(new Set(protocols.map(({ name }) => name)));
   expect(comparisons.length).toBe(3 * rows.length);
-  // // Guard against comparisons that hold trivially.
+  // Guard against comparisons that hold trivially.
   expect(comparisons.every(({ measured }) => measured > 0)).toBe(true);
 });

@@ -13,7 +13,7 @@ function world({ nodes, network, faults, until, published }: Scenario): unknown 
   return { nodes, network, faults, until, published };
 }
 
-// // catalogue.test.ts checks that each of these scenarios has its expected outcome.
+// catalogue.test.ts checks that each of these scenarios has its expected outcome.
 describe.each(outages)('%s', (name) => {
   const outage = named(name);
 

@@ -65,7 +65,7 @@ describe('the properties of built-in scenarios', () => {
       },
       'forgets-vote',
     ],
-    // // With equal timeouts, all nodes become candidates together again and again.
+    // With equal timeouts, all nodes become candidates together again and again.
     [
       'raft/stormy',
       'short elections',

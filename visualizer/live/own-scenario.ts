@@ -33,7 +33,7 @@ export function exportsOf(modules: readonly OwnModule[]): Exported {
     const known = loaded.get(place);
     if (known !== undefined) return known;
     const exported: Exported = {};
-    // // Register the exports before running the module, to support circular imports.
+    // Register the exports before running the module, to support circular imports.
     loaded.set(place, exported);
     const [run, places] = modules[place]!;
     run(exported, { exports: exported }, (asked) => {

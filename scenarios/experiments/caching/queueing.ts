@@ -57,7 +57,7 @@ function measure(bench: Bench, { queue, threads, load }: Case, virtualSeconds: n
         connections: 1_000_000,
         waitingMax: 1_000_000,
       },
-      // // With zero network latency, all time is spent in the store.
+      // With zero network latency, all time is spent in the store.
       network: { latency: { constant: 0 } },
       clocks: { offsetMax: 0, driftPpmMax: 0 },
       clients: {
@@ -92,7 +92,7 @@ function measure(bench: Bench, { queue, threads, load }: Case, virtualSeconds: n
 
 /** Returns the theoretical mean response time. */
 function expectedMs({ queue, threads, load }: Case): number {
-  // // Pollaczek-Khinchine formula: constant service times halve the wait.
+  // Pollaczek-Khinchine formula: constant service times halve the wait.
   if (queue === 'M/D/1') return SERVICE_MS * (1 + load / (2 * (1 - load)));
   return SERVICE_MS * (1 + mustWait(threads, load) / (threads * (1 - load)));
 }
@@ -122,7 +122,7 @@ function comparisonsOf(
     compare(`${what}: ${name}`, measured, right, right * share, unit);
   return [
     within('mean time', timeMs.mean, expected, tolerance, 'ms'),
-    // // The response time of an M/M/1 queue is exponentially distributed.
+    // The response time of an M/M/1 queue is exponentially distributed.
     ...(one.queue === 'M/M/1'
       ? [within('99th percentile', p99Ms.mean, expected * ln(100), 1.5 * tolerance, 'ms')]
       : []),

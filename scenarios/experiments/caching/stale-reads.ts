@@ -30,7 +30,7 @@ export function staleReads(history: History): { readonly reads: number; readonly
       continue;
     }
     reads += 1;
-    // // A value that no acknowledged write produced is either the initial value or from a write still in progress.
+    // A value that no acknowledged write produced is either the initial value or from a write still in progress.
     const answered = value === null ? -1 : (writes.get(value)?.answered ?? Infinity);
     if (newestThen > answered) stale += 1;
   }

@@ -84,7 +84,7 @@ function run({ seed, progress }: ExperimentContext): ExperimentReport {
     comparisons: [
       compare('one key, leases: peak calls in store', leases.most, 1, 0, 'calls'),
       compare('one key, no leases: more than 10 calls in store', careless.most > 10 ? 1 : 0, 1, 0, ''),
-      // // A cache hit takes two round trips: client to server, and server to cache.
+      // A cache hit takes two round trips: client to server, and server to cache.
       compare('one key, refresh-ahead: longest response time', refreshed.longestMs, 4, 0, 'ms'),
       compare(
         'many keys, jitter: less than half the peak without jitter',

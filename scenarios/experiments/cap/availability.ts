@@ -90,7 +90,7 @@ function shares({ asked, ok, failed }: Answered): Answered {
 
 /** Returns each client operation with the index of the node that it was addressed to. */
 function probes(history: History, nodes: number): { readonly operation: Operation; readonly node: number }[] {
-  // // Clients issue operations round-robin, whatever their process numbers, and client i is pinned to node i mod
+  // Clients issue operations round-robin, whatever their process numbers, and client i is pinned to node i mod
   // nodes.
   let issued = 0;
   const clients = 2 * nodes;

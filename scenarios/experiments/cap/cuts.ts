@@ -35,7 +35,7 @@ export function cutOf(name: CutName, leader: number): Cut {
     case 'halves':
       return { name, nodes, sides: [all.slice(0, nodes / 2), all.slice(nodes / 2)], oneWay: false };
     case 'one-way':
-      // // The minority, which includes the leader, receives nothing from the majority. The leader can still send.
+      // The minority, which includes the leader, receives nothing from the majority. The leader can still send.
       return { name, nodes, sides: [without(withLeader), withLeader], oneWay: true };
     case 'bridge': {
       const bridge = others.at(-1)!;

@@ -68,7 +68,7 @@ function mediansAt(store: CapStore, delay: Micros, seed: string): Medians {
     clients: { ...config.clients!, target: 'leader' },
     network: { ...config.network, latency: { constant: delay } },
   });
-  // // Count only successful operations. The pause after a redirect does not depend on the delay.
+  // Count only successful operations. The pause after a redirect does not depend on the delay.
   const done = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
   const times = (reads: boolean): number[] =>
     done.filter(({ f }) => (f === 'read') === reads).map(({ invokedAt, returnedAt }) => returnedAt! - invokedAt);

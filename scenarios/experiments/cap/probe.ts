@@ -96,7 +96,7 @@ function finalReads(nodes: number, request: string): NonNullable<SimulationConfi
   for (let at = HEAL_AT; at < END - BOUND; at += READS_EVERY / KEYS) {
     const key = KEY_NAMES[turn++ % KEYS]!;
     for (let node = 0; node < nodes; node++) {
-      // // These reads do not follow redirects, so the reply comes from the node that was asked.
+      // These reads do not follow redirects, so the reply comes from the node that was asked.
       reads.push({
         at: Math.round(at),
         client: readerOf(node, nodes),

@@ -97,7 +97,7 @@ export const capStores: readonly CapStore[] = [
   led(raft, 'reads by lease', { readMode: 'lease', preVote: true, checkQuorum: true }),
   led(raft, 'reads by any node', { readMode: 'local' }),
   led(multiPaxos, 'majorities'),
-  // // Two votes choose a command, and a new leader needs all nodes but one.
+  // Two votes choose a command, and a new leader needs all nodes but one.
   { ...led(multiPaxos, 'q1 = N − 1, q2 = 2'), options: (nodes) => ({ q1: nodes - 1, q2: 2 }) },
   led(viewstampedReplication, 'reads in the log'),
   led(zab, 'reads by broadcast', { reads: 'broadcast' }),

@@ -67,7 +67,7 @@ export function courseOf(store: ComparedStore, writing: Writing, seed: string): 
           for: DOWN_FOR,
         },
       ],
-      // // Separate clients read the final state.
+      // Separate clients read the final state.
       script: KEYS.map((key, i) => ({
         at: FINAL_READS_AT,
         client: `c${CLIENTS + 1 + i}`,
@@ -75,7 +75,7 @@ export function courseOf(store: ComparedStore, writing: Writing, seed: string): 
         args: { key },
       })),
       until: END,
-      // // The append runs need no trace, because losses are found in the history.
+      // The append runs need no trace, because losses are found in the history.
       ...(writing === 'write' && { trace: 'events' }),
       continueAfterViolation: !store.promisesLinearizability,
     },

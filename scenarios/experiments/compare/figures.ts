@@ -31,7 +31,7 @@ export function calmOf(result: RunResult, crashAt: Micros): Calm {
   for (const event of result.trace!.events()) {
     if (event.time < CALM_FROM) continue;
     if (event.time >= crashAt) break;
-    // // If a protocol manages its disk explicitly, its handler appears as a second `sync` event, which has a name.
+    // If a protocol manages its disk explicitly, its handler appears as a second `sync` event, which has a name.
     if (event.kind === 'sync' && event.name === undefined) syncs++;
     if (!isBetweenNodes(event)) continue;
     messages++;
@@ -54,7 +54,7 @@ function latencyOf({ invokedAt, returnedAt }: Operation): Micros {
 export function outageOf(result: RunResult, crashAt: Micros): Outage {
   const crashed = [...result.trace!.events()].find(({ kind }) => kind === 'crash')?.node;
   if (crashed === undefined) throw new Error('there was no leader to crash');
-  // // Clients issue operations round-robin, whatever their process numbers.
+  // Clients issue operations round-robin, whatever their process numbers.
   const operations = operationsOf(result.history)
     .filter(({ invokedAt }) => !isFinal(invokedAt))
     .map((operation, i) => ({ ...operation, client: i % CLIENTS }));

@@ -156,7 +156,7 @@ function spread(values: readonly number[]): string {
   return least === greatest ? `${middle}` : `${middle} (${least} to ${greatest})`;
 }
 
-// // -- Comparisons --
+// -- Comparisons --
 
 function comparisonsOf({ store, read, write, linearizable, appends }: Measured): Comparison[] {
   const { name } = store;
@@ -179,7 +179,7 @@ function comparisonsOf({ store, read, write, linearizable, appends }: Measured):
 function controlLoses({ store, appends, outages }: Measured): Comparison {
   const each = (RATE / 2) * ((COPY_DELAY_MS + LATENCY_MS_MEAN) / 1_000);
   const expected = outages.length * each;
-  // // Allow four standard deviations of a Poisson distribution, but require at least one loss.
+  // Allow four standard deviations of a Poisson distribution, but require at least one loss.
   const tolerance = 4 * Math.sqrt(expected);
   const from = Math.max(1, expected - tolerance);
   const to = expected + tolerance;

@@ -37,7 +37,7 @@ export function operationCost(
     network: { latency: { constant: DELAY } },
     clocks: { offsetMax: 0, driftPpmMax: 0 },
     script: [
-      // // The first write only locates the leader.
+      // The first write only locates the leader.
       ask(FIRST_AT, 'write', { value: 0 }),
       ...Array.from({ length: OPERATIONS }, (_, i) => ask(FIRST_AT + (i + 1) * APART, request, args)),
     ],
@@ -58,7 +58,7 @@ function costIn(events: readonly TraceEvent[]): MeasuredCost {
     if (kind === 'invoke') counted.set(id, { messages: 0, asked: time, answered: Infinity });
     const operation = counted.get(root);
     if (operation === undefined) continue;
-    // // A node's messages to itself are not counted.
+    // A node's messages to itself are not counted.
     if (kind === 'send' && node !== peer && !isClient(node) && !isClient(peer)) operation.messages++;
     if (kind === 'ok') operation.answered = time;
   }

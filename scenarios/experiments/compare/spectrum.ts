@@ -149,7 +149,7 @@ export const spectrum = defineExperiment({
       .map(([level]) => level);
     const isolated: readonly IsolationLevel[] = [...ISOLATION_LEVELS].reverse();
     const tables = [
-      table('single operations: 3 nodes, one isolated for 600 ms', SINGLE.map(singleStore), single),
+      table('single operations: 3 nodes, one of them cut off for 600 ms', SINGLE.map(singleStore), single),
       table('transactions: one node, six clients', ISOLATED.map(isolatedStore), isolated),
     ];
     return {

@@ -57,7 +57,7 @@ function compared(protocol: string, configuration: string, cost: Cost, differing
  * detected.
  */
 export const comparedStores: readonly ComparedStore[] = [
-  // // Use the same heartbeat interval as the other stores.
+  // Use the same heartbeat interval as the other stores.
   compared('raft', 'reads by ReadIndex', oneRound, { options: { heartbeatMs: 50 } }),
   compared('multi-paxos', 'majorities', oneRound),
   compared('viewstamped-replication', 'reads in the log', oneRound),
@@ -68,14 +68,14 @@ export const comparedStores: readonly ComparedStore[] = [
     promisesLinearizability: false,
   }),
   compared('abd', 'majorities', twoRounds, { noAppends: 'no append: registers cannot solve consensus' }),
-  // // Updates are replicated and acknowledged, but the reply does not wait for that.
+  // Updates are replicated and acknowledged, but the reply does not wait for that.
   compared(
     'primary-backup',
     'asynchronous, automatic failover',
     { ...oneRound, delays: 2 },
     {
       name: 'primary-backup, asynchronous',
-      // // Witnesses ensure a single successor, so replication lag is the only cause of lost writes.
+      // Witnesses ensure a single successor, so replication lag is the only cause of lost writes.
       options: { copyDelayMs: COPY_DELAY_MS, fencing: 'witnesses' },
       read: { messages: () => 0, delays: 2 },
       promisesLinearizability: false,

@@ -54,7 +54,7 @@ function expectedOf(variant: Variant, { n, down, starter }: Case): Counts {
   const up = Array.from({ length: n }, (_, i) => i + 1).filter((node) => !down.has(node));
   const leader = up.at(-1)!;
   if (variant === 'textbook') {
-    // // Every live node from the starter upwards holds one election, and answers each election from a lower node.
+    // Every live node from the starter upwards holds one election, and answers each election from a lower node.
     const callers = up.filter((node) => node >= starter);
     return {
       Election: callers.reduce((sum, caller) => sum + n - caller, 0),

@@ -41,12 +41,12 @@ function lostIn(bench: Bench, config: Pick<SimulationConfig, 'options' | 'faults
       ...{ rate: WRITES_PER_SECOND, target: { nodes: 'n1' }, timeout: ms(500) },
     },
     until: ms(2_500),
-    // // Having two primaries violates an invariant, but it is the situation being measured.
+    // Having two primaries violates an invariant, but it is the situation being measured.
     continueAfterViolation: true,
   });
   const { seq } = (simulation.node('n2') as unknown as NodeView<PrimaryBackup>).durable.replica;
   const acknowledged = result.history.filter(({ type, node }) => type === 'ok' && node === 'n1').length;
-  // // n2 has a prefix of n1's writes. That prefix can include writes that n1 never acknowledged.
+  // n2 has a prefix of n1's writes. That prefix can include writes that n1 never acknowledged.
   return Math.max(0, acknowledged - seq);
 }
 
@@ -95,7 +95,7 @@ function crashes(bench: Bench, runs: number, seed: string, tick: () => void): Pa
   const rows = DELAYS_MS.map((copyDelayMs) => {
     const { lost, hit } = afterCrash(bench, { ...asynchronous, copyDelayMs }, runs, `${seed} crash ${copyDelayMs}`);
     const expected = (WRITES_PER_SECOND * copyDelayMs) / 1_000;
-    // // Arrivals are a Poisson process, so the variance equals the mean.
+    // Arrivals are a Poisson process, so the variance equals the mean.
     const tolerance = Z_9999 * Math.sqrt(expected / runs);
     const any = 1 - exp(-expected);
     comparisons.push(

@@ -59,7 +59,7 @@ function staleness(history: readonly HistoryEvent[]): Staleness {
   const found: Staleness = { versions: new Mean(), ageMs: new Mean(), stale: 0 };
   const writtenAt: Micros[] = [];
   const versionOf = new Map<unknown, number>([[null, -1]]);
-  // // Requests take equally long to reach n1 and n2, so invocation times give the order and spacing in which they were
+  // Requests take equally long to reach n1 and n2, so invocation times give the order and spacing in which they were
   // served.
   for (const { type, f, value, time } of history) {
     if (type === 'invoke' && f === 'write') {
@@ -91,7 +91,7 @@ function predicted({ copyDelayMs, writesPerSecond }: Case) {
   const lagMs = copyDelayMs + LINK_MS;
   const versions = (writesPerSecond * lagMs) / 1_000;
   const stale = 1 - exp(-versions);
-  // // The mean of max(0, L − X), where X is the time until the first of those writes.
+  // The mean of max(0, L − X), where X is the time until the first of those writes.
   return { lagMs, versions, stale, ageMs: lagMs - (stale * 1_000) / writesPerSecond };
 }
 

@@ -88,7 +88,7 @@ function measure(bench: Bench, one: Case, runs: number, seed: string): Gaps {
     const idleMs = (tookOverAt(bench.run(config).result) - crashAt) / 1_000;
     gaps.idle.add(idleMs);
     gaps.longestMs = Math.max(gaps.longestMs, idleMs);
-    // // A run with load has a hundred times as many events, so run only a sample.
+    // A run with load has a hundred times as many events, so run only a sample.
     if (i % BUSY_EVERY !== 0) continue;
     const { result } = bench.run({ ...config, clients: clientsOf(one) });
     gaps.busy.add((tookOverAt(result) - crashAt) / 1_000);
@@ -127,7 +127,7 @@ function comparisonsOf(one: Case, { idle, longestMs }: Gaps): Comparison[] {
   const { witness, heartbeatMs, boundMs, delayMs } = one;
   const what = `${witness ? 'with' : 'without'} witness, τ = ${heartbeatMs}, δ = ${boundMs}, d = ${delayMs} ms`;
   const most = boundOf(one);
-  // // The crash time is uniform over an interval of length τ.
+  // The crash time is uniform over an interval of length τ.
   const tolerance = (Z_9999 * heartbeatMs) / Math.sqrt(12 * idle.count);
   return [
     compare(`mean gap, ${what}`, idle.mean, expectedMs(one), tolerance, 'ms'),

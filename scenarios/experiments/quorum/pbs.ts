@@ -220,7 +220,7 @@ function atQuantile(name: string, latencies: readonly Micros[], published: numbe
   const most = Math.floor((ours.to + theirs.to - 0.001) * count);
   const measured = quantile(latencies, 0.999) / 1_000;
   const low = latencies[count - 1 - most]! / 1_000;
-  // // If no sample needs to exceed the published latency, there is no upper limit.
+  // If no sample needs to exceed the published latency, there is no upper limit.
   const high = fewest === 0 ? Infinity : latencies[count - fewest]! / 1_000;
   const from = Math.max(0, published - (high - measured));
   const to = published + (measured - low);
@@ -236,7 +236,7 @@ function atPublishedT({ setting, found, writes }: Counts): Comparison[] {
   const at = setting.ts.indexOf(t);
   const name = `${setting.name}: reads after ${t} ms that see the write, vs. the published 99.9%`;
   const share = found[at]! / writes;
-  // // If read and write quorums intersect, every read sees the write.
+  // If read and write quorums intersect, every read sees the write.
   if (setting.r + setting.w > N) return [compare(name, share, 1, 0, '')];
   const noise = 0.999 - frequencyInterval(0.999, writes).from;
   const [from, to] = [0.999 - noise - 0.0005, Math.min(1, 0.999 + noise + 0.0005)];

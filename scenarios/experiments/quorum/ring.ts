@@ -165,7 +165,7 @@ function predictedCv({ n, v }: Pick<Spread, 'n' | 'v'>): number {
 function comparisonOfShares(spread: Spread): Comparison {
   const { n, v, squared } = spread;
   const expected = predictedCv(spread);
-  // // The mean of the squares is the unbiased estimate, so compute the interval on squares and then take the root.
+  // The mean of the squares is the unbiased estimate, so compute the interval on squares and then take the root.
   const margin = squared.margin(Z_9999);
   const from = Math.sqrt(Math.max(0, expected * expected - margin));
   const to = Math.sqrt(expected * expected + margin);

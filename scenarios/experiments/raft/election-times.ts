@@ -148,7 +148,7 @@ const REQUEST_MS = 2;
 const REPLY_MS = 13;
 const PATIENCE_MS = 10_000;
 const TIMEOUTS: readonly { readonly range: readonly [number, number]; readonly share: number }[] = [
-  // // With nearly equal timeouts an election takes seconds, so these ranges get fewer trials.
+  // With nearly equal timeouts an election takes seconds, so these ranges get fewer trials.
   { range: [150, 150], share: 0.02 },
   { range: [150, 151], share: 0.1 },
   { range: [150, 155], share: 1 },

@@ -145,7 +145,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
       ...all.map(({ design, medianMs, delays, syncs }) =>
         compare(`${design}: p50 is ${delays} delays and ${syncs} syncs`, medianMs, delays * 2 + syncs, 1, 'ms'),
       ),
-      // // A participant polls every 100 ms, and may find the coordinator down or still starting once or twice.
+      // A participant polls every 100 ms, and may find the coordinator down or still starting once or twice.
       compare('two-phase commit: locks are held throughout the crash', locking.halfDoneMs, away + 150, 150, 'ms'),
       compare('orchestrated: refunds wait for the orchestrator', led.givenBackMs, away, 50, 'ms'),
       compare('choreographed: refunds do not wait', danced.givenBackMs, 0, 50, 'ms'),

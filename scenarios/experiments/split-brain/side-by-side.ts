@@ -106,7 +106,7 @@ function runOnce(seed: string, quorum: boolean, fencing: boolean) {
     largerSide: during.filter((event) => event.type === 'ok' && !isOnSmallerSide(event)).length,
     lost: storage.writes - storage.value,
     refused: during.filter(({ type }) => type === 'fail').length,
-    // // Exclude the leader from before the partition.
+    // Exclude the leader from before the partition.
     leaders: (marks.get('became-leader') ?? 0) - 1,
   };
   return { digest, events, outcome };

@@ -10,7 +10,7 @@ export const sessions: RecordFormat = {
   says: 'node sessions, as in Godfrey’s .avt files',
   begin([, count, ...times], into) {
     const numbers = times.map((cell) => numberIn(cell));
-    // // Require a time above 1, because an availability matrix contains only ones and zeros.
+    // Require a time above 1, because an availability matrix contains only ones and zeros.
     const isData = times.length > 0 && times.length === 2 * Number(count) && numbers.some((time) => time! > 1);
     if (!isData || numbers.includes(null)) return null;
     const known = new Set<number>();
@@ -33,7 +33,7 @@ export const sessions: RecordFormat = {
           const time = into.time(row, index, line);
           if (time < before)
             into.fail(line, `the times for ${row.cell(0)} must not decrease, but ${time} follows ${before}`);
-          // // Merge adjacent sessions.
+          // Merge adjacent sessions.
           if (index % 2 === 1 || time > before) into.state(node, time, index % 2 === 0, line);
           before = time;
         }

@@ -49,7 +49,7 @@ export function nemesisFaults(history: History): NemesisFaults {
 
 function isAnsweredBy(asked: HistoryEvent, next: HistoryEvent): boolean {
   if (asked.f !== next.f || ownFault(asked.value) !== undefined) return false;
-  // // The result of `{"n1" #{"n2"}}` is `[:isolated {"n1" #{"n2"}}]`.
+  // The result of `{"n1" #{"n2"}}` is `[:isolated {"n1" #{"n2"}}]`.
   return !isDone(asked.value) || JSON.stringify(next.value).includes(JSON.stringify(asked.value));
 }
 
@@ -105,7 +105,7 @@ class NemesisReader implements NemesisFaults {
     const results = perNode(value) ?? new Map((namesIn(value) ?? []).map((node) => [node, null]));
     const isEnd = BACK.test(f);
     const isOver = ({ do: kind }: FaultAction): boolean => kind === 'crash' || kind === 'pause';
-    // // `:start :all` and `:stop nil` have no result if the test ended before they completed.
+    // `:start :all` and `:stop nil` have no result if the test ended before they completed.
     if (results.size === 0 && isEnd)
       this.end(time, (action) => isOver(action) || (f.startsWith('stop') && action.do === 'partition'));
     else if (results.size === 0 && (CRASHED.test(f) || PAUSED.test(f)))
@@ -133,7 +133,7 @@ class NemesisReader implements NemesisFaults {
         this.jump(node, change, time);
         continue;
       }
-      // // A strobe moves the clock back and forth. Delta and period are in milliseconds, and duration is in seconds.
+      // A strobe moves the clock back and forth. Delta and period are in milliseconds, and duration is in seconds.
       // It is logged when it ends.
       const { delta, period, duration } = change as { readonly [name: string]: unknown };
       if (![delta, period, duration].every((part) => typeof part === 'number')) return `${f} has no equivalent fault`;
@@ -174,7 +174,7 @@ function partitionsOf(grudge: Grudge): FaultAction[] {
   const drops = (node: string, other: string): boolean => grudge.get(node)?.includes(other) === true;
   const hears = (node: string, other: string): boolean => !drops(node, other) && !drops(other, node);
   const groups: string[][] = [];
-  // // A node that can communicate with all others is a bridge and belongs to no group.
+  // A node that can communicate with all others is a bridge and belongs to no group.
   for (const node of nodes.filter((one) => nodes.some((other) => !hears(one, other)))) {
     const group = groups.find(([first]) => hears(first!, node));
     if (group === undefined) groups.push([node]);

@@ -34,7 +34,7 @@ export function grudgeOf(value: Value): Grudge | undefined {
   const grudge = new Map<string, readonly string[]>();
   for (const [node, others] of map) {
     const names = namesIn(others);
-    // // `{"n1" [:killed "java"]}` is a process status, not a list of nodes.
+    // `{"n1" [:killed "java"]}` is a process status, not a list of nodes.
     if (names === undefined || STATUS.test(names[0] ?? '')) return undefined;
     grudge.set(node, names);
   }

@@ -17,7 +17,7 @@ describe('failure distributions', () => {
     }
   });
 
-  // // 97.5% of a standard normal distribution is below 1.959964. A gamma distribution with shape 1 is exponential.
+  // 97.5% of a standard normal distribution is below 1.959964. A gamma distribution with shape 1 is exponential.
   it('match published tables', () => {
     const [, , normal] = laws.map(([, law]) => law);
     const { median, sigma } = normal!.parameters;

@@ -37,7 +37,7 @@ describe('node sessions (.avt)', () => {
   ])('report the position of an error: %j', (text, message) => expect(() => outagesIn(text)).toThrow(message));
 });
 
-// // The two examples come from SimGrid's manual and sample platforms.
+// The two examples come from SimGrid's manual and sample platforms.
 describe('a SimGrid profile', () => {
   it('repeats up to the requested length', () => {
     const loop = '1 0\n2 1\nLOOPAFTER 8\n';

@@ -113,14 +113,19 @@ it('distinguishes a comment from a # inside a string', () => {
   expect(text).toContain('c1 asks n1: write (key: "a #b", value: 1)');
 });
 
-it('ignores the wording of explanations, but not the rest of the line', () => {
-  const property = 'properties: [{ name: quiet, property: always, holds: { not: { mark: became-candidate } } }]';
-  const actions = 'restart n3\nresume n3\ntick n1 until candidate\ntick n2 until candidate\ndeliver n1>n2\njudge';
-  const { text } = runScript(`protocol: raft\n${property}\n\n${actions}\n`);
-  const explained = [/(nothing happens): .*/, /(n2 vote-\w+ \(.*?\)): .*/, /(BROKEN quiet): .*/];
-  for (const pattern of explained) {
-    expect(text).toMatch(pattern);
-    expect(runScript(text.replace(pattern, '$1: older wording'))).toMatchObject({ difference: null, text });
-    expect(runScript(text.replace(pattern, '$1x: older wording')).difference).not.toBeNull();
-  }
+const QUIET = 'properties: [{ name: quiet, property: always, holds: { not: { mark: became-candidate } } }]';
+
+it.each([
+  ['a mark', 'tick n1 until candidate\ntick n2 until candidate\ndeliver n1>n2', /(n2 rejected-vote \(.*?\)): .*/],
+  ['a violation', `${QUIET}\ntick n1 until candidate\njudge`, /(BROKEN quiet): .*/],
+  [
+    'an action without effect',
+    'network: { transport: connection }\nwait 1s\ntick n1 until candidate\nlose n1>n2',
+    /(nothing happens): .*/,
+  ],
+])('ignores the explanation of %s, but not the rest of the line', (_, lines, pattern) => {
+  const { text } = runScript(`protocol: raft\n${lines}\n`);
+  expect(text).toMatch(pattern);
+  expect(runScript(text.replace(pattern, '$1: older wording'))).toMatchObject({ difference: null, text });
+  expect(runScript(text.replace(pattern, '$1x: older wording')).difference).not.toBeNull();
 });

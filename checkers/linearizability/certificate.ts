@@ -9,10 +9,7 @@ import { partsOf } from './parts.js';
 
 type Fault = string | undefined;
 
-/**
- * Verifies a linearizability result against its certificate, independently of the search. Returns a description of the
- * flaw, or undefined.
- */
+/** Verifies a linearizability result against its certificate. Returns the flaw in words, or undefined if valid. */
 export function certificateFault(history: History, model: AnyModel, { verdict, keys }: LinearizabilityResult): Fault {
   const parts = partsOf(operationsOf(history), (one) => counts(model, one));
   const sameKeys = keys.length === parts.length && keys.every(({ key }, i) => sameValue(key, parts[i]!.key));
@@ -22,9 +19,7 @@ export function certificateFault(history: History, model: AnyModel, { verdict, k
   return keys.flatMap((key, i) => (key.verdict === verdict && confirm(model, parts[i]!.operations, key)) || [])[0];
 }
 
-/**
- * Verifies that the order has every completed operation exactly once, respects real time and is legal for the model.
- */
+/** Verifies that the order has each completed operation once, respects real time and is legal for the model. */
 function orderFault(model: AnyModel, own: readonly Operation[], { linearisation = [] }: KeyVerdict): Fault {
   const [rules, left] = [stepwise(model), new Map<number, Operation[]>()];
   for (const one of stepsOf(model, own)) left.set(one.id, [...(left.get(one.id) ?? []), one]);
@@ -41,9 +36,7 @@ function orderFault(model: AnyModel, own: readonly Operation[], { linearisation 
   return lost && `operation ${lost.id} returned, but is not in the order`;
 }
 
-/**
- * Verifies a counterexample by exhaustive search: every order of its operations must get stuck at or before the cut.
- */
+/** Verifies a counterexample by exhaustive search: every order of its operations must get stuck by the cut. */
 export function partFault(model: AnyModel, own: readonly Operation[], { evidence }: Claimed, most = 100_000): Fault {
   if (evidence === undefined) return 'no certificate';
   const part = withOnly(model, own, evidence);
@@ -52,8 +45,7 @@ export function partFault(model: AnyModel, own: readonly Operation[], { evidence
   const mayBe = foreseen(rules, steps, evidence.cut);
   let places = [{ left: steps, state: rules.init(own[0]?.key) as unknown }];
   while (places.length > 0) {
-    if (places.some(({ left }) => (left[0]?.return ?? Infinity) > evidence.cut))
-      return 'the counterexample is linearizable';
+    if (places.some(({ left }) => (left[0]?.return ?? Infinity) > evidence.cut)) return 'the evidence is linearizable';
     const reached = new Map<string, (typeof places)[0]>();
     for (const { left, state } of places)
       for (const one of eachKind(left.filter(({ call }) => call < left[0]!.return)))
@@ -61,7 +53,7 @@ export function partFault(model: AnyModel, own: readonly Operation[], { evidence
           const rest = left.filter((other) => other !== one);
           reached.set(canonical([rest.map(({ id }) => id), next]), { left: rest, state: next });
         }
-    if (reached.size > most) return 'the counterexample is too large';
+    if (reached.size > most) return 'the evidence is too large';
     places = [...reached.values()];
   }
   return undefined;

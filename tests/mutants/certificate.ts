@@ -19,7 +19,7 @@ export const mutants: readonly Mutant[] = [
   model('left-out', 'omittable', 'if (omitted.some((one) => !spare.has(one))) return undefined;', ''),
   mutant('of-another-key', 'certificate', 'keys.every(({ key }, i) => sameValue(key, parts[i]!.key))', 'true'),
   mutant('lacks-a-key', 'certificate', "proved < (verdict === 'ok' ? keys.length : 1)", 'false'),
-  mutant('part-fits', 'certificate', "return 'the counterexample is linearizable';", 'return undefined;'),
+  mutant('part-fits', 'certificate', "return 'the evidence is linearizable';", 'return undefined;'),
   mutant('part-after-the-cut', 'certificate', '(left[0]?.return ?? Infinity) > evidence.cut', 'left.length === 0'),
   mutant(
     'part-against-time',
@@ -27,7 +27,7 @@ export const mutants: readonly Mutant[] = [
     'eachKind(left.filter(({ call }) => call < left[0]!.return))',
     'left.slice(0, 1)',
   ),
-  mutant('part-too-large', 'certificate', "if (reached.size > most) return 'the counterexample is too large';", ''),
+  mutant('part-too-large', 'certificate', "if (reached.size > most) return 'the evidence is too large';", ''),
   model('part-of-another-history', 'omittable', 'if (kept.length !== part.length + free.length) return undefined;', ''),
   model('part-with-other-answers', 'omittable', 'sameValue(told(one), told(shown))', 'true'),
   model('part-counts-answers-taken-back', 'omittable', '(isFree.has(one.id) ? unanswered(one) : one)', 'one'),

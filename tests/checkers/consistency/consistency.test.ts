@@ -368,7 +368,7 @@ test('for a general model, the evidence is a sub-history without a valid order',
     p0 |— append x a ok —|
     p1                    |— append x a ok —|
     p0                                       |— read x → "" —|
-  NoOrder: no order of these 3 operations keeps the order of every client and gives these answers
+  NoOrder: no order of these 3 operations respects every client's session order and produces these results
   3 operations`);
   const part = new Set(result.levels.flatMap(({ evidence }) => evidence?.operations.map(({ id }) => id) ?? []));
   const processes = new Set([...part].map((id) => events[id]?.process));
@@ -391,9 +391,9 @@ test('formats the result as text', () => {
     p2                   |— write x=2 ok —|
     p1                                     |— read x → 2 —|
     p2                                                     |— read x → 1 —|
-  CyclicCF: what must come before what goes round in a cycle
-    write x=1  →  write x=2   p1 got read x → 2 when it could see write x=1 too, which therefore came before write x=2
-    write x=2  →  write x=1   p2 got read x → 1 when it could see write x=2 too, which therefore came before write x=1
-  4 operations, none of which can be left out`,
+  CyclicCF: these ordering constraints form a cycle
+    write x=1  →  write x=2   p1's read x → 2 could also see write x=1, so that write precedes write x=2
+    write x=2  →  write x=1   p2's read x → 1 could also see write x=2, so that write precedes write x=1
+  4 operations, none of which can be removed`,
   );
 });

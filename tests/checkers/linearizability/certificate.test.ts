@@ -98,21 +98,21 @@ describe('a certificate that does not prove its verdict is rejected', () => {
       ).toContain('was altered');
   });
   test('a counterexample whose essential responses are erased', () => {
-    expect(faultOfPart(({ part }) => ({ part: [], free: part }))).toBe('the counterexample is linearizable');
+    expect(faultOfPart(({ part }) => ({ part: [], free: part }))).toBe('the evidence is linearizable');
     expect(faultOfPart(({ part }) => ({ part: part.slice(1), free: part.slice(0, 1) }))).toBe(
-      'the counterexample is linearizable',
+      'the evidence is linearizable',
     );
   });
   test('a counterexample that is linearizable up to its cut', () => {
-    expect(faultOfPart(() => ({ cut: 0 }))).toBe('the counterexample is linearizable');
-    expect(faultOfPart(({ cut }) => ({ cut: cut - 1 }))).toBe('the counterexample is linearizable');
+    expect(faultOfPart(() => ({ cut: 0 }))).toBe('the evidence is linearizable');
+    expect(faultOfPart(({ cut }) => ({ cut: cut - 1 }))).toBe('the evidence is linearizable');
   });
   test('a counterexample that is linearizable', () => {
     const evidence = violation.keys[0]?.evidence;
     if (evidence === undefined) throw new Error('no evidence');
     const claimed: LinearizabilityResult = { ...violation };
     expect(certificateFault(sound, register, claimed)).toMatch(
-      /the counterexample is linearizable|omitted although it is needed/,
+      /the evidence is linearizable|omitted although it is needed/,
     );
   });
   test('a counterexample with too many orders to enumerate', () => {
@@ -124,7 +124,7 @@ describe('a certificate that does not prove its verdict is rejected', () => {
     const history = [...adds.map(([call]) => call!), ...adds.map(([, ended]) => ended!), ...read];
     const all = operationsOf(history);
     const evidence = { part: all, free: [], cut: 21 };
-    expect(partFault(counter, all, { evidence }, 100)).toBe('the counterexample is too large');
+    expect(partFault(counter, all, { evidence }, 100)).toBe('the evidence is too large');
     expect(partFault(counter, all, { evidence }, 1_000)).toBeUndefined();
   });
   test('an undecided verdict, or one without evidence', () => {

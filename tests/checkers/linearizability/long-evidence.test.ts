@@ -146,7 +146,7 @@ test.each(CORRECT.map(([model, make]) => [model.name, model, make] as const))(
         const free = own.filter((_, i) => roles[i]! >= 1 && roles[i]! < 1.3);
         const fault = partFault(model, own, { evidence: { part, free, cut: events.length } });
         expect(fault, `seed ${seed}`).toBeDefined();
-        if (fault === 'the counterexample is linearizable') allowed++;
+        if (fault === 'the evidence is linearizable') allowed++;
       }
     }
     // Only the parts whose omissions are allowed test the rules.

@@ -48,7 +48,10 @@ describe('the order that proves an ok verdict', () => {
     expect(picture(history).orders).toEqual([]);
   });
   test('is a commit order for transactions', () => {
-    const value = [['append', 'x', 1]];
+    const value = [
+      ['append', 'x', 1],
+      ['r', 'x', [1]],
+    ];
     const history = [0, 1].map((index): HistoryEvent => {
       return { index, time: index, type: index === 0 ? 'invoke' : 'ok', process: 0, f: 'txn', value };
     });

@@ -133,7 +133,7 @@ test.each<[string, Value, Value]>([
   ['w', null, 1],
   ['append', [], [1]],
 ])('transactions with %s need a committed read, and a write that took effect', (f, empty, full) => {
-  const check = (...lines: Line[]): string => outcome(judgeTransactions(history(...lines)));
+  const check = (...lines: Line[]): string => outcome(judgeTransactions(history(...lines), {}));
   const write: Value = [[f, 'x', 1]];
   const read = (seen: Value): Line[] => linesOf([1, 'txn', [['r', 'x', null]], [['r', 'x', seen]]]);
   expect(check(...ended('fail', 0, 'txn', write))).toBe('no transaction is known to have committed');

@@ -12,7 +12,7 @@ export interface BrokenPart {
  * sound only for levels where removing operations cannot introduce a violation.
  *
  * @param broken the full history and its violation.
- * @param judge returns the violation in a sub-history, or undefined if there is none or the budget has run out.
+ * @param check returns the violation in a sub-history, or undefined if there is none or the budget has run out.
  */
 export function minimisePart(broken: BrokenPart, check: (part: ClientHistory) => Finding | undefined): BrokenPart {
   let now = broken;

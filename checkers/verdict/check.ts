@@ -15,12 +15,7 @@ import { nothingCompared } from './undecided.js';
 import { whyOperationsVacuous, whyTransactionsVacuous } from './vacuity.js';
 
 /** The options for checking a history of operations, apart from the level. */
-export type OperationsOptions = Omit<ConsistencyOptions, 'levels'> & Pick<CheckOptions, 'everyKey'> & Strictness;
-
-interface Strictness {
-  /** Ignored: a history whose results test nothing is always `undecided`. */
-  readonly requireComparison?: boolean;
-}
+export type OperationsOptions = Omit<ConsistencyOptions, 'levels'> & Pick<CheckOptions, 'everyKey'>;
 
 /**
  * Checks a history of operations against one consistency level, or `all`. A history whose results test nothing is
@@ -61,7 +56,7 @@ function checkLevel(history: History, model: AnyModel, level: string, options: O
  * @throws HistoryError if the history is malformed.
  * @throws UnknownLevelError if the level is unknown.
  */
-export function judgeTransactions(history: History, options: TransactionOptions & Strictness): Judgement {
+export function judgeTransactions(history: History, options: TransactionOptions): Judgement {
   const judgement = ofTransactions(transactions(history, options));
   return unlessVacuous(judgement, options.consistency, () => whyTransactionsVacuous(history, options));
 }

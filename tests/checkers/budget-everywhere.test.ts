@@ -145,7 +145,7 @@ test('the checks above include both ok and violation', () => {
 
 test('each trace property gets the expected verdict, and reports when its budget runs out', () => {
   for (const { name, check } of properties) {
-    expect([name, check({}).verdict]).toEqual([name, name.endsWith('kept') ? 'ok' : 'violation']);
+    expect([name, check({}).verdict]).toEqual([name, name.endsWith('satisfied') ? 'ok' : 'violation']);
     const found = check({ steps: 20 });
     expect(found).toMatchObject({ verdict: 'undecided', exhausted: 'steps', events: [] });
     expect(found.says).toMatch(/^the step budget ran out after \d+ steps and 0\.0 MB$/);

@@ -50,8 +50,8 @@ describe('the text report', () => {
           n1 |— write x=1 ok —|
           n1                   |— write x=2 ok —|
           n3                                     |— read x → 1 —|      returned after write x=2 was acknowledged at 1.204 s
-        the longest order that fits: write x=1, write x=2; then the state is 2
-        3 of 4 operations: already not linearizable without the others
+        longest valid order: write x=1, write x=2; the state is then 2
+        3 of 4 operations: these alone are not linearizable
       "
     `);
   });
@@ -72,8 +72,8 @@ describe('the text report', () => {
           p0 |— write=1 ok —|
           p0                 |———————— write=2 ? ————————…
           p1                  |— read → 2 —|
-          p1                                |— read → 1 —|      was called after read → 2 returned at 0.005 s
-        the longest order that fits: write=1, write=2, read → 2; then the state is 2
+          p1                                |— read → 1 —|      was invoked after read → 2 returned at 0.005 s
+        longest valid order: write=1, write=2, read → 2; the state is then 2
         all 4 operations
       "
     `);
@@ -127,16 +127,16 @@ describe('the text report', () => {
           p0 |— append x "part 0 " ok —|
           p0                            |— append x "part 2 " ok —|
           p1                                                       |— read x → "part 0 part 1 " —|      returned without append x "part 2 ", acknowledged at 0.025 s
-        the longest order that fits: append x "part 0 ", append x "part 1 ", append x "part 2 "; then the state is "part 0 part 1 part 2 "
-        3 of 7 operations, and 1 as if never answered: already not linearizable without the others
+        longest valid order: append x "part 0 ", append x "part 1 ", append x "part 2 "; the state is then "part 0 part 1 part 2 "
+        3 of 7 operations, plus 1 whose results are ignored: these alone are not linearizable
       "
     `);
     const result = linearizable(events, kv, { evidence: true });
     expect(formatVerdict(result, { colour: true })).toContain('\u001b[31m✗\u001b[0m');
     expect(formatVerdict(linearizable(events.slice(0, 4), kv))).toBe('✓ linearizable   2 operations, model kv');
     expect(formatVerdict(linearizable(events, kv, { budget: { steps: 0 } }))).toMatchInlineSnapshot(`
-      "? undecided: the budget of steps ended after 0 steps and 0.0 MB   7 operations, model kv
-          key x: the first 0 of 7 operations to return can be ordered; the rest is open"
+      "? undecided: the step budget ran out after 0 steps and 0.0 MB   7 operations, model kv
+          key x: the first 0 of 7 operations to return are linearizable; the rest are undecided"
     `);
   });
 

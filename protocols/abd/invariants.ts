@@ -5,7 +5,7 @@ import { sameValue, showValue } from '../parts/values.js';
 import type { Abd } from './shape.js';
 import { compareTags, showTag, type Tag } from './tag.js';
 
-/** The number of recent tags that One Value Per Tag remembers. */
+/** The maximum number of recent tags that the invariant `One Value Per Tag` remembers. */
 export const REMEMBERED_TAGS_MAX = 20_000;
 
 interface Held {
@@ -19,7 +19,7 @@ export const oneValuePerTag: Invariant<Abd> = invariant({
   source: 'Lynch and Shvartsman 1997: every write has a unique tag',
   memory: () => ({
     tags: new Map<string, Held>(),
-    /** The incarnation and store count of each node when it was last checked. */
+    /** Each node's incarnation and number of register updates at the time it was last checked. */
     seen: new Map<string, { readonly life: number; readonly stored: number }>(),
   }),
   vacuous: ({ tags }) => (tags.size > 0 ? null : 'no value was stored'),
@@ -47,7 +47,10 @@ interface Incarnation {
   readonly tags: Map<string, Tag>;
 }
 
-/** Checked per incarnation: a crash may lose unsynced writes, but those were never acknowledged. */
+/**
+ * This invariant is checked within each incarnation. A crash may lose unsynced writes, which is safe because they were
+ * never acknowledged.
+ */
 export const tagsRise: Invariant<Abd> = invariant({
   name: 'Tags Rise',
   says: 'The tag of a register never decreases while its replica is running.',

@@ -69,7 +69,7 @@ export function onQueryReply(node: AbdNode, message: MessageOfType<Abd, 'QueryRe
   if (!isMajority(node, operation)) return;
   const { number } = message.operation;
   if (operation.kind === 'write') return update(node, number, operation);
-  // If no replica in the majority has a value, there is nothing to write back.
+  // If no replica in the quorum has a value, there is nothing to write back.
   if (operation.tag === null || node.bug('reads-without-write-back')) return complete(node, number, operation);
   propagate(node, number, operation);
 }
@@ -167,8 +167,8 @@ export function onRetransmitTimer(node: AbdNode): void {
 }
 
 /**
- * Abandons an operation. A write in its update phase may still take effect, so its client gets no reply instead of a
- * failure.
+ * Abandons an operation. A write that has reached its update phase may still take effect, so it cannot be reported as
+ * failed, and its client gets no reply.
  */
 function giveUp(node: AbdNode, number: number, { kind, phase, ref }: Operation): void {
   node.mark('gave-up');

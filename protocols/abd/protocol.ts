@@ -36,7 +36,8 @@ export const abd = defineProtocol<Abd>({
     completed: 0,
   }),
   onStart(node, { damage }) {
-    // Acknowledged writes may be lost. If this replica kept replying, a majority could miss one of them.
+    // The damage may have destroyed acknowledged writes. If this replica kept replying, a read from a majority could
+    // miss such a write.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     node.durable.life += 1;
     if (node.bug('forgets-registers')) node.durable.registers = new Map();

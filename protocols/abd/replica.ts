@@ -9,8 +9,8 @@ export function onQuery(node: AbdNode, { operation, key }: MessageOfType<Abd, 'Q
 }
 
 /**
- * Stores the value if its tag is higher than the current one. Always acknowledges, because the stored value is then at
- * least as new.
+ * Stores the value if its tag is higher than the current tag. The replica acknowledges in either case, because it then
+ * holds this value or a newer one.
  */
 export function onUpdate(node: AbdNode, message: MessageOfType<Abd, 'Update'>, from: NodeId): void {
   const { operation, key, tag, value } = message;

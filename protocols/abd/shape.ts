@@ -2,7 +2,7 @@ import type { Micros, Node, NodeId, RequestRef } from '../../engine/index.js';
 import type { KeyValueDatum, KeyValueRequests } from '../parts/key-value.js';
 import type { Tag } from './tag.js';
 
-/** A replica's copy of one key. Each key is a separate register in the sense of the papers. */
+/** A replica's copy of one key. Each key is an independent register, as defined in the ABD papers. */
 export interface Register {
   readonly tag: Tag;
   readonly value: KeyValueDatum;
@@ -26,7 +26,7 @@ export interface Operation {
   value: KeyValueDatum;
   /** The replicas that have replied in the current phase. */
   repliers: NodeId[];
-  /** Measured on this node's monotonic clock. */
+  /** The time at which the operation started, on this node's monotonic clock. */
   readonly startedAt: Micros;
   sentAt: Micros;
 }
@@ -34,8 +34,8 @@ export interface Operation {
 /** The options of ABD. */
 export interface AbdOptions {
   /**
-   * The only node allowed to write, which can then skip the query phase (the 1995 algorithm). If null, any node may
-   * write (1997).
+   * The only node that may write. A single writer can skip the query phase (Attiya, Bar-Noy and Dolev 1995). If null,
+   * any node may write (Lynch and Shvartsman 1997).
    */
   writer: string | null;
   /** How long to wait before retransmitting to replicas that have not replied, in milliseconds. */
@@ -58,7 +58,7 @@ export interface AbdVolatile {
   begun: number;
   /** The highest sequence number used in a tag in this incarnation. */
   issued: number;
-  /** The most recently stored key. `stored` counts the stores in this incarnation. */
+  /** The most recently updated key. `stored` counts the register updates in this incarnation. */
   lastStored: string | null;
   stored: number;
   /** The most recent write that completed on this node. `completed` counts the completed writes. */

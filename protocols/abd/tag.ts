@@ -11,8 +11,8 @@ export interface Tag {
 }
 
 /**
- * Returns a negative number if `a` is older than `b`, and 0 if they are equal. Null (never written) is older than any
- * tag.
+ * Returns a negative number if `a` is older than `b`, 0 if they are equal, and a positive number otherwise. Null, which
+ * means "never written", is older than any tag.
  */
 export function compareTags(a: Tag | null, b: Tag | null): number {
   if (a === null || b === null) return (a === null ? 0 : 1) - (b === null ? 0 : 1);

@@ -52,7 +52,8 @@ export function onMiss(node: Site, { number, lease }: MessageOfType<Caching, 'Mi
 
 export function onStoreAnswer(node: Site, { number, key, value }: MessageOfType<Caching, 'Answer'>): void {
   const asked = node.volatile.asked.get(number);
-  // A late reply to a call that was abandoned with its connection holds no slot in the new pool.
+  // Ignore a late reply to a call that was abandoned when its connection broke. That call does not occupy a slot in the
+  // new connection pool.
   if (asked === undefined) return;
   releaseConnection(node);
   const cache = node.members[0]!;
@@ -60,8 +61,8 @@ export function onStoreAnswer(node: Site, { number, key, value }: MessageOfType<
     const { lease, refetches = 0 } = asked;
     const last = refetches + 1 === FETCHES_MAX ? ({ isLast: true } as const) : {};
     if (lease !== undefined) node.send(cache, { type: 'Fill', number, key, value, lease, ...last });
-    // Wait for the cache to accept the value. If the lease has been invalidated, this value may be newer than the one
-    // that the cache serves next.
+    // Do not reply until the cache has accepted the value. If the lease has been invalidated, this value may be newer
+    // than the value that the cache serves to the next reader.
     if (lease !== undefined && node.options.leases) node.volatile.asked.set(number, { ...asked, with: 'cache' });
     else answer(node, number, value);
     return;
@@ -71,7 +72,7 @@ export function onStoreAnswer(node: Site, { number, key, value }: MessageOfType<
     answer(node, number, null);
     return;
   }
-  // Acknowledge the write only after invalidation, when no reader can get the old value.
+  // Acknowledge the write only after the cache entry is invalidated, so that no later reader can get the old value.
   const changed: Asked = { ...asked, with: 'cache' };
   node.volatile.asked.set(number, changed);
   askCache(node, number, changed);
@@ -110,8 +111,8 @@ function answer(node: Site, number: number, value: Value): void {
 }
 
 /**
- * Retries or fails the requests that were pending at `peer` when the connection broke. Either the request or its reply
- * was lost.
+ * Retries or fails the requests that were pending at `peer` when the connection broke. For each of them, either the
+ * request or its reply was lost.
  */
 export function retryOrFailRequests(node: Site, peer: NodeId): void {
   const { volatile, members } = node;

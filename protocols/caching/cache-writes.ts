@@ -1,7 +1,7 @@
 import { ms, type MessageOfType, type NodeId } from '../../engine/index.js';
 import { answerWaiting, endFetch, fill, keep, serveWithoutCaching } from './cache.js';
 import { entryOf, keepEntry, removeEntry } from './entries.js';
-import type { Caching, Saving } from './shape.js';
+import type { Caching, PendingWrite } from './shape.js';
 import { callStore, releaseConnection, type Site } from './store.js';
 
 /*
@@ -48,8 +48,8 @@ export function onStoreAnswered(node: Site, { number, key, value }: MessageOfTyp
     return;
   }
   if (saving.isOvertaken) {
-    // Example: the store applies x=1 and x=2, and a reader fetches 2 before this reply for x=1 arrives. Caching 1 would
-    // go back in time.
+    // Example: the store applies x=1 and then x=2, and a reader fetches 2 before this reply for x=1 arrives. Caching 1
+    // now would let a later reader see an older value.
     removeEntry(node.volatile.cache, key);
     endFetch(node, key);
   } else {
@@ -59,13 +59,16 @@ export function onStoreAnswered(node: Site, { number, key, value }: MessageOfTyp
   node.send(saving.then.from, { type: 'Done', number: saving.then.number });
 }
 
-/** The store may answer a call from a broken connection on the next one. Such a call holds no slot in the new pool. */
+/**
+ * Returns true if the call was abandoned when its connection broke. The store may still reply over the new connection,
+ * but the call does not occupy a slot in the new connection pool.
+ */
 function isAbandoned({ volatile: { lastAbandoned = 0 } }: Site, number: number): boolean {
   return number <= lastAbandoned;
 }
 
 /** Handles a completed write-back flush. The entry stays dirty if it was written again in the meantime. */
-function saved(node: Site, { key, change }: Saving): void {
+function saved(node: Site, { key, change }: PendingWrite): void {
   const { cache } = node.volatile;
   const entry = entryOf(cache, key, 0);
   if (entry === undefined) return;
@@ -84,7 +87,7 @@ export function onStoreRefused(node: Site, { number, key }: MessageOfType<Cachin
   else node.send(saving.then.from, { type: 'Refused', number: saving.then.number, key });
 }
 
-/** Recovers from a broken connection to the store, which loses the pending calls or their replies. */
+/** Recovers after the connection to the store breaks. The pending calls, or their replies, are lost. */
 export function recoverStoreCalls(node: Site): void {
   const { cache, lastNumber } = node.volatile;
   const { reads, writes } = node.options;

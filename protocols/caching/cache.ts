@@ -4,10 +4,11 @@ import { type Caching, type Entry, type Fetch, FETCHES_MAX, type Value, type Wai
 import { callStore, type Site } from './store.js';
 
 /*
- * The read path of the cache. A missing key has one fetcher at a time: the cache itself, or the application server that
- * holds the key's lease (Nishtala et al. 2013, section 3.2.1). Other readers wait. A fetched value is cached only if
- * its lease is still valid. A lease becomes invalid when the key changes or another value is cached, but not when it
- * times out: otherwise a store that is slower than `leaseMs` could never fill the cache.
+ * The read path of the cache. Only one node at a time fetches a missing key: either the cache itself, or the
+ * application server that holds the key's lease (Nishtala et al. 2013, section 3.2.1). Other readers wait. A fetched
+ * value is cached only if its lease is still valid. A lease becomes invalid when the key changes or another value is
+ * cached, but not when the lease times out. Otherwise, a store that is slower than `leaseMs` could never fill the
+ * cache.
  */
 
 interface Fetched {
@@ -35,7 +36,9 @@ export function onGet(node: Site, { number, key }: MessageOfType<Caching, 'Get'>
   else pending.waiting.push(waiting);
 }
 
-/** Refresh-ahead: true if the entry is about to expire, so that a read should refresh it before other readers miss. */
+/**
+ * Returns true if the entry is about to expire and should be refreshed now, before a reader misses it (refresh-ahead).
+ */
 function needsRefresh({ options }: Site, { expiresAt, unsaved }: Entry, now: number): boolean {
   if (options.refreshAhead === 0 || options.reads !== 'through' || expiresAt === 0 || unsaved > 0) return false;
   return expiresAt - now < options.refreshAhead * ms(options.ttlMs);
@@ -54,7 +57,10 @@ function fetchFor(node: Site, key: string, waiting: readonly Waiting[]): void {
   grantLease(node, key, first!, others);
 }
 
-/** @param validFrom the oldest lease that timed out and is still valid, if there is one */
+/**
+ * Grants a new lease on the key to `reader`.
+ * @param validFrom the oldest lease that has timed out but is still valid, if any
+ */
 function grantLease(node: Site, key: string, reader: Waiting, waiting: Waiting[], validFrom?: number): void {
   const lease = ++node.volatile.lastNumber;
   if (node.options.leases) {
@@ -76,8 +82,8 @@ function fetch(node: Site, key: string, waiting: readonly Waiting[]): void {
 }
 
 /**
- * An application server has fetched the key. If the cache refuses the value, the reader starts over, unless a read
- * would starve.
+ * Handles a value that an application server has fetched from the store. If the cache refuses the value, the read
+ * starts over, unless that would starve a reader.
  */
 export function onFill(node: Site, message: MessageOfType<Caching, 'Fill'>, from: NodeId): void {
   const { number, key, value, lease, isLast } = message;
@@ -94,7 +100,10 @@ export function onFill(node: Site, message: MessageOfType<Caching, 'Fill'>, from
   for (const saving of cache.savings.values()) if (saving.key === key) saving.isOvertaken = true;
 }
 
-/** True if this reader has waited through too many writes and can accept a value fetched under this lease. */
+/**
+ * Returns true if this reader has already waited during `FETCHES_MAX` writes, and a value fetched under this lease is
+ * fresh enough for it.
+ */
 function isStarving(reader: Waiting | undefined, lease: number): boolean {
   return reader !== undefined && (reader.invalidations ?? 0) >= FETCHES_MAX && accepts(reader, lease);
 }
@@ -103,7 +112,7 @@ function accepts({ acceptsFrom = Infinity }: Waiting, lease: number): boolean {
   return acceptsFrom <= lease;
 }
 
-/** Caches a fetched value and answers the waiting readers. @returns false if the cache refuses the value */
+/** Caches a fetched value and replies to the waiting readers. Returns false if the cache refuses the value. */
 export function fill(node: Site, fetched: Fetched): boolean {
   const { key, value } = fetched;
   if (!mayCache(node, fetched) && !node.bug('fills-without-lease')) {
@@ -123,9 +132,10 @@ function mayCache({ options, volatile: { cache } }: Site, { key, lease }: Fetche
 }
 
 /**
- * Gives a refused value to the readers that may still see it. Example: r1 misses x, the store returns 1, and a write of
- * 2 is acknowledged before that value arrives. r1 overlaps the write and may read 1; r2, which arrives after the write,
- * may not. The fetch in progress starts over, because it may have read an older value than the one that is served here.
+ * Sends a value that the cache has refused to store to those readers for which it is still fresh enough. Example:
+ * reader r1 misses x, the store returns 1, and a write of 2 is acknowledged before that value arrives. r1 is concurrent
+ * with the write and may read 1, but r2, which arrives after the write, may not. The fetch in progress is restarted,
+ * because it may have read an older value than the one served here.
  */
 export function serveWithoutCaching(node: Site, { key, value, lease }: Fetched): void {
   const pending = node.volatile.cache.fetches.get(key);
@@ -160,25 +170,32 @@ function invalidateLeases(node: Site, key: string): void {
   pending.validFrom = pending.lease + 1;
 }
 
-/** The lease holder is slow or has crashed, so another reader fetches the key as well. */
+/**
+ * Handles a lease timeout. The lease holder is slow or has crashed, so another reader is allowed to fetch the key too.
+ */
 export function onLeaseTimeout(node: Site, { key, lease }: { readonly key: string; readonly lease: number }): void {
   const pending = node.volatile.cache.fetches.get(key);
   if (pending?.lease !== lease) return;
   node.mark('lease-over', { key });
-  // The cache's own call ends with a reply or a reconnect. A second call would only add load to a slow store.
+  // With read-through, the cache's own call always ends with a reply or a reconnect. A second call would only add load
+  // to a slow store.
   if (node.options.reads === 'through') return;
   const [next, ...others] = pending.waiting;
   if (next === undefined) {
     pending.isOverdue = true;
     return;
   }
-  // Servers take turns, so that the readers of a crashed server cannot use up one timeout each.
+  // Rotate between application servers. Otherwise, each waiting reader on a crashed server would delay the others by a
+  // full lease timeout.
   const elsewhere = others.filter(({ from }) => from !== next.from);
   const sameServer = others.filter(({ from }) => from === next.from);
   grantLease(node, key, next, [...elsewhere, ...sameServer], oldestValidLease(pending));
 }
 
-/** An application server fails its open reads when it reconnects, and would ignore a lease for one of them. */
+/**
+ * Drops the waiting readers of an application server that has reconnected. That server has failed its pending reads and
+ * would ignore any lease granted to them.
+ */
 export function forgetReaders(node: Site, server: NodeId): void {
   for (const pending of node.volatile.cache.fetches.values())
     pending.waiting = pending.waiting.filter(({ from }) => from !== server);

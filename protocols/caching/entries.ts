@@ -3,13 +3,13 @@ import type { Caching, Entries, Entry } from './shape.js';
 
 /*
  * Cache entries and eviction. Each entry has a rank, and the oldest entry of the lowest rank is evicted first. With
- * LRU, all entries have the same rank and each use moves an entry to the end. With LFU, the rank is the use count. LFU
- * evicts expired entries first, because their counts would otherwise keep them cached forever.
+ * LRU, all entries have the same rank, and each use moves an entry to the end of the order. With LFU, the rank is the
+ * use count. LFU evicts expired entries first, because high use counts would otherwise keep them cached forever.
  */
 
 type Rules = Pick<Caching['options'], 'capacity' | 'eviction'>;
 
-/** Returns the entry for a key. An expired entry is removed instead. */
+/** Returns the entry for a key. If the entry has expired, removes it and returns undefined. */
 export function entryOf(entries: Entries, key: string, now: Micros): Entry | undefined {
   const entry = entries.byKey.get(key);
   if (entry === undefined || !isExpired(entry, now)) return entry;
@@ -22,7 +22,7 @@ function isExpired({ unsaved, expiresAt }: Entry, now: Micros): boolean {
 }
 
 export function useEntry(entries: Entries, key: string, entry: Entry, { eviction }: Rules): void {
-  // A dirty entry has no rank, because it must not be evicted. LFU still counts its uses.
+  // A dirty entry is not in the eviction order, because it must not be evicted. LFU still counts its uses.
   if (eviction === 'lru' && entry.unsaved > 0) return;
   const isRanked = removeFromOrder(entries, key, entry);
   if (eviction === 'lfu') entry.uses += 1;
@@ -42,8 +42,8 @@ export function keepEntry(
   now: Micros,
 ): void {
   removeEntry(entries, key);
-  // The victim is chosen before the new entry has a rank. With no uses yet, it would always be LFU's victim and never
-  // be admitted.
+  // Choose the victim before adding the new entry to the eviction order. The new entry has no uses yet, so LFU would
+  // otherwise always evict it and never admit a new key.
   const isFull = entries.byKey.size >= rules.capacity;
   const victim = isFull ? victimOf(entries, rules, now) : undefined;
   if (victim !== undefined) removeEntry(entries, victim);
@@ -71,7 +71,7 @@ function addToOrder({ byRank }: Entries, key: string, { uses }: Entry): void {
   else same.add(key);
 }
 
-/** Removes an entry from the eviction order. Returns false if it had no rank. */
+/** Removes an entry from the eviction order. Returns false if the entry was not in that order. */
 function removeFromOrder({ byRank }: Entries, key: string, { uses }: Entry): boolean {
   const same = byRank.get(uses);
   if (same?.delete(key) !== true) return false;

@@ -3,7 +3,7 @@ import { type Caching, FETCHES_MAX } from './shape.js';
 
 const noIdleThread: Invariant<Caching> = invariant({
   name: 'No Idle Thread',
-  says: 'No call is queued in the store while a thread is idle, and no call waits for a connection while one is free.',
+  says: 'No call is queued at the store while a thread is idle, and no call waits while a connection is free.',
   source: 'Kleinrock, Queueing Systems, 1975: the definition of a multi-server queue',
   memory: () => ({ wasBusy: false }),
   vacuous: ({ wasBusy }) => (wasBusy ? null : 'the store received no call'),
@@ -41,7 +41,7 @@ function withoutCache({ reads }: Caching['options']): string | null {
 
 const poolIsCounted: Invariant<Caching> = invariant({
   name: 'Connections Are Counted',
-  says: 'A node uses between 0 and `connections` connections, and an application server uses one only for an open request.',
+  says: 'A node never exceeds its connection pool, and an application server uses connections only for pending requests.',
   source: 'the definition of a connection pool',
   memory: () => ({ wasUsed: false }),
   vacuous: ({ wasUsed }) => (wasUsed ? null : 'no node called the store'),
@@ -61,12 +61,12 @@ interface PendingRead {
   readonly lease: number;
 }
 
-/** For each pending read of a node: its latest lease, and the number of different leases so far. */
+/** For each pending read at a node, the latest lease and the number of distinct leases seen so far. */
 type LeaseCounts = ReadonlyMap<string, { readonly lease: number; readonly count: number }>;
 
 /**
- * A scan visits this many requests per step on average, so an overloaded node is scanned less often. That can only
- * undercount.
+ * The average number of requests scanned per step, which limits the cost of the check. An overloaded node is scanned
+ * less often, so some fetches may go uncounted, but none is counted twice.
  */
 const SCANNED_PER_STEP = 16;
 
@@ -104,7 +104,8 @@ function pendingReads({ options, volatile: { asked, cache, lastAbandoned } }: No
   const reads: PendingRead[] = [];
   for (const [number, { key, lease }] of asked) if (lease !== undefined) reads.push({ name: `${number}`, key, lease });
   if (options.reads !== 'through') return reads;
-  // A reconnect changes `lastAbandoned` and so restarts the count: a fetch that the network lost is not starvation.
+  // A reconnect changes `lastAbandoned`, which resets the count. A fetch that is lost in the network does not count as
+  // starvation.
   for (const [key, { lease, waiting }] of cache.fetches)
     for (const { from, number } of waiting.slice(0, 1))
       reads.push({ name: `${from} ${number} ${lastAbandoned}`, key, lease });

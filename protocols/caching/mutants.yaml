@@ -56,4 +56,4 @@
 - file: entries.ts
   code: eviction === 'lru' && entry.unsaved > 0
   becomes: "false"
-  why: An unflushed entry has no rank to update, unless a bug is planted.
+  why: An unflushed entry is not in the eviction order, unless a bug is planted.

@@ -4,8 +4,8 @@ import type { KeyValueMachine, KeyValueRequests, KeyValueDatum } from '../parts/
 export type Value = KeyValueDatum;
 
 /**
- * A read starts at most this many fetches and waits through at most this many writes. Without a limit, frequent writes
- * would starve it.
+ * The maximum number of fetches that a read starts, and of writes that may overtake it while it waits. Without a limit,
+ * frequent writes would starve the read.
  */
 export const FETCHES_MAX = 5;
 
@@ -31,11 +31,11 @@ export interface Waiting {
   readonly from: NodeId;
   readonly number: number;
   /**
-   * Set when the key changes while this reader waits: a value fetched under this lease or a later one is still fresh
-   * enough for it.
+   * The oldest lease whose value is still fresh enough for this reader. It is set if the key changes while the reader
+   * is waiting.
    */
   acceptsFrom?: number;
-  /** The number of writes that have invalidated the key while this reader waits. */
+  /** The number of writes that have invalidated the key since this reader started waiting. */
   invalidations?: number;
 }
 
@@ -45,22 +45,26 @@ export interface Fetch {
   readonly lease: number;
   waiting: Waiting[];
   /**
-   * The oldest valid lease; default: `lease`. It is lower after a lease has timed out, and higher if no lease is valid.
+   * The oldest valid lease, which defaults to `lease`. It is lower than `lease` after a lease has timed out, and higher
+   * if no lease is valid.
    */
   validFrom?: number;
-  /** The latest lease timed out while no reader was waiting, so the next reader gets a lease immediately. */
+  /** Set if the latest lease timed out while no reader was waiting. The next reader then gets a lease immediately. */
   isOverdue?: true;
 }
 
 /** A write that the cache has sent to the store. */
-export interface Saving {
+export interface PendingWrite {
   readonly key: string;
   readonly value: Value;
   /** The request to acknowledge once the store has the write, or null if it was already acknowledged (write-back). */
   readonly then: Waiting | null;
   /** The entry's `unsaved` number when the write was sent. */
   readonly change: number;
-  /** An application server has read the key from the store since this write began, and may have seen a later write. */
+  /**
+   * Set if an application server has read the key from the store since this write began, and so may have seen a later
+   * write.
+   */
   isOvertaken?: true;
 }
 
@@ -87,8 +91,8 @@ export interface Asked {
   readonly write?: Value;
   readonly session: Session | null;
   /**
-   * The node that this request is waiting for. A write waits for the cache either after updating the store, or because
-   * the cache forwards it.
+   * The node that this request is waiting for. A write waits for the cache in two cases: to invalidate the entry after
+   * updating the store, or because the cache forwards the write to the store.
    */
   readonly with: 'cache' | 'store';
   /** After a cache miss, the lease that lets this read put the store's value into the cache. */
@@ -119,13 +123,13 @@ export interface Caching {
     /** The time to live of an entry in milliseconds, or 0 for no expiry. */
     ttlMs: number;
     /**
-     * Entries expire early by a random fraction of `ttlMs` up to this value (0 to 1), so that they do not all expire
-     * together.
+     * The maximum fraction of `ttlMs` (0 to 1) by which an entry randomly expires early. Jitter prevents entries from
+     * all expiring at the same time.
      */
     ttlJitter: number;
     /**
-     * With `reads: through`, an entry that is read during this final fraction of `ttlMs` (0 to 1) is refreshed before
-     * it expires.
+     * With `reads: through`, the fraction of `ttlMs` (0 to 1) at the end of an entry's lifetime during which a read
+     * triggers a refresh.
      */
     refreshAhead: number;
     /** The maximum number of cache entries. */
@@ -134,7 +138,9 @@ export interface Caching {
     eviction: 'lru' | 'lfu';
     /** With `reads: aside`, whether the cache uses leases to let only one application server at a time fetch a key. */
     leases: boolean;
-    /** With `reads: aside`, the lease timeout in milliseconds. After it, another reader may fetch the key as well. */
+    /**
+     * With `reads: aside`, the lease timeout in milliseconds. Once it expires, another reader may fetch the key too.
+     */
     leaseMs: number;
     /**
      * With `writes: back`, the delay before a dirty entry is flushed, in milliseconds. Writes during the delay are
@@ -163,24 +169,28 @@ export interface Caching {
      * matches.
      */
     lastNumber: number;
-    cache: Entries & { fetches: Map<string, Fetch>; savings: Map<number, Saving>; hits: number; misses: number };
+    cache: Entries & { fetches: Map<string, Fetch>; savings: Map<number, PendingWrite>; hits: number; misses: number };
     store: Line<Job>;
     /** The number of calls that the store has answered. */
     served: number;
     /**
-     * At a write-back store, once the cache has reconnected: the call number of the latest flush applied to each key.
+     * The call number of the latest flush that the store has applied to each key. Only tracked with write-back, and
+     * only after the cache has reconnected.
      */
     flushed?: Map<string, number>;
-    /** At the cache: calls up to this number were abandoned when it reconnected to the store. */
+    /** The cache abandoned all calls up to this number when it reconnected to the store. */
     lastAbandoned?: number;
-    /** The open client requests at an application server. */
+    /** The pending client requests at an application server. */
     asked: Map<number, Asked>;
     connections: Line<StoreCall>;
   };
   messages: {
     /** Requests to the cache. */
     Get: { number: number; key: string };
-    /** `isLast`: this reader will not fetch the key again, and needs an answer even if the cache refuses the value. */
+    /**
+     * `isLast` means that this reader will not fetch the key again, so it needs a reply even if the cache refuses the
+     * value.
+     */
     Fill: { number: number; key: string; value: Value; lease: number; isLast?: true };
     /** `value` is set only by the planted bug `updates-instead-of-deleting`. */
     Delete: { number: number; key: string; value?: Value };

@@ -49,9 +49,9 @@ function execute({ durable, volatile: { flushed } }: Site, { number, key, write,
 }
 
 /**
- * A write-back cache has one flush per key in flight, until it reconnects and flushes again. Example: call 7 (x=1) is
- * still running when the connection breaks, and call 9 (x=2) finishes first on another thread. From now on call numbers
- * act as fencing tokens, so the store skips call 7.
+ * Makes the store treat call numbers as fencing tokens. A write-back cache normally has one flush per key in flight,
+ * but it flushes again after a reconnect. Example: call 7 (x=1) is still running when the connection breaks, and call 9
+ * (x=2) finishes first on another thread. The store must then skip call 7.
  */
 export function fenceFlushes({ options, volatile }: Site): void {
   if (options.writes === 'back' && options.reads !== 'uncached') volatile.flushed ??= new Map();

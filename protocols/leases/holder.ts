@@ -3,8 +3,8 @@ import { clock, termAtHolder, type Site } from './lease-clock.js';
 import { compareTokens, showToken, type Leases, type Section } from './shape.js';
 
 /**
- * The maximum queue length at a holder. Clients time out, and serving their stale requests would keep the lock from
- * other nodes.
+ * The maximum number of requests that a node queues while it waits for the lock. Clients time out, and serving their
+ * stale requests would hold the lock while other nodes need it.
  */
 const WAITING_MAX = 10;
 
@@ -21,8 +21,8 @@ export function onAdd(node: Site, { ref }: Request<Leases, 'add'>): void {
 }
 
 /**
- * Accepts a grant. The lease is measured from when the request was sent: whatever the message delay, the service
- * started the term later than that.
+ * Accepts a grant. The lease is measured from the time the request was sent, because the lock service cannot have
+ * started the term before then, whatever the message delay.
  */
 export function onGranted(node: Site, { askedAt, token, termMs }: MessageOfType<Leases, 'Granted'>): void {
   const { holder } = node.volatile;
@@ -51,8 +51,8 @@ export function onAskAgain(node: Site): void {
 }
 
 /**
- * Checks that enough of the lease remains for the work and for the write to reach the storage. The result can be out of
- * date by the time of the write.
+ * Handles the storage's reply to a read. Checks that the lease has enough time left to do the work and for the write to
+ * reach the storage. The lease may still expire between this check and the write.
  */
 export function onReadOk(node: Site, { section: id, value }: MessageOfType<Leases, 'ReadOk'>): void {
   dropIfExpired(node);
@@ -84,8 +84,8 @@ export function onWriteOk(node: Site, { section: id }: MessageOfType<Leases, 'Wr
 }
 
 /**
- * Handles a fenced request. Another node has a higher token, so this lease is lost. The request had no effect and can
- * be retried.
+ * Handles a request that the storage rejected. Another node has a higher token, so this lease is lost. The request had
+ * no effect and can be retried.
  */
 export function onRefused(node: Site, { section: id }: MessageOfType<Leases, 'Refused'>): void {
   dropIfExpired(node);
@@ -108,7 +108,8 @@ export function onStorageTimeout(node: Site, id: number): void {
 }
 
 /**
- * Starts the next request, acquires a lease that is long enough for it, or releases a lease that is no longer needed.
+ * Takes the next action: starts the next request, acquires a lease that lasts long enough for that request, or releases
+ * a lease that is no longer needed.
  */
 function proceed(node: Site): void {
   dropIfExpired(node);

@@ -9,7 +9,8 @@ interface Granted {
 
 /**
  * Leases are identified by their tokens. If a node takes a step while it considers its lease valid, no node may have
- * used a later lease yet. A paused node takes no steps, and it checks its clock first when it resumes.
+ * used a later lease yet. Pauses do not violate this invariant: a paused node takes no steps, and checks its clock as
+ * soon as it resumes.
  */
 const oneValidLease: Invariant<Leases> = invariant({
   name: 'one valid lease',

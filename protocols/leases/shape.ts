@@ -37,7 +37,7 @@ export interface Leases {
   options: {
     /** The duration of a lease or an extension, in milliseconds. */
     termMs: number;
-    /** The assumed bound on clock drift from true time, in parts per million (ε in the paper). */
+    /** The assumed bound on clock drift from true time, in parts per million (ε in Gray and Cheriton 1989). */
     driftPpmMax: number;
     /** The clock used to measure leases. `wall` exists to demonstrate what goes wrong when a clock jumps. */
     clock: 'monotonic' | 'wall';
@@ -65,7 +65,7 @@ export interface Leases {
   volatile: {
     service: {
       granted: { holder: NodeId; token: Token } | null;
-      /** The time on the service's clock before which only the current holder can be granted the lease. */
+      /** Until this time on the service's clock, the lease can be granted only to its current holder. */
       freeAt: Micros;
       /** The number of tokens issued in this incarnation. */
       grants: number;
@@ -90,7 +90,7 @@ export interface Leases {
      */
     Acquire: { askedAt: Micros; token: Token | null };
     Granted: { askedAt: Micros; token: Token; termMs: number };
-    /** Another node holds the lease, or may still hold it. */
+    /** A rejection: another node holds the lease, or may still hold it. */
     Held: object;
     Release: { token: Token };
     Read: { section: Micros; token: Token };
@@ -115,7 +115,7 @@ export interface Leases {
     | 'ignores-drift';
 }
 
-/** Returns a negative number if `a` was granted before `b`, and 0 if they are equal. */
+/** Returns a negative number if `a` was granted before `b`, 0 if they are equal, and a positive number otherwise. */
 export function compareTokens(a: Token, b: Token): number {
   return a.epoch === b.epoch ? a.number - b.number : a.epoch - b.epoch;
 }

@@ -3,7 +3,9 @@ import { admits, store } from '../parts/fenced-storage.js';
 import type { Site } from './lease-clock.js';
 import { compareTokens, showToken, type Leases, type Token } from './shape.js';
 
-/** Starts the storage. The planted bug simulates keeping the highest token only in memory. */
+/**
+ * Starts the storage node. The planted bug `storage-forgets-token` simulates keeping the highest token only in memory.
+ */
 export function openStorage(node: Site): void {
   if (node.bug('storage-forgets-token')) node.durable.storage.highest = null;
 }

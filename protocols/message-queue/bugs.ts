@@ -43,7 +43,7 @@ export const bugs: { readonly [K in MessageQueue['bugs']]: PlantedBug } = {
   },
   'reuses-numbers': {
     summary:
-      'The queue persists its ID counter only every eighth message and reuses IDs after a restart, so consumers ' +
+      'The queue persists its ID counter only once every eight messages and reuses IDs after a restart, so consumers ' +
       'discard new messages as duplicates.',
     property: 'no message is lost',
     source: 'Saltzer, Reed and Clark 1984: duplicates are detected by sequence number',

@@ -2,7 +2,7 @@ import { invariant, toJson, type Invariant, type NodeView, type Plain } from '..
 import { showValue } from '../parts/values.js';
 import type { MessageQueue, Promised } from './shape.js';
 
-/** The counts for all messages with the same body. Bodies are compared by content and need not be unique. */
+/** The counters for all messages that have the same body. Bodies are compared by content and need not be unique. */
 interface Account {
   readonly body: Plain;
   /** The number of times that producers sent this body, excluding retries. */
@@ -13,18 +13,18 @@ interface Account {
 }
 
 /**
- * Tracks the messages sent and each consumer's effects, in order. A crash rolls back unsynced effects, which is safe
- * because they are not visible outside the consumer's database.
+ * Tracks the messages that were sent and the effects at each consumer, in order. A crash rolls back unsynced effects,
+ * which is safe because they are not visible outside the consumer's database.
  */
 class Ledger {
-  /** The account of the message that took effect in this step. */
+  /** The counters of the message that took effect in this step, if any. */
   fresh: Account | null = null;
   hasEffects = false;
-  /** The accounts of the messages that have left the queue, in order of removal. */
+  /** The counters of the messages that have left the queue, in order of removal. */
   readonly left = new Set<Account>();
   readonly accounts = new Map<string, Account>();
   private readonly effects = new Map<string, Account[]>();
-  /** Each producer's highest sequence number, and the account of that message. */
+  /** Each producer's highest sequence number, and the counters of the message with that number. */
   private readonly producers = new Map<string, { readonly sequence: number; readonly account: Account }>();
   /** The queue's state and removal count after its previous step. */
   private queue: NodeView<MessageQueue>['durable']['queue'] = { lastId: 0, messages: [], taken: {} };
@@ -61,8 +61,8 @@ class Ledger {
   }
 
   /**
-   * A message is new if it raises its producer's sequence number, or if its producer has no session and so never
-   * retries.
+   * Counts a message unless it is a retry. A message is new if it raises its producer's sequence number, or if its
+   * producer has no session and therefore never retries.
    */
   private countSent(body: Plain, taken: Taken, before: Taken): void {
     const account = this.accountOf(body);

@@ -1,7 +1,7 @@
 import { ms, type Node, type NodeId, type Request } from '../../engine/index.js';
 import { consumersOf, type Message, type MessageQueue } from './shape.js';
 
-/** The persistence interval used by the planted bug `reuses-numbers`. */
+/** The planted bug `reuses-numbers` persists the ID counter once per this many messages. */
 const ID_PERSIST_INTERVAL = 8;
 
 export type Site = Node<MessageQueue>;
@@ -29,7 +29,7 @@ export function onSend(node: Site, { ref, args, session }: Request<MessageQueue,
   node.reply(ref, null);
 }
 
-/** Delivers the oldest visible message that this consumer may receive. */
+/** Delivers the oldest visible message that this consumer is allowed to receive. */
 export function onPoll(node: Site, from: NodeId): void {
   const { messages } = node.durable.queue;
   const next = messages.find(({ id }) => !node.volatile.queue.invisible.has(id) && isFor(node, id, from));
@@ -63,7 +63,8 @@ export function onVisible(node: Site, { id }: { readonly id: number }): void {
 
 /**
  * Deletes an acknowledged message. As in Amazon SQS, only the latest receipt is valid. An acknowledgement that arrives
- * after a redelivery is ignored, and the message is delivered again unless the new recipient acknowledges it in time.
+ * after a redelivery is ignored, and the message is delivered yet again unless the new recipient acknowledges it in
+ * time.
  */
 export function onAck(node: Site, { id, receipt }: { readonly id: number; readonly receipt: number }): void {
   const done = node.durable.queue.messages.find((message) => message.id === id);

@@ -10,7 +10,8 @@ export interface Message {
 /** A message in the queue. */
 export interface Queued extends Message {
   /**
-   * The number of deliveries so far, which is also the latest receipt. It is durable so that receipts are never reused.
+   * The number of times the message has been delivered, which also serves as its latest receipt. The count is durable
+   * so that receipts are never reused.
    */
   readonly receives: number;
 }
@@ -73,7 +74,7 @@ export interface MessageQueue {
       removed: { count: number; body: Message['body'] } | null;
     };
     consumer: {
-      /** Deliveries in arrival order. The first is being processed. */
+      /** The deliveries in arrival order. The first one is currently being processed. */
       backlog: Delivery[];
       /** The processed IDs used by the planted bug `remembers-in-memory`. */
       seen: number[];

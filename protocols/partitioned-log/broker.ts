@@ -44,10 +44,10 @@ export function onFetchTimer(node: PartitionedLogNode): void {
 }
 
 /**
- * Applies cluster metadata from the controller. A message addressed to an earlier incarnation of this broker is
- * ignored. For example, leader n1 asks to add n3 to the in-sync replicas (ISR) and crashes. An old message would make
- * n1 the leader again with only n2 as an in-sync follower. It would then commit records without n3, although n3 can be
- * elected.
+ * Applies cluster metadata from the controller. Metadata addressed to an earlier incarnation of this broker is ignored.
+ * To see why, suppose that leader n1 asks to add n3 to the in-sync replicas (ISR) and then crashes. Stale metadata
+ * would make n1 the leader again, with n2 as its only in-sync follower. n1 would then commit records without waiting
+ * for n3, although n3 can be elected.
  */
 export function onMetadata(
   node: PartitionedLogNode,

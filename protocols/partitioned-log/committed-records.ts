@@ -3,7 +3,8 @@ import { endOf, epochBefore } from './log.js';
 import type { LogRecord, PartitionLog, PolledRecord, Replica } from './shape.js';
 
 /**
- * The number of offsets that are remembered. It must exceed the lag of consumers, or their records cannot be checked.
+ * The number of offsets to remember. It must exceed the consumers' lag, or the records that they process cannot be
+ * checked.
  */
 const OFFSETS_MAX = 20_000;
 
@@ -15,19 +16,19 @@ export interface CommittedRecord extends Pick<LogRecord, 'epoch' | 'value'> {
 }
 
 /**
- * Tracks, for the invariants, every record that any leader of one partition has committed. After an unclean election,
- * several records can have the same offset. The records therefore form a tree, in which offset and epoch identify a
- * record.
+ * Tracks every record that any leader of one partition has committed, for use by the invariants. After an unclean
+ * election, several records can have the same offset. The records therefore form a tree, in which a record is
+ * identified by its offset and epoch.
  */
 export class CommittedRecords {
-  /** The last committed record of the latest leader. */
+  /** The last record committed by the most recent leader. */
   latest: CommittedRecord | undefined = undefined;
   private leaderEpoch = 0;
   private highWatermark = 0;
   private forgottenBelow = 0;
   private readonly byOffset = new Map<number, CommittedRecord[]>();
 
-  /** Called after each step of a leader. A deposed leader can still commit records. */
+  /** Adds the records that a leader committed in its last step. Even a deposed leader can still commit records. */
   follow({ leaderEpoch, highWatermark }: DeepReadonly<Replica>, log: DeepReadonly<PartitionLog>, now: Micros): void {
     if (leaderEpoch === this.leaderEpoch && highWatermark === this.highWatermark) return;
     const end = Math.min(highWatermark, endOf(log));
@@ -45,19 +46,25 @@ export class CommittedRecords {
     this.latest = end < log.start ? undefined : this.find(end - 1, epochBefore(log, end));
   }
 
-  /** Without an epoch, returns the record that was last committed at this offset. */
+  /**
+   * Returns the committed record with this offset and epoch. If `epoch` is undefined, returns the record most recently
+   * committed at this offset.
+   */
   find(offset: number, epoch: number | undefined): CommittedRecord | undefined {
     return this.byOffset.get(offset)?.findLast((record) => epoch === undefined || record.epoch === epoch);
   }
 
-  /** False if no leader has committed this value at this offset. */
+  /**
+   * Returns false if no leader has committed this value at this offset. Offsets that are no longer remembered return
+   * true.
+   */
   mayInclude({ offset, epoch, value }: DeepReadonly<PolledRecord>): boolean {
     if (offset < this.forgottenBelow) return true;
     const records = this.byOffset.get(offset) ?? [];
     return records.some((record) => (epoch ?? record.epoch) === record.epoch && plainEquals(record.value, value));
   }
 
-  /** Yields this record and then its predecessors, newest first. */
+  /** Yields `last` and then its predecessors, newest first. */
   *back(last: CommittedRecord | undefined): Generator<CommittedRecord> {
     for (let record = last; record !== undefined; record = this.find(record.offset - 1, record.before)) yield record;
   }

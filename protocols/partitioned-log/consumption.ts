@@ -5,17 +5,21 @@ import { consumersOf, controllerOf } from './layout.js';
 import { hasRead } from './read-epochs.js';
 import type { Effect, Group, PartitionedLog } from './shape.js';
 
-/** The number of records per partition whose effects are remembered. */
+/** The maximum number of records per partition whose effects are remembered. */
 const REMEMBERED_MAX = 500;
 
 type RecordId = Pick<CommittedRecord, 'offset' | 'epoch'>;
 
 /**
- * Tracks, for the invariants, the committed records of one partition and the consumer group's progress through them.
+ * Tracks the committed records of one partition and the consumer group's progress through them, for use by the
+ * invariants.
  */
 export class PartitionConsumption {
   readonly committed = new CommittedRecords();
-  /** The group's committed offset, its value before the coordinator's latest step, and the time of its last change. */
+  /**
+   * The group's committed offset. `offsetBefore` is its value before the coordinator's latest step, and `movedAt` is
+   * the time of its last change.
+   */
   offset = 0;
   offsetBefore = 0;
   movedAt: Micros = 0;
@@ -37,13 +41,14 @@ export class PartitionConsumption {
     const letter = group.deadLetters.at(-1);
     if (letter?.partition !== partition) return;
     const last = this.lastConsumed();
-    // The dead letter is the record of this commit, unless the planted bug commits-polled-records commits beyond it.
+    // The dead letter is the last record that this commit covers, unless the planted bug `commits-polled-records`
+    // commits a later offset.
     const epoch = letter.offset === last?.offset ? last.epoch : undefined;
     this.setAside.add(keyOf(this.idOf({ offset: letter.offset, epoch })));
     if (this.setAside.size > REMEMBERED_MAX) this.setAside.delete(this.setAside.values().next().value!);
   }
 
-  /** The record before the group's committed offset. */
+  /** Returns the record just before the group's committed offset. */
   lastConsumed(): CommittedRecord | undefined {
     return this.committed.find(this.offset - 1, this.read?.at(-1)?.epoch);
   }
@@ -58,7 +63,7 @@ export class PartitionConsumption {
     return this.effects.has(keyOf(record)) || this.setAside.has(keyOf(record));
   }
 
-  /** Counts an effect, or undoes one if `by` is -1. Returns the record's new effect count. */
+  /** Counts an effect of the record, or undoes an effect if `by` is -1. Returns the record's new effect count. */
   count(record: RecordId, by: 1 | -1): number {
     const key = keyOf(record);
     const times = (this.effects.get(key)?.times ?? 0) + by;
@@ -69,8 +74,8 @@ export class PartitionConsumption {
   }
 
   /**
-   * True if a later record of the same log has taken effect. Records on different branches of an unclean election are
-   * not ordered.
+   * Returns true if a later record in the same log has taken effect. An unclean election forks the log, and records on
+   * different branches are not ordered.
    */
   isOvertaken(record: RecordId): boolean {
     for (const later of this.effects.values()) {
@@ -80,7 +85,7 @@ export class PartitionConsumption {
     return false;
   }
 
-  /** The epoch is -1 for a record that was never committed. */
+  /** Returns a record's offset and epoch. The epoch is -1 if the record was never committed. */
   idOf({ offset, epoch }: { readonly offset: number; readonly epoch?: number | undefined }): RecordId {
     return { offset, epoch: epoch ?? this.committed.find(offset, undefined)?.epoch ?? -1 };
   }
@@ -97,13 +102,15 @@ function keyOf({ offset, epoch }: RecordId): string {
   return `${offset}/${epoch}`;
 }
 
-/** The memory shared by the consumer invariants. */
+/** The state shared by the consumer invariants. */
 export class Consumption {
-  /** The effect of this step, with the number of effects that its record has had. */
+  /**
+   * The effect produced in this step, if any. `times` is the total number of times that its record has taken effect.
+   */
   fresh: (Effect & { readonly times: number; readonly isLate: boolean }) | null = null;
   hasEffects = false;
   hasTasks = false;
-  /** Empty if there are no consumers. */
+  /** The progress of each partition. Empty if there are no consumers. */
   readonly partitions: PartitionConsumption[] = [];
   private readonly counts = new Map<string, number>();
   /** Effects that were written atomically with the offsets. A crash may roll back the most recent ones. */

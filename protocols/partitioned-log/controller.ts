@@ -16,8 +16,8 @@ export function startController(node: PartitionedLogNode): void {
       return { leader: replicas[0]!, leaderEpoch: 1, inSync: replicas, version: 1 };
     }),
   };
-  // After a restart the controller does not know which brokers are alive, so each gets a full session timeout to
-  // report.
+  // After a restart, the controller does not know which brokers are alive, so it gives each broker a full session
+  // timeout to send a heartbeat.
   for (const broker of brokers) volatile.sessions.set(broker, node.monotonic());
   informAll(node);
   node.setTimer('sessions', ms(options.heartbeatMs));
@@ -45,7 +45,8 @@ export function onHeartbeat(
   const isKnown = sessions.has(from);
   sessions.set(from, node.monotonic());
   if (life > cluster.lives[from]!) {
-    // The broker has restarted and lost its followers' progress. It needs a new epoch even if it stays the leader.
+    // The broker has restarted and no longer knows its followers' progress. It needs a new epoch even if it remains the
+    // leader.
     change(node, { lives: { ...cluster.lives, [from]: life } });
     elect(node, ({ leader }) => leader === from || leader === null);
   } else if (!isKnown) elect(node, ({ leader }) => leader === null);
@@ -72,7 +73,10 @@ function fence(node: PartitionedLogNode, broker: NodeId): void {
   informAll(node);
 }
 
-/** Removes a broker from the ISR, unless it is the last member: no other replica would have all committed records. */
+/**
+ * Removes a broker from the ISR, unless it is the last member. The last member is kept because no other replica is
+ * known to have all committed records.
+ */
 function without(state: PartitionState, broker: NodeId): PartitionState {
   if (!state.inSync.includes(broker) || state.inSync.length === 1) return state;
   return { ...state, inSync: state.inSync.filter((replica) => replica !== broker), version: state.version + 1 };
@@ -107,9 +111,9 @@ function elected(node: PartitionedLogNode, state: PartitionState, partition: num
 }
 
 /**
- * Handles a leader's request to change the ISR (KIP-497). Each version can be changed only once, so a late or
+ * Handles a leader's request to change the ISR (KIP-497). At most one change is accepted per version, so a late or
  * duplicated request has no effect. A request for the current version is never rejected; brokers that are considered
- * dead are just left out of the new ISR.
+ * dead are simply left out of the new ISR.
  */
 export function onAlterInSync(
   node: PartitionedLogNode,

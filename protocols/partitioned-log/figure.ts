@@ -4,8 +4,8 @@ import { showValue } from '../parts/values.js';
 import type { Assigned, Cluster, Group, PartitionedLog, PartitionLog, Replica } from './shape.js';
 
 /**
- * Shows each partition's leader, ISR and committed offset at the controller, the logs with offsets and epochs at a
- * broker, and the buffered records at a consumer. Committed records have a solid border.
+ * Shows the controller's view of each partition (leader, ISR and committed offset), each broker's logs with their
+ * offsets and epochs, and each consumer's buffered records. Committed records have a solid border.
  */
 export const partitionedLogFigure: FigureOf<PartitionedLog> = ({ durable: { cluster, group, logs }, volatile }) => {
   if (cluster !== null) return { facts: factsOf(cluster, group), rows: [] };

@@ -13,7 +13,10 @@ export function follow(node: PartitionedLogNode, partition: number): void {
   ask(node, partition, false);
 }
 
-/** Resends the request to each leader, because the previous one may have been lost with its connection. */
+/**
+ * Resends the pending request to the leader of each partition, because the previous request may have been lost when a
+ * connection broke.
+ */
 export function askLeaders(node: PartitionedLogNode): void {
   node.volatile.replicas.forEach(({ role }, partition) => {
     if (role === 'follower') ask(node, partition, true);
@@ -73,8 +76,8 @@ function truncateTo(node: PartitionedLogNode, partition: number, end: number): v
 }
 
 /**
- * The high watermark belongs to the log and is replaced with it. A replica that kept high watermark 5 with an empty log
- * would, as leader, acknowledge and serve its next five records before any follower had them.
+ * Replaces the log together with its high watermark. If a replica kept a high watermark of 5 with an empty log and then
+ * became leader, it would acknowledge and serve its next five records before any follower had them.
  */
 function replaceLog(node: PartitionedLogNode, partition: number, log: PartitionLog): void {
   node.durable.logs[partition] = log;
@@ -96,8 +99,8 @@ export function onRecords(
 /**
  * Discards the log and restarts it at the leader's first offset. This is safe only if the reply matches the current
  * request. For example, a follower fetches offset 41 twice. The first reply contains records 41 and 42, and the leader
- * now counts on this follower to have them. The leader then deletes record 41 and answers the second fetch with "begin
- * at 42".
+ * now relies on this follower to have them. The leader then deletes record 41 and replies to the second fetch with
+ * "begin at 42". Acting on that stale reply would lose record 42.
  */
 export function onBeginAt(
   node: PartitionedLogNode,

@@ -22,8 +22,8 @@ function disabledBy(weaker: Delivery): (options: { readonly promise: Delivery })
 }
 
 /**
- * Builds a `vacuous` function for a consumer invariant. It reports `missing` if there are consumers but `hasInput` is
- * false.
+ * Builds the `vacuous` function of a consumer invariant. The function returns the reason `missing` if there are
+ * consumers but `hasInput` returns false.
  */
 function vacuousUnless(hasInput: (consumption: Consumption) => boolean, missing: string) {
   return (consumption: Consumption): string | null => {
@@ -71,7 +71,8 @@ export const noRecordSkipped: Invariant<PartitionedLog> = invariant({
   disabled: disabledBy('at-most-once'),
   afterStep({ partitions }, node) {
     if (node.id !== controllerOf(node)) return null;
-    // With at-most-once delivery, a record is processed after its commit, so it only has to be done by the next commit.
+    // With at-most-once delivery, a record is processed after its offset is committed, so it need not take effect until
+    // the next commit.
     const late = node.options.delivery === 'at-most-once' ? 1 : 0;
     for (const [partition, one] of partitions.entries()) {
       const skipped = one.hasMoved ? firstSkipped(one, late) : undefined;
@@ -87,8 +88,9 @@ export const noRecordSkipped: Invariant<PartitionedLog> = invariant({
 });
 
 /**
- * Checks the records that the group's offset has just passed. After an unclean election, new records can also be below
- * the previous offset, so the search continues back to a record that is done.
+ * Returns the first skipped record among those that the group's offset has just passed. After an unclean election, new
+ * records can also appear below the previous offset, so the search continues backwards until it finds a processed
+ * record.
  */
 function firstSkipped(partition: PartitionConsumption, late: number): CommittedRecord | undefined {
   let skipped: CommittedRecord | undefined;
@@ -129,7 +131,10 @@ export const consumersReadCommitted: Invariant<PartitionedLog> = invariant({
   vacuous: vacuousUnless(({ hasTasks }) => hasTasks, 'no consumer received a record'),
 });
 
-/** An invariant cannot see faults, so the scenario states with `stallMsMax` that its faults end early enough. */
+/**
+ * An invariant cannot see faults, so this check is opt-in: a scenario sets `stallMsMax` if its faults end early enough
+ * for consumers to recover.
+ */
 export const consumersMakeProgress: Invariant<PartitionedLog> = invariant({
   name: 'Consumers Make Progress',
   says:
@@ -158,8 +163,8 @@ export const consumersMakeProgress: Invariant<PartitionedLog> = invariant({
 });
 
 /**
- * Consumption needs the coordinator, a consumer, and enough in-sync replicas for a new leader to learn the high
- * watermark.
+ * Returns true if the partition can be consumed. That requires the coordinator, a consumer, and enough in-sync replicas
+ * for a new leader to learn the high watermark.
  */
 function canBeConsumed(world: World<PartitionedLog>, partition: number): boolean {
   const any = world.nodes[0]!;

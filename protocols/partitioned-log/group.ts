@@ -16,8 +16,9 @@ function rebalance(node: PartitionedLogNode): void {
 }
 
 /**
- * A member that restarts within its session keeps its partitions (static membership, KIP-345). A new member triggers a
- * rebalance. More new members may follow, so the rebalance does not end before the new member sends `Join` again.
+ * Handles a consumer's request to join the group. A member that restarts within its session timeout keeps its
+ * partitions (static membership, KIP-345). A new member triggers a rebalance. More new members may follow, so the
+ * rebalance does not end until the new member sends `Join` again.
  */
 export function onJoin(node: PartitionedLogNode, _: object, from: NodeId): void {
   const { group } = node.volatile;
@@ -37,7 +38,7 @@ export function assign(node: PartitionedLogNode): void {
   const { durable, volatile, options } = node;
   const { group } = volatile;
   node.cancelTimer('rebalance');
-  // Members that have not rejoined are removed. They find out from the reply to their next message.
+  // Remove the members that have not rejoined. They learn of their removal from the reply to their next message.
   for (const member of group.members.keys()) if (!group.joined!.has(member)) group.members.delete(member);
   group.joined = null;
   const members = consumersOf(node).filter((consumer) => group.members.has(consumer));

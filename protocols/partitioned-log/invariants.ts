@@ -16,7 +16,7 @@ import type { LogRecord, PartitionedLog, PartitionLog, Replica } from './shape.j
 
 type View = NodeView<PartitionedLog>;
 
-/** The number of recent elections, records and producers that an invariant remembers per partition. */
+/** The maximum number of recent elections, records or producers that an invariant remembers per partition. */
 const REMEMBERED_MAX = 2_000;
 
 function remember<K, V>(memory: Map<K, V>, key: K, value: V): void {
@@ -65,7 +65,7 @@ export const oneLeaderPerEpoch: Invariant<PartitionedLog> = invariant({
 
 // -- Log Matching --
 
-/** A record as it was first seen, with the epoch of the preceding record and the node that had it. */
+/** A record as it was first observed, with the epoch of the preceding record and the node that held it. */
 interface Seen extends Pick<LogRecord, 'value'> {
   readonly before: number;
   readonly at: string;
@@ -137,22 +137,22 @@ export const highWatermarkInLog: Invariant<PartitionedLog> = invariant({
 
 interface Commits {
   /**
-   * The offset below which records were committed or acknowledged after the broker's previous step, by broker and
-   * partition.
+   * For each broker and partition, the end offset of the records that were committed or acknowledged as of the broker's
+   * previous step.
    */
   readonly ends: Map<string, number[]>;
   hasCompared: boolean;
 }
 
 /**
- * Unlike Acknowledged Records Survive, this also holds with unclean elections, and does not need an election to find a
- * fault.
+ * Unlike `Acknowledged Records Survive`, this invariant also holds with unclean elections, and it can detect a bug
+ * before any election takes place.
  */
 export const committedRecordsAreReplicated: Invariant<PartitionedLog> = invariant({
   name: 'Committed Records Are Replicated',
   says:
-    'When a leader commits a record or acknowledges it with acks=all, it is on disk at every in-sync replica and at ' +
-    'no fewer than minInSync replicas.',
+    'When a leader commits a record or acknowledges it with acks=all, the record is on disk at every in-sync ' +
+    'replica and at no fewer than minInSync replicas.',
   source: 'Kafka’s documentation, Replication; KIP-966',
   memory: (): Commits => ({ ends: new Map(), hasCompared: false }),
   afterStep: (memory, node, world) =>
@@ -163,7 +163,7 @@ export const committedRecordsAreReplicated: Invariant<PartitionedLog> = invarian
       ends[partition] = end;
       if (role !== 'leader' || end <= before || end > endOf(log)) return null;
       const recorded = world.node(controllerOf(node))!.durable.cluster!.partitions[partition]!;
-      // The followers of a deposed leader may already have truncated for an unclean successor.
+      // Skip a deposed leader, because its followers may already have truncated their logs after an unclean election.
       if (recorded.leaderEpoch !== leaderEpoch) return null;
       memory.hasCompared = true;
       const holders = brokersOf(node).filter((id) => holds(world, id, partition, end));
@@ -176,7 +176,10 @@ export const committedRecordsAreReplicated: Invariant<PartitionedLog> = invarian
   vacuous: ({ hasCompared }) => (hasCompared ? null : 'no record was committed'),
 });
 
-/** True if this broker has synced its log up to offset `end`. Log Matching checks that the records are the same. */
+/**
+ * Returns true if this broker has synced its log up to offset `end`. The invariant `Log Matching` separately checks
+ * that the records are the same.
+ */
 function holds(world: World<PartitionedLog>, broker: NodeId, partition: number, end: number): boolean {
   const log = world.node(broker)?.synced.logs[partition];
   return log !== undefined && end <= endOf(log);
@@ -187,8 +190,8 @@ function holds(world: World<PartitionedLog>, broker: NodeId, partition: number, 
 export const leaderCountsElectableReplicas: Invariant<PartitionedLog> = invariant({
   name: 'Leader Counts Electable Replicas',
   says:
-    'Every replica that the controller has recorded as in sync is in the leader’s own set, or in the set that the ' +
-    'leader has proposed.',
+    'Every replica that the controller has recorded as in sync is in the leader’s current in-sync set, or in the ' +
+    'set that the leader has proposed.',
   source: 'KIP-497; Gustafson, TLA+ specification of Kafka’s replication, AsyncIsr',
   memory: () => ({ hasCompared: false }),
   afterStep: (memory, node, world) =>
@@ -207,7 +210,7 @@ export const leaderCountsElectableReplicas: Invariant<PartitionedLog> = invarian
 
 // -- Acknowledged Records Survive --
 
-/** A leader's log at the time of its election, reduced to the epoch of each record. */
+/** A leader's log at the time of its election. Only the epoch of each record is kept. */
 interface TakeOver {
   readonly leader: string;
   readonly epoch: number;
@@ -318,7 +321,7 @@ function describeLostRecord(
 
 export const noRecordTwice: Invariant<PartitionedLog> = invariant({
   name: 'No Record Twice',
-  says: 'No leader appends a record that its log already has.',
+  says: 'No leader appends a record that is already in its log.',
   source: 'KIP-98: the idempotent producer',
   memory: () => ({ ends: new Map<string, number>(), hasCompared: false }),
   afterStep: (memory, node) =>

@@ -20,7 +20,8 @@ export function lead(node: PartitionedLogNode, partition: number): void {
 }
 
 /**
- * Sends `Written` to this node. The message is held until earlier writes are synced, so it acts as an fsync callback.
+ * Sends a `Written` message to this node itself. The simulator holds the message until earlier writes are synced, so it
+ * acts as an fsync callback.
  */
 function notifyWhenSynced(node: PartitionedLogNode, partition: number): void {
   const { leaderEpoch } = node.volatile.replicas[partition]!;
@@ -34,7 +35,7 @@ export function onWritten(
   const own = progressOf(node, partition, leaderEpoch, node.id);
   if (own === null) return;
   own.end = Math.max(own.end ?? 0, end);
-  // The replies for these records were released by the same sync.
+  // The same disk sync has also released the replies to the producers of these records.
   if (node.options.acks !== 'all') node.volatile.replicas[partition]!.acknowledged = own.end;
   advance(node, partition);
 }
@@ -59,7 +60,8 @@ export function onSend(node: PartitionedLogNode, { ref, args, session }: Request
   const { key, value } = args;
   const record = { key, value, producer: session?.client ?? null, sequence: session?.sequence ?? 0 };
   if (options.acks === 'none') {
-    // A reply is held until its step's writes are synced, so append the record in a separate step.
+    // A reply is held until all writes from the same step are synced. To reply without waiting for the disk, append the
+    // record in a separate step.
     node.reply(ref, { partition, offset: null });
     return node.send(node.id, { type: 'Take', partition, record });
   }
@@ -86,7 +88,10 @@ function appendRecord(node: PartitionedLogNode, partition: number, record: NewRe
   return offset;
 }
 
-/** With `acks: all` a producer waits until its record is committed, and otherwise until the leader has written it. */
+/**
+ * Replies to a producer. With `acks: all`, the reply waits until the record is committed; otherwise, until the leader
+ * has written it.
+ */
 function answer(
   node: PartitionedLogNode,
   partition: number,
@@ -100,7 +105,7 @@ function answer(
 
 function serve(node: PartitionedLogNode, partition: number): void {
   const replica = node.volatile.replicas[partition]!;
-  // Records that were accepted before the ISR shrank wait until it has `minInSync` members again.
+  // Records that were accepted before the ISR shrank are not acknowledged until the ISR has `minInSync` members again.
   if (replica.inSync.length < node.options.minInSync) return;
   replica.waiting = replica.waiting.filter(({ ref, offset }) => {
     if (offset >= replica.highWatermark) return true;
@@ -125,8 +130,8 @@ export function onFetch(
     return sendBeginning(node, partition, from, offset);
   }
   const now = node.monotonic();
-  // New records keep arriving, so a follower counts as caught up if it has reached the log end as of its previous
-  // fetch.
+  // New records keep arriving, so a follower counts as caught up if it has reached the offset at which the log ended at
+  // the time of its previous fetch.
   if (offset >= end) progress.caughtUpAt = now;
   else if (offset >= progress.endWhenAsked) progress.caughtUpAt = Math.max(progress.caughtUpAt, progress.askedAt);
   progress.end = offset;
@@ -138,7 +143,10 @@ export function onFetch(
   sendRecords(node, partition, waited ? from : null);
 }
 
-/** Answers pending fetches with new records. The fetch from `timedOut` is answered even if there are none. */
+/**
+ * Replies to pending fetches for which there are new records. The follower `timedOut` gets a reply even if there are no
+ * new records.
+ */
 function sendRecords(node: PartitionedLogNode, partition: number, timedOut: NodeId | null = null): void {
   const { highWatermark, leaderEpoch, progress } = node.volatile.replicas[partition]!;
   const { start, records } = node.durable.logs[partition]!;
@@ -176,11 +184,12 @@ function sendBeginning(node: PartitionedLogNode, partition: number, to: NodeId, 
 
 /**
  * Advances the high watermark. A record is committed when all in-sync replicas have it. While an ISR change is pending,
- * the leader waits for both the old and the new set, because any electable replica is in one of them (KIP-497).
+ * the leader waits for both the old and the new set, because every electable replica is in at least one of them
+ * (KIP-497).
  *
  * KIP-966, strict min ISR: the high watermark does not advance while the recorded ISR is smaller than `minInSync`,
- * regardless of `acks`. Otherwise a leader whose followers have just crashed would commit a record that only it has,
- * and consumers would read that record.
+ * regardless of `acks`. Otherwise, a leader whose followers have just crashed would commit a record that no other
+ * replica has, and consumers would read that record.
  */
 export function advance(node: PartitionedLogNode, partition: number): void {
   const replica = node.volatile.replicas[partition]!;
@@ -195,9 +204,9 @@ export function advance(node: PartitionedLogNode, partition: number): void {
 }
 
 /**
- * Proposes adding a follower that has caught up to the ISR. The follower must have all committed records. A new
- * leader's high watermark lags, so the leader does not know how many records from earlier epochs are committed. The
- * follower must therefore also have every record from before this epoch.
+ * Proposes adding a follower to the ISR once it has caught up. The follower must have all committed records. A new
+ * leader's high watermark may be stale, so the leader does not know how many records from earlier epochs are committed.
+ * The follower must therefore also have every record from before this epoch.
  */
 function addIfCaughtUp(node: PartitionedLogNode, partition: number, follower: NodeId, end: number): void {
   const { inSync, highWatermark, epochStart } = node.volatile.replicas[partition]!;
@@ -216,8 +225,8 @@ export function checkLag(node: PartitionedLogNode, partition: number): void {
 }
 
 /**
- * Allows one proposal at a time. With two proposals for the same version, the leader and the controller could disagree
- * on the ISR.
+ * Proposes a new ISR, unless a proposal is already pending. With two proposals for the same version, the leader and the
+ * controller could disagree on the ISR.
  */
 function propose(node: PartitionedLogNode, partition: number, inSync: NodeId[]): void {
   const replica = node.volatile.replicas[partition]!;

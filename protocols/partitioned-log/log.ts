@@ -14,7 +14,7 @@ export function copyOf({ epoch, producers }: DeepReadonly<Deleted>): Deleted {
   return { epoch, producers: new Map([...producers].map(([producer, last]) => [producer, { ...last }])) };
 }
 
-/** Returns the log end offset, which the next record will get. */
+/** Returns the log end offset, which is the offset of the next record to be appended. */
 export function endOf({ start, records }: ReadLog): number {
   return start + records.length;
 }
@@ -25,9 +25,9 @@ export function epochBefore({ start, records, deleted }: ReadLog, offset: number
 }
 
 /**
- * Returns the latest epoch in the log that is not greater than `epoch`, and its end offset. Returns null if retention
- * has deleted the records needed to answer. For example, in a log with epochs 1 1 4, a query for epoch 2 returns epoch
- * 1 and end offset 2.
+ * Returns the latest epoch in the log that is not greater than `epoch`, and its end offset. Returns null if the
+ * relevant records have been deleted by retention. For example, in a log with epochs 1 1 4, a query for epoch 2 returns
+ * epoch 1 and end offset 2.
  */
 export function endOfEpoch(log: ReadLog, epoch: number): { readonly epoch: number; readonly end: number } | null {
   let end = endOf(log);
@@ -36,7 +36,7 @@ export function endOfEpoch(log: ReadLog, epoch: number): { readonly epoch: numbe
   return found > epoch ? null : { epoch: found, end };
 }
 
-/** Removes the records from offset `end` on, which must not be below the start of the log. */
+/** Removes all records at or after offset `end`, which must not be below the start of the log. */
 export function truncate(log: PartitionLog, end: number): void {
   log.records.splice(end - log.start);
   log.highWatermark = Math.min(log.highWatermark, end);
@@ -72,7 +72,7 @@ export function append(
 
 /**
  * Returns the offset of a retried record (or of a later record from the same producer), or null if the record is new.
- * The answer is derived from the log, so deduplication survives a change of leader.
+ * The result is derived from the log, so deduplication survives a change of leader.
  */
 export function offsetOfRepeated(
   { start, records, deleted }: ReadLog,

@@ -3,7 +3,7 @@
 - file: broker.ts
   code: "partition < options.partitions"
   becomes: "partition <= options.partitions"
-  why: The additional replica never gets a role.
+  why: The extra replica that the mutant creates is never assigned a role.
 - file: broker.ts
   code: "version <= volatile.known"
   becomes: "version < volatile.known"
@@ -31,7 +31,7 @@
 - file: controller.ts
   code: "heardAt < since"
   becomes: "heardAt <= since"
-  why: The limit moves by one microsecond.
+  why: The mutant only shifts the time limit by one microsecond.
 - file: controller.ts
   code: "partitions[partition]"
   becomes: "partitions[partition + 1]"
@@ -54,7 +54,7 @@
   why: The high watermark is also written when there are no new records.
 - file: follower.ts
   code: "replica.matches = true"
-  why: The follower asks for the end of its epoch once more, and then matches.
+  why: The follower asks for the end of its epoch once more, and then finds that its log matches.
 - file: group.ts
   code: "consumersOf(node).length > 0"
   becomes: "!(consumersOf(node).length > 0)"
@@ -66,7 +66,7 @@
 - file: group.ts
   code: "heardAt < since"
   becomes: "heardAt <= since"
-  why: The limit moves by one microsecond.
+  why: The mutant only shifts the time limit by one microsecond.
 - file: leader.ts
   code: "node.volatile.replicas[partition]!.acknowledged = own.end"
   why: Only an invariant reads this field.
@@ -98,19 +98,19 @@
 - file: leader.ts
   code: "progress.get(member)!.caughtUpAt >= since"
   becomes: "progress.get(member)!.caughtUpAt > since"
-  why: The limit moves by one microsecond.
+  why: The mutant only shifts the time limit by one microsecond.
 - file: log.ts
   code: "surplus <= 0"
   becomes: "false"
-  why: No record is deleted for a surplus of 0 or less.
+  why: No record is deleted when `surplus` is 0 or less.
 - file: log.ts
   code: "surplus <= 0"
   becomes: "surplus < 0"
-  why: No record is deleted for a surplus of 0.
+  why: No record is deleted when `surplus` is 0.
 - file: polling.ts
   code: "role !== 'leader'"
   becomes: "false"
-  why: A follower also serves only records below its high watermark.
+  why: A follower that answers a poll still serves only records below its high watermark.
 - file: polling.ts
   code: "first === offset && last <= first"
   becomes: "false"

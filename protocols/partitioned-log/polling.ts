@@ -3,9 +3,9 @@ import { resumeOffset } from './read-epochs.js';
 import type { PartitionedLog, PartitionedLogNode } from './shape.js';
 
 /**
- * Consumers get committed records only. If the records at their offset are deleted, they continue at the first record
- * that is kept. If an unclean election has replaced records that they read, they continue where the logs diverge
- * (KIP-320).
+ * Handles a consumer's poll, returning only committed records. If the records at the requested offset have been
+ * deleted, the consumer resumes at the first retained record. If an unclean election has replaced records that it has
+ * read, it resumes where the logs diverge (KIP-320).
  */
 export function onPoll(
   node: PartitionedLogNode,

@@ -98,7 +98,7 @@ export const partitionedLog = defineProtocol<PartitionedLog>({
     consumer: { generation: null, assigned: new Map(), task: null, effects: NO_EFFECTS },
   }),
   onStart(node, { damage }) {
-    // Other nodes rely on the data that this node had synced, so it must not continue without that data.
+    // Other nodes rely on the data that this node had synced, so it must halt if that data is lost.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     if (node.id === controllerOf(node)) startController(node);
     else if (consumersOf(node).includes(node.id)) startConsumer(node);

@@ -3,10 +3,10 @@ import type { PartitionLog, ReadEpochs } from './shape.js';
 
 // KIP-320: a consumer's position includes leader epochs, so that a truncation below the position can be detected.
 //
-// Deviation: Kafka's consumer keeps only the epoch of its last record, and can miss the exact offset of the divergence
-// after several unclean elections. Here it keeps one offset for each epoch that it has read.
+// Deviation: Kafka's consumer keeps only the epoch of its last record, so after several unclean elections it may not
+// find the exact offset at which the logs diverge. This consumer keeps one offset for each epoch that it has read.
 
-/** The number of epochs that a position keeps. */
+/** The maximum number of epochs stored in a consumer's position. */
 const EPOCHS_MAX = 16;
 
 /** Returns the position after reading the record before offset `end`. */
@@ -15,8 +15,8 @@ export function withRead(read: ReadEpochs, epoch: number, end: number): ReadEpoc
 }
 
 /**
- * True if the record before offset `end`, which has this epoch, was read. Epochs that may have been forgotten count as
- * read.
+ * Returns true if the consumer has read the record with this epoch at offset `end - 1`. Epochs that may have been
+ * dropped from the position count as read.
  */
 export function hasRead(read: ReadEpochs, epoch: number, end: number): boolean {
   if (read.length === EPOCHS_MAX && read.every((one) => one.epoch > epoch)) return true;
@@ -24,11 +24,11 @@ export function hasRead(read: ReadEpochs, epoch: number, end: number): boolean {
 }
 
 /**
- * Returns the offset after the last record of this log that was read, or the start of the log. By Log Matching, the
- * consumer has also passed all records before that one.
+ * Returns the offset after the last record in this log that the consumer has read, or the start of the log if there is
+ * no such record. By Log Matching, the consumer has also passed all earlier records.
  *
- * For example, a consumer has read offsets 0 to 2 in epoch 1. After an unclean election the log has epochs 1 2 2 2. The
- * consumer resumes at offset 1, although its offset 3 is within the log.
+ * For example, a consumer has read offsets 0 to 2 in epoch 1. After an unclean election, the log has epochs 1 2 2 2.
+ * The consumer resumes at offset 1, even though its position, offset 3, is within the log.
  */
 export function resumeOffset(log: PartitionLog, read: ReadEpochs): number {
   let offset = endOf(log);
@@ -36,7 +36,7 @@ export function resumeOffset(log: PartitionLog, read: ReadEpochs): number {
   return offset;
 }
 
-/** The optional field `epoch` of a message or an effect. */
+/** Returns the optional `epoch` field, to be spread into a message or an effect. */
 export function epochField(epoch: number | undefined): { readonly epoch?: number } {
   return epoch === undefined ? {} : { epoch };
 }

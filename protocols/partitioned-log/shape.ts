@@ -1,13 +1,14 @@
 import type { Micros, Node, NodeId, RequestRef } from '../../engine/index.js';
 
 /**
- * When a record is acknowledged: before it is written, when the leader has it, or when it is committed (Kafka's `acks`
- * 0, 1 and all).
+ * The point at which a record is acknowledged: before it is written, when the leader has it, or when it is committed
+ * (Kafka's `acks` 0, 1 and all).
  */
 export type Acks = 'none' | 'leader' | 'all';
 
 /**
- * When a consumer commits a record's offset: before processing it, after processing it, or atomically with its effect.
+ * The point at which a consumer commits a record's offset: before processing the record, after processing it, or
+ * atomically with its effect.
  */
 export type Delivery = 'at-most-once' | 'at-least-once' | 'effectively-once';
 
@@ -52,7 +53,7 @@ export interface PartitionedLogOptions {
   recordsPerPollMax: number;
   /** The number of attempts before a consumer dead-letters a record that it cannot process. */
   triesMax: number;
-  /** The number of dead letters that are kept. */
+  /** The maximum number of dead letters to keep. */
   deadLettersMax: number;
   /** How long a rebalance waits for members to rejoin, in milliseconds. */
   rebalanceMs: number;
@@ -62,8 +63,8 @@ export interface PartitionedLogOptions {
   /** Whether losing an acknowledged record counts as a violation. It does not affect behaviour. */
   keepsAcknowledged: boolean;
   /**
-   * At the end of the run, the longest time in milliseconds that a partition with unconsumed records may have gone
-   * without an offset commit. Use 0 to disable the check in scenarios whose faults last until the end. It does not
+   * The longest time, in milliseconds, that a partition with unconsumed records may have gone without an offset commit
+   * when the run ends. Use 0 to disable the check in scenarios whose faults last until the end. This option does not
    * affect behaviour.
    */
   stallMsMax: number;
@@ -74,7 +75,7 @@ export interface LogRecord {
   readonly epoch: number;
   readonly key: string;
   readonly value: number | string;
-  /** The producer, which also assigns `sequence`. Null if the producer never retries. */
+  /** The producer that sent the record and assigned its `sequence` number. Null if the producer never retries. */
   readonly producer: string | null;
   readonly sequence: number;
 }
@@ -161,8 +162,9 @@ export interface Replica {
 }
 
 /**
- * For each leader epoch, the offset after the last record read in that epoch, most recent last (KIP-320). Only an
- * unclean election can replace a committed record, so all consumer epoch fields are absent without `uncleanElection`.
+ * For each leader epoch, the offset after the last record read in that epoch, with the most recent epoch last
+ * (KIP-320). Only an unclean election can replace a committed record, so consumers track epochs only if
+ * `uncleanElection` is set.
  */
 export type ReadEpochs = readonly { readonly epoch: number; readonly end: number }[];
 
@@ -250,7 +252,7 @@ export interface PartitionedLog {
   durable: {
     /** A broker's incarnation number. Messages addressed to an earlier incarnation are ignored. */
     lives: number;
-    /** A broker's logs, by partition. They are a single field, so a crash loses either a whole write or none of it. */
+    /** A broker's logs, by partition. They are stored in a single field so that each write is atomic. */
     logs: Record<number, PartitionLog>;
     /** The cluster metadata. Null except on the controller. */
     cluster: Cluster | null;
@@ -285,7 +287,10 @@ export interface PartitionedLog {
 
     /** A follower's request for the end offset of `epoch` in the leader's log. */
     EpochEnd: { partition: number; leaderEpoch: number; epoch: number };
-    /** The leader's latest epoch that is not greater than the requested one, and its end offset. */
+    /**
+     * The reply to `EpochEnd`: the leader's latest epoch that is not greater than the requested one, and the end offset
+     * of that epoch.
+     */
     EpochEnds: { partition: number; leaderEpoch: number; epoch: number; end: number };
     /**
      * A follower's request for records, which acknowledges all records below `offset`. If `waited` is set, the leader
@@ -300,8 +305,8 @@ export interface PartitionedLog {
       highWatermark: number;
     };
     /**
-     * The requested records are deleted, so the follower must restart with an empty log at `start`. `asked` is the
-     * requested offset, or null for an epoch request.
+     * Tells a follower that the requested records have been deleted, so it must restart with an empty log at `start`.
+     * `asked` is the requested offset, or null in a reply to `EpochEnd`.
      */
     BeginAt: { partition: number; leaderEpoch: number; asked: number | null; start: number; deleted: Deleted };
     /** A leader's message to itself, to append a record with `acks: none`. */
@@ -326,7 +331,7 @@ export interface PartitionedLog {
       deadLetter: DeadLetter | null;
     };
     Committed: { generation: number; partition: number; offset: number; epoch?: number };
-    /** A consumer's request to a leader for the records from `offset` on. */
+    /** A consumer's request to a leader for the records starting at `offset`. */
     Poll: { partition: number; offset: number; read?: ReadEpochs };
     /** The response to a poll. `offset` differs from `asked` if the requested records no longer exist. */
     Polled: {
@@ -351,7 +356,7 @@ export interface PartitionedLog {
     work: void;
   };
   requests: {
-    /** Appends a record to the partition of its key. */
+    /** Appends a record to the partition that its key hashes to. */
     send: {
       args: { key: string; value: number | string };
       /** `offset` is null with `acks: none`, because the reply is sent before the record is written. */

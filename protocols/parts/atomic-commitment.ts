@@ -23,7 +23,7 @@ export type CommitmentState = 'yes' | Decision;
 export interface Commitment<P, LogRecord> {
   /** Returns the log records by transaction. The log is assumed to be small. */
   log(durable: NodeView<P>['durable']): ReadonlyMap<string, LogRecord>;
-  /** Returns any records that are newer than those in the log. */
+  /** Returns any records that are not in the log yet. They take precedence over the logged records. */
   newer?(node: NodeView<P>): ReadonlyMap<string, LogRecord>;
   stateOf(record: LogRecord): CommitmentState;
   /** True if this node has ever been down. */
@@ -42,7 +42,7 @@ interface TransactionHistory {
   readonly decided: Map<NodeId, Decision>;
   /** The first decision observed. */
   first: { readonly decision: Decision; readonly node: NodeId } | null;
-  /** The node that aborted the transaction before any timeout could have expired. */
+  /** The node that aborted the transaction before any timeout could have expired, if any. */
   aborter: NodeId | null;
 }
 
@@ -50,32 +50,34 @@ interface TransactionHistory {
 interface Change {
   readonly txn: string;
   readonly state: CommitmentState;
-  readonly course: TransactionHistory;
+  readonly history: TransactionHistory;
 }
 
 /** A node's transaction states when it was last checked. */
 interface Known {
-  /** In log order. Most records keep their index and state between steps, which makes comparison fast. */
+  /**
+   * The transactions in log order. Most records keep their index and state between steps, which makes comparison fast.
+   */
   readonly txns: string[];
   readonly states: CommitmentState[];
   readonly byTxn: Map<string, CommitmentState>;
 }
 
 /**
- * The memory shared by the invariants. It finds each step's changes once, so that no invariant has to scan the whole
+ * The state shared by the invariants. It computes each step's changes once, so that no invariant has to scan the whole
  * log.
  */
 class CommitmentTracker<P, LogRecord> {
-  readonly courses = new Map<string, TransactionHistory>();
+  readonly histories = new Map<string, TransactionHistory>();
   readonly changes: Change[] = [];
   /**
-   * The changes that were synced to disk in this step, which may have been made earlier. A decision is reached only
-   * when its record is in stable storage.
+   * The changes that were synced to disk in this step, possibly after being made in an earlier step. A decision counts
+   * only once its record is in stable storage.
    */
   stable: readonly Change[] = this.changes;
   /** True after any crash, which makes AC4 hold vacuously for the rest of the run. */
   crashed = false;
-  /** True once AC4 has seen a decision that no crash can excuse. */
+  /** True once AC4 has checked a decision that was made before any crash. */
   hasDecidedWithoutCrash = false;
   private readonly known = new Map<NodeId, Known>();
   /** The synced states, tracked only for nodes that have had unsynced writes. */
@@ -93,18 +95,18 @@ class CommitmentTracker<P, LogRecord> {
       this.knownStable.set(node.id, stable);
     }
     this.changes.length = 0;
-    this.look(node, node.durable, known, this.changes, world);
-    for (const { state, course } of this.changes) if (state === 'yes') course.votes.add(node.id);
+    this.findChanges(node, node.durable, known, this.changes, world);
+    for (const { state, history } of this.changes) if (state === 'yes') history.votes.add(node.id);
     this.crashed ||= this.of.hasRestarted(node) || (this.changes.length > 0 && world.nodes.some(({ up }) => !up));
     if (stable === undefined) this.stable = this.changes;
     else {
       const changes: Change[] = [];
-      this.look(node, node.synced, stable, changes, world);
+      this.findChanges(node, node.synced, stable, changes, world);
       this.stable = changes;
     }
   }
 
-  private look(
+  private findChanges(
     node: NodeView<P>,
     durable: NodeView<P>['durable'],
     { txns, states, byTxn }: Known,
@@ -114,7 +116,7 @@ class CommitmentTracker<P, LogRecord> {
     const log = this.of.log(durable);
     const newer = this.of.newer?.(node);
     let count = 0;
-    const lookAt = (record: LogRecord, txn: string): void => {
+    const visit = (record: LogRecord, txn: string): void => {
       const state = this.of.stateOf(record);
       const at = count++;
       if (txns[at] === txn && states[at] === state) return;
@@ -123,28 +125,31 @@ class CommitmentTracker<P, LogRecord> {
       // The record may only have shifted because an older record was removed.
       if (byTxn.get(txn) === state) return;
       byTxn.set(txn, state);
-      changes.push({ txn, state, course: this.courseOf(txn, world.now) });
+      changes.push({ txn, state, history: this.historyOf(txn, world.now) });
     };
     log.forEach((record, txn) => {
-      if (newer?.has(txn) !== true) lookAt(record, txn);
+      if (newer?.has(txn) !== true) visit(record, txn);
     });
-    newer?.forEach(lookAt);
+    newer?.forEach(visit);
     if (txns.length > count) txns.length = states.length = count;
     if (byTxn.size === count) return;
     for (const txn of byTxn.keys()) if (!log.has(txn) && newer?.has(txn) !== true) byTxn.delete(txn);
   }
 
-  private courseOf(txn: string, now: Micros): TransactionHistory {
-    let course = this.courses.get(txn);
-    if (course === undefined) {
-      course = { beganAt: now, votes: new Set(), decided: new Map(), first: null, aborter: null };
-      this.courses.set(txn, course);
+  private historyOf(txn: string, now: Micros): TransactionHistory {
+    let history = this.histories.get(txn);
+    if (history === undefined) {
+      history = { beganAt: now, votes: new Set(), decided: new Map(), first: null, aborter: null };
+      this.histories.set(txn, history);
     }
-    return course;
+    return history;
   }
 }
 
-/** Five timeouts are enough for a restart, a request, its reply, and a retry of anything lost in the last failure. */
+/**
+ * The number of timeouts within which a node must decide. Five allow time for a restart, a request, its reply, and a
+ * retry of anything lost in the last failure.
+ */
 const LONG_ENOUGH_TIMEOUTS = 5;
 /** On a very lossy connection, a request and its reply may each be retransmitted eight times, 100 ms apart. */
 const RETRANSMIT_TIME_MAX = ms(1_600);
@@ -179,8 +184,8 @@ export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): re
       name: 'AC3 unanimity',
       says: 'A transaction commits only if every node has voted Yes.',
       source: `${SOURCE}, AC3`,
-      vacuous: ({ courses }) =>
-        [...courses.values()].some(({ first }) => first?.decision === 'commit') ? null : 'no transaction committed',
+      vacuous: ({ histories }) =>
+        [...histories.values()].some(({ first }) => first?.decision === 'commit') ? null : 'no transaction committed',
       afterStep: ({ changes }, node) => firstViolation(changes, missingVotes, node),
     }),
     property({
@@ -203,15 +208,19 @@ export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): re
       source: `${SOURCE}, AC5`,
       disabled: (options) =>
         of.patience(options).repairedAfterMs === null ? 'options.repairedAfterMs is not set' : null,
-      vacuous: ({ courses }, world) => whyNoneWasDue(of, courses, world),
+      vacuous: ({ histories }, world) => whyTerminationUnchecked(of, histories, world),
       afterStep: () => null,
-      atEnd: ({ courses }, world) => undecided(of, courses, world),
+      atEnd: ({ histories }, world) => undecided(of, histories, world),
     }),
   ];
 }
 
-function withoutDecision({ courses }: { readonly courses: ReadonlyMap<string, TransactionHistory> }): string | null {
-  return [...courses.values()].some(({ first }) => first !== null) ? null : 'no transaction was decided';
+function withoutDecision({
+  histories,
+}: {
+  readonly histories: ReadonlyMap<string, TransactionHistory>;
+}): string | null {
+  return [...histories.values()].some(({ first }) => first !== null) ? null : 'no transaction was decided';
 }
 
 function firstViolation(
@@ -227,45 +236,45 @@ function firstViolation(
 }
 
 /** AC1: all processes that reach a decision reach the same one. */
-function disagreement({ txn, state, course }: Change, { id }: NodeView<unknown>): string | null {
+function disagreement({ txn, state, history }: Change, { id }: NodeView<unknown>): string | null {
   if (state === 'yes') return null;
-  course.first ??= { decision: state, node: id };
-  const { decision, node } = course.first;
+  history.first ??= { decision: state, node: id };
+  const { decision, node } = history.first;
   return decision === state ? null : `${id} decided to ${state} ${txn}, but ${node} decided to ${decision} it`;
 }
 
 /** AC2: a process cannot reverse its decision after it has reached one. */
-function reversal({ txn, state, course }: Change, { id }: NodeView<unknown>): string | null {
+function reversal({ txn, state, history }: Change, { id }: NodeView<unknown>): string | null {
   if (state === 'yes') return null;
-  const decided = course.decided.get(id);
-  if (decided === undefined) course.decided.set(id, state);
+  const decided = history.decided.get(id);
+  if (decided === undefined) history.decided.set(id, state);
   return decided === undefined || decided === state
     ? null
     : `${id} decided to ${state} ${txn} after it had decided to ${decided} it`;
 }
 
 /** AC3: Commit can only be reached if all processes voted Yes. */
-function missingVotes({ txn, state, course }: Change, { id, members }: NodeView<unknown>): string | null {
+function missingVotes({ txn, state, history }: Change, { id, members }: NodeView<unknown>): string | null {
   if (state !== 'commit') return null;
-  const missing = members.filter((member) => !course.votes.has(member));
+  const missing = members.filter((member) => !history.votes.has(member));
   return missing.length === 0 ? null : `${id} committed ${txn} without a Yes vote from ${missing.join(', ')}`;
 }
 
 /**
  * AC4: if there are no failures and all processes voted Yes, then the decision is Commit. A crash counts as a failure,
- * and so does a transaction that lasts long enough for a timeout to expire. The limit is half a timeout in true time,
- * because no simulated clock runs twice as fast.
+ * and so does a transaction that lasts long enough for a timeout to expire. That threshold is half a timeout in true
+ * time, because no simulated clock runs twice as fast as true time.
  */
 function needlessAbort(
-  { txn, state, course }: Change,
+  { txn, state, history }: Change,
   { id, members }: NodeView<unknown>,
   now: Micros,
   timeoutMs: number,
 ): string | null {
-  const mayHaveTimedOut = 2 * (now - course.beganAt) >= ms(timeoutMs);
-  if (state === 'abort' && !mayHaveTimedOut) course.aborter ??= id;
-  if (course.aborter === null || course.votes.size !== members.length) return null;
-  return `${course.aborter} aborted ${txn}, although every node voted Yes and there were no failures`;
+  const mayHaveTimedOut = 2 * (now - history.beganAt) >= ms(timeoutMs);
+  if (state === 'abort' && !mayHaveTimedOut) history.aborter ??= id;
+  if (history.aborter === null || history.votes.size !== members.length) return null;
+  return `${history.aborter} aborted ${txn}, although every node voted Yes and there were no failures`;
 }
 
 /**
@@ -274,14 +283,14 @@ function needlessAbort(
  */
 function undecided<P, LogRecord>(
   of: Commitment<P, LogRecord>,
-  courses: ReadonlyMap<string, TransactionHistory>,
+  histories: ReadonlyMap<string, TransactionHistory>,
   world: World<P>,
 ): string | null {
   if (world.nodes.some(({ up }) => !up)) return null;
   for (const node of world.nodes) {
     const { repairedAfterMs, timeoutMs } = of.patience(node.options);
     for (const txn of uncertainAt(of, node)) {
-      const quietUs = world.now - Math.max(ms(repairedAfterMs ?? 0), courses.get(txn)!.beganAt);
+      const quietUs = world.now - Math.max(ms(repairedAfterMs ?? 0), histories.get(txn)!.beganAt);
       if (quietUs < timeToDecide(timeoutMs)) continue;
       return `${node.id} has not decided ${txn}, although there have been no failures for ${formatDuration(quietUs)}`;
     }
@@ -296,14 +305,14 @@ function uncertainAt<P, LogRecord>(of: Commitment<P, LogRecord>, node: NodeView<
 }
 
 /** Returns the reason why this run could not check termination, or null if it could. */
-function whyNoneWasDue<P, LogRecord>(
+function whyTerminationUnchecked<P, LogRecord>(
   of: Commitment<P, LogRecord>,
-  courses: ReadonlyMap<string, TransactionHistory>,
+  histories: ReadonlyMap<string, TransactionHistory>,
   world: World<P>,
 ): string | null {
   const down = world.nodes.find(({ up }) => !up);
   if (down !== undefined) return `${down.id} was down at the end`;
-  const [first] = courses.values();
+  const [first] = histories.values();
   if (first === undefined) return 'no transaction began';
   const wasDue = world.nodes.some(({ options }) => {
     const { repairedAfterMs, timeoutMs } = of.patience(options);

@@ -9,7 +9,10 @@ export interface Ballot {
   readonly node: NodeId;
 }
 
-/** Returns a negative number if `a` is lower than `b`, and 0 if they are equal. Null is lower than any ballot. */
+/**
+ * Returns a negative number if `a` is lower than `b`, 0 if they are equal, and a positive number otherwise. Null is
+ * lower than any ballot.
+ */
 export function compareBallots(a: Ballot | null, b: Ballot | null): number {
   if (a === null || b === null) return (a === null ? 0 : 1) - (b === null ? 0 : 1);
   if (a.number !== b.number) return a.number - b.number;

@@ -1,4 +1,4 @@
-/** Identifies one event of one actor. Counters start at 1, and may be kept per object. */
+/** Identifies one event at one actor. Counters start at 1, and an actor may keep a separate counter for each key. */
 export interface Dot {
   readonly actor: string;
   readonly counter: number;
@@ -6,8 +6,8 @@ export interface Dot {
 
 /**
  * The set of dots that a version's writer had seen. Each actor's counters are stored as ascending intervals: `[1, 4, 7,
- * 7]` means 1 to 4, and 7. Without gaps it is as compact as a version vector (Parker et al. 1983), but it can also
- * represent gaps (dotted version vectors: Preguiça, Baquero, Almeida, Fonte, Gonçalves 2010).
+ * 7]` means 1 to 4, and 7. A context without gaps is as compact as a version vector (Parker et al. 1983), but a context
+ * can also represent gaps (dotted version vectors: Preguiça, Baquero, Almeida, Fonte, Gonçalves 2010).
  */
 export type CausalContext = Readonly<Record<string, readonly number[]>>;
 

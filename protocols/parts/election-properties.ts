@@ -16,7 +16,7 @@ interface Participant {
   readonly volatile: Candidate;
 }
 
-/** The protocol's shape is generic here, so its state can be read only through a cast. */
+/** The protocol's state type is unknown here, so reading the state requires a cast. */
 function participant(node: NodeView<unknown>): Participant {
   return node as unknown as Participant;
 }

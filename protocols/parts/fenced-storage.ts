@@ -19,7 +19,7 @@ export function emptyStorage<Token>(): FencedStorage<Token> {
   return { value: 0, writes: 0, by: null, highest: null };
 }
 
-/** Returns true if a request with this token is allowed, and records the token in that case. */
+/** Returns true if a request with this token is allowed. In that case, the token is recorded as the highest seen. */
 export function admits<Token>(
   storage: FencedStorage<Token>,
   token: Token,
@@ -36,7 +36,10 @@ export function store(storage: FencedStorage<unknown>, value: number, by: NodeId
   storage.by = by;
 }
 
-/** Checks the purpose of mutual exclusion: no other write happens between a node's read and its dependent write. */
+/**
+ * Returns an invariant that checks what mutual exclusion is meant to guarantee: no other write happens between a node's
+ * read and the write that depends on it.
+ */
 export function noWriteIsLost<P>(source: string): Invariant<P> {
   return invariant({
     name: 'no write is lost',
@@ -55,6 +58,6 @@ export function noWriteIsLost<P>(source: string): Invariant<P> {
 }
 
 function storageOf(node: NodeView<unknown>): FencedStorage<unknown> {
-  // The protocol's shape is generic here, so its state can be read only through a cast.
+  // The protocol's state type is unknown here, so reading the state requires a cast.
   return (node.durable as { readonly storage: FencedStorage<unknown> }).storage;
 }

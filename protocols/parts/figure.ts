@@ -7,10 +7,10 @@ import { showValue } from './values.js';
  * figures of all nodes side by side.
  */
 export interface Figure {
-  /** Short facts, keyed by their names in the paper. Null values are not shown. */
+  /** Short facts about the node, keyed by the names that the protocol's paper uses. Null values are not shown. */
   readonly facts: Readonly<Record<string, string | number | null>>;
   readonly rows?: readonly FigureRow[];
-  /** Sentences that explain what the node is waiting for and why, without final full stops. */
+  /** Sentences that explain what the node is waiting for and why. Omit the final full stop. */
   readonly waits?: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 import type { Node, ValidOptions } from '../../engine/index.js';
 
-/** The options that assign each node its unique number in an election. */
+/** The options that give each node a unique numeric identity for leader election. */
 export interface Numbering {
   /** Whether identities ascend or descend in member order, or are drawn at random by each node. */
   placement: 'ascending' | 'descending' | 'random';
@@ -10,7 +10,8 @@ export interface Numbering {
 
 export const validNumbering: ValidOptions<Numbering> = {
   placement: ['ascending', 'descending', 'random'],
-  // Equal numbers are allowed: chang-roberts/equal-numbers shows what they break.
+  // Duplicate identities are allowed, so that the scenario `chang-roberts/equal-numbers` can show how they break an
+  // election.
   identities: {
     expected: 'a list of numbers',
     accepts: (value) => Array.isArray(value) && value.every(Number.isFinite),

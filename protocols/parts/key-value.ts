@@ -5,8 +5,8 @@ import { copyValue, sameValue } from './values.js';
 type Scalar = string | number | boolean | null;
 type DatumMap = { readonly [field: string]: KeyValueDatum };
 /**
- * Lists may nest to any depth at run time. The type stops early, because `DeepReadonly` cannot expand a recursive list
- * type.
+ * Lists may nest to any depth at run time. This type limits the nesting depth because `DeepReadonly` cannot expand a
+ * recursive list type.
  */
 type DatumList = readonly (Scalar | DatumMap | readonly Scalar[])[];
 
@@ -80,7 +80,7 @@ export function differingKey(
   return null;
 }
 
-/** Applies one command to the data, in place. Deterministic: the result depends on the data and the command only. */
+/** Applies one command to the data, in place. The result depends only on the data and the command. */
 export function applyCommand(data: KeyValueData, command: KeyValueCommand): KeyValueResult {
   switch (command.op) {
     case 'read':

@@ -1,10 +1,10 @@
 import type { Micros } from '../../engine/index.js';
 
 /**
- * Lynch's synchronous rounds, implemented with clocks on an asynchronous network. Each round has a fixed length. By its
- * own clock, every node sends at the start of a round and processes its inbox at the end. This is sound as long as no
- * node pauses and latency plus clock skew is less than the round length. A message that arrives after its round has
- * ended is treated as lost.
+ * Lynch's synchronous rounds, implemented with clocks on an asynchronous network. Each round has a fixed length. Every
+ * node uses its own clock to send at the start of a round and to process its inbox at the end. This is sound as long as
+ * no node pauses and the sum of latency and clock skew is less than the round length. A message that arrives after its
+ * round has ended is treated as lost.
  */
 export interface Rounds<M> {
   /** The current round, starting at 1. */

@@ -21,8 +21,10 @@ export function commandName(session: Session | null, ref: string | null): string
 export type SessionTable<Result> = Map<string, SessionRecord<Result>>;
 
 /**
- * `new`: the command has not been applied yet. `repeated`: it has, and the record has its result. `stale`: the client
- * has sent a later command since, and no longer waits for this one.
+ * The status of a command within its client's session.
+ * - `new`: the command has not been applied yet.
+ * - `repeated`: the command has been applied, and the session record holds its result.
+ * - `stale`: the client has since sent a later command and is no longer waiting for this one.
  */
 export type SessionState = 'new' | 'repeated' | 'stale';
 

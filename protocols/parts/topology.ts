@@ -8,13 +8,13 @@ export type TopologyName = (typeof TOPOLOGIES)[number];
 export interface Topology {
   readonly kind: TopologyName;
   /**
-   * For `random`, the number of edges drawn in addition to the n − 1 edges of a random tree. Duplicates count towards
-   * this number.
+   * For `random`, the number of random edges to add to the n − 1 edges of a random tree. An edge that duplicates
+   * another still counts towards this number.
    */
   readonly extraEdges?: number;
   /**
-   * For `random`, the number that selects the graph. It is configuration rather than a random choice, so every node
-   * computes the same graph.
+   * For `random`, the seed that selects the graph. It is an option rather than a random choice of the run, so every
+   * node computes the same graph.
    */
   readonly graph?: number;
 }
@@ -32,7 +32,7 @@ export function adjacencyOf(topology: Topology, n: number): Adjacency {
   return latest.adjacency;
 }
 
-/** Caches the last graph, because every node asks for the same one. */
+/** The most recently built graph, cached because every node asks for the same graph. */
 let latest: { readonly name: string; readonly adjacency: Adjacency } = { name: '', adjacency: [] };
 
 function connect(topology: Topology, n: number): Adjacency {
@@ -88,8 +88,8 @@ function scramble(a: number, b: number): number {
 }
 
 /**
- * Returns the length in edges of the longest shortest path. The first call runs a breadth-first search from every node,
- * in O(n · edges); the result is cached.
+ * Returns the diameter of the graph: the number of edges in its longest shortest path. The first call runs a
+ * breadth-first search from every node, in O(n · edges) time, and the result is cached.
  */
 export function diameterOf(adjacency: Adjacency): number {
   const known = diameters.get(adjacency);

@@ -1,18 +1,18 @@
 import { plainEquals, toJson, type Plain } from '../../engine/index.js';
 
 /*
- * Values that clients write may be lists or maps. Every message carries a copy, so two nodes never hold the same object
- * and `===` would call equal values different. Protocols treat these values as immutable.
+ * Helpers for client values, which may be lists or maps. Every message carries a copy, so two nodes never hold the same
+ * object, and `===` would report equal values as different. Protocols treat these values as immutable.
  */
 
-/** Equality by content. The order of a map's keys does not matter. */
+/** Returns true if two values are deeply equal. The order of a map's keys does not matter. */
 export function sameValue(a: unknown, b: unknown): boolean {
   return a === b || (typeof a === 'object' && plainEquals(a, b));
 }
 
 /**
- * A deep copy. A handler needs one when it moves a value between durable and volatile state: it may see each of them
- * through a draft, which is valid for one step only.
+ * Returns a deep copy. A handler must copy a value when moving it between durable and volatile state, because it may be
+ * accessing that state through a draft (a proxy that is valid only during the current step).
  */
 export function copyValue<T extends Plain>(value: T): T {
   return typeof value === 'object' && value !== null ? (copyParts(value) as T) : value;

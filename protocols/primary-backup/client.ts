@@ -6,8 +6,8 @@ import type { PrimaryBackup, PrimaryBackupNode } from './shape.js';
 import { sendHeartbeat } from './take-over.js';
 
 /**
- * Applies an update on the primary and replicates it. The client gets its reply once the update has as many copies as
- * the mode requires.
+ * Applies an update on the primary and replicates it. The client gets its reply once the update has reached as many
+ * replicas as the replication mode requires.
  */
 export function onUpdate(
   node: PrimaryBackupNode,
@@ -27,9 +27,10 @@ export function onUpdate(
 }
 
 /**
- * Reads the current state, but delays the reply until that state is replicated. Otherwise a client could read an update
- * that is then lost when the primary crashes. A confirmed read also waits until the nodes required for a write have
- * acknowledged a heartbeat sent after the read arrived, which shows that they know of no later primary.
+ * Reads the current state, but delays the reply until that state is replicated. Otherwise, a client could read an
+ * update that is then lost when the primary crashes. With `readMode: confirmed`, the primary also sends a heartbeat and
+ * waits for acknowledgements from the same nodes that a write would need. Their acknowledgements show that they know of
+ * no later primary.
  */
 export function onRead(node: PrimaryBackupNode, ref: RequestRef<PrimaryBackup, 'read'>, key: string): void {
   const { durable, volatile, options } = node;

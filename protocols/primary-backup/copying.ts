@@ -13,7 +13,8 @@ export function copyUpdate(node: PrimaryBackupNode, update: Update): void {
   const { volatile, options } = node;
   volatile.updates.set(update.seq, update);
   volatile.updates.delete(update.seq - options.windowMax);
-  // The primary's own copy counts only once it is on disk. A message to itself is held until the write is synced.
+  // The primary's own copy counts only once it is on disk. To find out when that is, the primary sends itself a
+  // message, which is held until the write is synced.
   if (options.mode !== 'asynchronous')
     node.send(node.id, { type: 'Acknowledge', epoch: ownEpoch(node), seq: update.seq, round: 0 });
   if (options.mode !== 'asynchronous' || options.copyDelayMs === 0) return sendCopies(node);
@@ -81,8 +82,8 @@ export function onAcknowledge(
     !inSyncWith(node).includes(from) &&
     (known.seq !== null || node.bug('joins-before-caught-up'))
   ) {
-    // Writes wait for this backup from now on. It joins the in-sync set once it has all updates that were acknowledged
-    // without it.
+    // From now on, writes wait for this backup. The backup joins the in-sync set once it has caught up on the updates
+    // that were acknowledged before this point.
     volatile.joining.set(from, node.durable.replica.seq);
   }
   reconcile(node);

@@ -9,7 +9,7 @@ import { leadAll, takeOver } from './take-over.js';
 
 export function onStart(node: PrimaryBackupNode, { reason, damage }: Start): void {
   const { durable, volatile, options } = node;
-  // Acknowledged writes or votes may be lost, and other nodes rely on them, so this node must not continue.
+  // The damage may have destroyed acknowledged writes or votes that other nodes rely on, so this node must halt.
   if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
   durable.lives += 1;
   repairVote(node);
@@ -21,8 +21,8 @@ export function onStart(node: PrimaryBackupNode, { reason, damage }: Start): voi
   } else if (options.failover === 'automatic') {
     armElectionTimer(node);
   } else if (options.primary === node.id) {
-    // Either the operator has just promoted this node, or it was the primary and has restarted. In the second case it
-    // resumes unless it knows of a later epoch.
+    // Either the operator has just promoted this node, or it was the primary and has restarted. In the second case, it
+    // resumes as primary unless it knows of a later epoch.
     if (reason === 'upgrade' || options.fencing === 'witnesses') tryToBecomePrimary(node);
     else if (durable.vote.epoch === durable.replica.epoch) leadAll(node, null);
   }
@@ -38,15 +38,16 @@ function repairVote(node: PrimaryBackupNode): void {
 // -- Failure detection: a primary that is silent for a whole timeout is presumed dead --
 
 /**
- * The number of timeouts that an out-of-sync node skips before running again. This gives another node, or a later
- * configuration, a chance.
+ * The number of election timeouts that an out-of-sync node skips before it stands for election again. The pause gives
+ * another node time to win, or a later configuration time to arrive.
  */
 const OUT_OF_SYNC_TIMEOUTS = 3;
 
 export function onElectionTimer(node: PrimaryBackupNode): void {
   const { volatile } = node;
   if (volatile.role === 'primary') return;
-  // With manual failover, a promoted node retries until there is a primary, but never replaces that primary on its own.
+  // With manual failover, a promoted node retries until there is a primary, but it never tries to replace an existing
+  // primary.
   if (node.options.failover === 'manual' && volatile.primary !== null) return;
   if (!electionTimedOut(node)) return;
   if (volatile.letsPass === 0) return tryToBecomePrimary(node);
@@ -67,7 +68,8 @@ function tryToBecomePrimary(node: PrimaryBackupNode): void {
 function claim(node: PrimaryBackupNode): void {
   const { durable, volatile } = node;
   const epoch = durable.vote.epoch + 1;
-  // The vote is synced before any message is sent. From now on, this node acknowledges nothing from an older primary.
+  // The vote is synced before any message is sent. From now on, this node does not acknowledge updates from an older
+  // primary.
   durable.vote = { epoch, votedFor: node.id };
   volatile.early = new Map();
   volatile.role = 'candidate';
@@ -89,7 +91,7 @@ export function onClaim(
   from: NodeId,
 ): void {
   const { durable, volatile } = node;
-  // A node that still hears from a primary does not vote. This rule is needed for liveness only.
+  // A node that is still receiving messages from a primary does not vote. This rule is needed only for liveness.
   if (hearsPrimary(node)) return;
   if (!acceptsEpoch(node, epoch, from)) return;
   if (durable.vote.votedFor !== null && durable.vote.votedFor !== from) return;
@@ -105,7 +107,10 @@ function hearsPrimary(node: PrimaryBackupNode): boolean {
   return heardPrimaryAt !== null && node.monotonic() - heardPrimaryAt < ms(node.options.electionTimeoutMsMin);
 }
 
-/** Outside synchronous mode, backups may lag, so a candidate must be at least as up to date as each of its voters. */
+/**
+ * Returns true if this node is more up to date than the candidate, and so must not vote for it. The rule applies only
+ * outside synchronous mode, where backups may lag.
+ */
 function isAheadOf(node: PrimaryBackupNode, { epoch, seq }: Position): boolean {
   if (node.options.mode === 'synchronous') return false;
   const { replica } = node.durable;
@@ -125,8 +130,8 @@ export function onGrant(
 }
 
 /**
- * Checks whether the election is won. Any majority includes a node with the latest recorded configuration. In
- * synchronous mode, the candidate must be in that configuration's in-sync set.
+ * Checks whether this candidate has won the election. Any majority includes a node with the latest recorded
+ * configuration. In synchronous mode, the candidate must be in that configuration's in-sync set.
  */
 function countGrants(node: PrimaryBackupNode): void {
   const { volatile, options } = node;

@@ -6,8 +6,8 @@ import { takeOver } from './take-over.js';
 // Maintains the set of in-sync backups, which is used only in synchronous mode.
 
 /**
- * Returns the last configuration recorded on this node. Initially nothing has been written, so every data node is in
- * sync.
+ * Returns the last configuration recorded on this node. In the initial configuration, every data node is in sync
+ * because nothing has been written yet.
  */
 export function configurationOf(node: PrimaryBackupNode): Configuration {
   const { configuration } = node.durable;
@@ -38,8 +38,8 @@ export function inSyncWith(node: PrimaryBackupNode): NodeId[] {
 }
 
 /**
- * Adds backups that have caught up to the in-sync set, and removes those that have been silent for the maximum election
- * timeout.
+ * Updates the in-sync set: adds backups that have caught up, and removes backups that have been silent for the maximum
+ * election timeout.
  */
 export function reconcile(node: PrimaryBackupNode): void {
   const { volatile, options } = node;

@@ -4,10 +4,10 @@ import { differingKey, type KeyValueDatum } from '../parts/key-value.js';
 import { keepsAcknowledgedWrites } from './promises.js';
 import type { Position, PrimaryBackup, PrimaryBackupOptions } from './shape.js';
 
-/** The number of recent epochs that an invariant remembers. */
+/** The maximum number of recent epochs that an invariant remembers. */
 export const REMEMBERED_EPOCHS_MAX = 1_000;
 
-/** Without fencing, two primaries may use the same epoch. */
+/** Disables an invariant when there is no fencing, because two primaries may then use the same epoch. */
 function withoutFencing({ fencing }: Pick<PrimaryBackupOptions, 'fencing'>): string | null {
   return fencing === 'none' ? 'options.fencing is "none"' : null;
 }
@@ -35,7 +35,10 @@ export const onePrimaryPerEpoch: Invariant<PrimaryBackup> = invariant({
 
 // -- Same State --
 
-/** States are compared only once per this many updates, because each comparison visits every key. */
+/**
+ * States are compared only when the update count is a multiple of this number, because each comparison visits every
+ * key.
+ */
 export const COMPARED_EVERY = 10;
 const REMEMBERED_STATES_MAX = 20;
 
@@ -76,13 +79,13 @@ export const sameState: Invariant<PrimaryBackup> = invariant({
 // -- Acknowledged Writes Survive --
 
 interface SurvivalMemory {
-  /** The position of each epoch's primary when it took over. */
+  /** For each epoch, the position (epoch and sequence number) of the primary's state when it took over. */
   readonly from: Map<number, Position & { readonly node: string }>;
   /** The last update acknowledged to a client in each epoch, and the node that acknowledged it. */
   readonly acknowledged: Map<number, { seq: number; readonly node: string }>;
 }
 
-/** Checked only for options that guarantee it; see promises.ts. */
+/** This invariant is checked only if the options guarantee it; see `keepsAcknowledgedWrites`. */
 export const acknowledgedWritesSurvive: Invariant<PrimaryBackup> = invariant({
   name: 'Acknowledged Writes Survive',
   says: 'A write that a primary has acknowledged is in the initial state of every later primary.',
@@ -101,7 +104,7 @@ export const acknowledgedWritesSurvive: Invariant<PrimaryBackup> = invariant({
       : 'no primary took over after a write was acknowledged';
   },
   afterStep({ from, acknowledged }, { id, members, durable, volatile, options }) {
-    // `disabled` cannot decide this in semi-synchronous mode, where it depends on the number of nodes.
+    // This check cannot be part of `disabled`, because in semi-synchronous mode it depends on the number of nodes.
     if (!keepsAcknowledgedWrites(options, members.length)) return null;
     const { epoch } = durable.vote;
     if (volatile.role === 'primary' && volatile.tookOverFrom !== null && !from.has(epoch)) {

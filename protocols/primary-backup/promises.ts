@@ -3,10 +3,10 @@ import type { PrimaryBackupOptions } from './shape.js';
 type Choices = Pick<PrimaryBackupOptions, 'mode' | 'fencing' | 'acknowledgements'>;
 
 /**
- * True if acknowledged writes survive crashes, restarts, partitions, and delayed, lost or duplicated messages. This
- * requires that a majority grants each epoch, and that the winner has every acknowledged write. The winner has them
- * either because all in-sync backups do, or because the nodes that have them form a majority and so include one of its
- * voters. The README has the full argument.
+ * Returns true if acknowledged writes survive crashes, restarts, partitions, and delayed, lost or duplicated messages.
+ * This requires that each epoch is granted by a majority, and that the elected node has every acknowledged write. In
+ * synchronous mode, every in-sync backup has those writes. In semi-synchronous mode, the nodes that have a write must
+ * form a majority, so that they include one of the elected node's voters. See the README for the full argument.
  */
 export function keepsAcknowledgedWrites({ mode, fencing, acknowledgements }: Choices, nodes: number): boolean {
   if (fencing !== 'witnesses') return false;

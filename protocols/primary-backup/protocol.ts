@@ -57,7 +57,7 @@ export const primaryBackup = defineProtocol<PrimaryBackup>({
   optionsToTry: [
     { windowMax: [1, 2] },
     { updatesPerCopyMax: [1, 2] },
-    // A narrower range causes more split votes (Raft paper, Figure 16).
+    // A narrower range of election timeouts causes more split votes (Raft paper, Figure 16).
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50] },
   ],
   durable: () => ({

@@ -3,8 +3,8 @@ import type { ElectionTimerState } from '../parts/election-timer.js';
 import type { KeyValueCommand, KeyValueMachine, KeyValueRequests, KeyValueResult } from '../parts/key-value.js';
 
 /**
- * The number of backups that must have a write before it is acknowledged: all in-sync backups, `acknowledgements`
- * backups, or none.
+ * The replication mode, which determines how many backups must have a write before it is acknowledged: all in-sync
+ * backups (`synchronous`), `acknowledgements` backups (`semi-synchronous`), or none (`asynchronous`).
  */
 export type Mode = 'synchronous' | 'semi-synchronous' | 'asynchronous';
 
@@ -16,7 +16,7 @@ export type Mode = 'synchronous' | 'semi-synchronous' | 'asynchronous';
  */
 export type Fencing = 'none' | 'epochs' | 'witnesses';
 
-/** The options of primary-backup. */
+/** The options of the primary-backup protocol. */
 export interface PrimaryBackupOptions {
   mode: Mode;
   /** In semi-synchronous mode, the number of backups that must acknowledge a write. */
@@ -43,7 +43,10 @@ export interface PrimaryBackupOptions {
    * the primary alone (`local`), or by any replica (`replica`).
    */
   readMode: 'confirmed' | 'local' | 'replica';
-  /** The maximum number of requests waiting for replication, and the number of updates kept for lagging backups. */
+  /**
+   * The maximum number of requests that may wait for replication. The primary also keeps this many recent updates for
+   * lagging backups.
+   */
   windowMax: number;
   /** The maximum number of updates retransmitted to a lagging backup per heartbeat. */
   updatesPerCopyMax: number;
@@ -59,8 +62,8 @@ export interface Update {
 }
 
 /**
- * The state after all updates up to `seq`, as produced by or copied from the primary of `epoch`. It is a single durable
- * field, so it cannot be torn.
+ * The state after all updates up to `seq`, as produced by or copied from the primary of `epoch`. It is stored in a
+ * single durable field, so it is written atomically.
  */
 export interface Replica {
   epoch: number;
@@ -84,7 +87,7 @@ export interface Configuration {
 
 /** A primary's view of one backup. */
 export interface Progress {
-  /** The backup has all updates up to this one. Null if it has no state from this epoch yet. */
+  /** The backup has all updates up to this sequence number. Null if it has no state from this epoch yet. */
   seq: number | null;
   /** The last heartbeat round that the backup has acknowledged. */
   round: number;
@@ -122,8 +125,8 @@ export interface PrimaryBackupVolatile extends ElectionTimerState {
   heardPrimaryAt: Micros | null;
 
   /**
-   * The number of election timeouts to skip. An out-of-sync node cannot win, and running would only disrupt other
-   * candidates.
+   * The number of election timeouts left to skip. An out-of-sync node cannot win an election, and standing would only
+   * disrupt other candidates.
    */
   letsPass: number;
 
@@ -138,13 +141,17 @@ export interface PrimaryBackupVolatile extends ElectionTimerState {
   proposed: { configuration: Configuration; recorders: NodeId[] } | null;
   version: number;
   /**
-   * Backups that writes already wait for, each with the sequence number it must reach before it is recorded as in sync.
+   * Backups that are joining the in-sync set. Writes already wait for them. Each maps to the sequence number that it
+   * must reach before it is recorded as in sync.
    */
   joining: Map<NodeId, number>;
   progress: Map<NodeId, Progress>;
   /** The most recent updates, by sequence number. */
   updates: Map<number, Update>;
-  /** All updates up to this one have been sent at least once. `copiedBefore` is its value at the last heartbeat. */
+  /**
+   * All updates up to this sequence number have been sent at least once. `copiedBefore` is the value of `copied` at the
+   * last heartbeat.
+   */
   copied: number;
   copiedBefore: number;
   round: number;
@@ -161,7 +168,7 @@ export interface PrimaryBackupVolatile extends ElectionTimerState {
   acknowledged: Position | null;
 }
 
-/** The names of the planted bugs in primary-backup. */
+/** The names of the planted bugs in the primary-backup protocol. */
 export type PrimaryBackupBug =
   | 'acknowledges-before-copies'
   | 'applies-out-of-order'
@@ -173,7 +180,7 @@ export type PrimaryBackupBug =
   | 'reads-local'
   | 'counts-rounds-of-earlier-lives';
 
-/** The shape of primary-backup: its options, state, messages, timers and requests. */
+/** The shape of the primary-backup protocol: its options, state, messages, timers and requests. */
 export interface PrimaryBackup {
   options: PrimaryBackupOptions;
   durable: PrimaryBackupDurable;

@@ -2,7 +2,10 @@ import { ms, type NodeId } from '../../engine/index.js';
 import { dataPeers, isData, ownEpoch } from './epochs.js';
 import type { PrimaryBackupNode } from './shape.js';
 
-/** Becomes primary with this node's current state. Other nodes must install that state before they count as in sync. */
+/**
+ * Makes this node the primary, starting from its current state. Other nodes must install that state before they count
+ * as in sync.
+ */
 export function takeOver(node: PrimaryBackupNode): void {
   const { durable, volatile } = node;
   const { epoch, seq } = durable.replica;
@@ -26,13 +29,13 @@ export function leadAll(node: PrimaryBackupNode, held: number | null): void {
   );
 }
 
-/** An upper bound on the number of rounds in one incarnation. */
+/** An upper bound on the number of heartbeat rounds in one incarnation. */
 const ROUNDS_PER_INCARNATION = 1_000_000_000;
 
 /**
- * Without witnesses, a primary that restarts continues in its old epoch, so it must not reuse round numbers. Otherwise
- * an acknowledgement sent before the restart could confirm a later read, although another primary may have taken over
- * in between.
+ * Returns the first heartbeat round of this incarnation. Without witnesses, a primary that restarts continues in its
+ * old epoch, so it must not reuse round numbers. Otherwise, an acknowledgement sent before the restart could confirm a
+ * later read, even though another primary may have taken over in between.
  */
 function firstRound(node: PrimaryBackupNode): number {
   return node.bug('counts-rounds-of-earlier-lives') ? 0 : node.durable.lives * ROUNDS_PER_INCARNATION;

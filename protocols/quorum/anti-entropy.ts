@@ -9,13 +9,14 @@ import { keep } from './replica.js';
 import type { Entry, Quorum, QuorumNode, Versions } from './shape.js';
 import { copyVersion } from './versions.js';
 
-// Anti-entropy (Dynamo, 4.7). Two nodes compare Merkle trees over the keys that they both replicate, from the root down
-// to the leaves that differ. The exchange is stateless, so a lost message never leaves a node waiting.
+// Anti-entropy (Dynamo, section 4.7). Two nodes compare Merkle trees over the keys that they both replicate, from the
+// root down to the leaves that differ. The exchange is stateless, so a lost message never leaves a node waiting.
 
-/** The tree has 8³ leaves. */
+/** The depth of the Merkle tree. With a fan-out of 8, the tree has 512 leaves. */
 const DEPTH = 3;
 /**
- * The maximum number of differing tree nodes that one comparison follows per level. Later comparisons find the rest.
+ * The maximum number of differing tree nodes that one comparison descends into per level. Later comparisons find the
+ * remaining differences.
  */
 const FOLLOWED_MAX = 64;
 

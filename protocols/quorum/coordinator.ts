@@ -15,7 +15,10 @@ import type {
 } from './shape.js';
 import { clockOf, contextOf, copyContext, copyVersion, merge, sameVersions } from './versions.js';
 
-/** Returns the number of replies required for a consistency level, or `usual` if the request has no level. */
+/**
+ * Returns the number of replies required for a consistency level, or the default `usual` if the request specifies no
+ * level.
+ */
 function neededFor(node: QuorumNode, level: Level | undefined, usual: number): number {
   const { n } = node.options;
   switch (level) {
@@ -35,14 +38,14 @@ export interface WriteRequest {
   readonly ref: RequestRef<Quorum, 'write' | 'put'>;
   readonly key: string;
   readonly value: KeyValueDatum;
-  /** Null for a blind write. */
+  /** The versions that the writer has seen, or null for a blind write. */
   readonly context: CausalContext | null;
   readonly consistency: Level | undefined;
 }
 
 /**
- * Dynamo, 4.5: the coordinator creates the new version and its clock and sends them to the key's replicas. The write
- * succeeds after W acknowledgements.
+ * Starts a write (Dynamo, section 4.5). The coordinator creates the new version and its vector clock, and sends them to
+ * the key's replicas. The write succeeds after W acknowledgements.
  */
 export function beginWrite(node: QuorumNode, request: WriteRequest): void {
   const { kind, ref, key, value, consistency } = request;
@@ -71,7 +74,10 @@ export function beginWrite(node: QuorumNode, request: WriteRequest): void {
   begin(node, operation);
 }
 
-/** The counter is synced to disk before the version is sent, so no two versions of a key share a dot. */
+/**
+ * Returns this node's next counter for a key. The counter is synced to disk before the version is sent, so no two
+ * versions of a key share a dot.
+ */
 function nextCounter(node: QuorumNode, key: string): number {
   const { counters } = node.durable;
   const counter = node.bug('keeps-counter') ? 1 : (counters.get(key) ?? 0) + 1;
@@ -86,7 +92,7 @@ export interface ReadRequest {
   readonly consistency: Level | undefined;
 }
 
-/** Dynamo, 4.5: the coordinator queries all of the key's replicas and waits for R replies. */
+/** Starts a read (Dynamo, section 4.5). The coordinator queries all of the key's replicas and waits for R replies. */
 export function beginRead(node: QuorumNode, { kind, ref, key, consistency }: ReadRequest): void {
   const needed = neededFor(node, consistency, node.options.r);
   node.volatile.begun = { ref, key, needed, version: null, context: null };
@@ -106,7 +112,7 @@ function begin(node: QuorumNode, operation: Operation): void {
   const { volatile, options } = node;
   volatile.operations.set(operation.ref, operation);
   for (const owner of operation.owners) {
-    // A suspected replica is still contacted if no fallback node is available.
+    // A replica that is suspected to be down is still contacted if no fallback node is available.
     const passed = options.sloppy && isSuspect(node, owner) && findStandIn(node, operation, owner);
     if (!passed) ask(node, operation, owner, null);
   }
@@ -125,8 +131,8 @@ function isRead(operation: Operation): operation is ReadOperation {
 }
 
 /**
- * Dynamo, 4.6: the next healthy node on the ring after the key's replicas acts as a fallback for an unreachable
- * replica.
+ * Sends the request to a fallback node in place of an unreachable replica (Dynamo, section 4.6). The fallback is the
+ * next healthy node on the ring after the key's replicas. Returns false if there is no such node.
  */
 function findStandIn(node: QuorumNode, operation: Operation, owner: NodeId): boolean {
   const { owners, standIns } = operation;
@@ -142,8 +148,8 @@ function findStandIn(node: QuorumNode, operation: Operation, owner: NodeId): boo
 }
 
 /**
- * Handles replicas that have not replied in time. They become suspects, and the request goes to a fallback node or is
- * stored as a hint.
+ * Handles replicas that have not replied in time. They are suspected to be down, and the request is sent to a fallback
+ * node or stored as a hint.
  */
 export function onReplicasTimer(node: QuorumNode, { ref }: { readonly ref: string }): void {
   const { volatile, options } = node;
@@ -180,7 +186,7 @@ export function onReplicated(node: QuorumNode, { ref }: MessageOfType<Quorum, 'R
   const operation = node.volatile.operations.get(ref);
   if (operation === undefined || isRead(operation)) return;
   const counted = operation.acknowledged.includes(from) && !node.bug('counts-acknowledgements-not-replicas');
-  // Fallback nodes are used only in a sloppy quorum, where their acknowledgements count.
+  // Fallback nodes are used only in a sloppy quorum, where their acknowledgements count towards W.
   if (!counted) operation.acknowledged.push(from);
   if (operation.owners.includes(from) && !operation.stored.includes(from)) operation.stored.push(from);
   if (!operation.answered && operation.acknowledged.length >= operation.needed) answerWrite(node, operation);
@@ -211,7 +217,10 @@ export function onFetched(node: QuorumNode, message: MessageOfType<Quorum, 'Fetc
   end(node, operation);
 }
 
-/** Dynamo, 4.5: merges the replies into all causally unrelated versions or, with timestamps, the latest version. */
+/**
+ * Merges the replies to a read (Dynamo, section 4.5). Returns all concurrent versions or, with timestamps, the latest
+ * version.
+ */
 function mergeReplies(node: QuorumNode, { replies }: ReadOperation): Versions {
   let versions: Versions = [];
   for (const reply of replies.values()) versions = merge(node.options.versions, versions, reply);

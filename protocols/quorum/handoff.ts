@@ -8,7 +8,8 @@ import { copyVersion, dotsOf } from './versions.js';
 export function onHandoffTimer(node: QuorumNode): void {
   const { durable, options } = node;
   node.setTimer('handoff', ms(options.handoffMs));
-  // Keys whose owners have changed travel as hints too, so they must be offered even if hinted handoff is off.
+  // Hints are also used to transfer keys after a ring change, so they must then be delivered even if hinted handoff is
+  // off.
   const offers = options.hintedHandoff || durable.membership!.number > 1;
   if (offers) for (const to of [...durable.hints.keys()]) offer(node, to);
   collectTombstones(node);
@@ -46,8 +47,9 @@ export function onHandoff(node: QuorumNode, message: MessageOfType<Quorum, 'Hand
 }
 
 /**
- * Dynamo, 4.6: deletes the transferred versions from a hint, and keeps any that were added since. An acknowledgement
- * from an earlier ring is ignored, because its sender may since have left and handed its keys back.
+ * Deletes the transferred versions from a hint, keeping any versions that were added in the meantime (Dynamo, section
+ * 4.6). An acknowledgement from an earlier ring is ignored, because its sender may since have left and handed its keys
+ * back.
  */
 export function onHandedOff(node: QuorumNode, message: MessageOfType<Quorum, 'HandedOff'>, from: NodeId): void {
   const { ring, entries } = message;

@@ -9,7 +9,7 @@ import { isTombstone, merge, replaces, sameVersions } from './versions.js';
 
 // Invariants for the guarantees that clients can observe.
 
-/** Reports each request once when its coordinator starts it, and once when the coordinator replies. */
+/** Detects when a coordinator starts a request and when it replies, and reports each of these events once. */
 class Requests {
   private readonly begun = new Map<string, string>();
   private readonly answered = new Map<string, string>();
@@ -28,8 +28,8 @@ class Requests {
 }
 
 /**
- * Tracks the newest tombstones that any replica has stored, by key. Versions that they replace may legitimately be
- * gone.
+ * Tracks the newest tombstones that any replica has stored, by key. A version that one of these tombstones replaces is
+ * allowed to disappear.
  */
 class Deletes {
   private readonly byKey = new Map<string, Versions>();
@@ -58,7 +58,7 @@ interface Acknowledged {
 interface FreshMemory {
   requests: Requests;
   deletes: Deletes;
-  /** The acknowledged writes that no other acknowledged write replaces, by key. */
+  /** For each key, the acknowledged writes that have not been replaced by another acknowledged write. */
   acknowledged: Map<string, Acknowledged[]>;
   /** The reads in progress, each with the versions that it must see. */
   reads: Map<string, readonly Version[]>;
@@ -68,7 +68,10 @@ interface FreshMemory {
 
 const IN_PROGRESS_MAX = 1_000;
 
-/** The guarantee of a strict quorum while the ring is unchanged. It does not constrain reads that overlap a write. */
+/**
+ * The guarantee that a strict quorum provides as long as the ring does not change. It does not constrain reads that are
+ * concurrent with a write.
+ */
 export const freshReads: Invariant<Quorum> = invariant({
   name: 'Fresh Reads',
   says:
@@ -115,7 +118,8 @@ function noteAcknowledged({ acknowledged }: FreshMemory, { options }: View, answ
   const { key, needed, versions } = answered;
   const version = versions[0]!;
   const known = acknowledged.get(key) ?? [];
-  // A write with a smaller quorum may replace one with a larger quorum and still be missed by a read, so remember both.
+  // If a write with a small W replaces a write with a larger W, a read may miss the newer write but must still see the
+  // older one. Remember both in that case.
   const kept = known.filter((one) => one.needed > needed || !replaces(options.versions, version, one.version));
   acknowledged.set(key, [...kept, { version, needed }]);
 }
@@ -142,16 +146,16 @@ interface LostMemory {
   /** The most recently started writes, by key and dot. */
   writes: Map<string, Written>;
   byRef: Map<string, string>;
-  /** The acknowledged writes that no other acknowledged write supersedes, by key. */
+  /** For each key, the acknowledged writes that have not been superseded by another acknowledged write. */
   acknowledged: Map<string, Written[]>;
 }
 
 const REMEMBERED_WRITES_MAX = 20_000;
 
 /**
- * At the end of the run, each acknowledged write must still exist or have been replaced intentionally. A put intends to
- * replace the versions in its context. A blind write intends to replace every write that began before it was
- * acknowledged.
+ * At the end of the run, each acknowledged write must still exist or have been replaced intentionally. A put is meant
+ * to replace the versions in its context. A blind write is meant to replace every write that began before the blind
+ * write was acknowledged.
  */
 export const noLostWrite: Invariant<Quorum> = invariant({
   name: 'No Lost Write',

@@ -3,8 +3,8 @@ import { ringOf } from './placement.js';
 import { transferKeys } from './replica.js';
 import type { Membership, Quorum, QuorumNode } from './shape.js';
 
-// Membership (Dynamo, 4.8.1). An administrator sends a join or leave to any node. Nodes then exchange and merge their
-// membership changes.
+// Membership (Dynamo, section 4.8.1). An administrator sends a `join` or `leave` request to any node. Nodes then
+// exchange and merge their membership changes.
 
 type Changes = Membership['changes'];
 
@@ -15,20 +15,24 @@ interface Ringed {
 
 type Nodes = Pick<QuorumNode, 'members' | 'options'>;
 
-/** Each change toggles a node between being in the ring and being out of it. */
+/**
+ * Returns true if a node is in the ring. Each change moves the node into or out of the ring, so only the parity of its
+ * change count matters.
+ */
 function isInside({ options: { ring } }: Nodes, changes: Changes, id: NodeId): boolean {
   const first = ring.length === 0 || ring.includes(id);
   return first === ((changes[id] ?? 0) % 2 === 0);
 }
 
-/** Returns the minimum ring size, which is N, or the initial size if that is smaller. */
+/** Returns the minimum number of ring members: N, or the initial number of members if that is smaller. */
 function membersMin({ members, options: { n, ring } }: Nodes): number {
   return Math.min(n, ring.length === 0 ? members.length : ring.length);
 }
 
 /**
- * Computes the membership that results from a set of changes. Concurrent leaves at different nodes could leave too few
- * members to hold the keys. In that case the first leaving nodes, in member order, stay until others have joined.
+ * Computes the membership that results from a set of changes. Concurrent `leave` requests at different nodes could
+ * leave too few members to hold the keys. In that case, some departing nodes (the first in member order) stay in the
+ * ring until other nodes have joined.
  */
 export function membershipAfter(node: Nodes, changes: Changes): Membership {
   const inside = node.members.filter((id) => isInside(node, changes, id));
@@ -39,14 +43,17 @@ export function membershipAfter(node: Nodes, changes: Changes): Membership {
   return { number, members: node.members.filter((id) => inside.includes(id) || staying.includes(id)), changes };
 }
 
-/** Returns a string that identifies a ring by its changes, regardless of where they were made, such as `n5:1 n6:2`. */
+/**
+ * Returns a string that identifies a ring by the number of joins and leaves of each node, such as `n5:1 n6:2`. It does
+ * not depend on which nodes received those requests.
+ */
 export function ringName({ durable, members }: Ringed): string {
   const changes = durable.membership?.changes ?? {};
   const changed = members.filter((id) => changes[id] !== undefined);
   return changed.map((id) => `${id}:${changes[id]}`).join(' ');
 }
 
-/** Handles an administrator's join or leave. The request is idempotent. */
+/** Handles an administrator's `join` or `leave` request. Both are idempotent. */
 export function onChange(
   node: QuorumNode,
   ref: RequestRef<Quorum, 'join' | 'leave'>,

@@ -46,7 +46,7 @@
 - file: placement.ts
   code: node.monotonic() < until
   becomes: node.monotonic() <= until
-  why: The two differ only at the exact microsecond of the limit.
+  why: The mutant differs from the original only at the exact microsecond of the time limit.
 - file: protocol.ts
   code: suspects.size > 0
   becomes: suspects.size >= 0
@@ -71,7 +71,7 @@
 - file: replica.ts
   code: now - timestamp > options.graceMs * 1_000
   becomes: now - timestamp >= options.graceMs * 1_000
-  why: The two differ only at the exact microsecond of the limit.
+  why: The mutant differs from the original only at the exact microsecond of the time limit.
 - file: versions.ts
   code: compareStamps(newer, older) > 0
   becomes: compareStamps(newer, older) >= 0

@@ -12,8 +12,8 @@ const VERSIONS_MAX = 6;
 export const quorumOverviews: OverviewsOf<Quorum> = { ring, versions };
 
 /**
- * Dynamo, Figure 2: the ring with its virtual nodes and the replicas of each key, as seen by the node with the newest
- * membership.
+ * Shows the ring with its virtual nodes and the replicas of each key, as in Figure 2 of the Dynamo paper. It uses the
+ * view of the node with the newest membership.
  */
 function ring({ nodes }: System): RingOverview {
   const numberOf = ({ durable }: System['nodes'][number]): number => durable.membership?.number ?? 0;
@@ -35,8 +35,8 @@ function keysOf(nodes: System['nodes']): string[] {
 }
 
 /**
- * Dynamo, Figure 3: the version history of each key. An edge means that the writer had seen the earlier version. Leaves
- * are siblings.
+ * Shows the version history of each key, as in Figure 3 of the Dynamo paper. An edge means that the writer had seen the
+ * earlier version. The leaves of the graph are siblings.
  */
 function versions(system: System): GraphsOverview {
   const { nodes } = system;

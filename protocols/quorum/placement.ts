@@ -15,7 +15,9 @@ export function ringOf({ members }: Membership, virtualNodes: number): HashRing 
   return hashRing(members, virtualNodes);
 }
 
-/** True if a node has recently timed out, in which case it is skipped as if it were down. */
+/**
+ * Returns true if a request to `other` has recently timed out, in which case that node is skipped as if it were down.
+ */
 export function isSuspect(node: QuorumNode, other: NodeId): boolean {
   const until = node.volatile.suspects.get(other);
   return until !== undefined && node.monotonic() < until;

@@ -13,7 +13,7 @@ import type { Quorum, QuorumNode } from './shape.js';
 
 export type { Quorum, QuorumBug, QuorumOptions } from './shape.js';
 
-/** Wraps a handler so that any message from a node clears the suspicion that it is down. */
+/** Wraps a handler so that receiving any message from a node clears the suspicion that the node is down. */
 function clearingSuspicion<K extends MessageType<Quorum>>(
   handler: (node: QuorumNode, message: MessageOfType<Quorum, K>, from: NodeId) => void,
 ): (node: QuorumNode, message: MessageOfType<Quorum, K>, from: NodeId) => void {
@@ -24,7 +24,10 @@ function clearingSuspicion<K extends MessageType<Quorum>>(
   };
 }
 
-/** Restores state after a restart. A crash may have persisted a version without its counter. */
+/**
+ * Restores state after a restart. Counters are recomputed because a crash may have persisted a version without its
+ * counter.
+ */
 function restore(node: QuorumNode): void {
   const { durable, volatile, options } = node;
   durable.membership ??= membershipAfter(node, {});
@@ -94,7 +97,7 @@ export const quorum = defineProtocol<Quorum>({
   }),
   onStart(node, { reason, damage }) {
     const { durable, volatile, options } = node;
-    // Acknowledged writes may be lost, so replying would break the quorum guarantee.
+    // The damage may have destroyed acknowledged writes, so replying to requests would break the quorum guarantee.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     durable.actor ??= reason === 'first' ? node.id : `${node.id}~${node.random.integer('name', 0, NAMES_MAX)}`;
     volatile.startedAt = node.monotonic();
@@ -146,7 +149,7 @@ export const quorum = defineProtocol<Quorum>({
     put(node, { ref, args: { key, value, context, consistency } }) {
       beginWrite(node, { kind: 'put', ref, key, value, context: context ?? {}, consistency });
     },
-    // Both operations need a total order on a key's updates, which this store does not have.
+    // `cas` and `append` need a total order on a key's updates, which this store does not provide.
     cas: (node, { ref }) => node.fail(ref, 'not in an eventually consistent store'),
     append: (node, { ref }) => node.fail(ref, 'not in an eventually consistent store'),
     join: (node, { ref, args }) => onChange(node, ref, args.node, true),

@@ -14,8 +14,8 @@ export function showVersion({ value, dot }: Version): string {
 }
 
 /**
- * Invariant memory that is reset when a node restarts. A crash may lose unsynced writes, but those were never
- * acknowledged.
+ * Per-node state for an invariant, which is reset when the node restarts. A crash may lose unsynced writes, but those
+ * writes were never acknowledged.
  */
 class PerIncarnation<T> {
   private readonly lives = new Map<string, { readonly startedAt: Micros; readonly memory: T }>();
@@ -34,7 +34,10 @@ class PerIncarnation<T> {
 const NONE: Versions = [];
 const NO_KEYS: readonly string[] = [];
 
-/** Reports each change to a node's `touched` list once. The list stays the same until a later step touches keys. */
+/**
+ * Returns the keys that a node has changed since the previous call. The node's `touched` list stays the same until a
+ * later step changes keys, so each list is reported only once.
+ */
 export class Touched {
   private readonly seen = new Map<string, { keys: readonly string[]; count: number }>();
 
@@ -52,7 +55,7 @@ export class Touched {
 
 export const monotonicReplicas: Invariant<Quorum> = invariant({
   name: 'Monotonic Replicas',
-  says: 'A replica discards a version only for a version that replaces it.',
+  says: 'A replica discards a version only when it stores a version that replaces it.',
   source: 'Dynamo, 4.4: only causally older versions can be discarded',
   memory: () => ({
     touched: new Touched(),
@@ -126,7 +129,7 @@ export function newest(ordering: Quorum['options']['versions'], known: Versions,
   return [...known.filter((one) => !replaces(ordering, version, one)), version];
 }
 
-/** The number of dots whose origin is remembered. */
+/** The maximum number of dots for which the originating write is remembered. */
 const REMEMBERED_DOTS_MAX = 5_000;
 
 interface Origin {
@@ -143,7 +146,7 @@ interface Origin {
 }
 
 interface Origins {
-  /** Keyed by key and dot. */
+  /** The originating write of each version, indexed by key and dot. */
   dots: Map<string, Origin>;
   /** The last write recorded for each node. */
   latest: Map<string, string>;

@@ -27,14 +27,14 @@ function keepForOwners(node: QuorumNode, owners: readonly NodeId[], key: string,
 }
 
 /**
- * Dynamo, 4.9: after a ring change, transfers keys to their new replicas. It first makes copies. A stored key that no
- * longer belongs here becomes a hint for each replica, and a hint for a node that is no longer a replica is stored
- * where it now belongs.
+ * Transfers keys to their new replicas after a ring change (Dynamo, section 4.9). This function only makes copies. A
+ * stored key that no longer belongs on this node becomes a hint for each of its replicas, and a hint for a node that is
+ * no longer a replica is redirected to the key's current replicas.
  *
  * The originals are deleted in a later step (`onCopied`). `store` and `hints` are separate durable fields, so a crash
- * may persist one without the other. In a single step, x could be deleted from the store without being saved as a hint.
- * The `Copied` message is held until the copies are synced. If a crash loses that message, the transfer is repeated on
- * restart.
+ * may persist one without the other. If both changed in the same step, a key could be deleted from the store without
+ * being saved as a hint. The `Copied` message is held until the copies are synced. If a crash loses that message, the
+ * transfer is repeated on restart.
  */
 export function transferKeys(node: QuorumNode): void {
   const { store, hints } = node.durable;
@@ -84,7 +84,7 @@ function without(versions: Versions, dots: readonly Dot[]): Version[] {
   return versions.filter(({ dot }) => !dots.some((other) => sameDot(dot, other)));
 }
 
-/** Removes the versions with these dots from a hint, and keeps any that were added since. */
+/** Removes the versions with these dots from a hint, keeping any versions that were added in the meantime. */
 export function dropHint({ durable }: QuorumNode, to: NodeId, key: string, dots: readonly Dot[]): void {
   const kept = durable.hints.get(to);
   if (kept === undefined) return;
@@ -105,7 +105,10 @@ function mergeHere(node: QuorumNode, held: Versions, versions: Versions): Versio
   return merged;
 }
 
-/** Dynamo, 4.6: stores versions separately from the main store, labelled with their intended recipient. */
+/**
+ * Stores versions as a hint: separately from the main store, and labelled with their intended recipient (Dynamo,
+ * section 4.6).
+ */
 export function keepHint(node: QuorumNode, to: NodeId, key: string, versions: Versions): void {
   const { hints } = node.durable;
   let kept = hints.get(to);

@@ -12,7 +12,7 @@ export interface Version {
   readonly dot: Dot;
   /** The versions that the writer had seen, which this version replaces. Null for a blind write. */
   readonly context: CausalContext | null;
-  /** The coordinator's wall clock. */
+  /** The time of the write, on the coordinator's wall clock. */
   readonly timestamp: Micros;
 }
 
@@ -52,7 +52,10 @@ export interface QuorumOptions {
    * used.
    */
   replicaTimeoutMs: number;
-  /** How long a replica stays suspected, in milliseconds. Any message from it ends the suspicion. */
+  /**
+   * How long a replica is suspected to be down after a timeout, in milliseconds. Any message from the replica clears
+   * the suspicion.
+   */
   suspectMs: number;
   /** The coordinator's timeout for a whole request, in milliseconds. */
   requestTimeoutMs: number;
@@ -65,8 +68,8 @@ export interface QuorumOptions {
   /** The maximum number of keys in one handoff message. */
   batchMax: number;
   /**
-   * The time in milliseconds by which all faults have ended. If the run lasts that long, replicas must have converged
-   * at its end. Use 0 to disable the check.
+   * The time in milliseconds by which all faults have ended. If the run lasts at least this long, the replicas must
+   * have converged when it ends. Use 0 to disable the check.
    */
   settledAfterMs: number;
 }
@@ -87,8 +90,8 @@ export interface QuorumDurable {
   /** The number of writes per key that this node has coordinated as `actor`. */
   counters: Map<string, number>;
   /**
-   * This node's name in dots. A node that loses its disk also loses its counters, so it takes a new name to keep dots
-   * unique.
+   * The actor name that this node uses in dots. A node that loses its disk also loses its counters, so it takes a new
+   * name to keep dots unique.
    */
   actor: string | null;
   membership: Membership | null;
@@ -124,7 +127,7 @@ export interface ReadOperation extends OperationBase {
 
 export type Operation = WriteOperation | ReadOperation;
 
-/** The coordinator's view of an operation when it starts. Like `Answered`, it exists for the invariants. */
+/** The coordinator's view of an operation when it starts. Like `Answered`, it is used only by invariants. */
 export interface Begun {
   readonly ref: string;
   readonly key: string;
@@ -151,13 +154,13 @@ export interface QuorumVolatile {
   startedAt: Micros;
   begun: Begun | null;
   answered: Answered | null;
-  /** The keys changed by the most recent step that changed any. */
+  /** The keys that were changed in the most recent step that changed the store. */
   touched: string[];
 }
 
 /**
- * Versions that have been copied to their new location from the store (`hintFor` is null) or from the hints for
- * `hintFor`.
+ * Versions that have been copied to their new location after a ring change. They came from the store if `hintFor` is
+ * null, and otherwise from the hints for the node `hintFor`.
  */
 export interface Copied {
   readonly key: string;
@@ -214,14 +217,14 @@ export interface Quorum {
     Fetched: { ref: string; key: string; versions: Versions };
     /** Read repair: the result of a read, sent to a stale replica. */
     Repair: { key: string; versions: Versions };
-    /** Hinted versions that belong to the receiver in this ring. */
+    /** Hinted versions that belong to the receiver according to `ring`. */
     Handoff: { ring: string; entries: Entry[] };
     HandedOff: { ring: string; entries: { key: string; dots: Dot[] }[] };
     /** A node's message to itself, delivered once the copies made for a ring change are on disk. */
     Copied: { copied: Copied[] };
     /** The hashes of some nodes on one level of the Merkle tree over the keys that both sides replicate. */
     Compare: { ring: string; level: number; nodes: NodeHash[] };
-    /** All versions of the keys in these leaves. */
+    /** All versions of the keys in these Merkle tree leaves. */
     Exchange: { ring: string; leaves: number[]; entries: Entry[]; reply: boolean };
     Members: { membership: Membership };
   };

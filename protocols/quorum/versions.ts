@@ -48,9 +48,11 @@ export function contextOf(versions: Versions): CausalContext {
 }
 
 /**
- * Returns the union of both sets without replaced versions, ordered by dot. Merging is commutative and idempotent.
+ * Returns the union of both sets, ordered by dot, omitting versions that have been replaced. Merging is commutative and
+ * idempotent.
  *
- * @returns `held` itself if nothing is new, and may return `others` itself if it replaces everything in `held`.
+ * @returns `held` itself if nothing is new. If `others` replaces everything in `held`, the result may be `others`
+ *   itself.
  */
 export function merge(ordering: Ordering, held: Versions, others: Versions): Versions {
   if (others.length === 0) return held;

@@ -2,9 +2,7 @@ import type { DeepReadonly, NodeView, World } from '../../engine/index.js';
 import { apply, NO_SALES } from './event-log.js';
 import type { EventLog, SagaMessage, OutboxEntry, Purchase, Sagas, Sales } from './shape.js';
 
-/*
- * Comparisons of the event log with the view and with the accounts, for the invariants.
- */
+/* Functions that the invariants use to reconcile the event log with the view and with the accounts. */
 
 type Service = NodeView<Sagas>;
 
@@ -20,8 +18,8 @@ function outboxOf({ options, durable, volatile, up }: Service): readonly DeepRea
 }
 
 /**
- * Returns the confirmed orders that payment or stock has yet to settle. The orders service usually confirms, closes and
- * forgets an order in one step, so most of them exist only as a `Close` message.
+ * Returns the confirmed orders that the payment or stock service has not settled yet. The orders service usually
+ * confirms, closes and deletes an order in one step, so most of these orders exist only as a `Close` message.
  */
 export function confirmedAndUnsettled(orders: Service, participant: Service): (Purchase & { readonly saga: number })[] {
   const confirmed: (Purchase & { readonly saga: number })[] = [];
@@ -46,10 +44,7 @@ export function replayed(
   return result;
 }
 
-export function differentSales(
-  { id, volatile: { view } }: Service,
-  expected: ReadonlyMap<string, Sales>,
-): string | null {
+export function viewMismatch({ id, volatile: { view } }: Service, expected: ReadonlyMap<string, Sales>): string | null {
   for (const item of new Set([...expected.keys(), ...view.sales.keys()])) {
     const { waiting, sold } = expected.get(item) ?? NO_SALES;
     const shown = view.sales.get(item);
@@ -63,7 +58,7 @@ export function differentSales(
  * Reconciles the event log with the open orders, the stock and the payments. The totals must agree at all times, even
  * while sagas are open.
  */
-export function differentBooks(nodes: World<Sagas>['nodes']): string | null {
+export function ledgerMismatch(nodes: World<Sagas>['nodes']): string | null {
   const [orders, payment, stock] = nodes as [Service, Service, Service];
   const { log, orders: open } = orders.durable.database;
   const sales = replayed(log, log.folded + log.events.length)!;

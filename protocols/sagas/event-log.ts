@@ -38,9 +38,9 @@ export function onPoll(node: Site): void {
 }
 
 /**
- * Applies new events to the view. A late response may contain events that the view already has, which are skipped. A
- * response to a poll from before a crash may start beyond the view's position, and is ignored unless it includes a
- * snapshot.
+ * Applies new events to the view. A late response may contain events that the view has already applied; they are
+ * skipped. A response to a poll sent before a crash may start beyond the view's position; it is ignored unless it
+ * includes a snapshot.
  */
 export function onFeed(node: Site, { after, sales, events }: MessageOfType<Sagas, 'Feed'>): void {
   const { view } = node.volatile;

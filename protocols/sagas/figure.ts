@@ -3,8 +3,8 @@ import type { FigureCell, FigureOf } from '../parts/figure.js';
 import type { Account, Order, Sagas } from './shape.js';
 
 /**
- * Shows one row per open saga at the orders service, with the progress of its steps and compensations. Payment and
- * stock show their parts of these sagas, and the view shows its totals.
+ * Shows one row per open saga at the orders service, with the progress of its steps and compensations. The payment and
+ * stock services show their own steps, and the view shows its totals.
  */
 export const sagasFigure: FigureOf<Sagas> = ({ durable: { database }, volatile }) => {
   const { orders, parts, accounts, outbox } = database;

@@ -1,5 +1,5 @@
 import { invariant, type Invariant, type NodeView, type World } from '../../engine/index.js';
-import { confirmedAndUnsettled, differentBooks, differentSales, messagesInFlight, replayed } from './audit.js';
+import { confirmedAndUnsettled, ledgerMismatch, viewMismatch, messagesInFlight, replayed } from './audit.js';
 import type { Sagas } from './shape.js';
 
 const conserved: Invariant<Sagas> = invariant({
@@ -23,7 +23,7 @@ const conserved: Invariant<Sagas> = invariant({
 
 const allOrNothing: Invariant<Sagas> = invariant({
   name: 'All Or Nothing',
-  says: 'No part of a confirmed order is refused or undone, and payment and stock settle exactly the confirmed orders.',
+  says: 'No step of a confirmed order is refused or undone, and the participants settle exactly the confirmed orders.',
   source: 'Garcia-Molina and Salem 1987: either all steps of a saga run, or the completed steps are compensated',
   memory: () => ({ sawConfirmed: false }),
   vacuous: ({ sawConfirmed }) => (sawConfirmed ? null : 'no order was confirmed'),
@@ -39,7 +39,7 @@ const allOrNothing: Invariant<Sagas> = invariant({
     }
     return null;
   },
-  atEnd: (_, { nodes }) => differentBooks(nodes),
+  atEnd: (_, { nodes }) => ledgerMismatch(nodes),
 });
 
 const noOrderTwice: Invariant<Sagas> = invariant({
@@ -48,7 +48,7 @@ const noOrderTwice: Invariant<Sagas> = invariant({
   source: 'Helland 2012: requests are retried and must be idempotent',
   memory: () => new Map<string, { readonly sequence: number; readonly saga: number }>(),
   vacuous: (last) => (last.size > 0 ? null : 'no customer with `retry` placed an order'),
-  // Use the synced state: if a crash loses an unsynced order, its number is reused for another order.
+  // Use the synced state, because if a crash loses an unsynced order, its saga number is reused for another order.
   afterStep(last, { synced: { database } }) {
     for (const [saga, { session }] of database.orders) {
       if (session === null) continue;
@@ -75,7 +75,7 @@ const isReplay: Invariant<Sagas> = invariant({
     const expected = replayed(nodes[0]!.durable.database.log, position);
     if (expected === null) return null;
     memory.wasCompared = true;
-    return differentSales(node, expected);
+    return viewMismatch(node, expected);
   },
 });
 
@@ -101,7 +101,7 @@ const noneIsHalfDone: Invariant<Sagas> = invariant({
     if (!view.up) return length === 0 ? null : `${view.id} is down, so it shows none of the ${length} events`;
     const { position } = view.volatile.view;
     if (position !== length) return `${view.id} has applied only ${position} of ${length} events`;
-    return differentSales(view, replayed(log, length)!);
+    return viewMismatch(view, replayed(log, length)!);
   },
 });
 
@@ -112,9 +112,10 @@ function openSagas(nodes: World<Sagas>['nodes']): { readonly saga: number; reado
 }
 
 /**
- * Termination as a safety property, which needs no recovery period. Only a message moves a saga forward, and a message
- * stays in its outbox until it has taken effect. An open saga without a pending message therefore stays open forever,
- * unless it is waiting for stock that another saga holds. That state is permanent, so one check at the end finds it.
+ * Termination expressed as a safety property, so that it needs no recovery period. Only a message moves a saga forward,
+ * and a message stays in its outbox until it has taken effect. An open saga without a pending message therefore stays
+ * open forever, unless it is waiting for stock that another saga holds. A stuck saga stays stuck, so a single check at
+ * the end of the run finds it.
  */
 const noneIsStuck: Invariant<Sagas> = invariant({
   name: 'No Saga Is Stuck',
@@ -124,7 +125,7 @@ const noneIsStuck: Invariant<Sagas> = invariant({
   vacuous: withoutOrders,
   afterStep: () => null,
   atEnd(_, { nodes }) {
-    // No Saga Is Half Done then reports every open saga, stuck or not.
+    // In this case, the invariant `No Saga Is Half Done` already reports every open saga, whether or not it is stuck.
     if (nodes.every(({ options }) => options.settles)) return null;
     const messages = nodes.flatMap((sender) => nodes.flatMap((receiver) => messagesInFlight(sender, receiver)));
     const moving = new Set(messages.map(({ saga }) => saga));
@@ -164,7 +165,9 @@ const noDirtyRead: Invariant<Sagas> = invariant({
   },
 });
 
-/** Returns the open orders without whose reservation there would have been enough stock for this request. */
+/**
+ * Returns the open orders that each hold enough stock that this request would have succeeded without their reservation.
+ */
 function holdersOf(
   { durable: { database } }: NodeView<Sagas>,
   { account, amount }: { readonly account: string; readonly amount: number },

@@ -27,7 +27,7 @@
 - file: outbox.ts
   code: left.length < outbox.length
   becomes: left.length <= outbox.length
-  why: The outbox is replaced by an equal one.
+  why: The outbox is replaced by an identical copy.
 - file: orders.ts
   code: node.volatile.waiting.set(usedAt, ref)
   why: The customer gets the reply to its first attempt, or the stored outcome on its next retry.

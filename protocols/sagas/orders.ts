@@ -4,7 +4,7 @@ import { record } from './event-log.js';
 import { publish, type Site } from './outbox.js';
 import type { Order, Outcome, Sagas } from './shape.js';
 
-/** The number of customers whose last order is remembered for deduplication. */
+/** The maximum number of customers whose last order is remembered for deduplication. */
 const CUSTOMERS_MAX = 10_000;
 
 /** Starts a saga for an order, unless the request is a retry. */
@@ -54,7 +54,10 @@ export function onUndone(node: Site, { saga }: MessageOfType<Sagas, 'Undone'>, f
   closeIfOver(node, saga, order);
 }
 
-/** The orchestrator's next step: reserve stock after the payment, or refund the payment if there is no stock. */
+/**
+ * Runs the orchestrator's next step: reserves stock after the payment succeeds, or refunds the payment if there is no
+ * stock.
+ */
 function orchestrate(node: Site, saga: number, { item, amount, payment, stock }: Order): void {
   if (stock.answer === 'refused') publish(node, node.members[1]!, { type: 'Undo', saga });
   else if (stock.answer === null && payment.answer === 'done')

@@ -3,7 +3,8 @@ import type { SagaMessage, SagaPayload, OutboxEntry, Sagas } from './shape.js';
 
 /*
  * Messaging between services, with a transactional outbox. A message stays in the outbox until it is acknowledged. The
- * receiver processes it exactly once, by storing its effect, its number and any follow-up messages in one disk write.
+ * receiver processes each message exactly once, by storing its effect, its sequence number and any follow-up messages
+ * in one disk write.
  */
 
 export type Site = Node<Sagas>;
@@ -49,7 +50,7 @@ export function once<K extends SagaMessage['type']>(take: Handler<K>, again?: Ha
   return (node, letter, from) => {
     const { taken } = node.durable.database;
     const last = taken.get(from) ?? 0;
-    // The previous message was lost with a connection. The sender will resend both when it reconnects.
+    // The previous message was lost when a connection broke. The sender will resend both messages when it reconnects.
     if (letter.after > last) return;
     if (letter.number > last) {
       taken.set(from, letter.number);

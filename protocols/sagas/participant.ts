@@ -81,7 +81,10 @@ function giveBack(node: Site, saga: number, { account, amount }: Part): void {
   node.mark(isStock(node) ? 'released' : 'refunded', { saga });
 }
 
-/** With the planted bug, a compensation that is retried after a lost acknowledgement takes effect again. */
+/**
+ * Handles a duplicate compensation, which is retried after a lost acknowledgement. With the planted bug
+ * `compensates-again`, it takes effect a second time.
+ */
 export function undoAgain(node: Site, { saga }: MessageOfType<Sagas, 'Undo' | 'Refused'>): void {
   const part = node.durable.database.parts.get(saga);
   if (part !== undefined && node.bug('compensates-again')) giveBack(node, saga, part);

@@ -33,7 +33,7 @@ export const sagas = defineProtocol<Sagas>({
   validOptions: {
     style: ['orchestrated', 'choreographed'],
     publishing: ['outbox', 'dual-write'],
-    // The totals must match exactly, which floating-point fractions would prevent.
+    // The totals must match exactly, so the price must be an integer to avoid floating-point rounding.
     price: { min: 0, integer: true },
     refusedPayments: { min: 0, max: 1 },
     stock: { min: 0, integer: true },

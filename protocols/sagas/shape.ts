@@ -31,7 +31,8 @@ export interface Part {
 }
 
 /**
- * The balance of money or of one item. Everything in `taken` is either held by an open saga or permanently `settled`.
+ * The balance of an account, which holds either money or one kind of item. Everything in `taken` is either held by an
+ * open saga or permanently `settled`.
  */
 export interface Account {
   /** For an item, the total quantity delivered so far. */
@@ -71,7 +72,7 @@ interface Contents {
 
 interface Numbered {
   readonly saga: number;
-  /** The sequence number of the message between one sender and one receiver. */
+  /** The message's sequence number. Each pair of sender and receiver has its own sequence. */
   readonly number: number;
 }
 
@@ -88,8 +89,8 @@ export interface OutboxEntry {
 }
 
 /**
- * The shape of the sagas protocol. The nodes are, in order, the orders service, payment, stock, and a read-only view of
- * the orders.
+ * The shape of the sagas protocol. The nodes are, in order, the orders service, the payment service, the stock service,
+ * and a read-only view of the orders.
  */
 export interface Sagas {
   options: {
@@ -113,7 +114,10 @@ export interface Sagas {
     stock: number;
     /** The interval between deliveries in milliseconds, or 0 for no deliveries. */
     deliveryMs: number;
-    /** Whether an order for stock that is reserved but not yet sold is refused or waits. */
+    /**
+     * What happens to an order that needs stock that another order has reserved but not yet bought: it is refused
+     * (`refuse`), or it waits (`wait`).
+     */
     reserved: 'refuse' | 'wait';
     /** The view's polling interval, in milliseconds. */
     pollMs: number;
@@ -131,7 +135,8 @@ export interface Sagas {
     /** A service's database. It is a single field so that it is written atomically. */
     database: {
       /**
-       * The number of the last message sent to each service. `taken` has the last message processed from each service.
+       * The sequence number of the last message sent to each service. `taken` is the sequence number of the last
+       * message processed from each service.
        */
       posted: Map<NodeId, number>;
       taken: Map<NodeId, number>;
@@ -158,7 +163,7 @@ export interface Sagas {
   messages: { [K in keyof Contents]: Contents[K] & Numbered & { readonly after: number } } & {
     /** Acknowledges all messages up to this number. */
     Taken: { number: number };
-    /** The view asks for the events after this one. */
+    /** The view's request for the events after position `after`. */
     Follow: { after: number };
     /**
      * `sales` is a snapshot of the first `after` events. It is sent only if the view needs events that the log no

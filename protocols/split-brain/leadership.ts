@@ -4,8 +4,8 @@ import type { SplitBrain } from './shape.js';
 type Site = Node<SplitBrain>;
 
 /**
- * Handles an election timeout. Without a quorum the node becomes leader immediately; with a quorum it needs a majority
- * of votes.
+ * Handles an election timeout. If the `quorum` option is off, the node becomes leader immediately; otherwise it needs a
+ * majority of votes.
  */
 export function standForElection(node: Site): void {
   const { durable, volatile } = node;
@@ -57,7 +57,10 @@ function mount(node: Site): void {
   node.send(storageOf(node), { type: 'Mount', epoch: node.durable.epoch });
 }
 
-/** A broken connection may lose the last writes in flight, so the leader no longer knows the stored value. */
+/**
+ * When the connection to the storage breaks, the last writes in flight may be lost, so the leader no longer knows the
+ * stored value.
+ */
 export function onStorageReset(node: Site, peer: NodeId): void {
   if (peer === storageOf(node)) node.volatile.image = null;
 }
@@ -87,7 +90,7 @@ export function onHeartbeat(node: Site, message: MessageOfType<SplitBrain, 'Hear
   const { epoch, sentAt } = message;
   const { durable, volatile } = node;
   if (epoch < durable.epoch) return;
-  // Without a quorum, one epoch can have two leaders. The one with the lower name wins.
+  // Without a quorum, one epoch can have two leaders. The leader whose node ID sorts first wins.
   if (epoch === durable.epoch && volatile.role === 'leader' && node.id < from) return;
   if (epoch > durable.epoch) enterEpoch(node, epoch);
   follow(node, from);
@@ -95,8 +98,8 @@ export function onHeartbeat(node: Site, message: MessageOfType<SplitBrain, 'Hear
 }
 
 /**
- * Records the time at which the heartbeat was sent. A delayed reply shows that the peer followed this leader then, not
- * that it still does.
+ * Records the time at which the acknowledged heartbeat was sent. A delayed reply shows only that the peer followed this
+ * leader at that time, not that it still does.
  */
 export function onHeartbeatOk(node: Site, message: MessageOfType<SplitBrain, 'HeartbeatOk'>, from: NodeId): void {
   const { epoch, sentAt } = message;
@@ -124,7 +127,7 @@ export function onAdd(node: Site, { ref }: Request<SplitBrain, 'add'>): void {
   }
 }
 
-/** Handles a fenced request. A later epoch exists, and the request had no effect. */
+/** Handles a request that the storage rejected because it has seen a later epoch. The request had no effect. */
 export function onFenced(node: Site, { epoch, ref }: MessageOfType<SplitBrain, 'Fenced'>): void {
   if (ref !== null) node.fail(ref, 'fenced: there is a leader of a later epoch');
   if (epoch > node.durable.epoch) enterEpoch(node, epoch);

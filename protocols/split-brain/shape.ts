@@ -20,8 +20,8 @@ export interface SplitBrain {
   durable: {
     epoch: number;
     /**
-     * The last vote and its epoch, stored in a single field. A torn write may persist the new vote with the old
-     * `epoch`, and the node must not vote in the old epoch again.
+     * The last vote and its epoch, stored together in one field. A torn write may persist a new vote but leave the
+     * separate `epoch` field unchanged, and the node must not vote in the old epoch again.
      */
     vote: { readonly epoch: number; readonly node: NodeId } | null;
     /** The state of the storage node. */
@@ -38,7 +38,7 @@ export interface SplitBrain {
     image: number | null;
   };
   messages: {
-    /** The reply echoes `sentAt`, which is the leader's clock reading. */
+    /** The leader's heartbeat. The reply echoes `sentAt`, which is the leader's clock reading. */
     Heartbeat: { epoch: number; sentAt: Micros };
     HeartbeatOk: { epoch: number; sentAt: Micros };
     RequestVote: { epoch: number };

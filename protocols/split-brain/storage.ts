@@ -5,8 +5,8 @@ import type { SplitBrain } from './shape.js';
 type Site = Node<SplitBrain>;
 
 /**
- * A read also checks and records the epoch, so that earlier leaders cannot change the value after a new leader has read
- * it.
+ * Handles a new leader's read of the stored value. Like a write, it checks and records the epoch, so that earlier
+ * leaders cannot change the value after the new leader has read it.
  */
 export function onMount(node: Site, { epoch }: MessageOfType<SplitBrain, 'Mount'>, from: NodeId): void {
   const { storage } = node.durable;

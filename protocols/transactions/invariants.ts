@@ -4,7 +4,7 @@ import type { Concurrency, Transactions } from './shape.js';
 
 const noInput = (): { hasInput: boolean } => ({ hasInput: false });
 
-/** Only `locking` takes locks and writes in place. */
+/** Disables an invariant unless `concurrency` is `locking`, the only method that takes locks and writes in place. */
 const unlessLocking = onlyWith('locking');
 
 function onlyWith(needed: Concurrency): (options: { readonly concurrency: Concurrency }) => string | null {

@@ -1,8 +1,8 @@
 import type { Claim, Lock, Mode } from './shape.js';
 
 /**
- * The locks, by key. Waiters queue in arrival order. An upgrade goes to the front, because no waiter can get past its
- * current lock anyway.
+ * The locks, by key. Waiters queue in arrival order, except that a lock upgrade goes to the front: the other waiters
+ * are already blocked by the upgrading transaction's shared lock.
  */
 export type LockTable = Map<string, Lock>;
 type ReadonlyLocks = ReadonlyMap<string, { readonly holders: readonly Claim[]; readonly queue: readonly Claim[] }>;

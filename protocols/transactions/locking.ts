@@ -3,9 +3,9 @@ import { blockersOf, claim, deadlockThrough, release } from './lock-table.js';
 import { newest, undo, writeInPlace, type Store } from './versions.js';
 
 /**
- * Returns the duration of a read lock (Berenson et al. 1995, Table 2): none, for one action (short), or until the end
- * (long). Write locks are long at every level. An item that does not exist cannot be locked, so a read that finds
- * nothing counts as a predicate read. Predicate locks are short at REPEATABLE READ.
+ * Returns the duration of a read lock (Berenson et al. 1995, Table 2): no lock (`none`), one action (`short`), or until
+ * the transaction ends (`long`). Write locks are long at every level. An item that does not exist cannot be locked, so
+ * a read that finds nothing counts as a predicate read. Predicate locks are short at REPEATABLE READ.
  */
 function readLock(node: Store, key: string): 'none' | 'short' | 'long' {
   switch (node.options.level) {
@@ -51,8 +51,8 @@ function isShort(node: Store, running: Running, key: string, duration: 'none' | 
 }
 
 /**
- * Returns the victim of a deadlock through this transaction, or null. The victim is the youngest in the cycle, which
- * has the least work to lose.
+ * If this transaction is part of a deadlock, returns the transaction to abort; otherwise returns null. The victim is
+ * the youngest transaction in the cycle, because it has the least work to lose.
  */
 export function deadlockVictim(node: Store, running: Running): number | null {
   const { locks, running: all } = node.volatile;

@@ -6,7 +6,10 @@ import { asOf, newest, withOwnWrites, type Store } from './versions.js';
  * it conflicts with another transaction.
  */
 
-/** With the planted bugs, the transaction's start point advances at each statement instead of staying fixed. */
+/**
+ * With the planted bugs `snapshot-per-statement` and `starts-at-last-read`, moves the transaction's start point forward
+ * at each statement. Normally the start point is fixed.
+ */
 export function startOfStatement(node: Store, running: Running): void {
   const moves = node.bug('snapshot-per-statement') || node.bug('starts-at-last-read');
   if (moves) running.start = node.volatile.commits;
@@ -49,9 +52,9 @@ function refusedByFirstCommitter(node: Store, running: Running): string | null {
 }
 
 /**
- * Serial (backward) validation from Kung and Robinson 1981: no transaction that committed since this one began may have
- * written a key in its read set. The validation and write phases run in one step, so they never overlap between
- * transactions.
+ * Serial (backward) validation from Kung and Robinson 1981: this transaction aborts if a key in its read set was
+ * written by a transaction that committed after this one began. The validation and write phases run in one step, so
+ * they never overlap between transactions.
  */
 function refusedByValidation(node: Store, running: Running): string | null {
   const steps = node.bug('validates-without-read-set') ? writesOf(running) : running.done.filter(([f]) => f === 'r');

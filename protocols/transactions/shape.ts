@@ -7,7 +7,10 @@ export type Value = null | Atom | readonly Atom[];
 /** One step of a transaction: read a key, append to its list, or write it. A completed read contains the value read. */
 export type Step = readonly [f: 'r' | 'append' | 'w', key: string, value: Value];
 
-/** A requested step. `add` writes the value that the transaction last saw for the key plus an amount. */
+/**
+ * A step as requested by a client. `add` adds an amount to the value that the transaction last saw for the key, and
+ * writes the sum.
+ */
 export type Asked = Step | readonly [f: 'add', key: string, value: number];
 
 /** The concurrency control method. */

@@ -139,8 +139,9 @@ function log(node: Store, number: number, running: Running): void {
 }
 
 /**
- * Writes the whole committed state. Only log records covered by the previous checkpoint are dropped. If this write is
- * torn, the old checkpoint with the shorter log, or the new checkpoint with the longer log, still gives the same state.
+ * Writes the whole committed state as a checkpoint. Only log records covered by the previous checkpoint are dropped. If
+ * this write is torn, recovery still gives the same state, whether it finds the old checkpoint with the trimmed log or
+ * the new checkpoint with the untrimmed log.
  */
 function checkpoint(node: Store): void {
   const { durable, volatile } = node;

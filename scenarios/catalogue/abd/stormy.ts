@@ -38,7 +38,7 @@ export const stormySingleWriter: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/stormy-single-writer',
   summary:
-    'The storm of abd/stormy with a single writer, which skips the query phase and restarts like any other node.',
+    'The same faults as abd/stormy, with a single writer that skips the query phase and restarts like any other node.',
   teaches:
     'A writer that skips the query must recover its highest tag from disk after a crash. It therefore stores each ' +
     'value locally before sending it to other nodes.',
@@ -49,7 +49,7 @@ export const stormySmall: ScenarioDefinition = {
   ...stormy,
   nodes: 4,
   name: 'abd/stormy-small',
-  summary: 'The storm of abd/stormy with three or four nodes, depending on the seed.',
+  summary: 'The same faults as abd/stormy, with three or four nodes depending on the seed.',
   teaches:
     'With three nodes, two majorities may share only one node, so a single forgotten write or duplicated reply ' +
     'matters. This scenario is meant for fuzzing; without a swarm it behaves like abd/stormy.',

@@ -30,7 +30,7 @@ export const bugNewOldInversion: ScenarioDefinition = {
   ],
 };
 
-/** n3 misses both of n1's writes, so a tag based on its local replica is too low. */
+/** n3 misses both of n1's writes, so a tag derived from n3's local replica is too low. */
 export const bugForgottenQuery: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/bug-forgotten-query',
@@ -55,7 +55,8 @@ export const bugForgottenQuery: ScenarioDefinition = {
 export const bugTiedTags: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/bug-tied-tags',
-  summary: 'Two nodes write at the same time and find the same highest tag. Clients then read through each of them.',
+  summary:
+    'Two nodes write at the same time and find the same highest tag. Clients then read through each of the two nodes.',
   teaches:
     'Concurrent writes can get the same sequence number, so every replica breaks the tie by writer name. With ' +
     '--bug compares-numbers-only, each replica keeps the write that arrived first and acknowledges the other without ' +
@@ -114,7 +115,7 @@ export const bugLateReply: ScenarioDefinition = {
     { do: 'link', from: 'n3', to: 'n1', rule: { loss: 1 }, at: '100ms' },
     { do: 'link', from: 'n2', to: 'n1', rule: { hold: true }, at: '100ms', for: '267ms' },
     { do: 'crash', whom: 'n1', at: '150ms', for: '190ms' },
-    // Delay the new query.
+    // Delay n1's new query, so that the old reply arrives first.
     { do: 'link', from: 'n1', to: 'n2', types: ['Query'], rule: { hold: true }, at: '300ms', for: '100ms' },
   ],
 };

@@ -13,5 +13,5 @@ export const readersAndWriters = {
   timeout: '500ms',
 } as const satisfies ScenarioInput['clients'];
 
-/** A constant latency, so that the timing of a scripted scenario can be calculated exactly. */
+/** A network with constant latency, so that the timing of a scripted scenario can be calculated exactly. */
 export const evenNetwork = { latency: '5ms' } as const satisfies ScenarioInput['network'];

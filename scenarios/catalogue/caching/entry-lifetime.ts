@@ -10,7 +10,7 @@ export const expiry: ScenarioDefinition = {
   protocol: caching,
   name: 'caching/expiry',
   summary: 'With write-around, the time to live bounds how stale a read can be.',
-  teaches: 'An entry lives for at most 200 ms after its fetch. Jitter may shorten that time, and never extends it.',
+  teaches: 'An entry expires at most 200 ms after it is fetched. Jitter may shorten that time but never extends it.',
   until: '2s',
   options: { writes: 'around', ttlMs: 200, ttlJitter: 0.5 },
   check: { consistency: 'bounded-staleness', model: 'kv', staleness: { time: '250ms' } },
@@ -20,9 +20,9 @@ export const refreshAhead: ScenarioDefinition = {
   ...baseScenario,
   protocol: caching,
   name: 'caching/refresh-ahead',
-  summary: 'A popular entry is fetched again before it expires, so that only its first readers wait for the store.',
+  summary: 'A popular entry is refreshed before it expires, so only the initial reads have to wait for the store.',
   teaches:
-    'Clients give up after 80 ms, and the store takes 100 ms. With --set options.refreshAhead=0, reads time out ' +
+    'Clients time out after 80 ms, and the store takes 100 ms. With --set options.refreshAhead=0, reads time out ' +
     'whenever the entry expires.',
   until: '2s',
   options: { reads: 'through', ttlMs: 500, refreshAhead: 0.5, storeMs: 100, storeTimes: 'constant' },
@@ -40,8 +40,8 @@ export const refreshAhead: ScenarioDefinition = {
 export const refreshUnflushed: ScenarioDefinition = {
   protocol: caching,
   name: 'caching/refresh-unflushed',
-  summary: 'With write-back and refresh-ahead, an entry nears its expiry before it has been flushed.',
-  teaches: 'The store still has the old value, so the cache must not refresh the entry from it.',
+  summary: 'With write-back and refresh-ahead, an entry is about to expire but has not been flushed yet.',
+  teaches: 'The store still has the old value, so the cache must not refresh the entry from the store.',
   nodes: CLUSTER,
   until: '1s',
   options: { reads: 'through', writes: 'back', ttlMs: 200, refreshAhead: 0.5, flushMs: 500 },
@@ -49,12 +49,12 @@ export const refreshUnflushed: ScenarioDefinition = {
   check: baseScenario.check,
 };
 
-/** One client reads these keys in turn, one every 100 ms. */
+/** Returns a script in which one client reads each of these keys in turn, 100 ms apart. */
 function readsOf(startMs: number, keys: string): NonNullable<ScenarioInput['script']> {
   return [...keys].map((key, i) => read(startMs + 100 * i, 'c1', 'a', key));
 }
 
-/** The store crashes at 2.7 s. A later read is answered only if its key is in the cache. */
+/** The store crashes at 2.7 s, so a later read succeeds only if its key is in the cache. */
 const withoutStoreAtTheEnd = {
   protocol: caching,
   nodes: CLUSTER,
@@ -66,8 +66,10 @@ const withoutStoreAtTheEnd = {
 export const leastRecentlyUsed: ScenarioDefinition = {
   ...withoutStoreAtTheEnd,
   name: 'caching/least-recently-used',
-  summary: 'A cache with room for two keys keeps the two that were read last, and serves them when the store is down.',
-  teaches: 'LRU ignores how often a key was read: y is evicted after three reads, because x and z were read later.',
+  summary: 'A cache with room for two keys keeps the two most recently read, and serves them while the store is down.',
+  teaches:
+    'LRU ignores how often a key is read: y is evicted despite its three reads, because x and z were read more ' +
+    'recently.',
   options: { capacity: 2, ttlMs: 0 },
   script: [...readsOf(100, 'xyyyxz'), ...readsOf(2_700, 'xz')],
 };
@@ -75,7 +77,7 @@ export const leastRecentlyUsed: ScenarioDefinition = {
 export const leastOftenUsed: ScenarioDefinition = {
   ...withoutStoreAtTheEnd,
   name: 'caching/least-often-used',
-  summary: 'A cache with room for two keys keeps the one that was read most often, and always admits a new one.',
+  summary: 'A cache with room for two keys keeps the most frequently read key, and always admits a new key.',
   teaches:
     'p and q were popular, but they have expired and are evicted first. Then z replaces y, which was read more ' +
     'recently than x but less often.',
@@ -86,10 +88,10 @@ export const leastOftenUsed: ScenarioDefinition = {
 export const filledWithoutLeases: ScenarioDefinition = {
   ...withoutStoreAtTheEnd,
   name: 'caching/filled-without-leases',
-  summary: 'Without leases, a miss still fills the cache: the key is served when the store is down.',
+  summary: 'Without leases, a miss still fills the cache, so the key can be served while the store is down.',
   teaches:
-    'Leases only decide which fetched values the cache refuses. caching/without-leases shows why it should refuse ' +
-    'some.',
+    'Leases only determine which fetched values the cache refuses. caching/without-leases shows why the cache needs ' +
+    'to refuse some of them.',
   options: { leases: false },
   script: [...readsOf(100, 'x'), ...readsOf(2_700, 'x')],
 };
@@ -100,7 +102,7 @@ export const jitter: ScenarioDefinition = {
   summary: 'Eight keys are cached and read again within their time to live. With jitter, some of them have expired.',
   teaches:
     'Jitter spreads out the expiry of entries that were cached together. The store is down, so a read of an expired ' +
-    'entry times out. With --set options.ttlJitter=0, none does.',
+    'entry times out. With --set options.ttlJitter=0, no read times out.',
   options: { ttlMs: 1_000, ttlJitter: 1 },
   script: [1_900, 2_800].flatMap((atMs) => [...'abcdefgh'].map((key, i) => read(atMs, `c${i + 1}`, 'a', key))),
   until: '5s',

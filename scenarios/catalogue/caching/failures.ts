@@ -31,10 +31,10 @@ export const cacheUnreachable: ScenarioDefinition = {
   summary:
     'The cache is partitioned away for 300 ms. When it reconnects, pending reads fail and pending writes complete.',
   teaches:
-    'A write that has reached the store is not acknowledged until its delete has reached the cache, so the server ' +
-    'resends the delete.',
+    'A write that has reached the store is not acknowledged until the cache entry has been deleted, so the ' +
+    'application server resends the delete after it reconnects.',
   until: '2s',
-  // Some clients ask the cache or the store first, and are redirected.
+  // Some clients send their first request to the cache or the store, and are redirected to an application server.
   clients: {
     ...baseScenario.clients,
     count: 10,
@@ -71,8 +71,8 @@ export const leaseTimeout: ScenarioDefinition = {
     'Leases time out because the store is slow or their holder has crashed. No reader waits for more than two ' +
     'timeouts.',
   teaches:
-    'A late value is still cached if its key has not changed (x). When a holder crashes, the lease goes to a later ' +
-    'reader (y), or to a waiting reader on a server that is alive (z, w).',
+    'A value that arrives late is still cached if its key has not changed (key x). When a lease holder crashes, the ' +
+    'lease passes to a later reader (key y) or to a waiting reader on a live server (keys z and w).',
   nodes: CLUSTER,
   until: '4s',
   options: { storeMs: 600, storeTimes: 'constant', threads: 20 },
@@ -90,7 +90,7 @@ export const leaseTimeout: ScenarioDefinition = {
     { do: 'crash', whom: 'b', at: '200ms', for: '50ms' },
   ],
   check: baseScenario.check,
-  // The requests of the other clients are lost with the servers that crash.
+  // The other clients' requests are lost when their servers crash.
   properties: ['c1', 'c3', 'c8', 'c13'].map((node) => ({
     property: 'eventually',
     name: `${node} is answered`,
@@ -112,7 +112,7 @@ const storm = {
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '1500ms', for: '500ms', times: 3, every: '2500ms' },
   ],
   swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true },
-  // The last of these faults ends at 7.09 s, and the window must end before the run does.
+  // The last fault ends at 7.09 s, and the progress window must end before the run does.
   progress: '2500ms',
   properties: bothAreServed('2500ms'),
 } as const satisfies Partial<ScenarioInput> & { protocol: typeof caching };
@@ -130,14 +130,17 @@ export const stormy: ScenarioDefinition = {
 export const stormyThrough: ScenarioDefinition = {
   ...storm,
   name: 'caching/stormy-through',
-  summary: 'Read-through and write-through in the storm of caching/stormy.',
+  summary: 'Read-through and write-through caching under the same faults as caching/stormy.',
   teaches:
     'After a broken connection, the cache cannot know which calls the store executed, so it abandons all pending ' +
     'calls.',
   options: { reads: 'through', writes: 'through', ttlMs: 300, capacity: 3, refreshAhead: 0.2 },
 };
 
-/** Fewer requests than in the other storms, and options that make replies late and queues full. */
+/**
+ * Clients that send fewer requests than in the other storms. They are used with `tightOptions`, which delay replies and
+ * fill queues.
+ */
 const sparseClients = { ...storm.clients, count: 4, think: { exponential: { mean: '80ms' } } } as const;
 const tightOptions = {
   reads: ['aside', 'through'],
@@ -153,11 +156,11 @@ export const stormyMixed: ScenarioDefinition = {
   ...storm,
   name: 'caching/stormy-mixed',
   summary:
-    'The storm of caching/stormy with a slow store. Each seed picks its own read path, write path, leases and queue ' +
-    'sizes.',
+    'The same faults as caching/stormy, with a slow store. The read and write strategies, lease timeout and queue ' +
+    'sizes vary by seed.',
   teaches:
     'Cache-aside reads and write-through writes reach the cache on different connections, so the cache cannot order ' +
-    'them. It drops the entry when the two overlap.',
+    'them. When a read and a write overlap, the cache drops the entry.',
   options: { writes: 'through', ttlMs: 300, capacity: 3, storeMs: 30, refreshAhead: 0.2 },
   clients: sparseClients,
   swarm: { ...storm.swarm, options: { ...tightOptions, writes: ['aside', 'through'] } },
@@ -171,9 +174,9 @@ export const stormyWriteBack: ScenarioDefinition = {
   summary:
     'Write-back loses no acknowledged write in a storm, as long as the cache does not crash before it has flushed.',
   teaches:
-    'A flush from a broken connection may still be running in the store, and must not overwrite a newer one. At the ' +
-    'end the cache crashes, and the last reads show what has reached the store.',
-  // The faults of a swarm end by 24 s, which leaves 4 s for the last flush.
+    'A flush sent over a broken connection may still be running in the store, and must not overwrite a newer flush. ' +
+    'At the end of the run the cache crashes, so the final reads show which writes reached the store.',
+  // Swarm faults end by 24 s, which leaves 4 s for the last flush before the cache crashes.
   until: '30s',
   options: { reads: 'through', writes: 'back', ttlMs: 100, capacity: 2, flushMs: 10, storeMs: 100 },
   clients: { ...sparseClients, count: 3, keys: KEYS.length, retry: false, stop: '10s' },

@@ -3,8 +3,8 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { clients, CLUSTER, baseScenario, noTimeout, oneKey, slowFills } from './workload.js';
 
 /*
- * Readers fill the cache on a miss while writers change the store. The cache must never serve a value older than one
- * that a client has seen.
+ * Readers fill the cache on a miss while writers update the store. The cache must never serve a value that is older
+ * than a value some client has already seen.
  */
 
 export const happyPath: ScenarioDefinition = {
@@ -118,7 +118,8 @@ export const uncached: ScenarioDefinition = {
   name: 'caching/uncached',
   summary: 'With reads: uncached, reads and writes go straight to the store, and work while the cache is down.',
   teaches:
-    'This is the baseline for the other designs: the history is linearizable, and every request loads the store.',
+    'This is the baseline for the other designs: the history is linearizable, but every request puts load on the ' +
+    'store.',
   until: '2s',
   options: { reads: 'uncached' },
   clients: { ...baseScenario.clients, count: 2, stop: '500ms' },

@@ -2,9 +2,7 @@ import { caching } from '../../../protocols/caching/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { CLUSTER, baseScenario, noTimeout, read, write } from './workload.js';
 
-/*
- * A message or a call is slow, and a later one overtakes it.
- */
+/* Scenarios in which a slow message or call is overtaken by a later one. */
 
 const scripted = {
   protocol: caching,
@@ -17,10 +15,10 @@ const scripted = {
 export const overtakenLease: ScenarioDefinition = {
   ...scripted,
   name: 'caching/overtaken-lease',
-  summary: 'A slow reader fetches a newer value than the cache holds, and must not return it yet.',
+  summary: 'A slow reader fetches a value that is newer than the cached one, and must not return it yet.',
   teaches:
-    'The write of 1 has reached the store, but its delete has not reached the cache. If the slow reader returned 1, ' +
-    'the next reader would go back to the old value.',
+    'The write of 1 has reached the store, but the invalidation has not reached the cache. If the slow reader ' +
+    'returned 1, the next reader would still get the old value from the cache.',
   options: { leaseMs: 50 },
   network: {
     links: [
@@ -47,10 +45,11 @@ export const overtakenFetch: ScenarioDefinition = {
   ...scripted,
   name: 'caching/overtaken-fetch',
   summary:
-    'With read-through and cache-aside writes, a delete reaches the cache before the old value that it is fetching.',
+    'With read-through and cache-aside writes, an invalidation reaches the cache while the old value is still on its ' +
+    'way from the store.',
   teaches:
-    'The first reader overlaps the write and gets the old value. The second one arrives after the write and waits ' +
-    'for a new fetch.',
+    'The first reader is concurrent with the write and gets the old value. The second reader arrives after the write ' +
+    'and waits for a new fetch.',
   options: { reads: 'through', storeMs: 1, storeTimes: 'constant' },
   network: { latency: '1ms', links: [{ from: 'store', to: 'cache', latency: '200ms' }] },
   script: [read(100, 'c1', 'a'), write(150, 'c2', 'b', 1), read(200, 'c3', 'c')],
@@ -59,7 +58,8 @@ export const overtakenFetch: ScenarioDefinition = {
 export const overtakenFill: ScenarioDefinition = {
   ...scripted,
   name: 'caching/overtaken-fill',
-  summary: 'With write-back and no leases, an old value arrives while a write is waiting for its flush.',
+  summary:
+    'With write-back and no leases, a stale value reaches the cache while a newer write is waiting to be flushed.',
   teaches: 'The cache has the only copy of the write, so it refuses the old value even without leases.',
   options: { writes: 'back', leases: false, flushMs: 500 },
   network: { links: [{ from: 'a', to: 'cache', types: ['Fill'], latency: '200ms' }] },
@@ -69,11 +69,10 @@ export const overtakenFill: ScenarioDefinition = {
 export const overtakenFlush: ScenarioDefinition = {
   ...scripted,
   name: 'caching/overtaken-flush',
-  summary:
-    'With write-back, the connection to the store keeps breaking: a flush from an old connection may finish last.',
+  summary: 'With write-back, the connection to the store keeps breaking, so an old flush may finish after a newer one.',
   teaches:
-    'The store skips a flush that is older than one it has applied, and the cache ignores replies to calls that it ' +
-    'has abandoned. At the end the cache crashes, and the last reads show what has reached the store.',
+    'The store skips a flush if it has already applied a newer one, and the cache ignores replies to calls that it ' +
+    'has abandoned. At the end of the run the cache crashes, so the final reads show which writes reached the store.',
   until: '8s',
   options: { reads: 'through', writes: 'back', ttlMs: 1, flushMs: 10, storeMs: 100, threads: 5, waitingMax: 0 },
   network: { latency: '1ms' },

@@ -3,13 +3,11 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { clients, baseScenario, noTimeout, read, write } from './workload.js';
 
-/*
- * The store is slow or overloaded, and every request must still get an answer.
- */
+/* Scenarios in which the store is slow or overloaded. Every request must still get a response. */
 
 /**
- * The store takes longer than a lease, and both keys are written every 100 ms for 4 s. Many clients read x, and one
- * reads y.
+ * Each store call takes longer than the lease timeout, and keys x and y are each written every 100 ms for 4 s. Many
+ * clients read x, and one client reads y.
  */
 const contended = {
   ...baseScenario,
@@ -27,18 +25,20 @@ const contended = {
 export const slowStore: ScenarioDefinition = {
   ...contended,
   name: 'caching/slow-store',
-  summary: 'The store is slower than a lease, and the key changes during every fetch: all reads are still answered.',
+  summary:
+    'The store is slower than the lease timeout, and the key changes during every fetch. All reads still get a ' +
+    'response.',
   teaches:
-    'The cache rejects every fetched value. After five fetches or five writes, it gives the readers a value without ' +
-    'caching it.',
+    'The cache rejects every fetched value as stale. Once a reader has waited for five fetches or five writes, the ' +
+    'cache returns a fetched value without caching it.',
 };
 
 export const slowStoreThrough: ScenarioDefinition = {
   ...contended,
   name: 'caching/slow-store-through',
   summary:
-    'The load of caching/slow-store with read-through. A fetch that a write has overtaken still serves the earlier ' +
-    'readers.',
+    'The same load as caching/slow-store, with read-through. A fetch overtaken by a write still serves readers that ' +
+    'arrived before the write.',
   teaches:
     'A read that overlaps a write may return the old value. Readers that arrive after the write wait for the next ' +
     'fetch.',

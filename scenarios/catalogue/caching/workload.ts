@@ -28,7 +28,10 @@ export const slowFills = {
 
 type Properties = NonNullable<ScenarioInput['properties']>;
 
-/** `progress` accepts any answer, so it would hold for a cache that serves only reads, or only writes. */
+/**
+ * Requires that both reads and writes succeed. `progress` accepts any response, so it would also hold for a cache that
+ * serves only reads or only writes.
+ */
 export function bothAreServed(within: string): Properties {
   return ['read', 'write'].map((name) => ({
     property: 'eventually',

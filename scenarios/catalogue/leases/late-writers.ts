@@ -95,13 +95,13 @@ export const lateWriterMeetsReader: ScenarioDefinition = {
 export const storageRestart: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/storage-restart',
-  summary: 'The storage restarts just before the arrival of a write that it must reject.',
+  summary: 'The storage restarts just before a stale write arrives, and must still reject that write.',
   teaches:
     'The highest token must be as durable as the data. With --bug storage-forgets-token, the storage loses it on ' +
     'restart and accepts a write from a holder that was paused for three seconds.',
   nodes: CLUSTER,
   until: '5s',
-  // With connections, the holder would notice the restart before its write was delivered.
+  // With a connection-based transport, the holder would notice the restart before its write was delivered.
   network: { transport: 'datagram' },
   script: aThenB('1500ms'),
   faults: [

@@ -9,13 +9,14 @@ export const stormy: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/stormy',
   summary:
-    'No write is lost although holders pause, crash and are partitioned, both servers restart, and clocks drift.',
+    'No write is lost although holders pause, crash and are partitioned, the lock service and the storage restart, ' +
+    'and clocks drift.',
   teaches:
     'With fencing tokens checked at the storage, safety does not depend on timing. Clocks here also stay within the ' +
     'generous drift bound, so two nodes never hold the lease at the same time.',
   nodes: ['lock', 'storage', ...holders],
-  // A swarm's clocks drift by up to 20%. Lost packets are retransmitted after 200 ms, so the timeout is longer than
-  // that.
+  // In a swarm, clocks drift by up to 20%. Lost packets are retransmitted after 200 ms, so the request timeout must be
+  // longer than that.
   options: { driftPpmMax: 210_000, termMs: 1500, patienceMs: 500 },
   disk: { syncLatency: { uniform: ['100us', '3ms'] }, loseUnsynced: true, torn: 0.2 },
   until: '27s',
@@ -35,8 +36,8 @@ export const stormyClocks: ScenarioDefinition = {
   ...stormy,
   name: 'leases/stormy-clocks',
   summary:
-    'The storm of leases/stormy with every clock permanently up to 20% fast or slow, which is the limit that the ' +
-    'leases allow.',
+    'The same faults as leases/stormy, with every clock running up to 20% fast or slow throughout, close to the ' +
+    'assumed drift bound.',
   teaches:
     'A drift bound that is too small rarely causes a failure: the service’s clock must be fast, the holder’s clock ' +
     'must be slow, and the holder must be partitioned. Lease tests therefore need clocks at the limit.',

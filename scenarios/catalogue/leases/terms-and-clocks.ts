@@ -10,8 +10,8 @@ export const clockJump: ScenarioDefinition = {
     'The lock service measures leases with its wall clock, which jumps forward, so two nodes hold the lock at the ' +
     'same time.',
   teaches:
-    'Administrators and NTP can step a wall clock. After a jump, a new lease has expired for the service but not for ' +
-    'its holder. Two nodes then work and write, and the fencing token lets only the later one succeed. Compare ' +
+    'Administrators and NTP can step a wall clock. After a jump, the service considers a new lease expired, but the ' +
+    'holder does not. Two nodes then try to write, and fencing tokens let only the later holder succeed. Compare ' +
     '--bug checks-no-token.',
   nodes: CLUSTER,
   options: { clock: 'wall', workMs: 300, clocksKept: false },
@@ -42,9 +42,9 @@ export const delayedReply: ScenarioDefinition = {
   name: 'leases/delayed-reply',
   summary: 'A grant is delayed for most of the lease term.',
   teaches:
-    'The service starts the term when it grants the lease, and the grant can be delayed for any time. The holder ' +
-    'therefore measures the term from when it sent its request. With --bug counts-from-reply, it relies on a lease ' +
-    'that has already passed to another node.',
+    'The service starts the term when it grants the lease, and the grant can be delayed for any length of time. The ' +
+    'holder therefore measures the term from when it sent its request. With --bug counts-from-reply, it relies on a ' +
+    'lease that has already passed to another node.',
   nodes: CLUSTER,
   options: { patienceMs: 900, fencing: false },
   until: '4s',
@@ -76,9 +76,9 @@ export const driftingClocks: ScenarioDefinition = {
   name: 'leases/drifting-clocks',
   summary: 'The service’s clock runs 10% fast and the holder’s runs 10% slow, and both allow for that drift.',
   teaches:
-    'One second lasts 0.91 s on the service and 1.11 s on the holder. The service waits 10% longer and the holder ' +
-    'stops 10% earlier, so each lease ends before the next begins. With --bug ignores-drift, both trust their clocks ' +
-    'and the leases overlap.',
+    'A one-second term really lasts 0.91 s at the service and 1.11 s at the holder. The service waits 10% longer and ' +
+    'the holder stops 10% earlier, so each lease ends before the next begins. With --bug ignores-drift, both trust ' +
+    'their clocks and the leases overlap.',
   options: { driftPpmMax: 100_000, fencing: false },
   clocks: slowHolder(100_000),
 };

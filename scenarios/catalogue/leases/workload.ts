@@ -2,7 +2,7 @@ import type { ScenarioInput } from '../../schema/schema.js';
 
 export const CLUSTER = ['lock', 'storage', 'a', 'b'];
 
-/** Clients that continuously send increments to the lock contenders. */
+/** Clients that continuously send increments to the nodes that compete for the lock. */
 export const adding = {
   count: 5,
   operations: [{ request: 'add', args: {} }],
@@ -33,5 +33,5 @@ export function busy(target: 'a' | 'b', fromMs: number, count: number): NonNulla
   }));
 }
 
-/** The moment between a holder's lease check and its write. */
+/** A fault trigger for the moment between a holder's lease check and its write. */
 export const whenChecked = { mark: 'checked-lease' } as const;

@@ -26,7 +26,8 @@ export const consumerCrash: ScenarioDefinition = {
   protocol: messageQueue,
   name: 'message-queue/consumer-crash',
   summary:
-    'Consumers crash while processing. Their messages are redelivered after the visibility timeout and processed then.',
+    'Consumers crash while processing messages. Those messages are redelivered after the visibility timeout and ' +
+    'processed again.',
   teaches:
     'The queue is not notified of a crash; it only notices that an acknowledgement has timed out. With ' +
     '--bug acknowledges-before-processing, work that was never done is acknowledged. With ' +
@@ -65,8 +66,8 @@ export const lostAcknowledgement: ScenarioDefinition = {
     'a duplicate.',
   teaches:
     'The queue cannot distinguish lost work from a lost acknowledgement, so it redelivers the message. The consumer ' +
-    'can, if it recorded the message ID in the same write as the effect. With --bug remembers-in-memory or ' +
-    '--bug remembers-later, it processes the message again.',
+    'can tell the difference, provided that it recorded the message ID in the same write as the effect. With ' +
+    '--bug remembers-in-memory or --bug remembers-later, it processes the message again.',
 };
 
 export const carelessConsumer: ScenarioDefinition = {
@@ -121,8 +122,8 @@ export const twoMemories: ScenarioDefinition = {
   protocol: messageQueue,
   name: 'message-queue/two-memories',
   summary:
-    'Any consumer may get any message, but each deduplicates only its own work, so two consumers process the same ' +
-    'message.',
+    'Any consumer may receive any message, but consumers do not share their deduplication state, so two of them ' +
+    'process the same message.',
   teaches:
     'Deduplication state must be stored with the effect and shared by every consumer that may get the message. Use ' +
     'one database, or always route a message to the same consumer, as the other scenarios do.',

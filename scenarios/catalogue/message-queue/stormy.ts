@@ -4,8 +4,8 @@ import type { ScenarioInput } from '../../schema/schema.js';
 import { CLUSTER, producers } from './workload.js';
 
 /**
- * A message sent after all faults, including a swarm's, have ended. Without it, a queue that loses every message would
- * pass as "at most once".
+ * A message that is sent after all faults have ended, including those injected by a swarm. Without this probe, a queue
+ * that loses every message would satisfy "at most once".
  */
 const probe = { at: '22s', client: 'c4', request: 'send', args: { value: 'probe' }, target: 'queue' } as const;
 const afterProbe = { property: 'leadsTo', when: { event: 'invoke', node: 'c4' }, within: '2900ms' } as const;
@@ -52,7 +52,8 @@ export const stormyAtMostOnce: ScenarioDefinition = {
   ...storm,
   name: 'message-queue/stormy-at-most-once',
   summary:
-    'At-most-once delivery in the storm of message-queue/stormy: many messages are lost, but none is processed twice.',
+    'At-most-once delivery under the same faults as message-queue/stormy: many messages are lost, but none is ' +
+    'processed twice.',
   teaches: 'The guarantee holds without deduplication, because no message is ever redelivered.',
   options: { delivery: 'at-most-once', consumer: 'careless', promise: 'at-most-once' },
 };

@@ -1,6 +1,6 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { acknowledges, afterSend, CLUSTER, consumes, oneCourse, producers, send } from './workload.js';
+import { acknowledges, afterSend, CLUSTER, consumes, scriptedSetup, producers, send } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: partitionedLog,
@@ -33,7 +33,7 @@ export const lostAnswers: ScenarioDefinition = {
 };
 
 export const leaderCrash: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/leader-crash',
   summary: 'The leader crashes. When its session times out, the controller elects another in-sync replica.',
@@ -54,20 +54,20 @@ export const leaderAcknowledges: ScenarioDefinition = {
   teaches:
     'A record that only the leader has is lost when the leader fails, even though it was acknowledged to its ' +
     'producer. Kafka calls this setting acks=1.',
-  options: { ...oneCourse.options, acks: 'leader' },
+  options: { ...scriptedSetup.options, acks: 'leader' },
   clients: { ...producers, count: 8, think: { exponential: { mean: '4ms' } }, stop: '3500ms' },
   expects: { violation: 'Acknowledged Records Survive' },
 };
 
 export const noAcknowledgement: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/acks-none',
   summary: 'With acks=0, a record is acknowledged before it is on any disk. The leader crashes and the record is lost.',
   teaches:
     'With acks=1, the reply would have waited for the disk, and the producer would have known that the outcome was ' +
     'uncertain.',
-  options: { ...oneCourse.options, acks: 'none', keepsAcknowledged: false },
+  options: { ...scriptedSetup.options, acks: 'none', keepsAcknowledged: false },
   disk: { syncLatency: '20ms' },
   until: '1600ms',
   script: [send('500ms', 'c1', 'n1', 'nowhere')],
@@ -77,9 +77,9 @@ export const noAcknowledgement: ScenarioDefinition = {
 
 /** n2 and n3 miss a record. n1, which has the only copy, then crashes permanently. */
 const lastInSync: Omit<ScenarioDefinition, 'name' | 'summary' | 'teaches'> = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
-  options: { ...oneCourse.options, minInSync: 1 },
+  options: { ...scriptedSetup.options, minInSync: 1 },
   until: '3s',
   script: [
     send('100ms', 'c1', 'n1', 'everywhere'),
@@ -108,15 +108,16 @@ export const cleanElection: ScenarioDefinition = {
   name: 'partitioned-log/clean-election',
   summary: 'The only in-sync replica fails. No other replica may be elected, so the partition is unavailable.',
   teaches:
-    'No record is lost, but none can be written until that replica returns. A higher min.insync.replicas ensures ' +
-    'that committed records are never on just one replica; see partitioned-log/too-few-in-sync.',
+    'No record is lost, but no new record can be written until that replica returns. A higher min.insync.replicas ' +
+    'ensures that a committed record is never on just one replica; see partitioned-log/too-few-in-sync.',
 };
 
 export const tooFewInSync: ScenarioDefinition = {
   ...lastInSync,
   name: 'partitioned-log/too-few-in-sync',
   summary:
-    'Two of three replicas must be in sync. When only one is left, it rejects producers, so its crash loses nothing.',
+    'Two of three replicas must be in sync. The last remaining replica rejects new records, so nothing is lost when ' +
+    'it crashes.',
   teaches:
     'With min.insync.replicas=2, every committed record has at least two copies. The cost is that a lone replica ' +
     'cannot accept records.',
@@ -125,12 +126,12 @@ export const tooFewInSync: ScenarioDefinition = {
 };
 
 export const oneCopy: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/one-copy',
   summary:
-    'The leader accepts a record just after both followers have crashed. It commits the record only when one of them ' +
-    'is back.',
+    'The leader accepts a record just after both followers have crashed. It does not commit the record until a ' +
+    'follower has restarted.',
   teaches:
     'The controller removes both followers from the in-sync replicas, so every remaining member has the record. ' +
     'However, the high watermark does not advance with fewer than min.insync.replicas members (KIP-966), so the ' +
@@ -149,18 +150,19 @@ export const oneCopyAcksLeader: ScenarioDefinition = {
   ...oneCopy,
   name: 'partitioned-log/one-copy-acks-leader',
   summary:
-    'With acks=1, the only in-sync replica acknowledges a record immediately. The consumer gets it once a follower ' +
-    'is back.',
+    'With acks=1, the only in-sync replica acknowledges a record immediately. The consumer gets the record only ' +
+    'after a follower restarts.',
   teaches:
-    'min.insync.replicas rejects only producers with acks=all, but it holds back the high watermark for all producers.',
-  options: { ...oneCourse.options, acks: 'leader' },
+    'min.insync.replicas causes a record to be rejected only with acks=all, but it holds back the high watermark ' +
+    'whatever the acks setting.',
+  options: { ...scriptedSetup.options, acks: 'leader' },
   until: '4s',
   script: [send('1s', 'c1', 'n1', 'only n1')],
-  // The producer gives up after a second, before the follower is back.
+  // The producer times out after one second, before the follower restarts.
   faults: [
     { do: 'crash', whom: 'n2', at: '400ms', for: '2100ms' },
     { do: 'crash', whom: 'n3', at: '400ms' },
-    // The only in-sync replica is elected again when it restarts.
+    // The only in-sync replica is re-elected when it restarts.
     { do: 'crash', whom: 'n1', at: '850ms', for: '10ms' },
   ],
   properties: [acknowledges('c1'), consumes('c1', 'only n1')],
@@ -170,11 +172,11 @@ export const oneCopyAcksNone: ScenarioDefinition = {
   ...oneCopyAcksLeader,
   name: 'partitioned-log/one-copy-acks-none',
   summary:
-    'With acks=0 a record is acknowledged before any replica has written it. The consumer gets it when two replicas ' +
-    'have it.',
+    'With acks=0, a record is acknowledged before any replica has written it. The consumer receives the record only ' +
+    'once it is on two replicas.',
   teaches:
     'The acks setting determines when a record is acknowledged. It does not change when the record is committed.',
-  options: { ...oneCourse.options, acks: 'none' },
+  options: { ...scriptedSetup.options, acks: 'none' },
 };
 
 export const lateRetries: ScenarioDefinition = {

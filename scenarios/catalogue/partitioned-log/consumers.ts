@@ -1,38 +1,38 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
-import { CLUSTER, never, oneCourse, producers } from './workload.js';
+import { CLUSTER, never, scriptedSetup, producers } from './workload.js';
 
 /** Four seconds of traffic, followed by enough time to consume the backlog. */
-const course = {
+const baseScenario = {
   protocol: partitionedLog,
   nodes: [...CLUSTER, 'a', 'b'],
   until: '7s',
   clients: { ...producers, stop: '4s' },
 } as const satisfies Partial<ScenarioDefinition>;
 
-/** The faults of these scenarios end at least this long before the run does. */
+/** The faults in these scenarios end at least this long before the end of the run. */
 const STALL = { stallMsMax: 1_400 };
 
 // -- Partition assignment --
 
 export const takesOver: ScenarioDefinition = {
-  ...course,
-  ...oneCourse,
+  ...baseScenario,
+  ...scriptedSetup,
   name: 'partitioned-log/next-consumer',
-  summary: 'A consumer dies after offset 3, and another one resumes at 4.',
+  summary: 'A consumer crashes after processing offset 3, and another consumer resumes at offset 4.',
   teaches:
     'The coordinator stores the committed offset of each partition. When a consumer’s session times out, its ' +
     'partitions are reassigned, and the new owners resume from those offsets.',
   nodes: [...CLUSTER, 'a', 'b'],
-  options: { ...oneCourse.options, workMs: 40 },
+  options: { ...scriptedSetup.options, workMs: 40 },
   until: '3s',
   clients: { ...producers, operationsMax: 10 },
   faults: [{ do: 'crash', whom: 'a', when: { mark: 'effect', nth: 4 } }],
 };
 
 export const idleConsumer: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   name: 'partitioned-log/idle-consumer',
   summary: 'With two partitions and three consumers, the third consumer is idle until another one crashes.',
   teaches:
@@ -44,9 +44,9 @@ export const idleConsumer: ScenarioDefinition = {
 };
 
 export const consumerRestart: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   name: 'partitioned-log/consumer-restart',
-  summary: 'A consumer restarts within its session and gets its partitions back without a rebalance.',
+  summary: 'A consumer restarts within its session timeout and gets its partitions back without a rebalance.',
   teaches: 'Members are static (KIP-345), so a quick restart of one consumer does not interrupt the others.',
   options: STALL,
   until: '4s',
@@ -58,7 +58,8 @@ export const consumerRestart: ScenarioDefinition = {
 export const rebalanceTimeout: ScenarioDefinition = {
   ...idleConsumer,
   name: 'partitioned-log/rebalance-timeout',
-  summary: 'A consumer crashes, and a second one crashes just before the rebalance. The third one gets all partitions.',
+  summary:
+    'One consumer crashes, and a second crashes just before the rebalance. The third consumer gets all partitions.',
   teaches: 'A rebalance waits for every member that the coordinator considers alive, but only for rebalanceMs.',
   until: '3s',
   clients: { ...producers, count: 2, stop: '1500ms' },
@@ -78,14 +79,14 @@ const fifo = {
 } as const satisfies NonNullable<ScenarioInput['properties']>[number];
 
 export const orderOfAKey: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   name: 'partitioned-log/order-of-a-key',
   summary:
     'A producer sends records with a single key, and a consumer receives them in the order in which they were sent.',
   teaches: 'All records with the same key go to the same partition, and each partition is totally ordered.',
   nodes: [...CLUSTER, 'a'],
   options: { ...STALL, delivery: 'at-least-once', workMs: 60 },
-  clients: { ...course.clients, count: 1, keys: 1, think: { exponential: { mean: '5ms' } } },
+  clients: { ...baseScenario.clients, count: 1, keys: 1, think: { exponential: { mean: '5ms' } } },
   properties: [fifo],
 };
 
@@ -106,7 +107,7 @@ const crashes = [
 ] as const satisfies ScenarioInput['faults'];
 
 export const consumerCrash: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   name: 'partitioned-log/consumer-crash',
   summary: 'Consumers crash repeatedly, and each record still takes effect exactly once.',
   teaches:
@@ -163,20 +164,21 @@ export const workedTwice: ScenarioDefinition = {
 };
 
 export const pausedConsumer: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   name: 'partitioned-log/paused-consumer',
-  summary: 'A consumer pauses for longer than its session, and then continues as if it still owned its partitions.',
+  summary:
+    'A consumer pauses for longer than its session timeout, and then continues as if it still owned its partitions.',
   teaches:
     'The consumer’s commits belong to an earlier generation, so the coordinator rejects them. With ' +
     '--bug ignores-generations, it accepts them and records take effect twice.',
   options: { ...STALL, workMs: 20 },
   until: '9s',
-  clients: { ...course.clients, stop: '7s' },
+  clients: { ...baseScenario.clients, stop: '7s' },
   faults: [{ do: 'pause', whom: { random: 1, of: ['a', 'b'] }, at: '700ms', for: '900ms', times: 7, every: '1s' }],
 };
 
 export const poison: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   name: 'partitioned-log/poison',
   summary: 'Some records cannot be processed. Each is attempted three times and then moved to the dead-letter queue.',
   teaches:
@@ -184,7 +186,7 @@ export const poison: ScenarioDefinition = {
     'dead-letter queue lets consumption continue and lets an operator inspect it later.',
   options: STALL,
   clients: {
-    ...course.clients,
+    ...baseScenario.clients,
     operations: [
       { request: 'send', weight: 9 },
       { request: 'send', args: { key: '$key', value: 'poison' } },
@@ -195,7 +197,7 @@ export const poison: ScenarioDefinition = {
 // -- Slow consumers --
 
 export const slowConsumer: ScenarioDefinition = {
-  ...course,
+  ...baseScenario,
   name: 'partitioned-log/slow-consumer',
   summary:
     'Records arrive faster than consumers process them. The backlog grows in the log and drains when the producers ' +
@@ -205,7 +207,7 @@ export const slowConsumer: ScenarioDefinition = {
     'producers.',
   options: { ...STALL, workMs: 50 },
   until: '12s',
-  clients: { ...course.clients, stop: '3s' },
+  clients: { ...baseScenario.clients, stop: '3s' },
 };
 
 export const tooSlowConsumer: ScenarioDefinition = {

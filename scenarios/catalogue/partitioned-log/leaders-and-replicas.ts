@@ -1,9 +1,9 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { acknowledges, afterSend, never, oneCourse, producers, send } from './workload.js';
+import { acknowledges, afterSend, never, scriptedSetup, producers, send } from './workload.js';
 
 export const laggingFollower: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/lagging-follower',
   summary:
@@ -12,12 +12,12 @@ export const laggingFollower: ScenarioDefinition = {
   teaches:
     'The controller still gets heartbeats from n2, so only the leader can detect the lag. Meanwhile retention ' +
     'deletes records that n2 is missing, and n2 restarts its log at the leader’s first offset.',
-  options: { ...oneCourse.options, retainedMax: 10 },
+  options: { ...scriptedSetup.options, retainedMax: 10 },
   until: '3500ms',
   clients: { ...producers, think: { exponential: { mean: '5ms' } }, stop: '3400ms' },
   faults: [
     { do: 'partition', shape: { groups: [['n1'], ['n2']] }, at: '300ms', for: '1s' },
-    // The leader's first request to remove n2 is lost.
+    // The leader's first request to remove n2 from the in-sync replicas is lost.
     { do: 'partition', shape: { groups: [['n1'], ['ctrl']] }, at: '750ms', for: '100ms' },
     { do: 'crash', whom: 'n1', at: '2s' },
   ],
@@ -34,20 +34,22 @@ export const laggingFollower: ScenarioDefinition = {
 };
 
 export const distantFollower: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/distant-follower',
-  summary: 'New records keep a distant follower behind the end of the log at all times. It stays in sync.',
+  summary:
+    'A steady stream of new records keeps a distant follower behind the end of the log, but it still counts as in ' +
+    'sync.',
   teaches: 'A follower counts as caught up if it has all records that the leader had at its previous fetch.',
-  options: { ...oneCourse.options, acks: 'leader' },
-  network: { ...oneCourse.network, links: [{ from: 'n1', to: 'n3', latency: '60ms' }] },
+  options: { ...scriptedSetup.options, acks: 'leader' },
+  network: { ...scriptedSetup.network, links: [{ from: 'n1', to: 'n3', latency: '60ms' }] },
   until: '1200ms',
   clients: { ...producers, count: 2, think: '10ms' },
   properties: [never('all replicas stay in sync', { mark: 'changed-in-sync' })],
 };
 
 export const followerAhead: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/follower-ahead',
   summary:
@@ -63,12 +65,12 @@ export const followerAhead: ScenarioDefinition = {
 };
 
 export const deposedLeader: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/deposed-leader',
   summary:
-    'A producer waits at a leader that is deposed and re-elected. Another record takes its offset, and it gets no ' +
-    'reply.',
+    'A leader is deposed and re-elected while a producer is waiting. Another record takes the same offset, and the ' +
+    'producer gets no reply.',
   teaches:
     'A leader drops its pending produce requests when its epoch ends. Otherwise it would acknowledge a record that ' +
     'it has truncated.',
@@ -86,15 +88,16 @@ export const deposedLeader: ScenarioDefinition = {
 };
 
 export const controllerOutage: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/controller-outage',
   summary:
     'The controller is partitioned from all brokers, and is later down when the leader crashes. Each time, a leader ' +
     'is elected.',
   teaches:
-    'A controller that loses contact with every broker keeps the last in-sync replica, and elects it when its ' +
-    'heartbeats resume. After a restart, the controller gives every broker a full session to report.',
+    'A controller that loses contact with every broker keeps the last in-sync replica in the set, and elects it when ' +
+    'its heartbeats resume. After a restart, the controller gives every broker a full session timeout to send a ' +
+    'heartbeat.',
   until: '3300ms',
   script: [send('1300ms', 'c1', 'n3', 'after the partition'), send('2200ms', 'c2', 'n1', 'after the crash')],
   faults: [
@@ -106,13 +109,13 @@ export const controllerOutage: ScenarioDefinition = {
 };
 
 export const damagedDisk: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/damaged-disk',
   summary: 'A follower finds its disk damaged when it restarts, and halts. The other two replicas continue.',
   teaches:
-    'The leader relies on the records that this replica had synced. If the replica continued without them, it could ' +
-    'be elected and lose them.',
+    'The leader relies on the records that this replica had synced. If the replica continued without those records ' +
+    'and was later elected, they would be lost.',
   until: '2500ms',
   script: [send('100ms', 'c1', 'n1', 'everywhere'), send('1200ms', 'c2', 'n1', 'without n2')],
   faults: [
@@ -123,16 +126,16 @@ export const damagedDisk: ScenarioDefinition = {
 };
 
 export const highWatermark: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/bug-high-watermark',
   summary:
     'A follower restarts while it has a committed record above its own high watermark, and is then elected leader.',
   teaches:
-    'A follower learns the high watermark one fetch late. With --bug truncates-to-high-watermark, it truncates a ' +
-    'committed record, finds that its leader has died, and becomes leader without that record. Kafka introduced ' +
-    'leader epochs to fix this (KIP-101).',
-  options: { ...oneCourse.options, brokers: 2 },
+    'A follower’s high watermark lags the leader’s by one fetch. With --bug truncates-to-high-watermark, the ' +
+    'follower truncates a committed record, finds that its leader has died, and becomes leader without that record. ' +
+    'Kafka introduced leader epochs to fix this (KIP-101).',
+  options: { ...scriptedSetup.options, brokers: 2 },
   nodes: ['ctrl', 'n1', 'n2'],
   until: '1500ms',
   script: [send('100ms', 'c1', 'n1', 'first'), send('210ms', 'c2', 'n1', 'second')],
@@ -143,15 +146,15 @@ export const highWatermark: ScenarioDefinition = {
 };
 
 export const fastLeaderChanges: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   name: 'partitioned-log/bug-fast-leader-changes',
   summary:
     'Leadership changes twice so quickly that the first leader is re-elected before it has fetched from the second.',
   teaches:
-    'n1 has records from epochs 1 1 3, and n2 from epochs 1 2. Asked where epoch 2 ends, n1 can only report where ' +
-    'epoch 1 ends. With --bug trusts-first-epoch-end, n2 truncates nothing and keeps its epoch 2 record, so the logs ' +
-    'diverge permanently (KIP-279).',
+    'The records at n1 have epochs 1 1 3, and those at n2 have epochs 1 2. Asked where epoch 2 ends, n1 can only ' +
+    'report where epoch 1 ends. With --bug trusts-first-epoch-end, n2 truncates nothing and keeps its epoch 2 ' +
+    'record, so the logs diverge permanently (KIP-279).',
   until: '1s',
   script: [
     send('100ms', 'c1', 'n1', 'everywhere'),
@@ -160,14 +163,18 @@ export const fastLeaderChanges: ScenarioDefinition = {
     send('490ms', 'c4', 'n1', 'next'),
   ],
   faults: [
-    // The controller is in no group, so every broker can still reach it.
+    // The controller is not in any of these groups, so every broker can still reach it.
     { do: 'partition', shape: { groups: [['n1'], ['n2'], ['n3']] }, at: '200ms', for: '330ms' },
     { do: 'crash', whom: 'n1', at: '230ms', for: '5ms' },
     { do: 'crash', whom: 'n2', at: '370ms', for: '5ms' },
   ],
 };
 
-const alone = { ...oneCourse, protocol: partitionedLog, options: { ...oneCourse.options, minInSync: 1 } } as const;
+const alone = {
+  ...scriptedSetup,
+  protocol: partitionedLog,
+  options: { ...scriptedSetup.options, minInSync: 1 },
+} as const;
 
 export const earlyJoin: ScenarioDefinition = {
   ...alone,
@@ -185,8 +192,8 @@ export const earlyJoin: ScenarioDefinition = {
   faults: [
     { do: 'partition', shape: { groups: [['n1', 'n2', 'n4'], ['n3']] }, at: '200ms', for: '620ms' },
     { do: 'crash', whom: 'n1', at: '830ms' },
-    // n2 leads from about 1150 ms. Fetches from n4 are delayed, which holds back its high watermark, and its records do
-    // not reach n3.
+    // n2 becomes leader at about 1150 ms. Fetches from n4 are delayed, which holds back n2's high watermark, and n2's
+    // records do not reach n3.
     { do: 'link', from: 'n4', to: 'n2', rule: { latency: '200ms' }, at: '1s', for: '300ms' },
     { do: 'link', from: 'n2', to: 'n3', types: ['Records'], rule: { latency: '200ms' }, at: '1s', for: '300ms' },
     { do: 'crash', whom: 'n2', at: '1240ms' },

@@ -1,20 +1,18 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { acknowledges, afterSend, CLUSTER, consumes, oneCourse, send } from './workload.js';
+import { acknowledges, afterSend, CLUSTER, consumes, scriptedSetup, send } from './workload.js';
 
-/*
- * A message from an earlier epoch, or about an earlier record, arrives late and must be ignored.
- */
+/* Scenarios in which a message from an earlier epoch, or about an earlier record, arrives late and must be ignored. */
 
-/** Followers stay in sync however long they lag. */
+/** `lagMs` covers the whole run, so lagging followers are never removed from the in-sync replicas. */
 const scripted = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
-  options: { ...oneCourse.options, lagMs: 2_000 },
+  options: { ...scriptedSetup.options, lagMs: 2_000 },
   until: '2s',
 } as const;
 
-/** The other brokers crash at the end, so n3 must have every committed record. */
+/** The other brokers crash at the end and n3 becomes leader, so n3 must have every committed record. */
 const n3Leads = afterSend('c2', 'n3 leads', { mark: 'became-leader', node: 'n3' });
 
 export const staleRecords: ScenarioDefinition = {
@@ -22,8 +20,8 @@ export const staleRecords: ScenarioDefinition = {
   name: 'partitioned-log/stale-records',
   summary: 'A record from the old leader reaches a follower that already follows the new one.',
   teaches:
-    'Both leaders have a record at offset 0. If the follower took the old one, the new leader would count it as a ' +
-    'copy of its own record.',
+    'Both leaders have a record at offset 0. If the follower accepted the old leader’s record, the new leader would ' +
+    'count it as a copy of its own record.',
   script: [send('100ms', 'c1', 'n1', 'old'), send('600ms', 'c2', 'n2', 'new')],
   faults: [
     { do: 'link', from: 'n1', to: ['ctrl', 'n2', 'n3'], rule: { hold: true }, at: '90ms', for: '610ms' },
@@ -37,10 +35,12 @@ export const staleRecords: ScenarioDefinition = {
 export const staleFetch: ScenarioDefinition = {
   ...scripted,
   name: 'partitioned-log/stale-fetch',
-  summary: 'A broker leads again in epoch 3, and a follower that has missed both elections still fetches in epoch 1.',
+  summary:
+    'A broker is re-elected in epoch 3, while a follower that has missed both elections still sends fetches for ' +
+    'epoch 1.',
   teaches:
-    'The follower reports one record, but the leader has since replaced that record. If the leader counted the ' +
-    'request, it would commit a record that the follower lacks.',
+    'The follower’s fetch says that it has one record, but the leader has since replaced that record. If the leader ' +
+    'counted the fetch as an acknowledgement, it would commit a record that the follower lacks.',
   script: [send('100ms', 'c1', 'n1', 'old'), send('600ms', 'c2', 'n1', 'new')],
   faults: [
     { do: 'link', from: 'n1', to: 'n2', rule: { hold: true }, at: '90ms', for: '210ms' },
@@ -57,8 +57,8 @@ export const staleCommitted: ScenarioDefinition = {
   name: 'partitioned-log/stale-committed',
   summary: 'With at-most-once delivery, the reply to a retried commit arrives while the next commit is delayed.',
   teaches:
-    'The consumer waits for the reply that names its current offset. If it started processing after the earlier ' +
-    'reply, its successor would repeat the effect.',
+    'The consumer waits for the reply that matches its current offset. If it started processing after the earlier ' +
+    'reply, the next owner of the partition would repeat the effect.',
   nodes: [...CLUSTER, 'a', 'b'],
   options: { ...scripted.options, delivery: 'at-most-once', promise: 'at-most-once', workMs: 30 },
   network: { ...scripted.network, links: [{ from: 'ctrl', to: 'a', latency: '100ms' }] },

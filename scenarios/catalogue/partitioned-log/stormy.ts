@@ -37,7 +37,7 @@ export const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'partitioned-log/stormy-small',
   summary:
-    'The storm of partitioned-log/stormy with different options for each seed, such as logs that retain only one ' +
+    'The same faults as partitioned-log/stormy, with options that vary by seed, such as logs that retain only one ' +
     'record.',
   teaches:
     'With one record per fetch and minimal retention, almost every fault hits a lagging replica. This scenario is ' +
@@ -50,12 +50,12 @@ export const stormyConsumers: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'partitioned-log/stormy-consumers',
   summary:
-    'The storm of partitioned-log/stormy plus consumers that crash and pause. Each committed record takes effect ' +
-    'once, in order.',
+    'The same faults as partitioned-log/stormy, plus consumers that crash and pause. Each committed record takes ' +
+    'effect once, in order.',
   teaches:
     'A partition’s next consumer resumes from the committed offset, and commits from earlier generations are rejected.',
   nodes: [...CLUSTER, 'a', 'b', 'c'],
-  // Records must be retained until they are consumed. The faults of a swarm end at least 2.4 s before the run does.
+  // Records must be retained until they are consumed. Swarm faults end at least 2.4 s before the end of the run.
   options: { retainedMax: 1_000, stallMsMax: 4_000 },
   faults: [
     ...storm.faults,
@@ -69,11 +69,11 @@ export const stormyUnclean: ScenarioDefinition = {
   ...stormyConsumers,
   name: 'partitioned-log/stormy-unclean',
   summary:
-    'A storm with consumers and unclean elections: committed records are lost, and the remaining ones take effect ' +
-    'once.',
+    'A storm with consumers and unclean elections: some committed records are lost, and each surviving record takes ' +
+    'effect once.',
   teaches:
-    'Replicas converge on the log of the new leader, and consumers go back to the offset at which it diverges from ' +
-    'what they read.',
+    'Replicas converge on the new leader’s log, and consumers rewind to the offset at which that log diverges from ' +
+    'the records they have read.',
   nodes: ['ctrl', 'n1', 'n2', 'a', 'b'],
   options: { ...stormyConsumers.options, brokers: 2, minInSync: 1, uncleanElection: true, keepsAcknowledged: false },
 };

@@ -1,11 +1,11 @@
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { acknowledges, afterSend, consumes, never, oneCourse, send } from './workload.js';
+import { acknowledges, afterSend, consumes, never, scriptedSetup, send } from './workload.js';
 
 // An unclean election loses committed records. These scenarios accept that loss, and check the guarantees that remain.
 
 const unclean = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: partitionedLog,
   options: { partitions: 1, brokers: 2, minInSync: 1, uncleanElection: true, keepsAcknowledged: false },
 } as const;
@@ -48,12 +48,12 @@ export const discardedLog: ScenarioDefinition = {
   ...unclean,
   name: 'partitioned-log/discarded-log',
   summary:
-    'After an unclean election a follower discards its whole log. As the next leader it waits for its follower as ' +
-    'usual.',
+    'After an unclean election, a follower discards its whole log. When it later becomes leader, it must still ' +
+    'replicate before committing.',
   teaches:
-    'n2 had committed five records, and its new leader has none of them. n2 resets its high watermark with its log. ' +
-    'With the old high watermark it would acknowledge the next record alone, and the clean election after its crash ' +
-    'would lose that record.',
+    'n2 had committed five records, and its new leader has none of them. n2 resets its high watermark together with ' +
+    'its log. If it kept the old high watermark, it would acknowledge the next record without replicating it, and ' +
+    'that record would be lost in the clean election after n2 crashes.',
   nodes: ['ctrl', 'n1', 'n2'],
   options: { ...unclean.options, retainedMax: 2 },
   until: '6s',

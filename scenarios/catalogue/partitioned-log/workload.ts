@@ -3,7 +3,7 @@ import type { ScenarioInput } from '../../schema/schema.js';
 /** A controller and three brokers. */
 export const CLUSTER = ['ctrl', 'n1', 'n2', 'n3'];
 
-/** Producers that send one record after the other, to some of these keys, and repeat what is not answered. */
+/** Producers that send one record at a time to random keys, and retry requests that get no response. */
 export const producers = {
   count: 4,
   keys: 6,
@@ -18,7 +18,7 @@ type Scripted = NonNullable<ScenarioInput['script']>[number];
  * Settings for single-partition scenarios that follow the same script for every seed. Each record has its own producer,
  * which does not retry.
  */
-export const oneCourse = {
+export const scriptedSetup = {
   nodes: CLUSTER,
   network: { latency: { uniform: ['1ms', '3ms'] } },
   options: { partitions: 1 },
@@ -32,8 +32,8 @@ type Property = NonNullable<ScenarioInput['properties']>[number];
 type Condition = Extract<Property, { readonly property: 'always' }>['holds'];
 
 /**
- * Requires `then` to follow this producer's request, within one second of that request or of the last fault, whichever
- * is later.
+ * Requires the condition `then` to hold within one second of this producer's request or of the last fault, whichever is
+ * later.
  */
 export function afterSend(client: string, name: string, then: Condition): Property {
   return { name, property: 'leadsTo', when: { event: 'invoke', node: client }, then, within: '1s' };

@@ -24,7 +24,7 @@ export const pair = {
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 
-/** A write through n2 followed by a read through n1, which exposes a split brain if both succeed. */
+/** A write through n2 followed by a read through n1. If both succeed, the history exposes a split brain. */
 export function throughBoth(writeAt: string, readAt: string): Scripted[] {
   return [
     { at: writeAt, client: 'c9', request: 'write', args: { key: 'both', value: '$unique' }, target: 'n2' },

@@ -8,7 +8,7 @@ export const semiSynchronous: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/semi-synchronous',
   summary:
-    'Three nodes, where one backup must acknowledge each write. Primaries crash, and messages are delayed, ' +
+    'In a three-node cluster, one backup must acknowledge each write. Primaries crash, and messages are delayed, ' +
     'duplicated or lost.',
   teaches:
     'Every acknowledged write is on two of the three nodes. A new primary needs two votes, and nodes vote only for ' +
@@ -35,7 +35,8 @@ export const lostAcknowledgedWrites: ScenarioDefinition = {
   summary: 'Asynchronous replication lags by 100 ms. The primary crashes, and its last acknowledged writes are lost.',
   teaches:
     'Witnesses and epochs ensure a single primary, but cannot recover writes that were acknowledged before they were ' +
-    'replicated. Redis with Sentinel loses writes in this way. primary-backup/lost-writes measures how many.',
+    'replicated. Redis with Sentinel loses writes in this way. primary-backup/lost-writes measures how many writes ' +
+    'are lost.',
   options: { ...threeAndTwoWitnesses.options, mode: 'asynchronous', copyDelayMs: 100 },
   until: '4s',
   network: dataCentre,
@@ -101,7 +102,7 @@ export const bugStaleRead: ScenarioDefinition = {
   ...twoAndAWitness,
   protocol: primaryBackup,
   name: 'primary-backup/bug-stale-read',
-  summary: 'A client reads from a partitioned primary that does not know that it has been replaced.',
+  summary: 'A client reads from a partitioned primary, which does not know that it has been replaced.',
   teaches:
     'A read must be confirmed by all nodes that a write would need, because any new primary is among them. With ' +
     '--bug reads-local, n1 returns a value that was overwritten before the read began.',

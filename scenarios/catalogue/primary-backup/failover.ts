@@ -11,7 +11,7 @@ export const happyPath: ScenarioDefinition = {
   summary: 'With no faults, the primary executes each request, replicates it to both backups, and replies.',
   teaches:
     'A write takes one round trip to all backups, so clients wait for the slowest backup. A majority-based log waits ' +
-    'only for the faster half.',
+    'only for the fastest majority.',
   nodes: 3,
   until: '4s',
   network: dataCentre,
@@ -62,8 +62,8 @@ export const manualFailover: ScenarioDefinition = {
 };
 
 /**
- * The backup is partitioned, so the primary drops it and continues alone. The primary crashes just before the partition
- * heals.
+ * The backup is partitioned away, so the primary removes it from the in-sync set and continues alone. The primary
+ * crashes just before the partition heals.
  */
 const droppedBackup = {
   script: [write('1500ms', 'c1', 'n1', 1), read('3s', 'c2', 'n2')],
@@ -98,7 +98,8 @@ export const manualFailoverWitness: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/manual-failover-witness',
   summary:
-    'The operator promotes an out-of-date backup, but it learns from a witness that it is not in sync and refuses.',
+    'The operator promotes an out-of-date backup. The backup learns from a witness that it is not in sync, and ' +
+    'refuses to take over.',
   teaches:
     'The witness has recorded which nodes are in sync. The failover that would lose a write is refused, and clients ' +
     'wait until n1 is back.',
@@ -165,8 +166,8 @@ export const lastCopy: ScenarioDefinition = {
   summary:
     'The primary continues without its partitioned backup and then crashes permanently. The backup must not take over.',
   teaches:
-    'Primary-backup can continue with a single copy, when a majority protocol would have stopped. The cost comes ' +
-    'with the next crash: the store must wait for that one disk, because failing over without it would lose writes.',
+    'Primary-backup can continue with a single copy, where a majority protocol would have stopped. The cost is that ' +
+    'if this last node crashes too, the store must wait for it to return, because failing over would lose writes.',
   until: '5s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '4900ms' },
@@ -186,7 +187,7 @@ export const bugLaggingBackup: ScenarioDefinition = {
   summary: 'The primary continues without a partitioned backup, and crashes just as the backup reconnects.',
   teaches:
     'The witness votes for the backup but reports that it is not in sync, so the backup must not take over. With ' +
-    '--bug promotes-out-of-sync it does, and the writes that it missed are lost.',
+    '--bug promotes-out-of-sync, it takes over anyway, and the writes that it missed are lost.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
   network: oneCourse.network,
   check: oneCourse.check,

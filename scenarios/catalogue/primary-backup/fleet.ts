@@ -5,7 +5,8 @@ import { dataCentre } from '../key-value-workload.js';
 const MINUTE_MS = 60_000;
 
 /**
- * This scenario is small by default. `import` replaces its nodes, duration and faults with those from a failure log.
+ * This scenario is small by default. The `import` command replaces its nodes, duration and faults with those from a
+ * failure log.
  */
 export const fleet: ScenarioDefinition = {
   protocol: primaryBackup,

@@ -6,7 +6,10 @@ import { marksOnce, succeedAfterFaults, succeedAtAll } from '../liveness-propert
 import { shortElections } from '../short-elections.js';
 import { threeAndTwoWitnesses } from './configurations.js';
 
-/** A primary that drops all of its backups from the in-sync set would still serve clients. */
+/**
+ * Requires that backups catch up. Progress alone would not show this, because a primary that drops all its backups from
+ * the in-sync set can still serve clients.
+ */
 const backupsCatchUp = marksOnce('a backup catches up', 'installed-state', '3s');
 const served = [...succeedAfterFaults('3s', 'read', 'write'), backupsCatchUp];
 
@@ -33,9 +36,9 @@ export const stormy: ScenarioDefinition = {
     'No write is lost despite frequent restarts, primary crashes, partitions, and delayed, duplicated or lost ' +
     'messages.',
   teaches:
-    'A write is acknowledged only when all in-sync backups have it, a majority records which backups are in sync, ' +
-    'and only those may take over. This configuration guarantees linearizability. Fuzz it with --bug to see the ' +
-    'planted bugs fail.',
+    'A write is acknowledged only when all in-sync backups have it. A majority records which backups are in sync, ' +
+    'and only those backups may take over. This configuration guarantees linearizability. Fuzz this scenario with ' +
+    '--bug to see the planted bugs fail.',
   clients: { ...mixedWorkload, stop: '11500ms' },
   check: linearizableStore,
 };
@@ -44,7 +47,7 @@ export const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'primary-backup/stormy-small',
   summary:
-    'The storm of primary-backup/stormy with different options for each seed, such as only one write in flight at a ' +
+    'The same faults as primary-backup/stormy, with options that vary by seed, such as only one write in flight at a ' +
     'time.',
   teaches:
     'When backups receive one update at a time, almost every fault hits a partly replicated write. This scenario is ' +
@@ -58,8 +61,8 @@ const dataNodes = ['n1', 'n2', 'n3'];
 const keys = ['x', 'y', 'z'];
 
 /**
- * Clients continue long after the scenario's own faults, so that progress is also checked after a swarm's faults. Each
- * key gets its final writes after all faults have ended, and is then read from every data node.
+ * Clients keep running long after the scenario's own faults, so that progress is also checked after the faults that a
+ * swarm injects. Each key gets its final writes after all faults have ended, and is then read from every data node.
  */
 const readers = {
   ...storm,
@@ -95,11 +98,11 @@ export const stormyLocal: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/stormy-local',
   summary:
-    'The storm of primary-backup/stormy with local reads at the primary. Reads may be stale, but no node goes back ' +
-    'in time.',
+    'The same faults as primary-backup/stormy, with local reads at the primary. Reads may be stale, but no node’s ' +
+    'state goes back in time.',
   teaches:
-    'A deposed primary that does not know it returns stale values, but only values that every later primary also ' +
-    'has. The reads from any one node therefore never go back in time (strong eventual consistency).',
+    'A primary that does not know it has been deposed returns stale values, but only values that every later primary ' +
+    'also has. The reads from any one node therefore never go back in time (strong eventual consistency).',
   options: { ...threeAndTwoWitnesses.options, readMode: 'local' },
   check: { consistency: 'strong-eventual', model: 'kv', settle: '2500ms' },
 };
@@ -109,10 +112,11 @@ export const stormyReplica: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/stormy-replica',
   summary:
-    'The storm of primary-backup/stormy with reads from any replica. All replicas converge after the faults end.',
+    'The same faults as primary-backup/stormy, with reads from any replica. All replicas converge after the faults ' +
+    'end.',
   teaches:
-    'A replica serves whatever updates it has received, which may be stale or not yet safe, so one client’s reads ' +
-    'can appear in any order. Once writes stop, all replicas converge on one value per key.',
+    'A replica serves whatever updates it has received, which may be stale or not yet fully replicated, so one ' +
+    'client can see values in any order. Once writes stop, all replicas converge on one value per key.',
   options: { ...threeAndTwoWitnesses.options, readMode: 'replica' },
   clients: { ...readers.clients, target: 'random' },
   check: { consistency: 'eventual', model: 'kv', settle: '2500ms' },

@@ -2,7 +2,7 @@ import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre } from '../key-value-workload.js';
 import { follows, happens, never, servedWithin } from '../liveness-properties.js';
-import { noBackgroundRepair, oneCourse, read, registerWorkload, regularStore, write } from './workload.js';
+import { noBackgroundRepair, scriptedSetup, read, registerWorkload, regularStore, write } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: quorum,
@@ -24,7 +24,7 @@ export const happyPath: ScenarioDefinition = {
 };
 
 export const levels: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/levels',
   summary:
@@ -46,7 +46,7 @@ export const levels: ScenarioDefinition = {
 };
 
 export const minority: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/minority',
   summary:
@@ -88,7 +88,7 @@ const REFUSED = [
 ];
 
 export const refusals: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/refusals',
   summary:

@@ -2,7 +2,7 @@ import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre } from '../key-value-workload.js';
 import { ceases, happens, never, servedWithin } from '../liveness-properties.js';
-import { blindWorkload, contextualWorkload, noBackgroundRepair, oneCourse, read, write } from './workload.js';
+import { blindWorkload, contextualWorkload, noBackgroundRepair, scriptedSetup, read, write } from './workload.js';
 
 export const hintedHandoff: ScenarioDefinition = {
   protocol: quorum,
@@ -43,10 +43,11 @@ export const antiEntropy: ScenarioDefinition = {
 };
 
 export const readRepair: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/read-repair',
-  summary: 'n3 misses writes to x and y, and only read repair can fix it. The reply from n2 to the read of y is lost.',
+  summary:
+    'n3 misses writes to x and y, and only read repair can bring it up to date. n2’s reply to the read of y is lost.',
   teaches:
     'A coordinator responds after R replies, but keeps listening. When all replicas have replied or the request ' +
     'times out, it sends the newest versions to the replicas that lack them.',
@@ -87,7 +88,7 @@ export const wipedDisk: ScenarioDefinition = {
 };
 
 export const twoWipedDisks: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/two-wiped-disks',
   summary: 'Two of three replicas store a write, and both lose their disks before the third receives it.',
@@ -104,7 +105,7 @@ export const twoWipedDisks: ScenarioDefinition = {
 };
 
 export const bugLostHint: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/bug-lost-hint',
   summary:
@@ -132,7 +133,7 @@ export const bugLostHint: ScenarioDefinition = {
 };
 
 export const bugLateRepair: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/bug-late-repair',
   summary: 'Read repair sends a version to a stale replica, but the replica receives an even newer version first.',
@@ -216,7 +217,8 @@ export const bugCrossedHandovers: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/bug-crossed-handovers',
   summary:
-    'n2 has been added to the ring but does not know it yet. n1 hands it a key that n2 still believes belongs to n1.',
+    'n2 has been added to the ring but does not know it yet. n1 hands off a key to n2, which still believes that the ' +
+    'key belongs to n1.',
   teaches:
     'A handoff is valid only if both nodes have the same ring. With --bug ignores-ring-of-handoff, each node hands ' +
     'the key to the other, gets an acknowledgement, and deletes its own copy.',
@@ -243,7 +245,7 @@ export const bugCrossedHandovers: ScenarioDefinition = {
   faults: [
     { do: 'link', from: 'n1', to: 'n2', types: ['Members'], rule: { hold: true }, at: '400ms', for: '1s' },
     { do: 'link', from: 'n2', to: 'n1', types: ['HandedOff'], rule: { hold: true }, at: '400ms', for: '1s' },
-    // Allow only one handoff, because a second one would restore what n2 has deleted.
+    // Allow only one handoff, because a second handoff would restore the key that n2 has deleted.
     {
       ...{ do: 'link', from: 'n1', to: 'n2', types: ['Handoff'], rule: { loss: 1 }, for: '1s' },
       when: { delivered: 'Handoff', node: 'n2' },

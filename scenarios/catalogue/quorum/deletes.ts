@@ -2,11 +2,11 @@ import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { ceases, happens } from '../liveness-properties.js';
-import { oneCourse, read, write } from './workload.js';
+import { scriptedSetup, read, write } from './workload.js';
 
 /** A value is written to all replicas, and deleted while one replica is partitioned away for two seconds. */
 const deletedMeanwhile = {
-  ...oneCourse,
+  ...scriptedSetup,
   until: '5s',
   script: [
     write('100ms', 'c1', 'n1', 'secret', 'ALL'),
@@ -42,7 +42,7 @@ export const shortGrace: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/short-grace',
   summary:
-    'A replica is away for two seconds, but tombstones are collected after half a second, so a deleted value ' +
+    'A replica is unreachable for two seconds, but tombstones are collected after half a second, so a deleted value ' +
     'reappears.',
   teaches:
     'Once the tombstone is gone, a replica that still has the value can never learn of the delete. The grace period ' +

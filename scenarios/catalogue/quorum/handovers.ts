@@ -2,7 +2,7 @@ import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { ceases, happens, never, servedWithin } from '../liveness-properties.js';
-import { oneCourse, read, regularStore, write } from './workload.js';
+import { scriptedSetup, read, regularStore, write } from './workload.js';
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 
@@ -15,7 +15,7 @@ function change(at: string, client: string, request: 'join' | 'leave', node: str
 /** Each key has a single replica, initially on n1. */
 function singleCopies(...changes: Scripted[]) {
   return {
-    ...oneCourse,
+    ...scriptedSetup,
     nodes: 2,
     until: '3s',
     options: { n: 1, r: 1, w: 1, ring: ['n1'], antiEntropyMs: 0, handoffMs: 100, settledAfterMs: 2_500 },
@@ -49,7 +49,7 @@ export const replacedNode: ScenarioDefinition = {
 
 export const rejoiningNode: ScenarioDefinition = {
   ...singleCopies(
-    // n2 leaves again before n1 has synced the copies for it.
+    // n2 leaves again before n1 has synced the hints that it created for n2.
     change('200ms', 'c2', 'join', 'n2'),
     change('205ms', 'c3', 'leave', 'n2'),
     change('400ms', 'c2', 'join', 'n2'),
@@ -73,7 +73,7 @@ export const rejoiningNode: ScenarioDefinition = {
 };
 
 export const standIns: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/stand-ins',
   summary: 'Two of a key’s three replicas are down, and writes need three acknowledgements from a sloppy quorum.',

@@ -2,10 +2,10 @@ import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore } from '../key-value-workload.js';
-import { noBackgroundRepair, oneCourse, read, write } from './workload.js';
+import { noBackgroundRepair, scriptedSetup, read, write } from './workload.js';
 
 export const notLinearizable: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/not-linearizable',
   summary:
@@ -13,8 +13,8 @@ export const notLinearizable: ScenarioDefinition = {
     'value.',
   teaches:
     'R + W > N does not imply linearizability. A read may or may not see a write in progress, depending on which ' +
-    'replicas reply. The first read that sees it does not wait until later reads will see it too. ABD fixes this by ' +
-    'making reads write back.',
+    'replicas reply. A read that sees the write returns it without ensuring that later reads will see it too. ABD ' +
+    'fixes this by making reads write their value back.',
   options: { ...noBackgroundRepair, readRepair: true },
   until: '1500ms',
   script: [
@@ -36,10 +36,11 @@ export const notLinearizable: ScenarioDefinition = {
 };
 
 /**
- * The key's replicas are n2, n3 and n5. One is on the writer's side of the partition, and two are on the reader's side.
+ * The key's replicas are n2, n3 and n5. n5 is on the writer's side of the partition, and n2 and n3 are on the reader's
+ * side.
  */
 const partitioned = {
-  ...oneCourse,
+  ...scriptedSetup,
   nodes: 5,
   until: '2500ms',
   script: [write('100ms', 'c1', 'n1', 1), write('600ms', 'c1', 'n1', 2), read('1s', 'c2', 'n2')],
@@ -77,14 +78,15 @@ export const strictQuorum: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/strict-quorum',
   summary:
-    'The partition of quorum/sloppy-quorum with a strict quorum: the write is not acknowledged, and no read is stale.',
+    'The same partition as quorum/sloppy-quorum, with a strict quorum: the write is not acknowledged, and no read is ' +
+    'stale.',
   teaches:
     'If only a key’s own replicas count, read and write quorums always intersect. The cost is that one side of a ' +
     'partition is unavailable.',
 };
 
 export const bugDoubledAcknowledgement: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/bug-doubled-acknowledgement',
   summary: 'A write reaches only one of three replicas, and that replica’s acknowledgement is duplicated.',
@@ -95,7 +97,7 @@ export const bugDoubledAcknowledgement: ScenarioDefinition = {
   options: { ...noBackgroundRepair, ring: ['n1', 'n2', 'n3'], hintedHandoff: false },
   until: '1s',
   network: {
-    ...oneCourse.network,
+    ...scriptedSetup.network,
     links: [
       { from: 'n1', to: 'n4', types: ['Replicated'], latency: { uniform: ['1ms', '3ms'] }, duplicate: 1 },
       { from: 'n1', to: 'n4', types: ['Fetched'], latency: '40ms' },
@@ -108,7 +110,7 @@ export const bugDoubledAcknowledgement: ScenarioDefinition = {
 };
 
 export const bugFirstReply: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/bug-first-reply',
   summary: 'A node that has missed a write coordinates the next read, and its own replica replies first.',
@@ -121,4 +123,10 @@ export const bugFirstReply: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'n3' }, at: '200ms', for: '300ms' }],
 };
 
-export const quorumCourses = [notLinearizable, sloppyQuorum, strictQuorum, bugDoubledAcknowledgement, bugFirstReply];
+export const quorumCourses = [
+  notLinearizable,
+  sloppyQuorum,
+  strictQuorum,
+  bugDoubledAcknowledgement,
+  bugFirstReply,
+];

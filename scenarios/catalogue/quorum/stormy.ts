@@ -6,8 +6,8 @@ import { succeedAtAll } from '../liveness-properties.js';
 import { contextualWorkload, registerWorkload, regularStore } from './workload.js';
 
 /**
- * Twelve seconds of faults (a swarm's faults end by 24 s), followed by time to converge. Some swarms lose one message
- * in five, so anti-entropy may need many attempts.
+ * Twelve seconds of faults (up to 24 s with a swarm), followed by time to converge. Some swarms lose one message in
+ * five, so anti-entropy may need many attempts.
  */
 const storm = {
   nodes: 5,
@@ -18,7 +18,7 @@ const storm = {
     { do: 'crash', whom: { random: 2 }, at: '700ms', for: '300ms', times: 8, every: '1300ms' },
     { do: 'partition', shape: { halves: true }, at: '1200ms', for: '600ms', times: 8, every: '1400ms' },
   ],
-  // One of 10,000 seeds, with 20% message loss, went 2.6 s without a successful request.
+  // In a test of 10,000 seeds, one run with 20% message loss went 2.6 s without a successful request.
   progress: '4s',
   properties: succeedAtAll('4s', 'get', 'put'),
 } satisfies Partial<ScenarioInput>;
@@ -46,7 +46,8 @@ export const alwaysWriteable: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/always-writeable',
   summary:
-    'The storm of quorum/stormy with R = W = 1 and a sloppy quorum. Every node accepts writes, and no write is lost.',
+    'The same faults as quorum/stormy, with R = W = 1 and a sloppy quorum. Every node accepts writes, and no write ' +
+    'is lost.',
   teaches:
     'Dynamo never rejects a write. One acknowledged copy, even a hint, is enough for the write to reach every ' +
     'replica eventually. Until then, reads may be stale.',
@@ -60,7 +61,8 @@ export const stormyMembers: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/stormy-members',
   summary:
-    'The storm of quorum/stormy, with nodes joining and leaving the ring and power failures during key transfers.',
+    'The same faults as quorum/stormy, plus nodes that join and leave the ring and power failures during key ' +
+    'transfers.',
   teaches:
     'Keys move safely even if the sender or receiver crashes, or if they disagree about the ring. No acknowledged ' +
     'write is lost, and all nodes eventually agree on the ring.',
@@ -91,8 +93,8 @@ export const lastWriterWins: ScenarioDefinition = {
   ...registers,
   name: 'quorum/last-writer-wins',
   summary:
-    'The storm of quorum/stormy with timestamps and perfect clocks. Of two sequential writes, the later one always ' +
-    'wins.',
+    'The same faults as quorum/stormy, with timestamps and perfect clocks. If two writes do not overlap, the later ' +
+    'one always wins.',
   teaches:
     'With perfect clocks the last writer really does win, and a strict quorum behaves as a regular register: a read ' +
     'returns the last completed write or a concurrent one. Only one of several concurrent writes survives, which is ' +
@@ -103,7 +105,7 @@ export const lastWriterWins: ScenarioDefinition = {
 export const stormyReadOne: ScenarioDefinition = {
   ...registers,
   name: 'quorum/stormy-read-one',
-  summary: 'The storm of quorum/last-writer-wins with R = 1 and W = 3: any single replica can serve a read.',
+  summary: 'The same faults as quorum/last-writer-wins, with R = 1 and W = 3: any single replica can serve a read.',
   teaches:
     'One replica is enough for a read if every write waits for all replicas, and the store stays regular, as with R ' +
     '= W = 2. The cost falls on writes, which block whenever a replica is down.',
@@ -114,7 +116,8 @@ export const stormyReadAll: ScenarioDefinition = {
   ...registers,
   name: 'quorum/stormy-read-all',
   summary:
-    'The storm of quorum/last-writer-wins with R = 3 and W = 1: a read waits for all replicas, and a write for one.',
+    'The same faults as quorum/last-writer-wins, with R = 3 and W = 1: a read waits for all replicas, and a write ' +
+    'for only one.',
   teaches:
     'A read that waits for all replicas finds a write that only one of them has. The cost falls on reads, which fail ' +
     'whenever a replica is down.',
@@ -148,7 +151,8 @@ export const unsyncedDiskCareless: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/unsynced-disk-careless',
   summary:
-    'The power failures of quorum/unsynced-disk, but nodes send messages before syncing, so counter values are reused.',
+    'The same power failures as quorum/unsynced-disk, but nodes send messages before syncing, so counter values are ' +
+    'reused.',
   teaches:
     'A node whose counter was not synced restarts with an old value, and gives a new version the same number as an ' +
     'existing one.',
@@ -161,7 +165,7 @@ export const stormySmall: ScenarioDefinition = {
   nodes: 4,
   name: 'quorum/stormy-small',
   summary:
-    'The storm of quorum/stormy with three or four nodes, and different quorum, repair and ring options for each seed.',
+    'The same faults as quorum/stormy, with three or four nodes. The quorum, repair and ring options vary by seed.',
   teaches:
     'Read repair and hints only speed up convergence; anti-entropy alone is sufficient. This scenario is meant for ' +
     'fuzzing; without a swarm it behaves like quorum/stormy.',

@@ -2,14 +2,14 @@ import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { never } from '../liveness-properties.js';
-import { get, oneCourse, put, read, write } from './workload.js';
+import { get, scriptedSetup, put, read, write } from './workload.js';
 
 /**
  * Two clients read the same version and write concurrently through different nodes. A third client reconciles the
  * siblings.
  */
 const concurrentPuts = {
-  ...oneCourse,
+  ...scriptedSetup,
   until: '1500ms',
   script: [
     put('100ms', 'c1', 'n1', 'milk'),
@@ -40,8 +40,8 @@ export const siblingsVectors: ScenarioDefinition = {
   ...siblings,
   name: 'quorum/siblings-vectors',
   summary:
-    'The carts of quorum/siblings with Dynamo’s version vectors. Both are kept, because different nodes coordinate ' +
-    'the writes.',
+    'The same updates as quorum/siblings, with Dynamo’s version vectors. Both carts are kept, because different ' +
+    'nodes coordinate the writes.',
   teaches:
     'Version vectors detect concurrent writes through different nodes. For writes through one node, see ' +
     'quorum/same-coordinator.',
@@ -65,7 +65,7 @@ export const lostUpdate: ScenarioDefinition = {
 
 /** Two clients read the same version, and then write one after the other through the same node. */
 const sameCoordinator = {
-  ...oneCourse,
+  ...scriptedSetup,
   until: '1s',
   script: [
     put('100ms', 'c1', 'n1', 'milk'),
@@ -103,7 +103,7 @@ export const sameCoordinatorDotted: ScenarioDefinition = {
 
 /** n1's clock is half a second ahead. */
 const skewed = {
-  ...oneCourse,
+  ...scriptedSetup,
   clocks: { offsetMax: 0, driftPpmMax: 0, perNode: { n1: { offset: '500ms' } } },
   until: '1s',
 } satisfies Partial<ScenarioInput>;
@@ -126,8 +126,8 @@ export const skewedClocksDotted: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/skewed-clocks-dotted',
   summary:
-    'The clock skew of quorum/skewed-clocks with dotted version vectors: the later write wins despite its lower ' +
-    'timestamp.',
+    'The same clock skew as quorum/skewed-clocks, with dotted version vectors: the later write wins despite its ' +
+    'lower timestamp.',
   teaches: 'When versions are ordered by causality, clock skew does not matter.',
   options: { versions: 'dotted', settledAfterMs: 800 },
   script: [
@@ -139,7 +139,7 @@ export const skewedClocksDotted: ScenarioDefinition = {
 };
 
 export const shoppingCart: ScenarioDefinition = {
-  ...oneCourse,
+  ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/shopping-cart',
   summary:

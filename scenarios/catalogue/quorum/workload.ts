@@ -17,7 +17,7 @@ export const contextualWorkload = {
   target: 'random',
 } as const satisfies Clients;
 
-/** Clients that read, write and delete blindly. */
+/** Clients that read, write and delete without a causal context. */
 export const blindWorkload = {
   count: 4,
   keys: 3,
@@ -65,7 +65,7 @@ export function put(at: string, client: string, target: string, value: Value): S
 }
 
 /** Settings for scripted scenarios: a fast network, perfect clocks, and three nodes that all replicate the key. */
-export const oneCourse = {
+export const scriptedSetup = {
   nodes: 3,
   network: { latency: { uniform: ['1ms', '3ms'] } },
   clocks: 'true',

@@ -3,13 +3,18 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { allAreAnswered, baseScenario, customers, shopIsOpen } from './workload.js';
 
-/* An order takes money from one service and stock from another. If either refuses, the other's step is compensated. */
+/*
+ * An order takes money from the payment service and goods from the stock service. If either service refuses, the other
+ * service's step is compensated.
+ */
 
 export const happyPath: ScenarioDefinition = {
   ...baseScenario,
   protocol: sagas,
   name: 'sagas/happy-path',
-  summary: 'The orders service calls payment and then stock, and confirms each order when both steps have succeeded.',
+  summary:
+    'The orders service calls the payment service and then the stock service, and confirms each order when both ' +
+    'steps have succeeded.',
   teaches:
     'No lock is held between the steps: each service commits its own step immediately. If the payment is refused, ' +
     'there is nothing to compensate yet.',
@@ -25,7 +30,9 @@ export const choreographed: ScenarioDefinition = {
   ...baseScenario,
   protocol: sagas,
   name: 'sagas/choreographed',
-  summary: 'With no orchestrator, payment and stock receive each order concurrently and notify each other of refusals.',
+  summary:
+    'With no orchestrator, the payment and stock services receive each order concurrently and notify each other of ' +
+    'refusals.',
   teaches:
     'Orders are confirmed sooner, because the steps run in parallel. In return, both services must know when to ' +
     'compensate.',
@@ -60,10 +67,10 @@ export const earlyCompensation: ScenarioDefinition = {
   ...baseScenario,
   protocol: sagas,
   name: 'sagas/early-compensation',
-  summary: 'Payment learns that an order is out of stock before it receives the order itself.',
+  summary: 'The payment service learns that an order is out of stock before it receives the order itself.',
   teaches:
-    'Payment records that the order is cancelled, and refuses it when it arrives. With --bug forgets-early-undo, the ' +
-    'early cancellation is ignored, and the customer is charged for a failed order.',
+    'The payment service records that the order is cancelled, and refuses the order when it arrives. With ' +
+    '--bug forgets-early-undo, the early cancellation is ignored, and the customer is charged for a failed order.',
   options: { style: 'choreographed', stock: 5 },
   network: { links: [{ from: 'orders', to: 'payment', latency: '60ms' }] },
 };
@@ -86,8 +93,8 @@ export const lostAnswer: ScenarioDefinition = {
   name: 'sagas/lost-answer',
   summary: 'One customer retries an order that is still open, and another retries an order whose reply was lost.',
   teaches:
-    'The first retry waits for the running saga, and the second gets the stored outcome. Each customer gets the last ' +
-    'item exactly once.',
+    'The first retry waits for the running saga, and the second gets the stored outcome. Each customer buys the last ' +
+    'unit of an item, and neither order runs twice.',
   options: { stock: 1, refusedPayments: 0 },
   clients: { count: 0, operations: [], retry: true, attemptTimeout: '200ms', target: { nodes: ['orders'] } },
   script: [
@@ -145,8 +152,8 @@ export const noIsolation: ScenarioDefinition = {
   ...crowded,
   name: 'sagas/no-isolation',
   summary:
-    'An order is refused because another order has reserved the last item. That order’s payment fails, and the item ' +
-    'goes unsold.',
+    'An order is refused because another order has reserved the last item. The other order’s payment then fails, and ' +
+    'the item goes unsold.',
   teaches:
     'Other sagas can see a step that may later be compensated. A saga is eventually atomic, but never isolated. ' +
     'sagas/semantic-lock shows a countermeasure.',

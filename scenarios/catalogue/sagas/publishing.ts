@@ -17,8 +17,8 @@ export const dualWrite: ScenarioDefinition = {
   ...crashes,
   name: 'sagas/dual-write',
   summary:
-    'Payment charges a customer and crashes before publishing the charge. The order hangs, and the money is never ' +
-    'refunded.',
+    'The payment service charges a customer and crashes before publishing the charge. The order hangs, and the money ' +
+    'is never refunded.',
   teaches:
     'Updating a database and publishing a message are two separate writes, and a crash can happen between them. ' +
     'sagas/outbox combines them into one.',
@@ -30,8 +30,8 @@ export const outbox: ScenarioDefinition = {
   ...crashes,
   name: 'sagas/outbox',
   summary:
-    'The crashes of sagas/dual-write with a transactional outbox: the message is stored with the charge and sent ' +
-    'after the restart.',
+    'The same crashes as sagas/dual-write, with a transactional outbox: the message is stored with the charge and ' +
+    'sent after the restart.',
   teaches:
     'The outbox is part of the database, so a change and its message are stored atomically. Messages may be ' +
     'delivered twice, so receivers must deduplicate them.',
@@ -42,8 +42,8 @@ export const publishedTooEarly: ScenarioDefinition = {
   protocol: sagas,
   name: 'sagas/published-too-early',
   summary:
-    'Services publish before syncing their disks. Payment crashes and forgets charges for orders that were already ' +
-    'confirmed.',
+    'Services publish before syncing their disks. The payment service crashes and forgets charges for orders that ' +
+    'were already confirmed.',
   teaches:
     'Publishing first is just as unsafe as saving first: a message may announce a charge that never became durable. ' +
     'A change must be committed before it is published.',
@@ -77,10 +77,10 @@ export const viewBehind: ScenarioDefinition = {
   protocol: sagas,
   name: 'sagas/view-behind',
   summary:
-    'The view is partitioned while the log compacts events that it has not seen. It catches up and serves reads on ' +
-    'its own.',
+    'The view is partitioned away while the log compacts events that the view has not seen. It then catches up and ' +
+    'serves reads on its own.',
   teaches:
-    'The view replaces its state with the snapshot, and applies the events after it. It still answers when the ' +
+    'The view replaces its state with the snapshot and applies the later events. It can serve reads even while the ' +
     'orders service is down.',
   options: { logLength: 3, refusedPayments: 0 },
   network: { links: [{ from: 'payment', latency: '100ms' }] },

@@ -26,8 +26,8 @@ const storm = {
 } as const satisfies Partial<ScenarioInput> & { protocol: typeof sagas };
 
 /**
- * Customers order until the run ends, so some sagas are always open. No Saga Is Stuck checks that each of them can
- * still end.
+ * Customers place orders until the run ends, so some sagas are always open. The invariant `No Saga Is Stuck` checks
+ * that each open saga can still finish.
  */
 const options = { stock: 5, deliveryMs: 300, pollMs: 50, settles: false } as const;
 
@@ -35,14 +35,15 @@ export const stormy: ScenarioDefinition = {
   ...storm,
   name: 'sagas/stormy',
   summary: 'Orchestrated sagas in a storm of crashes, pauses and partitions. No money or stock is lost or taken twice.',
-  teaches: 'Each service needs only its own disk, and messages that are retried until they are acknowledged.',
+  teaches: 'Each service needs only its own disk and a way to retry messages until they are acknowledged.',
   options: { ...options, style: 'orchestrated' },
 };
 
 export const stormyChoreographed: ScenarioDefinition = {
   ...storm,
   name: 'sagas/stormy-choreographed',
-  summary: 'The storm of sagas/stormy with choreography: payment and stock notify each other of refusals.',
+  summary:
+    'The same faults as sagas/stormy, with choreography: the payment and stock services notify each other of refusals.',
   teaches: 'A refusal may arrive before its order, or after the order has been paid. Both cases are handled correctly.',
   options: { ...options, style: 'choreographed' },
 };
@@ -50,11 +51,12 @@ export const stormyChoreographed: ScenarioDefinition = {
 export const recovery: ScenarioDefinition = {
   protocol: sagas,
   name: 'sagas/recovery',
-  summary: 'The storm of sagas/stormy, followed by a recovery period: every saga finishes, and the view catches up.',
+  summary:
+    'The same faults as sagas/stormy, followed by a recovery period: every saga finishes, and the view catches up.',
   teaches:
     'No timeout is needed. When a connection comes back, each service sends its outbox again, and the sagas continue.',
   nodes: CLUSTER,
-  // The faults of a swarm end by 16 s, which leaves 4 s to recover.
+  // Swarm faults end by 16 s, which leaves 4 s to recover.
   until: '20s',
   disk: storm.disk,
   clients: { ...storm.clients, stop: '4s' },

@@ -25,8 +25,8 @@ export const baseScenario = {
 type Properties = NonNullable<ScenarioInput['properties']>;
 
 /**
- * `progress` accepts any answer, such as a refusal or a read of the view, so it would hold for a shop that sells
- * nothing.
+ * Requires that orders are confirmed and that requests are answered. `progress` accepts any response, including a
+ * refusal or a read of the view, so it would also hold for a shop that sells nothing.
  */
 export function shopIsOpen(within: string): Properties {
   return [

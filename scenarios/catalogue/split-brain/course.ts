@@ -20,7 +20,9 @@ export const clients = {
 export const PARTITION_AT = 1_000_000;
 export const HEALED_AT = 3_000_000;
 
-/** Builds one of the three scenarios that share this partition. */
+/**
+ * Builds a scenario with this partition. The scenarios built here differ only in whether they use a quorum and fencing.
+ */
 export function partitioned(
   about: Pick<ScenarioInput, 'name' | 'summary' | 'teaches' | 'expects'>,
   options: { readonly quorum: boolean; readonly fencing: boolean },

@@ -22,8 +22,9 @@ export const quorum = partitioned(
       'A partition splits the cluster, and a leader needs a majority. The old leader is slow to notice that it has ' +
       'lost its majority.',
     teaches:
-      'Only one side can have a majority, so eventually there is one leader. However, the majority elects its leader ' +
-      'before the old leader steps down, and during that window both write. Compare split-brain/quorum-and-fencing.',
+      'Only one side can have a majority, so eventually there is one leader. However, the majority elects a new ' +
+      'leader before the old leader steps down, and during that window both leaders write. Compare ' +
+      'split-brain/quorum-and-fencing.',
     expects: { violation: 'no write is lost' },
   },
   { quorum: true, fencing: false },
@@ -34,9 +35,8 @@ export const quorumAndFencing = partitioned(
     name: 'split-brain/quorum-and-fencing',
     summary: 'A partition splits the cluster. A majority elects the leader, and the storage rejects older epochs.',
     teaches:
-      'A quorum decides which node leads, and fencing enforces that decision at the storage. The old leader may ' +
-      'still believe that it leads, but once the new leader has read, its next write is rejected and it learns of ' +
-      'the new epoch.',
+      'A quorum decides which node leads, and fencing enforces that decision at the storage. Once the new leader has ' +
+      'read from the storage, the old leader’s next write is rejected, and the old leader learns of the new epoch.',
   },
   { quorum: true, fencing: true },
 );
@@ -143,7 +143,8 @@ export const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'split-brain/stormy-small',
   summary:
-    'The storm of split-brain/stormy with four nodes, which a partition can split into two halves without a quorum.',
+    'The same faults as split-brain/stormy, with four nodes. A partition can split them into two halves, neither of ' +
+    'which has a quorum.',
   teaches:
     'A majority of four nodes is three. With an even number of nodes, both sides of a partition may be unavailable.',
   nodes: ['n1', 'n2', 'n3', 'n4', 'storage'],

@@ -54,7 +54,7 @@ export const bank: ScenarioDefinition = {
 export const bankReadCommitted: ScenarioDefinition = {
   ...bankOf({ level: 'read-committed' }),
   name: 'transactions/bank-read-committed',
-  summary: 'The bank under READ COMMITTED: a transfer can overwrite a balance that changed after it was read.',
+  summary: 'Bank transfers under READ COMMITTED: a transfer can overwrite a balance that changed after it was read.',
   teaches:
     'Every read returns committed data, but the total is still wrong because of lost updates (P4) and audits that ' +
     'see half of a transfer (A5A, read skew). Long read locks prevent both: --set options.level=repeatable-read.',

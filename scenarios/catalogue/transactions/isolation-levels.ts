@@ -114,8 +114,8 @@ export const snapshot: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/snapshot',
   summary:
-    'Each transaction reads a snapshot from its start. If two transactions write the same item, the first committer ' +
-    'wins.',
+    'Each transaction reads from a snapshot taken when it starts. If two transactions write the same item, the first ' +
+    'committer wins.',
   teaches:
     'No transaction waits, and no update is lost. With --bug forgets-first-committer, updates are lost. With ' +
     '--bug snapshot-per-statement, a transaction sees two different states. With --bug vacuums-too-early, it needs a ' +

@@ -45,7 +45,8 @@ export const optimistic: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/optimistic',
   summary:
-    'Transactions take no locks and never wait. Each is validated against those that committed while it was running.',
+    'Transactions take no locks and never wait. Each is validated against the transactions that committed while it ' +
+    'was running.',
   teaches:
     'Backward validation requires that no item read by a transaction has been overwritten since it started. Under ' +
     'high contention, many transactions abort. --bug validates-without-read-set allows write skew, and ' +

@@ -17,7 +17,8 @@ const storm = {
     { do: 'pause', whom: 'n1', at: '3s', for: '300ms', times: 2, every: '2500ms' },
   ],
   progress: '2s',
-  // Read-only transactions satisfy `progress`. A checkpoint shows that `checkpointEvery` updates have committed.
+  // Read-only transactions alone would satisfy `progress`, so also require a checkpoint, which shows that
+  // `checkpointEvery` updates have committed.
   properties: [marksOnce('updates reach a checkpoint', 'checkpoint', '4s')],
   swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true, powerCutsAfter: ['checkpoint'] },
 } as const satisfies Partial<ScenarioInput> & { protocol: typeof transactions };
@@ -36,7 +37,7 @@ export const stormy: ScenarioDefinition = {
 export const stormySnapshot: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-snapshot',
-  summary: 'Snapshot isolation in the storm of transactions/stormy.',
+  summary: 'Snapshot isolation under the same faults as transactions/stormy.',
   teaches:
     'After a restart the store has only one version of each key. That is enough, because no transaction from before ' +
     'the crash is still running.',
@@ -47,7 +48,7 @@ export const stormySnapshot: ScenarioDefinition = {
 export const stormyOptimistic: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-optimistic',
-  summary: 'Optimistic concurrency control in the storm of transactions/stormy.',
+  summary: 'Optimistic concurrency control under the same faults as transactions/stormy.',
   teaches:
     'A crash loses the write sets used for validation. That is safe, because it also aborts every transaction that ' +
     'would have been validated against them.',
@@ -58,7 +59,7 @@ export const stormyOptimistic: ScenarioDefinition = {
 export const stormyRepeatableRead: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-repeatable-read',
-  summary: 'REPEATABLE READ in the storm of transactions/stormy, with every item existing from the start.',
+  summary: 'REPEATABLE READ under the same faults as transactions/stormy. Every item exists from the start.',
   teaches:
     'A crash releases all locks, but also aborts the transactions that held them, so no dependency cycle spans a ' +
     'restart.',
@@ -70,7 +71,8 @@ export const stormyReadCommitted: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-read-committed',
   summary:
-    'READ COMMITTED in the storm of transactions/stormy: no read sees a write that a crash or a rollback undoes.',
+    'READ COMMITTED under the same faults as transactions/stormy: no read sees a write that is later undone by a ' +
+    'crash or a rollback.',
   teaches:
     'A transaction that was running during a crash has no visible effect, because readers had to wait for its write ' +
     'locks.',
@@ -82,8 +84,8 @@ export const stormyReadUncommitted: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy-read-uncommitted',
   summary:
-    'READ UNCOMMITTED in the storm of transactions/stormy: reads may see writes that are later undone, but writes ' +
-    'never interleave.',
+    'READ UNCOMMITTED under the same faults as transactions/stormy: reads may see writes that are later undone, but ' +
+    'writes never interleave.',
   teaches:
     'Regardless of what readers saw, a restarted store has all writes of every committed transaction, in a ' +
     'consistent order.',

@@ -19,8 +19,8 @@ export function clientsOf(transactions: readonly (readonly Step[])[], more: Part
 }
 
 /**
- * A mix of conflicts: reads between writes, writes in opposite orders, read-modify-writes, and cycles of two and three
- * transactions.
+ * Transactions with a mix of conflicts: reads between writes, writes in opposite orders, read-modify-writes, and cycles
+ * of two or three transactions.
  */
 export const mixed: readonly (readonly Step[])[] = [
   [read('x'), append('y'), read('z')],
@@ -33,7 +33,7 @@ export const mixed: readonly (readonly Step[])[] = [
   [append('z'), read('x'), read('z')],
 ];
 
-/** Both transactions read x and y and write only one of them, which produces write skew. */
+/** Both transactions read x and y, and each writes a different one of the two keys, which produces write skew. */
 export const skewed: readonly (readonly Step[])[] = [
   [read('x'), read('y'), append('x')],
   [read('x'), read('y'), append('y')],

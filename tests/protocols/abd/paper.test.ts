@@ -25,7 +25,7 @@ function read(c: Cluster, at = 'n1'): string {
   return c.do(at, (node) => node.request('read', { key: 'x' }));
 }
 
-function flowing(c: Cluster, type: string): string[] {
+function inFlight(c: Cluster, type: string): string[] {
   return c.pending.filter(({ message }) => message.type === type).map(({ from, to }) => `${from}>${to}`);
 }
 
@@ -46,11 +46,11 @@ describe('a multi-writer write', () => {
   it('queries all replicas for the highest tag before replying', () => {
     const c = cluster();
     const ref = write(c, 7);
-    expect(flowing(c, 'Query')).toEqual(['n1>n1', 'n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Query')).toEqual(['n1>n1', 'n1>n2', 'n1>n3']);
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
   });
 
-  it('uses a tag higher than any in the majority, with its own name', () => {
+  it('uses a tag higher than any in the majority, with its own node ID', () => {
     const c = cluster();
     write(c, 1, 'n2');
     c.deliverAll();
@@ -64,7 +64,7 @@ describe('a multi-writer write', () => {
     const ref = write(c, 7);
     c.deliver({ to: 'n1', type: 'Query' }).deliver({ to: 'n2', type: 'Query' });
     c.deliver({ type: 'QueryReply', from: 'n1' }).deliver({ type: 'QueryReply', from: 'n2' });
-    expect(flowing(c, 'Update')).toEqual(['n1>n1', 'n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Update')).toEqual(['n1>n1', 'n1>n2', 'n1>n3']);
     c.deliver({ to: 'n3', type: 'Update' }).deliver({ type: 'UpdateReply', from: 'n3' });
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
     c.deliver({ to: 'n2', type: 'Update' }).deliver({ type: 'UpdateReply', from: 'n2' });
@@ -76,8 +76,8 @@ describe('a single-writer write', () => {
   it('skips the query, because the writer has the highest tag', () => {
     const c = cluster({ writer: 'n1' });
     write(c, 7);
-    expect(flowing(c, 'Query')).toEqual([]);
-    expect(flowing(c, 'Update')).toEqual(['n1>n1', 'n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Query')).toEqual([]);
+    expect(inFlight(c, 'Update')).toEqual(['n1>n1', 'n1>n2', 'n1>n3']);
     c.deliverAll();
     write(c, 8);
     c.deliverAll();
@@ -198,7 +198,7 @@ describe('tags', () => {
   it('differ between incarnations, even with the same sequence number', () => {
     const c = cluster();
     write(c, 1);
-    // The update reaches only n2, and n1 loses it from its own disk.
+    // The update reaches only n2, and n1 loses its own copy in the crash.
     c.deliver({ to: 'n1' }).deliver({ to: 'n3' }).deliver({ type: 'QueryReply' }).deliver({ type: 'QueryReply' });
     c.deliver({ type: 'Update', to: 'n2' });
     c.pending = [];
@@ -218,7 +218,7 @@ describe('replies', () => {
     const [reply] = c.pending.filter(({ message }) => message.type === 'QueryReply');
     c.pending.push(reply!, reply!);
     for (let i = 0; i < 3; i++) c.deliver({ type: 'QueryReply' });
-    expect(flowing(c, 'Update')).toEqual([]);
+    expect(inFlight(c, 'Update')).toEqual([]);
   });
 
   it('to requests from before a restart are ignored', () => {
@@ -250,7 +250,7 @@ describe('behaviour that the papers do not cover', () => {
     c.drop({ type: 'Query' }).drop({ type: 'Query' });
     c.now = 60_000;
     c.do('n1', (node) => node.fire('again'));
-    expect(flowing(c, 'Query')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Query')).toEqual(['n1>n2', 'n1>n3']);
   });
 
   it('fails a read without a majority, and a write that is still in its query phase', () => {

@@ -274,7 +274,7 @@ it('no node keeps a request that was answered or refused', () => {
   expect([volatile.asked.size, c.node('cache').volatile.cache.savings.size]).toEqual([0, 0]);
 });
 
-it('a reader that has waited through five writes gets the next value that is fetched', () => {
+it('a reader that has been overtaken by five writes gets the next fetched value', () => {
   const c = new Cluster();
   c.read('a');
   c.deliverAll();

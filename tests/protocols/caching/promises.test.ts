@@ -71,7 +71,7 @@ describe.each(['aside', 'through'] as const)('with reads: %s', (reads) => {
     for (let seed = 1; seed <= 30; seed++) expect(runScenario(scenario, { seed: `${seed}` }).verdict).toBe('ok');
   });
 
-  it.each([500, 0])('LFU admits a hot key beside keys that were popular before (ttlMs: %d)', (ttlMs) => {
+  it.each([500, 0])('LFU admits a hot key although previously popular keys fill the cache (ttlMs: %d)', (ttlMs) => {
     const scenario = scenarioOf({
       until: '2s',
       options: { reads, capacity: 2, eviction: 'lfu', ttlMs },
@@ -121,7 +121,7 @@ const keepsOldEntry: Sabotage = (protocol) =>
     },
   } as never)(protocol);
 
-describe('a storm fails without the guarantee that it tests', () => {
+describe('a storm scenario fails if the guarantee that it tests is broken', () => {
   it.each([
     ['caching/stormy', 'never invalidates', acknowledgesDeleteOnly],
     ['caching/stormy-through', 'never updates an entry', keepsOldEntry],
@@ -145,7 +145,7 @@ describe('invariants', () => {
     script: [read('0ms')],
   });
 
-  it('No Read Starves finds a cache that refuses every late value', () => {
+  it('No Read Starves detects a cache that refuses every late value', () => {
     const Fill = (node: Node<Caching>, { number, key }: { number: number; key: string }, from: NodeId): void =>
       caching.onMessage.Get(node, { type: 'Get', number, key }, from);
     expect(assertFailsWithoutGuarantee(oneSlowRead, replacesHandlers({ onMessage: { Fill } } as never))).toBe(
@@ -153,7 +153,7 @@ describe('invariants', () => {
     );
   });
 
-  it('No Read Starves finds a read-through cache that restarts every slow fetch', () => {
+  it('No Read Starves detects a read-through cache that restarts every slow fetch', () => {
     const leaseIsOver = (node: Node<Caching>, { key }: { key: string }): void => {
       const { from, number } = node.volatile.cache.fetches.get(key)!.waiting[0]!;
       node.volatile.cache.fetches.delete(key);
@@ -165,7 +165,7 @@ describe('invariants', () => {
     );
   });
 
-  it('Connections Are Counted finds a reply that frees a connection twice', () => {
+  it('Connections Are Counted detects a reply that frees a connection twice', () => {
     const answersTwice = overridesNode<Caching>((node) => ({
       send(to, message) {
         node.send(to, message);
@@ -177,7 +177,7 @@ describe('invariants', () => {
     );
   });
 
-  it('are listed as not checked without a cache, and without requests', () => {
+  it('are reported as not checked if there is no cache or no request', () => {
     const notChecked = (options: Options, until: number): string[] => {
       const config = simulationConfig(withOptions(named('caching/two-writers'), options), { seed: '1' });
       return new Simulation({ ...config, until }).run().invariantsNotChecked.map(({ check: name }) => name);

@@ -37,7 +37,7 @@ it.each([
   expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
 });
 
-it('a read is stale if no order of the operations explains it', () => {
+it('a read is stale if no ordering of the operations explains its result', () => {
   const event = (time: number, type: 'invoke' | 'ok', process: number, f: string, value: number | null) => ({
     ...{ index: time, time, type, process, f, value },
     key: 'x',

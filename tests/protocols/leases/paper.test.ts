@@ -22,7 +22,7 @@ function add(c: Cluster, id: string): string {
 }
 
 const holder = (c: Cluster, id: string) => c.node(id).volatile.holder;
-const flowing = (c: Cluster): string[] => c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`);
+const inFlight = (c: Cluster): string[] => c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`);
 
 /** Runs until `id` has acquired the lease, read the counter, and done its last lease check before writing. */
 function checked(c: Cluster, id: string): string {
@@ -37,12 +37,12 @@ describe('a lease', () => {
     checked(c, 'a');
     add(c, 'b');
     c.deliver({ type: 'Acquire' });
-    expect(flowing(c)).toEqual(['lock>b Held']);
+    expect(inFlight(c)).toEqual(['lock>b Held']);
     c.deliver();
     c.now += TERM + DRIFT - 1;
     c.do('b', (node) => node.fire('askAgain'));
     c.deliver({ type: 'Acquire' });
-    expect(flowing(c)).toEqual(['lock>b Held']);
+    expect(inFlight(c)).toEqual(['lock>b Held']);
   });
 
   it('expires after the term plus the drift allowance, and can then be granted again', () => {
@@ -51,7 +51,7 @@ describe('a lease', () => {
     c.now += TERM + DRIFT;
     add(c, 'b');
     c.deliver({ type: 'Acquire' });
-    expect(flowing(c)).toEqual(['lock>b Granted']);
+    expect(inFlight(c)).toEqual(['lock>b Granted']);
   });
 
   it('is measured by the holder from its request, minus the drift allowance', () => {
@@ -71,7 +71,7 @@ describe('a lease', () => {
     c.now += TERM;
     c.deliver({ type: 'Granted' });
     expect(holder(c, 'a').lease).toBeNull();
-    expect(flowing(c)).toEqual([]);
+    expect(inFlight(c)).toEqual([]);
   });
 
   it('is extended with the same token while there is work', () => {
@@ -93,7 +93,7 @@ describe('a lease', () => {
     expect(holder(c, 'a').lease).toBeNull();
     add(c, 'b');
     c.deliver({ type: 'Release' }).deliver({ type: 'Acquire' });
-    expect(flowing(c)).toEqual(['lock>b Granted']);
+    expect(inFlight(c)).toEqual(['lock>b Granted']);
   });
 
   it('is not revived by a late extension after it was released', () => {
@@ -113,7 +113,7 @@ describe('a lease', () => {
     c.do('a', (node) => node.fire('work'));
     c.do('a', (node) => node.fire('patience'));
     expect(c.node('a').answerTo(ref)).toBeUndefined();
-    expect(flowing(c)).toEqual(['a>storage Write']);
+    expect(inFlight(c)).toEqual(['a>storage Write']);
     expect(holder(c, 'a').lease).toMatchObject({ inDoubt: true });
     c.now += TERM;
     c.do('a', (node) => node.fire('lapse'));
@@ -127,7 +127,7 @@ describe('a lease', () => {
     c.now += ms(950);
     c.deliver({ type: 'ReadOk' });
     expect(c.node('a').marked('checked-lease')).toBe(0);
-    expect(flowing(c)).toEqual(['a>lock Acquire']);
+    expect(inFlight(c)).toEqual(['a>lock Acquire']);
   });
 });
 
@@ -141,7 +141,7 @@ describe('after a restart, the lock service', () => {
     c.now += TERM + DRIFT - 1;
     add(c, 'b');
     c.deliver({ type: 'Acquire' });
-    expect(flowing(c)).toEqual(['lock>b Held']);
+    expect(inFlight(c)).toEqual(['lock>b Held']);
     c.now += 1;
     c.deliver().do('b', (node) => node.fire('askAgain'));
     c.deliver({ type: 'Acquire' }).deliver({ type: 'Granted' });
@@ -186,7 +186,7 @@ describe('fencing tokens', () => {
     checked(c, 'b');
     c.do('a', (node) => node.fire('work')); // The node was paused and does not know that its lease has expired.
     c.deliver({ type: 'Write', from: 'a' });
-    expect(flowing(c)).toEqual(['storage>a Refused']);
+    expect(inFlight(c)).toEqual(['storage>a Refused']);
     c.do('b', (node) => node.fire('work'));
     c.deliver({ type: 'Write', from: 'b' });
     expect(c.node('storage').durable.storage).toMatchObject({ value: 1, writes: 1, by: 'b' });
@@ -219,7 +219,7 @@ describe('fencing tokens', () => {
     c.do('a', (node) => node.fire('work'));
     c.deliver({ type: 'Write', from: 'a' }).deliver({ type: 'Refused' });
     expect(holder(c, 'a').waiting).toEqual([ref]);
-    expect(flowing(c)).toEqual(['a>lock Acquire']);
+    expect(inFlight(c)).toEqual(['a>lock Acquire']);
   });
 });
 

@@ -42,8 +42,8 @@ describe('swarms find no violation', () => {
     }
   });
 
-  // Regression: a node resumed from a pause and rejected a client before checking its clock (seed 955 of an earlier
-  // plan).
+  // Regression test: a node resumed from a pause and rejected a client before checking its clock. The bug was found by
+  // seed 955 of an earlier fault plan.
   it('a node that was paused past its lease can reject a client safely', () => {
     const add = (atMs: number, client: number, target: string) => ({
       at: ms(atMs),
@@ -60,7 +60,7 @@ describe('swarms find no violation', () => {
       until: ms(9000),
       options: { workMs: 400 },
       network: { latency: { constant: ms(5) } },
-      // The node is paused while it works on the first request, with ten more waiting.
+      // The node is paused while it works on the first request, with ten more requests waiting.
       script: [...full, add(22, 11, 'a'), add(100, 12, 'a'), add(2000, 13, 'b')],
       faults: [{ do: 'pause', whom: 'a', when: { mark: 'checked-lease' }, for: ms(6000) }],
     }).run();

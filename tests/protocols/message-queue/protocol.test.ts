@@ -36,7 +36,7 @@ describe.each(STORMY)('%s fails if', (name) => {
   it.each([
     ['no message is delivered', dropsMessages('Deliver')],
     ['no producer is answered', swallowsReplies('send')],
-    ['producers are answered and their messages dropped', forgetsAtOnce],
+    ['the queue acknowledges messages but drops them', forgetsAtOnce],
   ])('%s', (_, sabotage) => {
     expect(assertFailsWithoutGuarantee(name, sabotage)).toMatch(/^(delivered in the end|a message after the storm)/);
   });
@@ -65,7 +65,7 @@ describe.each([
   });
 });
 
-it('invariants that are disabled or compared nothing are reported as not checked', () => {
+it('invariants that are disabled or had nothing to check are reported as not checked', () => {
   expect(notCheckedIn('message-queue/happy-path')).toEqual([]);
   expect(notCheckedIn('message-queue/at-most-once')).toEqual(['no message is lost']);
   expect(notCheckedIn('message-queue/happy-path', { 'options.workMs': '1000000' })).toEqual([
@@ -79,7 +79,7 @@ it('an unknown option value is rejected', () => {
 });
 
 /** Runs the delivery checker on the `sent` and `effect` marks of a run whose disks lose no writes. */
-function judged(name: string): Record<string, string> {
+function checkResults(name: string): Record<string, string> {
   const { result } = runScenario(named(name), { seed: '1', trace: 'events' });
   const trace: DeliveryEvent[] = [];
   for (const { kind, name: mark, body } of result.trace!.events()) {
@@ -103,7 +103,7 @@ describe('the delivery checker agrees with the invariants', () => {
     ['message-queue/at-most-once', 'ok', 'violation', 'violation'],
     ['message-queue/at-most-once-loses', 'ok', 'violation', 'violation'],
   ])('%s: at most once %s, at least once %s, exactly once %s', (name, most, least, exactly) => {
-    expect(judged(name)).toEqual({ 'at most once': most, 'at least once': least, 'exactly once': exactly });
+    expect(checkResults(name)).toEqual({ 'at most once': most, 'at least once': least, 'exactly once': exactly });
   });
 });
 

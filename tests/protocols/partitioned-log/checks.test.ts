@@ -24,7 +24,7 @@ function rewrites(change: (message: Message<PartitionedLog>) => Message<Partitio
   return overridesNode<PartitionedLog>((node) => ({ send: (to, message) => node.send(to, change(message)) }));
 }
 
-/** Makes the handlers use these options, while the invariants still use the scenario's options. */
+/** Makes the handlers run with these options, while the invariants still use the scenario's options. */
 function believes(options: Partial<PartitionedLog['options']>): Sabotage {
   return overridesNode<PartitionedLog>((node) => ({ options: { ...node.options, ...options } }));
 }
@@ -59,7 +59,7 @@ const servesUncommitted = overridesNode<PartitionedLog>(({ volatile, durable }) 
   };
 });
 
-describe('a correct run passes, and the invariant finds', () => {
+describe('a correct run passes, and the invariant detects', () => {
   it.each([
     ['a high watermark that outlives its log', 'discarded-log', keepsHighWatermark, 'High Watermark In Log'],
     ['a commit with one copy', 'one-copy', believes({ minInSync: 1 }), 'Committed Records Are Replicated'],
@@ -82,7 +82,7 @@ describe('a correct run passes, and the invariant finds', () => {
   });
 });
 
-it('a consumer gets the records that replace those that it has read', () => {
+it('a consumer receives the records that replace the ones it has already read', () => {
   const { marks } = run('consumer-after-truncation').result;
   expect([marks.get('detected-truncation'), marks.get('effect')]).toEqual([1, 5]);
 });
@@ -106,7 +106,7 @@ describe('a storm fails if', () => {
     expect(assertFailsWithoutGuarantee(`partitioned-log/${storm}`, sabotage)).toBe(property);
   });
 
-  it('stormy-consumers: the work never ends', () => {
+  it('stormy-consumers: consumers never finish processing a record', () => {
     const { violations } = run('stormy-consumers', { 'options.workMs': '1000000' });
     expect(violations[0]?.property).toBe('Consumers Make Progress');
   });
@@ -135,7 +135,7 @@ it.each([
   expect(refusalOf('partitioned-log/happy-path', option, value)).toContain(expected);
 });
 
-it('invariants that are disabled or compared nothing are reported as not checked', () => {
+it('invariants that are disabled or had nothing to check are reported as not checked', () => {
   expect(notCheckedIn('partitioned-log/consumer-after-truncation')).toEqual([
     'Log Matching',
     'Acknowledged Records Survive',

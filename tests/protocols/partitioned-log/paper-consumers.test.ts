@@ -40,7 +40,7 @@ const offset = (c: Cluster): unknown => c.node('controller').durable.group.offse
 const effects = (c: Cluster, id: string): unknown[] =>
   c.node(id).marks.flatMap(({ name, detail }) => (name === 'effect' ? [(detail as { offset: number }).offset] : []));
 
-/** Advances time by one session, during which only this consumer sends heartbeats. */
+/** Advances time by one session timeout, during which only this consumer sends heartbeats. */
 function outlives(c: Cluster, id: string): Cluster {
   c.now += ms(partitionedLog.options.sessionMs + 1);
   fire(c, id, 'stillHere');
@@ -92,7 +92,7 @@ describe('a group', () => {
     expect(owners(fire(c, 'controller', 'rebalance'))).toEqual(['b']);
   });
 
-  it('does not restart a rebalance when a session ends during it', () => {
+  it('does not restart a rebalance when a session expires while it is in progress', () => {
     const c = outlives(cluster({}, ['a', 'b']), 'a');
     c.now += ms(partitionedLog.options.sessionMs + 1);
     fire(c, 'b', 'stillHere');
@@ -156,7 +156,7 @@ describe('delivery', () => {
   it.each([
     { partition: 0, offset: 2 },
     { partition: 1, offset: 1 },
-  ])('a commit is retried if only %j is confirmed', (other) => {
+  ])('a commit is retried if the reply is for a different commit, %j', (other) => {
     const c = fire(send(cluster(), 1), 'a', 'poll');
     c.do('a', (node) => node.fire('work'));
     c.drop({ type: 'Commit' });
@@ -210,7 +210,7 @@ describe('after an unclean election (KIP-320)', () => {
     ['at the end of a shorter log', [1], { 1: 3 }, 1],
     ['at the start if no record is left', [2, 2], { 1: 2 }, 0],
     ['at the exact offset if the leader lacks its last epoch', [1, 1, 3], { 1: 1, 2: 2 }, 1],
-    ['after the records that it had read if they return', [1, 1, 3], { 1: 2, 2: 1 }, 2],
+    ['after the records that it had read, if they reappear in the log', [1, 1, 3], { 1: 2, 2: 1 }, 2],
     [
       'after the records of epochs that it has forgotten',
       [1, 1, 30],
@@ -230,7 +230,7 @@ describe('after an unclean election (KIP-320)', () => {
     expect(resumeOffset(log, read)).toBe(expected);
   });
 
-  /** Record 0 is consumed, and then replaced by a record of epoch 2. */
+  /** Returns a cluster in which record 0 has been consumed and then replaced by a record from epoch 2. */
   function replaced(): Cluster {
     const c = fire(fire(send(cluster({ uncleanElection: true }), 'old'), 'a', 'poll'), 'a', 'work');
     c.crash('n1').node('n1').durable.logs = {};

@@ -15,7 +15,7 @@ function record(epoch: number, value: number): LogRecord {
   return { epoch, key: 'x', value, producer: null, sequence: 0 };
 }
 
-/** A log with records of these epochs. */
+/** Returns a log whose records have these epochs. */
 function log(epochs: readonly number[], highWatermark = 0): PartitionLog {
   const records = epochs.map((epoch, offset) => record(epoch, epoch * 100 + offset));
   return { start: 0, records, deleted: { epoch: -1, producers: new Map() }, highWatermark };
@@ -50,7 +50,7 @@ const replica = (c: Cluster, id: string): PartitionedLog['volatile']['replicas']
   c.node(id).volatile.replicas[0]!;
 const cluster0 = (c: Cluster) => c.node('controller').durable.cluster!.partitions[0]!;
 
-/** Advances time by one session, during which every broker except this one sends heartbeats. */
+/** Advances time by one session timeout, during which every broker except this one sends heartbeats. */
 function silence(c: Cluster, id: string): Cluster {
   c.crash(id);
   c.now += partitionedLog.options.sessionMs * 1_000 + ms(1);
@@ -136,7 +136,7 @@ describe('a leader', () => {
     expect(replica(c, 'n1').highWatermark).toBe(0);
   });
 
-  it('does not count its own write from another epoch, or answer a follower of that epoch', () => {
+  it('ignores its own disk write from another epoch, and does not answer a follower in that epoch', () => {
     const c = cluster();
     send(c, 'n1', 7);
     c.pending = [];
@@ -190,7 +190,7 @@ describe('the in-sync replica set', () => {
     expect(c.node('n1').answerTo(ref)).toMatchObject({ kind: 'reply' });
   });
 
-  it('regains a follower that has caught up', () => {
+  it('adds back a follower that has caught up', () => {
     const c = silence(cluster(), 'n3');
     send(c, 'n1', 7);
     settle(c);
@@ -218,7 +218,7 @@ describe('the in-sync replica set', () => {
     expect(replica(c, 'n1').proposed).toEqual(stays ? ['n1', 'n2'] : ['n1']);
   });
 
-  it('loses a dead broker in a new version, and a request cannot add it back', () => {
+  it('drops a dead broker in a new version, and a leader’s request cannot add it back', () => {
     const c = silence(cluster(), 'n3');
     expect(replica(c, 'n1')).toMatchObject({ inSync: ['n1', 'n2'], version: 2 });
     const inSync = ['n1', 'n2', 'n3'].map(nodeId);
@@ -263,7 +263,7 @@ describe('when a leader fails', () => {
     expect(cluster0(settle(c)).leader).toBe('n1');
   });
 
-  it('a heartbeat from an earlier incarnation does not revive it', () => {
+  it('a heartbeat from an earlier incarnation does not make the broker count as alive', () => {
     const c = cluster();
     c.crash('n1').do('n1', (node) => node.restart());
     silence(settle(c), 'n1');

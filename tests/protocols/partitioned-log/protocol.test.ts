@@ -46,7 +46,7 @@ it('the experiment confirms the guarantees of each configuration', () => {
   expect(runs).toBe(12);
 });
 
-it('a consumer dies after offset 3, and another one resumes at 4', () => {
+it('a consumer crashes after offset 3, and another consumer resumes at offset 4', () => {
   const { result } = runScenario(named('partitioned-log/next-consumer'), { seed: '1', trace: 'events' });
   const events = [...result.trace!.events()];
   const offsets = events.flatMap(({ kind, name, body }) =>

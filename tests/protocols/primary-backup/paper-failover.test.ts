@@ -31,7 +31,7 @@ function suspect(c: Cluster, id: string, afterMs = 400): void {
   c.do(id, (node) => node.fire('election'));
 }
 
-function flowing(c: Cluster, type: string): string[] {
+function inFlight(c: Cluster, type: string): string[] {
   return c.pending.filter(({ message }) => message.type === type).map(({ from, to }) => `${from}>${to}`);
 }
 
@@ -81,7 +81,7 @@ describe('the failure detector', () => {
     expect(c.node('n1').volatile.recorded).toEqual(['n1']);
   });
 
-  it('is wrong about a slow primary, which leaves two primaries that ignore each other', () => {
+  it('mistakes a slow primary for a dead one, which leaves two primaries that ignore each other', () => {
     const c = cluster(pair, ['n1', 'n2']);
     suspect(c, 'n2', 80);
     c.deliverAll();
@@ -164,12 +164,12 @@ describe('taking over with witnesses', () => {
   it('needs two round trips: a majority of votes, then a configuration recorded by a majority', () => {
     const c = cluster().crash('n1');
     suspect(c, 'n2');
-    expect(flowing(c, 'Claim')).toEqual(['n2>n1', 'n2>n3', 'n2>w1', 'n2>w2']);
+    expect(inFlight(c, 'Claim')).toEqual(['n2>n1', 'n2>n3', 'n2>w1', 'n2>w2']);
     c.deliver({ type: 'Claim', to: 'w1' }).deliver({ type: 'Claim', to: 'w2' });
     c.deliver({ type: 'Grant' });
-    expect(flowing(c, 'Record')).toEqual([]);
+    expect(inFlight(c, 'Record')).toEqual([]);
     c.deliver({ type: 'Grant' });
-    expect(flowing(c, 'Record')).toEqual(['n2>n1', 'n2>n3', 'n2>w1', 'n2>w2']);
+    expect(inFlight(c, 'Record')).toEqual(['n2>n1', 'n2>n3', 'n2>w1', 'n2>w2']);
     expect(role(c, 'n2')).toBe('candidate');
     c.deliver({ type: 'Record', to: 'w1' }).deliver({ type: 'Record', to: 'w2' });
     c.deliver({ type: 'Recorded' }).deliver({ type: 'Recorded' });
@@ -189,7 +189,7 @@ describe('taking over with witnesses', () => {
     expect(c.violations).toEqual([]);
   });
 
-  it('an out-of-sync node does not take over, and skips timeouts before running again', () => {
+  it('an out-of-sync node does not take over, and skips timeouts before standing for election again', () => {
     const c = cluster();
     c.now = 400_000;
     c.do('n1', (node) => node.fire('heartbeat'));
@@ -203,7 +203,7 @@ describe('taking over with witnesses', () => {
     expect(role(c, 'n3')).toBe('backup');
     expect(c.node('n3').marked('not-in-sync')).toBe(1);
     suspect(c, 'n3');
-    expect(flowing(c, 'Claim')).toEqual([]);
+    expect(inFlight(c, 'Claim')).toEqual([]);
   });
 
   it('an old primary cannot drop the new one, acknowledge writes or serve reads', () => {
@@ -234,7 +234,7 @@ describe('the in-sync set', () => {
       c.do('n1', (node) => node.fire('heartbeat'));
       if (i === 0) among(c, ['n1', 'n2']);
     }
-    expect(flowing(c, 'Record')).toContain('n1>w1');
+    expect(inFlight(c, 'Record')).toContain('n1>w1');
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
     c.deliverAll();
     expect(c.node('n1').answerTo(ref)?.kind).toBe('reply');
@@ -252,7 +252,7 @@ describe('the in-sync set', () => {
     c.do('n1', (node) => node.fire('heartbeat'));
     c.deliver({ type: 'Heartbeat', to: 'n3' }).deliver({ type: 'Acknowledge', from: 'n3' });
     const ref = write(c, 7);
-    for (let i = 0; i < 4; i++) if (flowing(c, 'Record').length > 0) c.drop({ type: 'Record' });
+    for (let i = 0; i < 4; i++) if (inFlight(c, 'Record').length > 0) c.drop({ type: 'Record' });
     c.drop({ type: 'Copy', to: 'n3' });
     among(c, ['n1', 'n2']);
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
@@ -274,7 +274,7 @@ describe('manual failover', () => {
     expect(node.durable.vote.epoch).toBe(2);
   });
 
-  it('a promoted node that has found a primary does not replace it automatically', () => {
+  it('a promoted node that has heard from a primary does not replace it automatically', () => {
     const node = new ScriptedNode(primaryBackup, { id: 'n2', options: { failover: 'manual', primary: 'n2' } });
     node.start('upgrade').deliver('n1', { type: 'Heartbeat', epoch: 3, seq: 0, round: 0 });
     node.now = ms(10_000);

@@ -25,7 +25,7 @@ function write(c: Cluster, value: number, at = 'n1'): string {
   return c.do(at, (node) => node.request('write', { key: 'x', value }));
 }
 
-function flowing(c: Cluster, type: string): string[] {
+function inFlight(c: Cluster, type: string): string[] {
   return c.pending.filter(({ message }) => message.type === type).map(({ from, to }) => `${from}>${to}`);
 }
 
@@ -43,7 +43,7 @@ describe('the primary', () => {
   it('executes a request, replicates it, and replies when all backups have it', () => {
     const c = cluster();
     const ref = write(c, 7);
-    expect(flowing(c, 'Copy')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Copy')).toEqual(['n1>n2', 'n1>n3']);
     c.deliver({ type: 'Acknowledge', from: 'n1' });
     c.deliver({ type: 'Copy', to: 'n2' }).deliver({ type: 'Acknowledge', from: 'n2' });
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
@@ -79,7 +79,7 @@ describe('the primary', () => {
     c.deliverAll();
     expect(seqs(c)).toEqual([1, 0, 1]);
     c.do('n1', (node) => node.fire('heartbeat'));
-    expect(flowing(c, 'Copy')).toEqual(['n1>n2']);
+    expect(inFlight(c, 'Copy')).toEqual(['n1>n2']);
     c.deliverAll();
     expect(seqs(c)).toEqual([1, 1, 1]);
   });
@@ -87,10 +87,10 @@ describe('the primary', () => {
   it('sends its whole state to a backup that lags beyond the retained updates', () => {
     const c = cluster({ windowMax: 2, mode: 'asynchronous' });
     for (const value of [1, 2, 3, 4]) write(c, value);
-    while (flowing(c, 'Copy').includes('n1>n2')) c.drop({ type: 'Copy', to: 'n2' });
+    while (inFlight(c, 'Copy').includes('n1>n2')) c.drop({ type: 'Copy', to: 'n2' });
     c.deliverAll();
     for (let i = 0; i < 2; i++) c.do('n1', (node) => node.fire('heartbeat'));
-    expect(flowing(c, 'State')).toEqual(['n1>n2']);
+    expect(inFlight(c, 'State')).toEqual(['n1>n2']);
     c.deliverAll();
     expect(seqs(c)).toEqual([4, 4, 4]);
     expect(c.node('n1').volatile.updates.size).toBe(2);
@@ -178,36 +178,36 @@ describe('the number of copies that a write waits for', () => {
     const c = cluster({ mode: 'asynchronous' });
     const ref = write(c, 7);
     expect(c.node('n1').answerTo(ref)?.kind).toBe('reply');
-    expect(flowing(c, 'Copy')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Copy')).toEqual(['n1>n2', 'n1>n3']);
   });
 
   it('asynchronous with a delay: every update is delayed equally', () => {
     const c = cluster({ mode: 'asynchronous', copyDelayMs: 30 });
     write(c, 7);
     write(c, 8);
-    expect(flowing(c, 'Copy')).toEqual([]);
+    expect(inFlight(c, 'Copy')).toEqual([]);
     expect(c.node('n1').timers.get('copy/2')?.after).toBe(30_000);
     c.do('n1', (node) => node.fire('copy', '1'));
-    expect(flowing(c, 'Copy')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Copy')).toEqual(['n1>n2', 'n1>n3']);
     c.deliverAll();
     expect(seqs(c)).toEqual([2, 1, 1]);
   });
 });
 
 describe('reads', () => {
-  it('are confirmed, after they arrive, by the nodes that a write would need', () => {
+  it('are confirmed by the nodes that a write would need, using a heartbeat sent after the read arrived', () => {
     const c = cluster();
     write(c, 7);
     c.deliverAll();
     const ref = c.do('n1', (node) => node.request('read', { key: 'x' }));
-    expect(flowing(c, 'Heartbeat')).toEqual(['n1>n2', 'n1>n3']);
+    expect(inFlight(c, 'Heartbeat')).toEqual(['n1>n2', 'n1>n3']);
     c.deliver({ type: 'Heartbeat', to: 'n2' }).deliver({ type: 'Acknowledge', from: 'n2' });
     expect(c.node('n1').answerTo(ref)).toBeUndefined();
     c.deliverAll();
     expect(c.node('n1').answerTo(ref)).toMatchObject({ kind: 'reply', value: 7 });
   });
 
-  it.each(['confirmed', 'local'] as const)('wait for the writes that they see (%s)', (readMode) => {
+  it.each(['confirmed', 'local'] as const)('wait until the writes that they see are replicated (%s)', (readMode) => {
     const c = cluster({ readMode });
     write(c, 7);
     const ref = c.do('n1', (node) => node.request('read', { key: 'x' }));

@@ -53,7 +53,7 @@ describe('configurations that guarantee linearizability', () => {
   });
 });
 
-describe('scenarios demonstrate their point', () => {
+describe('scenarios demonstrate the behaviour that they describe', () => {
   it.each([
     ['primary-backup/happy-path', 'took-over', 0, 0],
     ['primary-backup/primary-crash', 'took-over', 2, 3],

@@ -35,12 +35,12 @@ it.each<[string, string, Sabotage]>([
   expect(assertFailsWithoutGuarantee(`quorum/${name}`, sabotage)).toBe(property);
 });
 
-describe('invariants without input', () => {
+describe('invariants with nothing to check', () => {
   it('a storm exercises all invariants', () => {
     expect(notCheckedIn('quorum/stormy-small')).toEqual([]);
   });
 
-  it('an idle store exercises none', () => {
+  it('an idle store exercises no invariant', () => {
     expect(notCheckedIn('quorum/happy-path', { 'clients.start': '5s' })).toHaveLength(7);
   });
 

@@ -48,7 +48,7 @@ describe('quorum/pbs', () => {
     const legs = { w: constant, a: constant, r: constant, s: constant };
     expect(modelVisibility(legs, { n: 3, r: 1, w: 1 }, [0], 100, '1')).toEqual([1]);
     expect(modelVisibility(LNKD_SSD, { n: 3, r: 2, w: 2 }, [0], 2_000, '1')).toEqual([1]);
-    // If the other replicas are infinitely slow, one of three has the write immediately.
+    // If the other replicas are infinitely slow, only one of the three has the write immediately.
     const slow = {
       w: {
         mixture: [
@@ -61,7 +61,8 @@ describe('quorum/pbs', () => {
       s: constant,
     };
     const [found] = modelVisibility(slow, { n: 3, r: 1, w: 1 }, [0], 20_000, '1');
-    // The number k of fast replicas is binomial. The first replica to reply is one of them with probability k/3.
+    // The number k of fast replicas is binomially distributed. The first replica to reply is a fast one with
+    // probability k/3.
     const p = 1 / 3;
     const expected = p + (1 - p) * (1 - p) * (1 - p);
     expect(Math.abs(found! - expected)).toBeLessThan(0.02);

@@ -19,7 +19,8 @@ describe('4.6, hinted handoff', () => {
     expect(sent(c, 'Replicate')).toEqual(['n1>n4', 'n1>n1']);
     c.deliverAll();
     expect(c.node('n1').answerTo(ref)?.kind).toBe('reply');
-    // n4 stores a hint for n3, the first silent replica, and n1 stores one for n2. Neither stores the key as its own.
+    // n4 stores a hint for n3, the first unresponsive replica, and n1 stores a hint for n2. Neither node puts the key
+    // in its main store.
     expect([...c.node('n4').durable.hints.keys()]).toEqual(['n3']);
     expect([...c.node('n1').durable.hints.keys()]).toEqual(['n2']);
     expect([held(c, 'n1'), held(c, 'n4')]).toEqual([[], []]);
@@ -130,7 +131,8 @@ describe('4.7, replica synchronisation', () => {
     put(c, 'n1', 'b');
     c.deliver({ to: 'n1', type: 'Replicate' });
     c.pending = [];
-    // A scripted draw of 0.5 picks n3. The exchange covers four levels, then the leaf in each direction.
+    // The scripted random value 0.5 selects n3 as the peer. The nodes compare four levels of the tree, and then send
+    // the leaf in each direction.
     expect(compared(c)).toBe(6);
     for (const id of ['n1', 'n3']) expect(values(c, id)).toEqual(['b', 'a']);
   });

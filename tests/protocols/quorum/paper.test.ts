@@ -231,7 +231,7 @@ describe('restarts', () => {
       put(c, 'n1', 'a');
       for (const to of receivers) c.deliver({ to, type: 'Replicate' });
       const node = c.crash('n1').node('n1');
-      // The power failed before any of the write was synced.
+      // The power failed before any part of the write was synced.
       node.durable = { ...quorum.durable(), actor: 'n1' };
       c.pending = [];
       c.do('n1', () => node.restart());

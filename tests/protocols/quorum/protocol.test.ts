@@ -37,7 +37,7 @@ describe('client histories', () => {
     }
   });
 
-  it('siblings: a get returns both carts, and one after the merge', () => {
+  it('siblings: a get returns both carts, and a single cart after the merge', () => {
     for (const seed of SEEDS) {
       const seen = answers('quorum/siblings', seed).filter((line) => line.startsWith('get'));
       expect(seen.slice(2)).toEqual(['get ok ["milk, bread","milk, eggs"]', 'get ok ["milk, bread, eggs"]']);
@@ -77,7 +77,7 @@ describe('client histories', () => {
     }
   });
 
-  it('that history is regular, but a sloppy quorum’s is not', () => {
+  it('the non-linearizable history is regular, but a sloppy quorum’s history is not', () => {
     const judged = (name: string): string | undefined => {
       const scenario: Scenario = {
         ...named(name),
@@ -101,7 +101,7 @@ describe('client histories', () => {
   });
 });
 
-describe('scenarios demonstrate their point', () => {
+describe('scenarios demonstrate the behaviour that they describe', () => {
   it.each([
     ['quorum/happy-path', 'repaired', 1],
     ['quorum/hinted-handoff', 'handed-off', 1],

@@ -18,7 +18,8 @@ function withOptions(name: string, options: Partial<Sagas['options']>): Scenario
 }
 
 /**
- * Payment acknowledges each refund request but does nothing, because its `Undone` handler only consumes the message.
+ * The payment service acknowledges each refund request but pays no refund, because the request is routed to its
+ * `Undone` handler, which only consumes the message.
  */
 const neverRefunds = replacesHandlers({
   onMessage: {
@@ -29,7 +30,8 @@ const neverRefunds = replacesHandlers({
 } as never);
 
 /**
- * The orders service acknowledges each `Done` but does nothing, because its `Close` handler only consumes the message.
+ * The orders service acknowledges each `Done` message but confirms no order, because the message is routed to its
+ * `Close` handler, which only consumes it.
  */
 const neverConfirms = replacesHandlers({
   onMessage: {
@@ -74,7 +76,7 @@ it.each<[string, Sabotage]>([
 });
 
 describe('All Or Nothing', () => {
-  it('sees an order that is confirmed and closed in one step', () => {
+  it('checks an order that is confirmed and closed in one step', () => {
     const takesRefusalForDone = replacesHandlers({
       onMessage: {
         Refused: (node: Node<Sagas>, letter: object, from: NodeId) =>
@@ -84,7 +86,7 @@ describe('All Or Nothing', () => {
     expect(assertFailsWithoutGuarantee('sagas/sold-out', takesRefusalForDone)).toBe('All Or Nothing');
   });
 
-  it('finds a confirmed order that is compensated instead of settled, while other sagas are open', () => {
+  it('detects a confirmed order that is compensated instead of settled, while other sagas are open', () => {
     const Close = (node: Node<Sagas>, letter: { saga: number }, from: NodeId): void => {
       const { parts, accounts } = node.durable.database;
       const part = parts.get(letter.saga);

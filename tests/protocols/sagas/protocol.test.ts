@@ -20,7 +20,7 @@ describe('swarms find no violation', () => {
   });
 });
 
-describe('every saga ends when the storm is over', () => {
+describe('every saga finishes once the faults have ended', () => {
   it.each(STORMY)('%s', (name) => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const { added } = drawSwarm(named(name), `${seed}`);

@@ -11,7 +11,7 @@ function cluster(options: Partial<SplitBrain['options']> = {}, bugs: Script<Spli
   return new ScriptedCluster(splitBrain, ['n1', 'n2', 'n3', 'storage'], { options, bugs });
 }
 
-const flowing = (c: Cluster): string[] => c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`);
+const inFlight = (c: Cluster): string[] => c.pending.map(({ from, to, message }) => `${from}>${to} ${message.type}`);
 const role = (c: Cluster, id: string): string => c.node(id).volatile.role;
 const storage = (c: Cluster) => c.node('storage').durable.storage;
 const add = (c: Cluster, id: string): string => c.do(id, (node) => node.request('add', {}));
@@ -32,7 +32,7 @@ describe('without a quorum', () => {
     const c = cluster({ quorum: false });
     c.do('n2', (node) => node.fire('election'));
     expect(role(c, 'n2')).toBe('leader');
-    expect(flowing(c)).toEqual(['n2>storage Mount', 'n2>n1 Heartbeat', 'n2>n3 Heartbeat']);
+    expect(inFlight(c)).toEqual(['n2>storage Mount', 'n2>n1 Heartbeat', 'n2>n3 Heartbeat']);
   });
 
   it('when two leaders of one epoch meet, the one with the lower name wins', () => {
@@ -145,7 +145,7 @@ describe('the storage', () => {
     leading(c, 'n2');
     leading(c, 'n3');
     c.do('storage', (node) => node.deliver('n2', { type: 'Mount', epoch: 1 }));
-    expect(flowing(c)).toEqual(['storage>n2 Fenced']);
+    expect(inFlight(c)).toEqual(['storage>n2 Fenced']);
   });
 });
 
@@ -165,6 +165,6 @@ describe('a leader', () => {
     c.do('n1', (node) => node.step((inside) => reset!(inside, 'storage' as never)));
     expect(c.node('n1').answerTo(add(c, 'n1'))).toMatchObject({ kind: 'fail', value: 'no leader' });
     c.do('n1', (node) => node.step((inside) => open!(inside, 'storage' as never)));
-    expect(flowing(c)).toEqual(['n1>storage Mount']);
+    expect(inFlight(c)).toEqual(['n1>storage Mount']);
   });
 });

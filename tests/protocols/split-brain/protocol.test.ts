@@ -29,7 +29,8 @@ describe('the same partition under each defence', () => {
     // Nearly half of the acknowledged writes are lost, and almost none are rejected.
     expect(neither![LOST]! / (neither![SMALLER]! + neither![LARGER]!)).toBeGreaterThan(0.35);
     expect(neither![REFUSED]!).toBeLessThan(10);
-    // The old leader keeps writing until it notices. Fencing stops it as soon as the new leader has read.
+    // The old leader keeps writing until it notices that it has lost its quorum. Fencing stops it as soon as the new
+    // leader has read.
     expect(both![SMALLER]!).toBeLessThan(quorum![SMALLER]! / 2);
     expect(both![LOST]).toBe(0);
     expect(fencing![LOST]!).toBeGreaterThan(0);

@@ -179,7 +179,7 @@ describe('read-modify-write steps', () => {
     expect(store.reads(audit)).toEqual(left);
   });
 
-  it('a transaction builds on its own writes, and no account is overdrawn', () => {
+  it('a transaction sees its own writes, and no account is overdrawn', () => {
     const store = new Store({ balances: { x: 5 } });
     const [twice, more] = [
       store.begin(r('x'), ['add', 'x', -2], ['add', 'x', -3]),
@@ -300,7 +300,7 @@ describe('optimistic, Kung and Robinson', () => {
     expect(store.outcome(1)).toMatchObject({ kind: 'fail', value: 'validation failed: x was written meanwhile' });
   });
 
-  it('allows conflicts on keys that were only written, and commits from before the start', () => {
+  it('does not abort for keys that were written but not read, or for commits from before the transaction started', () => {
     const store = new Store(options);
     store.begin(a('x', 1));
     store.begin(a('x', 2));
@@ -340,7 +340,7 @@ describe('the log', () => {
     expect(store.node.volatile.commits).toBe(8);
   });
 
-  it('gives the same state from the old checkpoint and shorter log as from the new checkpoint and longer log', () => {
+  it('recovers the same state if a crash persists only the new checkpoint or only the trimmed log', () => {
     const store = new Store({ checkpointEvery: 3 });
     fill(store, 1, 5);
     const old = structuredClone(store.node.durable);

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useSignal } from '@preact/signals';
 import type { ListedLesson, ListedScenario } from '../live/live-engine.js';
-import { Brand } from './run-header.js';
+import { Brand } from '../header/run-header.js';
 
 /** The start page: a searchable list of lessons, exercises and scenarios. */
 export function Catalogue(props: {

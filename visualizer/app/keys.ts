@@ -1,4 +1,4 @@
-import { goTo } from './go-to.js';
+import { goTo } from '../playback/go-to.js';
 import { actionsNow, intervene, toggleTool } from '../interactive/manual-actions.js';
 import { isPresenting } from './presentation-mode.js';
 import type { ViewContext } from './view-context.js';

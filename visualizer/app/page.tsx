@@ -15,7 +15,7 @@ import type { Content } from './content.js';
 import { Playground } from '../lesson-panel/playground.js';
 import { Teaching, type Attempt } from '../lesson-panel/teaching.js';
 import { Problem } from './problem.js';
-import { CATALOGUE } from './run-header.js';
+import { CATALOGUE } from '../header/run-header.js';
 
 /** Longer runs are read-only, because every intervention re-executes the whole run. */
 const LIVE_EVENTS_MAX = 200_000;

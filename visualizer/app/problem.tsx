@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { RunProblem } from '../source/run-reading.js';
-import { Brand, CATALOGUE } from './run-header.js';
+import { Brand, CATALOGUE } from '../header/run-header.js';
 
 /** The error page, shown when a run cannot be opened. */
 export function Problem(props: RunProblem): JSX.Element {
@@ -11,7 +11,7 @@ export function Problem(props: RunProblem): JSX.Element {
       <p>{props.detail}</p>
       <h2>Ways to open a run</h2>
       <p>
-        <a href={CATALOGUE}>Choose a scenario from the catalogue</a>{' '}to run it in your browser.
+        <a href={CATALOGUE}>Choose a scenario from the catalogue</a> to run it in your browser.
       </p>
       <p>
         <code>npx splitbrain run raft/minority-partition --html run.html</code> writes a page like this one with the run

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useSignal } from '@preact/signals';
 import { parseSearch } from '../../report/model/search.js';
-import { goTo } from './go-to.js';
+import { goTo } from '../playback/go-to.js';
 import { useRun } from './view-context.js';
 
 /** The event search. Enter goes to the next match, and Shift+Enter to the previous one. */

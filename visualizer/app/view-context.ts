@@ -4,7 +4,7 @@ import { computed, effect, type ReadonlySignal, type Signal } from '@preact/sign
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
 import type { LiveRun } from '../interactive/live-run.js';
-import type { Player } from './player.js';
+import type { Player } from '../playback/player.js';
 
 /** The state shared by all panels. */
 export interface ViewContext {

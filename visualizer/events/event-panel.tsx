@@ -3,7 +3,7 @@ import { formatSeconds } from '../../engine/time.js';
 import { refusalBehind } from '../../report/model/refusals.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { clockText } from '../canvas/clock-text.js';
-import { goTo } from '../app/go-to.js';
+import { goTo } from '../playback/go-to.js';
 import { PlainTree } from '../state/plain-tree.js';
 import { SearchBox } from '../app/search-box.js';
 import { useRunComputed, useRun } from '../app/view-context.js';

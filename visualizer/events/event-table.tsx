@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { formatSeconds } from '../../engine/time.js';
 import { describeEvent } from '../../report/model/sentences.js';
-import { goTo } from '../app/go-to.js';
+import { goTo } from '../playback/go-to.js';
 import { useRun } from '../app/view-context.js';
 
 const AROUND = 12;

@@ -3,7 +3,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { formatSeconds } from '../../engine/time.js';
 import { nodesTogether, type StoryItem, type StoryKind } from '../../report/model/story.js';
-import { goTo } from '../app/go-to.js';
+import { goTo } from '../playback/go-to.js';
 import { useRunComputed, useRun } from '../app/view-context.js';
 import { updateSignal } from '../app/update-signal.js';
 

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type { HistoryChoices } from '../live/dropped-history.js';
-import { Brand } from '../app/run-header.js';
+import { Brand } from '../header/run-header.js';
 import { saveFile } from '../app/save-file.js';
 
 export interface HistoryVerdictProps extends HistoryChoices {

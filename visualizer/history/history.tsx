@@ -11,7 +11,7 @@ import { coverAhead, cursorCoordinate } from '../space-time/space-time-overlay.j
 import { theme } from '../app/theme.js';
 import { useLayers, useSize } from '../canvas/use-canvas.js';
 import { useAxisGestures, type GestureHandlers } from '../canvas/use-axis-gestures.js';
-import { goTo } from '../app/go-to.js';
+import { goTo } from '../playback/go-to.js';
 import { useRun } from '../app/view-context.js';
 
 const EVERY_KEY = '';

@@ -3,7 +3,7 @@ import { MARKS } from '../../report/html/verdict-marks.js';
 import { formatSeconds } from '../../engine/time.js';
 import type { Repro } from '../../search/index.js';
 import { describeEvent } from '../../report/model/sentences.js';
-import { goTo } from '../app/go-to.js';
+import { goTo } from '../playback/go-to.js';
 import type { Fork, LiveRun, Branch } from './live-run.js';
 import { nameOfRun, saveFile } from '../app/save-file.js';
 import { useRun } from '../app/view-context.js';

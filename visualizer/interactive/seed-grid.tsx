@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals';
 import { MARKS } from '../../report/html/verdict-marks.js';
 import type { SeedVerdict } from '../live/live-engine.js';
 import { writeAddress } from '../source/address.js';
-import { useMenu } from '../app/use-menu.js';
+import { useMenu } from '../header/use-menu.js';
 import { useRun } from '../app/view-context.js';
 import { updateSignal } from '../app/update-signal.js';
 

@@ -5,7 +5,7 @@ import type { SeedVerdict, ShownExercise } from '../live/live-engine.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
 import { StudentEngine } from '../source/student-engine.js';
 import { replaceCode, typeCode } from './code-keys.js';
-import { Brand } from '../app/run-header.js';
+import { Brand } from '../header/run-header.js';
 import { saveFile } from '../app/save-file.js';
 import { RichText } from '../app/rich-text.js';
 import { updateSignal } from '../app/update-signal.js';

@@ -1,7 +1,7 @@
 import { conesOf } from '../../report/model/cones.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
-import type { Player } from '../app/player.js';
+import type { Player } from '../playback/player.js';
 import { GUTTER, legSegment, type Geometry } from './space-time-geometry.js';
 import type { Theme } from '../app/theme.js';
 

@@ -2,7 +2,7 @@ import type { RunModel } from '../../report/model/run-model.js';
 import type { ClusterImage } from '../../report/model/node-states.js';
 import type { MessageLeg } from '../../report/model/messages.js';
 import type { Axis } from '../canvas/axis.js';
-import type { Player } from '../app/player.js';
+import type { Player } from '../playback/player.js';
 import { shapePoints } from '../cluster/shapes.js';
 import type { Drawn } from './space-time-draw.js';
 import { distanceToSegment, GUTTER, legSegment, type Geometry, type Segment } from './space-time-geometry.js';

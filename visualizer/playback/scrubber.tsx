@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals';
 import type { RunModel } from '../../report/model/run-model.js';
 import { SPEEDS, STORY } from './player.js';
 import { clockText } from '../canvas/clock-text.js';
-import { useRun, useRunEffect } from './view-context.js';
+import { useRun, useRunEffect } from '../app/view-context.js';
 
 /** The playback bar: transport buttons, clock, position slider and speed. */
 export function Scrubber(): JSX.Element {

@@ -1,4 +1,4 @@
-import type { ViewContext } from './view-context.js';
+import type { ViewContext } from '../app/view-context.js';
 
 /** Pauses playback at an event and scrolls the diagrams to it. */
 export function goTo({ player, axis }: ViewContext, at: number): void {

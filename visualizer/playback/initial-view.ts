@@ -2,7 +2,7 @@ import { placeOf } from '../../teaching/reader/evaluate-step.js';
 import type { Step } from '../../teaching/reader/lesson.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
-import type { ViewContext } from './view-context.js';
+import type { ViewContext } from '../app/view-context.js';
 
 /** The initial window, in events before and after the point of interest. More would clutter the diagram. */
 const BEFORE = 90;

@@ -5,9 +5,9 @@ import { embedRun } from '../../report/embed/embed-run.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import { EXPORTS, isEmptyFor, type RunExport } from '../../report/exports/exports.js';
 import type { Stretch } from '../../report/exports/stretch.js';
-import { nameOfRun, saveFile } from './save-file.js';
+import { nameOfRun, saveFile } from '../app/save-file.js';
 import { useMenu } from './use-menu.js';
-import { useRun, type ViewContext } from './view-context.js';
+import { useRun, type ViewContext } from '../app/view-context.js';
 
 /** The export menu. It saves the visible time range in formats for other tools, or the whole run as HTML or a repro. */
 export function ExportMenu(): JSX.Element {

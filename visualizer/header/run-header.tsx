@@ -4,9 +4,9 @@ import type { TraceFooter, Violation } from '../../engine/index.js';
 import type { Published } from '../../report/embed/embed-run.js';
 import { describeViolation } from '../../report/model/sentences.js';
 import { ExportMenu } from './export-menu.js';
-import { goTo } from './go-to.js';
+import { goTo } from '../playback/go-to.js';
 import { SeedGrid } from '../interactive/seed-grid.js';
-import { useRun } from './view-context.js';
+import { useRun } from '../app/view-context.js';
 
 /** The URL fragment of the start page. */
 export const CATALOGUE = '#catalogue';

@@ -17,24 +17,24 @@ export function etcdTraceText(model: RunModel, { until }: Stretch): string {
    * Sent messages in etcd's format, by id. Excludes replies to stale messages (see `isOldNews`) and replies that were
    * already delivered.
    */
-  const told = new Map<number, EtcdMessage>();
+  const shown = new Map<number, EtcdMessage>();
   const hasDisks = events.some(({ kind }) => kind === 'sync');
   for (const [at, { id, time, kind, node, msg }] of events.entries()) {
     if (time > until) break;
     if (node === null || !nodes.includes(node) || kind === 'send') continue;
     lines.eventId = id;
     const state = stateAt(model, at);
-    const message = kind === 'deliver' ? told.get(msg!) : undefined;
+    const message = kind === 'deliver' ? shown.get(msg!) : undefined;
     const isOld = message !== undefined && lines.isOldNews(node, message, state);
     if (message !== undefined && !isOld) {
       lines.receive(node, message);
-      if (message.type.endsWith('Resp')) told.delete(msg!);
+      if (message.type.endsWith('Resp')) shown.delete(msg!);
     }
     if (state !== undefined && kind === 'start') lines.start(node, state);
     else if (state !== undefined) lines.step(node, state);
     const sent = sends.get(id) ?? [];
     if (!isOld)
-      for (const send of sent) told.set(send.msg!, lines.send(node, etcdMessage(send, known.get(send.msg!))!));
+      for (const send of sent) shown.set(send.msg!, lines.send(node, etcdMessage(send, known.get(send.msg!))!));
     // If a step writes to disk, its messages are held until the sync completes.
     if (kind === 'sync' || !hasDisks || sent[0]?.time === time) lines.ready(node);
   }

@@ -21,11 +21,11 @@ export function mermaidText(
       const message = { from: [sender], says, isLost: outcome === 'lost' };
       return { place: endedAt, link: { at: [to], message, did: '' } };
     });
-  const told = story.map(({ at, node, text, kind }) => ({
+  const shown = story.map(({ at, node, text, kind }) => ({
     place: at,
     link: { at: node === null ? [] : [node], did: kind === 'violation' ? `✗ ${text}` : text },
   }));
-  const links = [...sent, ...told]
+  const links = [...sent, ...shown]
     .sort((a, b) => a.place - b.place)
     .map(({ place, link }): DiagramLink => ({ time: timeOf(place), ...link }))
     .filter(({ time }) => time >= from && time <= until);

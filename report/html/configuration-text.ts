@@ -7,6 +7,6 @@ export function configurationText(
   { scenario, settings }: { readonly scenario: string; readonly settings: Readonly<Record<string, string>> },
   leftOut?: string,
 ): string {
-  const told = Object.entries(settings).filter(([name]) => name !== leftOut);
-  return [scenario, ...told.map(([name, value]) => `${name}=${value}`)].join(' ');
+  const shown = Object.entries(settings).filter(([name]) => name !== leftOut);
+  return [scenario, ...shown.map(([name, value]) => `${name}=${value}`)].join(' ');
 }

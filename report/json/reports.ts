@@ -59,7 +59,7 @@ export const added = z
     disk: z.looseObject({ syncLatency: z.unknown().optional(), torn: share }).optional(),
     requests: times.optional().describe('The number of administrative requests, by type'),
   })
-  .describe('What the swarm added to the scenario');
+  .describe("The swarm's additions to the scenario");
 
 export const placedEvent = z.object({ event: count, time: z.int().describe('In microseconds'), says: z.string() });
 
@@ -163,7 +163,7 @@ export const runShape = z.object({
   faults: count.describe('The number of injected faults'),
   added: added.optional(),
   story: z.array(storyLine).readonly().describe('A timeline of faults, leader changes and violations'),
-  teaches: z.string().optional().describe('What a reader can learn from the scenario'),
+  teaches: z.string().optional().describe('The lesson that the scenario teaches'),
   published: publishedShape.optional(),
   causes: z
     .array(placedEvent)

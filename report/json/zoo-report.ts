@@ -41,7 +41,7 @@ export type ZooRow = z.infer<typeof zooRowShape>;
 
 export const zooShape = z.object({
   rows: z.array(zooRowShape).readonly(),
-  budget: count.describe('Seeds of a campaign, each run in all storms of the protocol until one fails'),
+  budget: count.describe('The maximum number of seeds per campaign. Each seed runs in every storm of the protocol'),
   campaigns: count,
   seconds: z.number(),
   interrupted: z.boolean(),

@@ -63,13 +63,13 @@ function failureScreen(report: RunReport, terminal: Terminal): string[] {
   for (const violation of report.violations) {
     const at = violation.time === undefined ? '' : paint('dim', `   at ${formatLongDuration(violation.time)}`);
     if (violation.property !== 'linearizable' || report.drawing === null) {
-      const told = paragraph(violation.message, 4, terminal);
-      lines.push(...told.slice(0, -1), `${told.at(-1)!}${at}`);
+      const described = paragraph(violation.message, 4, terminal);
+      lines.push(...described.slice(0, -1), `${described.at(-1)!}${at}`);
     }
   }
   if (report.drawing !== null) lines.push(...evidence(report.drawing).map((line) => `  ${line}`.trimEnd()));
-  const told = report.published === undefined ? beforeViolation(report) : report.story;
-  const story = storyLines(told, report.published, terminal);
+  const described = report.published === undefined ? beforeViolation(report) : report.story;
+  const story = storyLines(described, report.published, terminal);
   if (story.length > 0) lines.push('', ...story);
   lines.push(...publishedLines(report, terminal));
   // If a published outage made clients wait, their statistics are part of the failure.

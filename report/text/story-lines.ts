@@ -23,23 +23,23 @@ export function storyLines(
   terminal: Terminal,
 ): string[] {
   const events = published?.events ?? [];
-  const told = [...events.map((event) => publishedEntry(event, terminal)), ...runEntries(story, terminal)];
+  const shown = [...events.map((event) => publishedEntry(event, terminal)), ...runEntries(story, terminal)];
   // The sort is stable, so a published event comes before a simulated event at the same time.
-  const sorted = told.toSorted((a, b) => (a.timeUs === b.timeUs ? 0 : a.timeUs - b.timeUs));
+  const sorted = shown.toSorted((a, b) => (a.timeUs === b.timeUs ? 0 : a.timeUs - b.timeUs));
   return sorted.flatMap(({ lines }) => lines);
 }
 
 function runEntries(story: readonly StoryLine[], { paint }: Terminal): TimelineEntry[] {
   // Marks are not coloured, because none of the remaining colours is readable on both light and dark backgrounds.
   const styles = { fault: 'magenta', healed: 'dim', violation: 'red', node: 'red' } as const;
-  const told = story.map(({ timeUs, kind, text }) => {
+  const shown = story.map(({ timeUs, kind, text }) => {
     const time = paint('dim', timeText(timeUs).padStart(INDENT - 2));
     return { timeUs, lines: [`${time}  ${kind === 'mark' ? text : paint(styles[kind], text)}`] };
   });
-  if (told.length <= LINES_MAX) return told;
+  if (shown.length <= LINES_MAX) return shown;
   const [begin, end] = [4, LINES_MAX - 5];
-  const leftOut = paint('dim', `     …       ${told.length - begin - end} more`);
-  return [...told.slice(0, begin), { timeUs: told[begin]!.timeUs, lines: [leftOut] }, ...told.slice(-end)];
+  const leftOut = paint('dim', `     …       ${shown.length - begin - end} more`);
+  return [...shown.slice(0, begin), { timeUs: shown[begin]!.timeUs, lines: [leftOut] }, ...shown.slice(-end)];
 }
 
 type PublishedEvent = NonNullable<RunReport['published']>['events'][number];

@@ -58,14 +58,14 @@ export function changesInWords({ changes, before, after, marked }: StepChanges):
     // Skip changes to the whole state (when a node starts), to noise fields, and to values that print the same.
     if (place.length < 2 || isNoise(place) || valueInWords(was ?? null) === valueInWords(is ?? null)) continue;
     const areVariables = isVariable(was) && isVariable(is);
-    const isTold = marked !== undefined && (areVariables || place.length > 2 || repeats(marked, is));
+    const isCovered = marked !== undefined && (areVariables || place.length > 2 || repeats(marked, is));
     const isCounted = place.length > 2 && typeof was === 'number' && is === was + 1;
-    if (half === 'durable' && !isEmpty(was) && !isTold && !isCounted) stored.push(replacedInWords(name, was, is));
+    if (half === 'durable' && !isEmpty(was) && !isCovered && !isCounted) stored.push(replacedInWords(name, was, is));
     else if (half === 'volatile' && place.length === 2 && marked === undefined && areVariables)
       variables.push(`${name} = ${String(is)}`);
   }
-  const told = [...stored, ...variables].filter((says) => says !== '');
-  if (told.length > 0 || marked !== undefined) return told.slice(0, CHANGES_MAX);
+  const described = [...stored, ...variables].filter((says) => says !== '');
+  if (described.length > 0 || marked !== undefined) return described.slice(0, CHANGES_MAX);
   // Report changes to maps and lists only if the step did nothing else.
   const all = allChangesInWords({ changes, before, after, marked, isTimer: true });
   return all.filter((says) => !says.endsWith(' {}')).slice(0, CHANGES_MAX);
@@ -130,13 +130,13 @@ export function allChangesInWords({
     const [was, is] = [valueAt(before, place), valueAt(after, place)];
     // Keep a primitive value even if the message contains it, because it can mean something different in the state: the
     // receiver may store a message's `index 5` as its `matchIndex`.
-    const told = isVariable(is) ? marked : `${marked} ${message} ${place.at(-1)}`;
-    if (isNoise(place) || repeats(told, added(was, is))) continue;
+    const described = isVariable(is) ? marked : `${marked} ${message} ${place.at(-1)}`;
+    if (isNoise(place) || repeats(described, added(was, is))) continue;
     const name = formatPath(place.slice(1));
     if (is === undefined) gone.push(`${name} removed`);
     else if (typeof was === 'number' && is === was + 1)
       (isInMap(place, after) ? counted : rounds).push(`${name} = ${is}`);
-    else news.push(`${name} ${newValue(was, is, told)}`.trimEnd());
+    else news.push(`${name} ${newValue(was, is, described)}`.trimEnd());
   }
   const others = isTimer === true ? gone : [...rounds, ...counted, ...gone];
   return (news.length === 0 ? others : [...news, ...counted]).slice(0, ALL_MAX);
@@ -146,12 +146,12 @@ function isNoise(place: Change['path']): boolean {
   return place.some((part) => NOISE_FIELD.test(String(part)) || COUNTERS.test(String(part)));
 }
 
-function newValue(was: Plain, is: Plain, told: string): string {
+function newValue(was: Plain, is: Plain, described: string): string {
   const more = added(was, is);
   if (more !== is) return `+= ${(more as readonly Plain[]).map(valueInWords).join(', ')}`;
   if (was !== undefined || typeof is !== 'object' || is === null || Array.isArray(is) || is instanceof Map)
     return `= ${valueInWords(is)}`;
-  return `= ${valueInWords(Object.fromEntries(Object.entries(is).filter(([, part]) => !repeats(told, part as Plain))))}`;
+  return `= ${valueInWords(Object.fromEntries(Object.entries(is).filter(([, part]) => !repeats(described, part as Plain))))}`;
 }
 
 /** Returns the appended items if a list grew, and otherwise the new value. */

@@ -59,18 +59,18 @@ export class Narrator {
   private readonly responses = new Map<number, number>();
   private readonly usual: Micros;
 
-  /** @param told the events that will be described; state changes are collected only for these */
+  /** @param ids the events that will be described; state changes are collected only for these */
   constructor(
     private readonly trace: TraceLog,
-    told: ReadonlySet<number>,
+    ids: ReadonlySet<number>,
     private readonly options: NarratorOptions = {},
   ) {
     if (options.detailed !== undefined)
       for (const { cause } of trace.events(['send', 'mark', 'timer', 'sync'])) this.effective.add(cause);
     this.gatherMarks();
     if (options.named !== undefined) this.gatherResponses();
-    this.gatherChanges(told);
-    const times = [...told].map((id) => this.latencyOf(trace.event(id)) ?? 0);
+    this.gatherChanges(ids);
+    const times = [...ids].map((id) => this.latencyOf(trace.event(id)) ?? 0);
     const latencies = times.filter((time) => time > 0);
     this.usual = latencies.length === 0 ? 0 : median(latencies);
   }
@@ -96,17 +96,17 @@ export class Narrator {
     }
   }
 
-  private gatherChanges(told: ReadonlySet<number>): void {
+  private gatherChanges(ids: ReadonlySet<number>): void {
     const states = new Map<string, Plain>();
-    if (![...told].some((id) => this.trace.event(id).changes !== undefined)) return;
-    const last = Math.max(...told);
+    if (![...ids].some((id) => this.trace.event(id).changes !== undefined)) return;
+    const last = Math.max(...ids);
     for (const { id, kind, node, changes } of this.trace.events(['start', 'deliver', 'timer', 'sync', 'connection'])) {
       if (id > last) return;
       if (changes === undefined || node === null) continue;
       const before = states.get(node);
       const after = applyChanges(before, changes);
       states.set(node, after);
-      if (!told.has(id) || before === undefined) continue;
+      if (!ids.has(id) || before === undefined) continue;
       // A restart records the node's whole state. Report only what its disk lost.
       const lost = kind === 'start' ? changesBetween(before, after).filter(({ path }) => path[0] === 'durable') : null;
       const step = { changes: lost ?? changes, before, after, marked: this.marks.get(id)?.join(' ') };
@@ -179,9 +179,9 @@ export class Narrator {
    * Some histories record only the request's value, so they show `propose = a` even if the node replied b. This adds
    * the actual result.
    */
-  private missingResult({ kind, cause }: TraceEvent, told: string): string {
+  private missingResult({ kind, cause }: TraceEvent, text: string): string {
     const { result } = (kind === 'deliver' ? this.trace.event(cause).body : {}) as { readonly result?: Plain };
-    return isEmpty(result) || result === true || repeats(told, result) ? '' : `, returned ${valueInWords(result)}`;
+    return isEmpty(result) || result === true || repeats(text, result) ? '' : `, returned ${valueInWords(result)}`;
   }
 
   private happened({ kind, name = '', why = '', body }: TraceEvent): string | null {
@@ -209,11 +209,11 @@ export class Narrator {
 export function linkOf(parts: Omit<ChainLink, 'says'>): ChainLink {
   const { at, message, did } = parts;
   const names = at.join(', ');
-  const told = did === '' || names === '' ? did : `${names}: ${did}`;
+  const effects = did === '' || names === '' ? did : `${names}: ${did}`;
   const says =
     message === undefined
-      ? told
-      : `${message.from.join(', ')} → ${names}  ${message.says}${did === '' ? '' : `; ${told}`}`;
+      ? effects
+      : `${message.from.join(', ')} → ${names}  ${message.says}${did === '' ? '' : `; ${effects}`}`;
   return { ...parts, says };
 }
 
@@ -224,8 +224,8 @@ export function linkOf(parts: Omit<ChainLink, 'says'>): ChainLink {
 export function stepInWords(trace: TraceLog, event: number): PlacedEvent | null {
   const { kind, time, node, name, body } = trace.event(event);
   for (let id = event; id > 0; id = trace.event(id).cause) {
-    const told = new Set([id]);
-    const words = new Narrator(trace, told).describe(id) ?? new Narrator(trace, told, { detailed: told }).describe(id);
+    const ids = new Set([id]);
+    const words = new Narrator(trace, ids).describe(id) ?? new Narrator(trace, ids, { detailed: ids }).describe(id);
     if (words !== null) return { event, time, says: id === event ? words.says : `caused by ${words.says}` };
     if (kind === 'timer') return { event, time, says: `${node}: ${inWords(`timer ${name} fires`, body)}` };
     if (kind === 'start') return { event, time, says: `${node}: starts` };

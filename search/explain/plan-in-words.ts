@@ -127,14 +127,14 @@ function happeningInWords(fault: Fault): string {
       return `${what.join(' ')}: ${ruleInWords(fault.rule)}`;
     }
     default: {
-      const details = Object.entries(fault).filter(([name]) => !TOLD_APART.has(name));
-      const told = details.map(([name, value]) => [name, detailInWords(name, value)] as const);
-      return inWords(`${fault.do} ${whomInWords(fault.whom)}`, Object.fromEntries(told));
+      const details = Object.entries(fault).filter(([name]) => !COMMON_FIELDS.has(name));
+      const shown = details.map(([name, value]) => [name, detailInWords(name, value)] as const);
+      return inWords(`${fault.do} ${whomInWords(fault.whom)}`, Object.fromEntries(shown));
     }
   }
 }
 
-const TOLD_APART: ReadonlySet<string> = new Set(['do', 'whom', 'at', 'when', 'after', 'for', 'times', 'every']);
+const COMMON_FIELDS: ReadonlySet<string> = new Set(['do', 'whom', 'at', 'when', 'after', 'for', 'times', 'every']);
 
 function detailInWords(name: string, value: unknown): Plain {
   if (name === 'processing' || name === 'syncLatency') return durationsInWords(value as Distribution);

@@ -13,10 +13,10 @@ type Fields = readonly (readonly [string, Plain])[];
 /** Formats a name with its details: `RequestVote (term 3, lastLogIndex 2)`. */
 export function inWords(name: string, detail: Plain): string {
   if (typeof detail !== 'object' || detail === null) return detail === undefined ? name : `${name} (${String(detail)})`;
-  const told = fieldsOf(detail).slice(0, FIELDS_MAX);
-  return told.length === 0
+  const fields = fieldsOf(detail).slice(0, FIELDS_MAX);
+  return fields.length === 0
     ? name
-    : `${name} (${told.map(([key, value]) => `${key} ${valueInWords(value)}`).join(', ')})`;
+    : `${name} (${fields.map(([key, value]) => `${key} ${valueInWords(value)}`).join(', ')})`;
 }
 
 /** Formats a value compactly. Unlike `formatPlain`, it omits empty fields, noise fields and obvious field names. */
@@ -72,9 +72,9 @@ function isContainer(value: Plain): boolean {
 function fieldsOf(value: object): Fields {
   const fields = value instanceof Map ? [...(value as ReadonlyMap<string, Plain>)] : Object.entries(value as object);
   // `call` is noise if it is an id, but not if it holds the request itself.
-  const tells = ([key, part]: Fields[number]): boolean =>
+  const isInformative = ([key, part]: Fields[number]): boolean =>
     !NOISE_FIELD.test(key) || (key === 'call' && typeof part === 'object');
-  return (fields as Fields).filter((field) => !isNothing(field[1]) && field[1] !== '' && tells(field));
+  return (fields as Fields).filter((field) => !isNothing(field[1]) && field[1] !== '' && isInformative(field));
 }
 
 export function isNothing(value: Plain): boolean {
@@ -91,11 +91,11 @@ export function isEmpty(value: Plain): boolean {
 }
 
 /**
- * True if every word of the value already occurs in `told`. For example, `vote granted (term 3, to n1)` covers the
+ * True if every word of the value already occurs in `text`. For example, `vote granted (term 3, to n1)` covers the
  * value `3 n1`.
  */
-export function repeats(told: string, value: Plain): boolean {
-  const words = new Set(told.split(/[^\w.-]+/));
+export function repeats(text: string, value: Plain): boolean {
+  const words = new Set(text.split(/[^\w.-]+/));
   return (
     !isNothing(value) &&
     valueInWords(value)

@@ -102,11 +102,11 @@ it('round-trips packed events, including maps and sets', async () => {
     'changes',
     'role',
   ];
-  const told = ({ events }: PageRecord): unknown[][] =>
+  const shown = ({ events }: PageRecord): unknown[][] =>
     events.map((event) => parts.map((part) => event[part as keyof typeof event]));
-  expect(told(packed)).toEqual(told(plain));
+  expect(shown(packed)).toEqual(shown(plain));
   // Saving the run again from the visualizer neither loses nor adds data.
   const saved = runToJson(packed);
-  expect(told(read(JSON.parse(saved) as object))).toEqual(told(plain));
+  expect(shown(read(JSON.parse(saved) as object))).toEqual(shown(plain));
   expect(saved.length).toBeLessThan(1.1 * runToJson(record).length);
 });

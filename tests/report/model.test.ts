@@ -175,11 +175,11 @@ describe('faults', () => {
 describe('story, operations and causes', () => {
   it('lists elections, the partition, the crash and the violation in order', () => {
     const model = modelOf(record);
-    const told = model.story.map(({ text }) => text);
+    const shown = model.story.map(({ text }) => text);
     expect(nodesTogether(model.story).map(({ text }) => text)).toContain(
       'n3, n1, n4, n5: vote-granted {term: 1, to: n2}',
     );
-    expect(told).toEqual([
+    expect(shown).toEqual([
       'n2 is candidate, term 1',
       'n3: vote-granted {term: 1, to: n2}',
       'n1: vote-granted {term: 1, to: n2}',
@@ -207,16 +207,16 @@ describe('story, operations and causes', () => {
 
   it('places published events before simultaneous run events, and later ones at the end', () => {
     const { time } = record.events.find(({ kind }) => kind === 'fault')!;
-    const told = (url: string): string[] => {
+    const shown = (url: string): string[] => {
       const events = [{ at: time, says: 'A router restarts.' }, { says: 'All is well.' }];
       const about = { summary: 'Ours', expected: true, published: { source: 'Our report', url, events } };
       return modelOf({ ...record, about }).story.map(({ text }) => text);
     };
-    const story = told('https://example.com/report');
+    const story = shown('https://example.com/report');
     expect(story[story.indexOf('A router restarts.') + 1]).toBe('partition {n1 n2} | {n3 n4 n5}');
     expect(story.at(-1)).toBe('Later: All is well.');
     // The URL is rendered as a link, so an account with an unsafe URL is dropped.
-    expect(told('javascript:alert(1)')).not.toContain('A router restarts.');
+    expect(shown('javascript:alert(1)')).not.toContain('A router restarts.');
   });
 
   it('locates a violation by its operation or by its event id', () => {

@@ -17,16 +17,16 @@ describe('reasons for rejection', () => {
 
   it('are given for a rejected vote, but not for a granted one', () => {
     const replies = events.filter(({ kind, name }) => kind === 'deliver' && name === 'RequestVoteReply');
-    const told = new Map([true, false].map((granted) => [granted, [] as (string | null)[]]));
+    const shown = new Map([true, false].map((granted) => [granted, [] as (string | null)[]]));
     for (const reply of replies) {
       const { body } = events[positionOf(reply.cause)!]!;
       const { voteGranted } = body as { voteGranted: boolean };
-      told.get(voteGranted)!.push(refusalBehind(events, reply, positionOf));
+      shown.get(voteGranted)!.push(refusalBehind(events, reply, positionOf));
     }
-    expect(told.get(true)!.length).toBeGreaterThan(0);
-    expect(new Set(told.get(true))).toEqual(new Set([null]));
-    expect(told.get(false)!.length).toBeGreaterThan(0);
-    for (const why of told.get(false)!) expect(why).toMatch(/rejected-vote .*: (it voted for|the log|the request)/);
+    expect(shown.get(true)!.length).toBeGreaterThan(0);
+    expect(new Set(shown.get(true))).toEqual(new Set([null]));
+    expect(shown.get(false)!.length).toBeGreaterThan(0);
+    for (const why of shown.get(false)!) expect(why).toMatch(/rejected-vote .*: (it voted for|the log|the request)/);
   });
 
   it.each([
@@ -38,9 +38,9 @@ describe('reasons for rejection', () => {
   ])('%s: a rejection names the rule that caused it', (name, seed, type, rule) => {
     const run = recorded(name, seed);
     const answers = run.events.filter((event) => event.kind === 'deliver' && event.name === type);
-    const told = answers.map((answer) => refusalBehind(run.events, answer, run.positionOf));
-    expect(told.filter((why) => why !== null && rule.test(why)).length).toBeGreaterThan(0);
-    expect(told.filter((why) => why !== null && !rule.test(why))).toEqual([]);
+    const shown = answers.map((answer) => refusalBehind(run.events, answer, run.positionOf));
+    expect(shown.filter((why) => why !== null && rule.test(why)).length).toBeGreaterThan(0);
+    expect(shown.filter((why) => why !== null && !rule.test(why))).toEqual([]);
   });
 
   it('an uncommitted entry lists the servers that have it', () => {

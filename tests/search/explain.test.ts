@@ -98,8 +98,8 @@ it('identifies the duplicated message as the turning point', async () => {
 
 it('shows the votes, and omits irrelevant messages', () => {
   const { links, message } = chain;
-  const told = links.map(({ says }) => says);
-  expect(told.slice(-3)).toEqual([
+  const shown = links.map(({ says }) => says);
+  expect(shown.slice(-3)).toEqual([
     expect.stringMatching(
       /^n3 → n2 {2}RequestVote \(term 3, .*\); n2: .*vote granted \(term 3, to n3\); its .* is duplicated/,
     ),
@@ -107,7 +107,7 @@ it('shows the votes, and omits irrelevant messages', () => {
     expect.stringMatching(/^n2 → n3 {2}RequestVoteReply \(term 3, voteGranted true\); n3: became leader \(term 3\)/),
   ]);
   expect(links.map(({ time }) => time)).toEqual(links.map(({ time }) => time).toSorted((a, b) => a - b));
-  expect(told.length).toBeLessThan(25);
+  expect(shown.length).toBeLessThan(25);
   expect(message).toMatch(/^n3 is the leader of term 3 but is missing entry 2/);
 });
 
@@ -184,10 +184,10 @@ it('shows a lost message with its sender and receiver', async () => {
     plan: { ...repro.plan!, network: { duplicate: 0.09, loss: 0.1 } },
     overrides: { ...repro.overrides, 'net.loss n1>n4 AppendEntries#2': 0 },
   };
-  const told = await chainOf(scenario, lossy);
-  const lost = told.links.filter(({ message }) => message?.isLost === true);
+  const shown = await chainOf(scenario, lossy);
+  const lost = shown.links.filter(({ message }) => message?.isLost === true);
   expect(lost.map(({ says }) => says)).toEqual([expect.stringMatching(/^n1 → n4 {2}AppendEntries \(.*\), lost$/)]);
-  expect(mermaidOf(told)).toMatch(/--xp\d: AppendEntries/);
+  expect(mermaidOf(shown)).toMatch(/--xp\d: AppendEntries/);
 });
 
 it("shows an operation's result if the history records only its argument", async () => {

@@ -78,12 +78,12 @@ describe('checking a history online', () => {
   });
 
   it('reports which checks ran online, which ran afterwards, and which stopped the run', () => {
-    const told = (name: string, bug: string): ScenarioRun['online'] =>
+    const described = (name: string, bug: string): ScenarioRun['online'] =>
       runScenario(named(name), { seed: '1', bug, evidence: false, online: true }).online;
-    const broken = told('raft/bug-figure-8', 'commits-old-term-entries')!;
+    const broken = described('raft/bug-figure-8', 'commits-old-term-entries')!;
     expect(broken.judged).toContain('Leader Completeness');
     expect(broken.refuted).toMatchObject({ property: 'Leader Completeness' });
-    const stale = told('raft/bug-stale-read', 'reads-local')!;
+    const stale = described('raft/bug-stale-read', 'reads-local')!;
     expect([stale.refuted!.property, stale.judged.at(-1), stale.gaveUp]).toEqual([
       'linearizable',
       'linearizable',

@@ -23,12 +23,12 @@ function race(seeds: readonly string[]) {
   });
   const offers = seeds.map((seed) => ({ candidate: { seed } as Repro })).values();
   const untilFailure = async (): Promise<string[]> => {
-    const told: string[] = [];
+    const shown: string[] = [];
     for await (const [{ candidate }, { cause }] of workers.inOrder(offers, (outcome) => outcome.cause !== null)) {
-      told.push(candidate.seed);
+      shown.push(candidate.seed);
       if (cause !== null) break;
     }
-    return told;
+    return shown;
   };
   return { seen, workers, untilFailure };
 }

@@ -48,7 +48,7 @@ function overview(listing: Listing, terminal: Terminal): string[] {
   );
   const planted = listing.protocols.reduce((sum, { bugs }) => sum + bugs.length, 0);
   const rows: [string, string][] = [
-    ['splitbrain list raft', `scenarios and options of raft (${scenarios.length} scenarios in total)`],
+    ['splitbrain list raft', `raft’s options and scenarios (${scenarios.length} in all)`],
     ['splitbrain list bug', `planted bugs that can be enabled (${planted})`],
     ['splitbrain run raft/leader-crash', 'run a scenario'],
   ];

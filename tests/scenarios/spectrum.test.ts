@@ -4,7 +4,7 @@ import { scenarioNamed } from '../../scenarios/index.js';
 
 it('docs/reference/checkers-consistency.md matches the output of compare/spectrum', () => {
   const docs = readFileSync(new URL('../../docs/reference/checkers-consistency.md', import.meta.url), 'utf8');
-  const [, shown = ''] = /## Eight stores[^]*?```text\n([^]*?)```/.exec(docs) ?? [];
+  const [, shown = ''] = /```text\n(single operations[^]*?)```/.exec(docs) ?? [];
   const words = (line: string): string => line.trim().split(/ {2,}/).join(' | ');
   const experiment = scenarioNamed('compare/spectrum');
   if (experiment.kind !== 'experiment') throw new Error('compare/spectrum is an experiment');

@@ -135,10 +135,10 @@ describe('mutate', () => {
     expect([status, stdout.replace(/\d+ s$/m, 'N s')]).toMatchInlineSnapshot(`
       [
         1,
-        "✗ js/scenario.js   1 of 1 mutant survives   0 killed
+        "✗ js/scenario.js   1 of 1 mutant survived   0 killed
         1 scenario, up to 2 seeds each, N s
 
-        js/rule.js:1:41   changes runs, and no check fails
+        js/rule.js:1:41   changes some runs, but no check fails
           export const isNewer = (told, known) => told > known;
           told > known   →   told >= known
       ",

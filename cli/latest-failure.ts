@@ -5,7 +5,9 @@ import { readText, shown, writeAtomically } from '../node/files/files.js';
 import type { Terminal } from '../report/text/terminal.js';
 import type { Repro } from '../search/index.js';
 
-/** Holds the path of the latest repro. It is always in `.splitbrain`, whatever `--out` says, so that it can be found. */
+/**
+ * Holds the path of the latest repro. It is always in `.splitbrain`, whatever `--out` says, so that it can be found.
+ */
 const POINTER = join('.splitbrain', 'latest');
 
 /** The repro of the last `run` that failed. Each failing run overwrites it. */

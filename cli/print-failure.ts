@@ -1,4 +1,3 @@
-import { explanationLines } from '../report/text/explain-screen.js';
 import { widthOf } from '../report/text/layout.js';
 import { runScreen, withoutCauses } from '../report/text/run-screen.js';
 import { taskOptions, type CommandContext } from './context.js';
@@ -19,6 +18,7 @@ export async function printRepro(
 /** Formats the explanation that `fuzz` and `shrink` print below a minimized run. Empty if there is none. */
 export async function briefExplanation(file: string, workers: number, context: CommandContext): Promise<string> {
   const { explainBriefly } = await import('../node/campaign/explain.js');
+  const { explanationLines } = await import('../report/text/explain-screen.js');
   const explanation = await explainBriefly(file, taskOptions(context, workers));
   return explanation === null ? '' : `${explanationLines(explanation, context.terminal, LINKS_MAX).join('\n')}\n`;
 }

@@ -1,5 +1,5 @@
 import { formatLongDuration, US_PER_SECOND, type Micros } from '../engine/time.js';
-import { grouped } from '../report/text/layout.js';
+import { grouped, spanText } from '../report/text/layout.js';
 import type { Terminal } from '../report/text/terminal.js';
 
 /** Runs shorter than this show no progress line, which would only flicker. */
@@ -43,13 +43,8 @@ export class RunProgress {
     const parts = [
       done === null ? soFar : `${Math.round(done * 100)} %`,
       ...(time === undefined ? [] : [`${formatLongDuration(time)}, ${grouped(Math.round(perSecond!))}× real time`]),
-      `${seconds.toFixed(0)} s${left === null ? '' : `, ${roughly(left)} left`}`,
+      `${spanText(seconds)}${left === null ? '' : `, ${spanText(left)} left`}`,
     ];
     this.terminal.progress([this.target, ...parts].join('   '));
   }
-}
-
-function roughly(seconds: number): string {
-  if (seconds < 100) return `${Math.ceil(seconds)} s`;
-  return seconds < 6_000 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3_600).toFixed(1)} h`;
 }

@@ -8,8 +8,9 @@ const RUNS_WITHOUT_INPUT_MAX = 50;
 const seen = new WeakMap<Scenario, { readonly runs: number; readonly totals: readonly CheckTotal[] }>();
 
 /**
- * Fails a property test in which a check never has input, for example because the store answers no request. A single generated run may
- * well be empty, and fast-check has no hook for the end of a property, so the runs of each scenario are added up here.
+ * Fails a property test in which a check never has input, for example because the store answers no request. A single
+ * generated run may well be empty, and fast-check has no hook for the end of a property, so the runs of each scenario
+ * are added up here.
  *
  * @throws ScenarioFailure
  */

@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { checkOutputs, writeAtomically } from '../../node/files/files.js';
-import { explainScreen } from '../../report/text/explain-screen.js';
 import { label } from '../../report/text/layout.js';
 import { mermaidOf } from '../../search/explain/mermaid.js';
 import { taskOptions, type CommandContext } from '../context.js';
@@ -51,6 +50,7 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
     const { explainPage } = await import('../../report/html/explain-page.js');
     writeAtomically(html, [explainPage(explanation, repro)]);
   }
+  const { explainScreen } = await import('../../report/text/explain-screen.js');
   if (flags.mermaid === true) terminal.out(mermaidOf({ links: explanation.chain, message: explanation.message }));
   else if (flags.json === true) terminal.out(JSON.stringify(explanation, null, 2));
   else

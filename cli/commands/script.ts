@@ -101,13 +101,13 @@ function screen({ file, difference, undecided, notChecked, actions: count }: Scr
   const { line, action, written, came } = difference;
   const before = commonPrefixLength(written, came);
   const after = commonPrefixLength(written.slice(before).reverse(), came.slice(before).reverse());
-  const told = (lines: readonly string[], sign: string, colour: 'red' | 'green'): string[] =>
+  const changed = (lines: readonly string[], sign: string, colour: 'red' | 'green'): string[] =>
     lines.slice(before, lines.length - after).map((text) => terminal.paint(colour, `${sign} ${legible(text)}`));
   const same = (lines: readonly string[]): string[] => lines.map((text) => `  ${legible(text)}`);
   const lines = [
     ...same(came.slice(0, before)),
-    ...told(written, '-', 'red'),
-    ...told(came, '+', 'green'),
+    ...changed(written, '-', 'red'),
+    ...changed(came, '+', 'green'),
     ...same(came.slice(came.length - after)),
   ];
   return [

@@ -60,9 +60,9 @@ export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string 
   if (scenario !== wanted.scenario && !isSameCode) return `is a campaign for ${scenario}, not ${wanted.scenario}`;
   if (version !== wanted.version) return `was written by splitbrain ${version}, but this is ${wanted.version}`;
   if (code !== wanted.code) return `was written before a change to ${wanted.scenario} or a file that it imports`;
-  if (bug !== wanted.bug) return `has ${bugText(bug)}, not ${bugText(wanted.bug)}`;
+  if (bug !== wanted.bug) return `has ${bugText(bug)}, but ${bugText(wanted.bug)} was expected`;
   if (settingsText(settings) !== settingsText(wanted.settings))
-    return `has ${settingsText(settings)}, not ${settingsText(wanted.settings)}`;
+    return `has ${settingsText(settings)} instead of ${settingsText(wanted.settings)}`;
   if (seed !== wanted.seed) return `starts at seed ${seed}, not ${wanted.seed}`;
   if (placeText(shard) !== placeText(wanted.shard)) return `is ${placeText(shard)}, not ${placeText(wanted.shard)}`;
   return null;
@@ -74,7 +74,7 @@ function bugText(bug: string | undefined): string {
 
 function settingsText(settings: Settings): string {
   const each = Object.entries(settings).map(([key, value]) => `--set ${key}=${value}`);
-  return each.length === 0 ? 'no --set' : each.sort((a, b) => (a < b ? -1 : 1)).join(' ');
+  return each.length === 0 ? 'the default settings' : each.sort((a, b) => (a < b ? -1 : 1)).join(' ');
 }
 
 function placeText(shard: Shard | undefined): string {

@@ -12,8 +12,9 @@ export interface RunHistory {
 }
 
 /**
- * Reads a history file. If it is a `history.edn`, the `history.txt` beside it supplies what it lacks: the results of the final polls of
- * Maelstrom's Kafka workload, or the end of a file that was cut off. The two files must list the same operations in the same order.
+ * Reads a history file. If it is a `history.edn`, the `history.txt` beside it supplies what it lacks: the results of
+ * the final polls of Maelstrom's Kafka workload, or the end of a file that was cut off. The two files must list the
+ * same operations in the same order.
  *
  * @throws the errors of `readFile` for `file`. A `history.txt` that cannot be read is ignored.
  */

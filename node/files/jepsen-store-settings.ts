@@ -12,9 +12,10 @@ import { fileProblem, isFolder } from './files.js';
 import { isRunHistory } from './jepsen-store.js';
 
 /*
- * The folder of a Jepsen or Maelstrom run records how the run was checked: its path names the test, `results.edn` shows the checker and
- * the initial state of its model, and `jepsen.log` begins with the options of the test. Both files are searched with patterns rather than
- * parsed, because they hold arbitrary printed Java objects. The verdict in `results.edn` is never used.
+ * The folder of a Jepsen or Maelstrom run records how the run was checked: its path names the test, `results.edn` shows
+ * the checker and the initial state of its model, and `jepsen.log` begins with the options of the test. Both files are
+ * searched with patterns rather than parsed, because they hold arbitrary printed Java objects. The verdict in
+ * `results.edn` is never used.
  */
 
 const RESULTS_BYTES_MAX = 32 << 20;
@@ -37,7 +38,10 @@ interface KnownTest {
 const REGISTER = ['read', 'write', 'cas'];
 const ADDS = ['add', 'read'];
 
-/** Maelstrom's workloads have fixed names. Jepsen's tests are recognised by the output of their checkers, or by a word in their names. */
+/**
+ * Maelstrom's workloads have fixed names. Jepsen's tests are recognised by the output of their checkers, or by a word
+ * in their names.
+ */
 const TESTS: readonly KnownTest[] = [
   { model: 'cas-register', operations: REGISTER, name: /^lin-kv$/, results: /#knossos\.model\.CASRegister\b/ },
   { model: 'g-counter', operations: ADDS, name: /^g-counter$/ },
@@ -104,10 +108,15 @@ export function settingsFrom({ name, results, log }: RunFiles, history: History)
   };
 }
 
-/** A state of a Knossos model, such as `#knossos.model.CASRegister{:value nil}`. The groups are the type and the fields. */
+/**
+ * A state of a Knossos model, such as `#knossos.model.CASRegister{:value nil}`. The groups are the type and the fields.
+ */
 const STATE = String.raw`(?:#([\w.]{1,80})\s*)?(\{(?:[^{}]|\{[^{}]{0,2000}\}){0,2000}\})`;
 
-/** Knossos prints the state before any operation in a configuration without a last operation, and at the start of a path. */
+/**
+ * Knossos prints the state before any operation in a configuration without a last operation, and at the start of a
+ * path.
+ */
 const INITIAL_STATES: readonly RegExp[] = [
   new RegExp(String.raw`\{:model\s+${STATE},?\s+:last-op\s+nil\b`, 'g'),
   new RegExp(String.raw`\{:op\s+nil,?\s+:model\s+${STATE}`, 'g'),
@@ -135,7 +144,9 @@ function ednValue(text: string): Value | undefined {
   }
 }
 
-/** The strongest isolation level that the test asked Elle for, from the options of the test or from its command line. */
+/**
+ * The strongest isolation level that the test asked Elle for, from the options of the test or from its command line.
+ */
 function isolationIn(log: string): RecordedSettings['isolation'] {
   const listed = /^[{ ]:consistency-models\s+#?[([{]([^)\]}]*)/m.exec(log) ?? /--consistency-models[ =](\S+)/.exec(log);
   const levels = (listed?.[1]?.match(/[\w-]+/g) ?? [])

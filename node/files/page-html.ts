@@ -13,7 +13,7 @@ export function verdictProgram(): string {
 
 function builtFile(name: string): string {
   try {
-    return readFileSync(new URL(`../visualizer/${name}`, import.meta.url), 'utf8');
+    return readFileSync(new URL(`../../dist/visualizer/${name}`, import.meta.url), 'utf8');
   } catch {
     throw new UsageError('no-page', 'the visualizer has not been built', 'run `npm run build`');
   }

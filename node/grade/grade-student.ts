@@ -22,10 +22,10 @@ export async function gradeSubmission(
   if (why !== null) return send({ kind: 'refused', why });
   const results: GoalResult[] = [];
   for (const goal of goals) {
-    const judged = await gradeGoal(goal, seeds, executor);
-    if ('refused' in judged) return send({ kind: 'refused', why: judged.refused });
-    results.push(judged);
-    send({ kind: 'goal', result: judged });
+    const result = await gradeGoal(goal, seeds, executor);
+    if ('refused' in result) return send({ kind: 'refused', why: result.refused });
+    results.push(result);
+    send({ kind: 'goal', result: result });
   }
   const repro = tellingGoal(results)?.first?.repro;
   if (repro) await explain(repro, task, send);
@@ -68,7 +68,11 @@ async function gradeGoal(
  * Detects state outside the nodes. With such state, a seed runs differently alone than after other seeds, and nodes can
  * learn things without messages. Side effects that do not change the run, such as debug output, are allowed.
  */
-async function externalState(target: string, { seed, digest }: SeedOutcome, executor: Executor): Promise<string | null> {
+async function externalState(
+  target: string,
+  { seed, digest }: SeedOutcome,
+  executor: Executor,
+): Promise<string | null> {
   const given = { target, settings: {}, seed };
   const alone = await executor.submit({ kind: 'run', ...given, colour: false, columns: 80 }).catch(ignoreLostWorker);
   if (alone?.kind !== 'scenario' || alone.digest === digest) return null;

@@ -67,7 +67,9 @@ export async function importFiles(files: readonly string[], flags: ImportOptions
   return readOne === null ? failuresOf(whole, files, flags) : readOne(whole, files[0]!, flags);
 }
 
-/** Writes a scenario that replays the input and returns it. With `generate`, writes a synthetic log and returns null. */
+/**
+ * Writes a scenario that replays the input and returns it. With `generate`, writes a synthetic log and returns null.
+ */
 export async function writeImported(
   imported: Imported,
   out: string,

@@ -18,9 +18,10 @@ import { TextPieces } from '../files/text-pieces.js';
 const CERTIFIED = '  certified: confirmed by an independent checker';
 
 /** Formats the operation orders that certify an `ok` result. */
-function explained(judged: Judgement, bars: readonly EvidenceBar[], colour: boolean): string {
-  const orders = judged.orders();
-  if (orders.length === 0) return `  no order to show: ${judged.report().consistency} is not defined by a single order of all operations`;
+function orderText(checked: Judgement, bars: readonly EvidenceBar[], colour: boolean): string {
+  const orders = checked.orders();
+  if (orders.length === 0)
+    return `  no order to show: ${checked.report().consistency} is not defined by a single order of all operations`;
   const texts = new Map(bars.map(({ id, text }) => [id, text]));
   return formatOrders(orders, (id) => texts.get(id) ?? String(id), { colour });
 }
@@ -60,11 +61,7 @@ export async function executeCheck(
 ): Promise<CheckedHistory> {
   const formats = ['auto', ...Object.keys(historyFormats)];
   if (!formats.includes(flags.format)) {
-    throw new UsageError(
-      'format',
-      `unknown format ${JSON.stringify(flags.format)}`,
-      nearest(flags.format, formats),
-    );
+    throw new UsageError('format', `unknown format ${JSON.stringify(flags.format)}`, nearest(flags.format, formats));
   }
   if (flags.model !== undefined) knownModel(flags.model);
   const historyFile = historyIn(file);
@@ -100,20 +97,20 @@ export async function executeCheck(
     writeAtomically(flags.svg, [evidenceSvg(data)]);
   }
   const { takenForPairs } = read;
-  const { judgement: judged } = found;
-  const { verdict } = judged;
+  const { judgement: checked } = found;
+  const { verdict } = checked;
   if (flags.json !== true) {
-    const text = [judged.text({ colour, columnsMax: columns })];
-    if (flags.explain === true && verdict === 'ok') text.push(explained(judged, data?.bars ?? [], colour));
+    const text = [checked.text({ colour, columnsMax: columns })];
+    if (flags.explain === true && verdict === 'ok') text.push(orderText(checked, data?.bars ?? [], colour));
     if (certified) text.push(CERTIFIED);
     return { verdict, takenForPairs, text: text.join('\n') };
   }
   const exact = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? valueToJson(value) : value);
   const report: CheckReport = {
-    ...judged.report(),
-    ...(judged.open !== null && { reason: judged.open }),
+    ...checked.report(),
+    ...(checked.open !== null && { reason: checked.open }),
     ...(flags.certify === true &&
-      (judged.kind === 'linearizability' || judged.kind === 'transactions') && { certified }),
+      (checked.kind === 'linearizability' || checked.kind === 'transactions') && { certified }),
     ...(takenForPairs && { takenForPairs }),
     ...(stopped() && { interrupted: true }),
   };

@@ -6,9 +6,9 @@ import { leads } from '../../report/embed/leading-role.js';
  * Converts faults and leadership changes into Jepsen nemesis events, such as `start-partition` and `stop-leader`.
  * Leaders are known only if the trace records states.
  *
- * @param struck the injected faults in order; each is attached to its event, so that `import` can replay it
+ * @param injected the injected faults in order; each is attached to its event, so that `import` can replay it
  */
-export function nemesisOf(events: Iterable<TraceEvent>, struck: readonly Fault[] = []): HistoryEvent[] {
+export function nemesisOf(events: Iterable<TraceEvent>, injected: readonly Fault[] = []): HistoryEvent[] {
   const lines: HistoryEvent[] = [];
   const leading = new Map<string, NemesisNote>();
   let next = 0;
@@ -18,10 +18,10 @@ export function nemesisOf(events: Iterable<TraceEvent>, struck: readonly Fault[]
   for (const { kind, node, name, time, why, body, role } of events) {
     if (kind === 'fault' && (name === 'begin' || name === 'end')) {
       const { fault, family } = body as { readonly fault: number; readonly family: string };
-      const said = { says: why ?? family, of: `fault ${fault}` };
+      const details = { says: why ?? family, of: `fault ${fault}` };
       // A fault that was triggered by an event is recorded one microsecond later.
-      const itself = name === 'begin' && (struck[next]?.at ?? Infinity) <= time + 1 ? struck[next++] : undefined;
-      const value = itself === undefined ? said : { ...said, fault: itself as unknown as Value };
+      const exact = name === 'begin' && (injected[next]?.at ?? Infinity) <= time + 1 ? injected[next++] : undefined;
+      const value = exact === undefined ? details : { ...details, fault: exact as unknown as Value };
       note(time, `${name === 'begin' ? 'start' : 'stop'}-${family}`, value);
     }
     if (node === null) continue;

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
-import type { Micros } from '../../engine/time.js';
+import { formatDuration, ms, type Micros } from '../../engine/time.js';
 import { partialName, removeAbandoned, removeIfThere } from '../files/files.js';
 import { OutOfMemory, RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './executor.js';
 import { LOADING, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
@@ -27,11 +27,11 @@ function hangMs(text: string | undefined): number {
 }
 
 function neverReturned(handler: string, lost: Hang, steps: number, seedIndex: number): RunawayHandler {
-  const seconds = `${HANG_MS / 1_000} s`;
+  const limit = formatDuration(ms(HANG_MS));
   const what =
     lost === 'loops'
-      ? `is stuck in a loop: it has not returned after ${seconds} of CPU time, in step ${steps}`
-      : `is blocked: it has been waiting for ${seconds}, in step ${steps}`;
+      ? `is stuck in a loop: it has not returned after ${limit} of CPU time, in step ${steps}`
+      : `is blocked: it has been waiting for ${limit}, in step ${steps}`;
   return new RunawayHandler(`${handler} ${what}`, 'handlers-return', seedIndex);
 }
 
@@ -72,6 +72,7 @@ class WatchedWorker {
     return new Promise((resolve, reject) => {
       let done: number | null = null;
       let time: Micros | undefined;
+      let isFinished = false;
       const memory = new MemoryWatch();
       const steps = new StepWatch(HANG_MS);
       const loading = new StepWatch(LOADING_MS);
@@ -126,6 +127,9 @@ class WatchedWorker {
         void this.end();
       };
       const finish = (settle: () => void): void => {
+        // A progress callback can cancel the job in the same tick in which the watchdog gives up on it.
+        if (isFinished) return;
+        isFinished = true;
         clearInterval(watch);
         this.pool.busy--;
         this.pool.closed.removeEventListener('abort', onClose);
@@ -206,7 +210,7 @@ function stillLoading(job: Job): UsageError {
   const target = 'target' in job ? job.target : 'file' in job ? job.file : job.kind;
   return new UsageError(
     'scenario-code',
-    `${target} has not finished loading after ${LOADING_MS / 1_000} s: check its top-level code for an infinite loop or wait`,
+    `${target} has not finished loading after ${formatDuration(ms(LOADING_MS))}: check its top-level code for an infinite loop or wait`,
   );
 }
 

@@ -8,7 +8,7 @@ import { restrictProcess } from './protocol-process.js';
 import { serializeError } from './serialize-error.js';
 import { threadId } from './thread-time.js';
 
-/** History checks use `check-worker.ts`, which starts faster. Grading uses a process of its own. */
+/** History checks use `check-worker.ts`, which starts faster. Grading uses a separate process. */
 type RunningJob = Exclude<Job, { kind: 'check' | 'grade' }>;
 
 /** The worker thread runs one job at a time. The main thread monitors it through this shared memory. */

@@ -159,7 +159,10 @@ function lineOf({ configurations }: Study, { configuration, ...rest }: Measured)
 /** The files that a study writes. */
 const RESULTS = /^(runs\.jsonl|(runs|table|figures)\.csv|manifest\.json|index\.html)$/;
 
-/** Another release may measure differently, so its runs are never mixed with new ones. They move to a subfolder and are run again. */
+/**
+ * Another release may measure differently, so its runs are never mixed with new ones. They move to a subfolder and are
+ * run again.
+ */
 function setAsideOtherBuild(folder: string, { build }: Inputs, log: Task['log']): void {
   const file = join(folder, RUNS);
   const [header = ''] = existsSync(file) ? readText(file).split('\n', 1) : [];

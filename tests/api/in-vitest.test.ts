@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Workplace } from '../cli/workplace.js';
 
 /*
- * An end-to-end test with a protocol that loses its value. The test fails, the seed is saved next to it, and the failure
- * is written as a separate test. All of them pass once the protocol is fixed.
+ * An end-to-end test with a protocol that loses its value. The test fails, the seed is saved next to it, and the
+ * failure is written as a separate test. All of them pass once the protocol is fixed.
  */
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -73,6 +73,8 @@ it(
 
     place.write('store/crash.test.ts', `${test}// Mine.\n`);
     expect(await place.refusal(write)).toMatch(/store\/crash\.test\.ts already exists with different content/);
-    expect(await place.refusal([...write.slice(0, -1), 'crash.ts'])).toMatch(/vitest will not recognise crash\.ts as a test/);
+    expect(await place.refusal([...write.slice(0, -1), 'crash.ts'])).toMatch(
+      /vitest will not recognise crash\.ts as a test/,
+    );
   },
 );

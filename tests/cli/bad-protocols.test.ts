@@ -42,7 +42,11 @@ describe('misbehaving protocols', () => {
       { more: `volatile: () => { ${LOOP} },` },
       /toy's volatile\(\) is stuck in a loop/,
     ],
-    ['loop while creating durable state', { more: `durable: () => { ${LOOP} },` }, /toy's durable\(\) is stuck in a loop/],
+    [
+      'loop while creating durable state',
+      { more: `durable: () => { ${LOOP} },` },
+      /toy's durable\(\) is stuck in a loop/,
+    ],
     [
       'loop in role() while a fault selects its target',
       {
@@ -66,7 +70,11 @@ describe('misbehaving protocols', () => {
       { more: anInvariant('memory() { throw new Error("boom"); }, afterStep() {}') },
       /no-exceptions the invariant "L" threw Error: boom/,
     ],
-    ['throw a value that cannot be printed', { onMessage: 'throw Object.create(null);' }, /onMessage\.Ping .* has no text/],
+    [
+      'throw a value that cannot be printed',
+      { onMessage: 'throw Object.create(null);' },
+      /onMessage\.Ping .* cannot be converted to a string/,
+    ],
     [
       'exit the process',
       { onMessage: 'process.exit(0);' },
@@ -76,7 +84,7 @@ describe('misbehaving protocols', () => {
     [
       'leave an unhandled rejection behind',
       { onMessage: 'Promise.reject(Object.create(null));' },
-      /no-waiting .* has no text/,
+      /no-waiting .* cannot be converted to a string/,
     ],
   ])('%s', async (_, change, message) => expect(await outcome(change)).toEqual([1, expect.stringMatching(message)]));
 
@@ -110,17 +118,17 @@ describe('misbehaving protocols', () => {
     [
       'state outside the node',
       { outside: 'let n = 0;', onMessage: 'node.durable.seen = ++n;' },
-      /run twice diverge at event \d+/,
+      /two runs in direct mode diverge at event \d+/,
     ],
     [
       'state outside the node that no event shows',
       { outside: 'let n = 0;', onMessage: 'node.volatile.hidden = ++n;' },
-      /run twice: the events are identical, but n\d ends with volatile\.hidden = \d+ versus \d+/,
+      /two runs in direct mode: the events are identical, but n\d ends with volatile\.hidden = \d+ versus \d+/,
     ],
     [
       'inherited properties, which are lost in a copy',
       { onMessage: 'if (message.value.n < 3) node.send(from, { type: "Ping", value: Object.create({ n: 9 }) });' },
-      /speed differ from event \d+ on: .*n\d's message holds an object with a prototype of its own at value/,
+      /recorded mode diverge at event \d+: .*n\d's message must be plain data, but contains an object with a custom prototype at value/,
     ],
     [
       'a message modified after delivery',
@@ -138,7 +146,9 @@ describe('misbehaving protocols', () => {
     const found = (text: string): unknown => (JSON.parse(text) as { readonly violations: unknown }).violations;
     expect([plain.status, drawn.status]).toEqual([1, 1]);
     expect(found(drawn.stdout)).toEqual(found(plain.stdout));
-    expect(plain.stdout).toContain('volatile state holds a cycle, or nesting deeper than 100 at last.a');
+    expect(plain.stdout).toContain(
+      'volatile state must be plain data, but contains a cycle, or nesting deeper than 100 at last.a',
+    );
     expect((await place.run(['replay', 'cycle.jsonl'])).status).toBe(0);
   });
 
@@ -179,7 +189,7 @@ describe('misbehaving protocols', () => {
   });
 
   it.each([
-    ['uses its node', 'node.broadcast({ type: "Ping" });', /no-waiting a handler used its node after it had returned/],
+    ['uses its node', 'node.broadcast({ type: "Ping" });', /no-waiting a handler used its node after returning/],
     ['throws', 'null.x;', /no-waiting code that kept running after its handler had returned threw TypeError/],
   ])('that start asynchronous code which %s after the run', async (_, later, message) => {
     const change = { onMessage: `Promise.resolve().then(() => { ${later} });` };

@@ -48,7 +48,7 @@ function events(...lines: readonly string[]): HistoryEvent[] {
   });
 }
 
-function told(history: readonly HistoryEvent[], model: AnyModel, known?: ModelOptions, level?: string): string {
+function summaryOf(history: readonly HistoryEvent[], model: AnyModel, known?: ModelOptions, level?: string): string {
   const { judgement } = judge(history, model, known, level);
   const says = (judgement.report()['assumed'] as { says: string[] } | undefined)?.says ?? [];
   for (const line of says) expect(judgement.text()).toContain(line);
@@ -56,62 +56,66 @@ function told(history: readonly HistoryEvent[], model: AnyModel, known?: ModelOp
 }
 
 describe('inferring the initial value of a register from its reads', () => {
-  const says = (value: string, by: string): string => `starts at ${value}, as ${by} shows; --initial says otherwise`;
+  const says = (value: string, by: string): string => `starts at ${value}, as ${by} shows; --initial overrides it`;
 
   test('a value that no operation writes', () => {
-    expect(told(events('0 read', '0 ok 0', '1 write 1', '1 ok'), register)).toBe(`ok; ${says('0', 'read → 0')}`);
-    expect(told(events('0 cas [0, 3]', '0 ok', '0 read', '0 ok 3'), casRegister)).toBe(`ok; ${says('0', 'cas 0→3')}`);
+    expect(summaryOf(events('0 read', '0 ok 0', '1 write 1', '1 ok'), register)).toBe(`ok; ${says('0', 'read → 0')}`);
+    expect(summaryOf(events('0 cas [0, 3]', '0 ok', '0 read', '0 ok 3'), casRegister)).toBe(
+      `ok; ${says('0', 'cas 0→3')}`,
+    );
     const appended = events('0 read.x', '0 ok ""', '0 append.x "a"', '0 ok', '0 read.x', '0 ok "a"');
-    expect(told(appended, kv)).toBe(`ok; x ${says('""', 'read x → ""')}`);
-    expect(told(appended, kvText)).toBe('ok');
+    expect(summaryOf(appended, kv)).toBe(`ok; x ${says('""', 'read x → ""')}`);
+    expect(summaryOf(appended, kvText)).toBe('ok');
   });
   test("is not mentioned if it matches the model's default or was given explicitly", () => {
-    expect(told(events('0 read', '0 ok null', '1 write 1', '1 ok'), register)).toBe('ok');
+    expect(summaryOf(events('0 read', '0 ok null', '1 write 1', '1 ok'), register)).toBe('ok');
     const history = events('0 read', '0 ok 0');
-    expect(told(history, register, { initial: 0 })).toBe('ok');
-    expect(told(history, register, { initial: null })).toBe('violation');
+    expect(summaryOf(history, register, { initial: 0 })).toBe('ok');
+    expect(summaryOf(history, register, { initial: null })).toBe('violation');
   });
   test('two different unwritten values are a violation', () => {
     const two = events('0 read', '0 ok 0', '1 read', '1 ok 7');
-    expect(told(two, register)).toBe(`violation; ${says('0', 'read → 0')}`);
-    expect(judge(two, register).judgement.text()).toContain('saw 7, which nobody wrote');
+    expect(summaryOf(two, register)).toBe(`violation; ${says('0', 'read → 0')}`);
+    expect(judge(two, register).judgement.text()).toContain('saw 7, which was never written');
     const nothing = events('0 read', '0 ok null', '1 read', '1 ok 7');
-    expect(told(nothing, register)).toBe('violation');
+    expect(summaryOf(nothing, register)).toBe('violation');
   });
   test('a value that is read late, or reappears, is a violation', () => {
-    expect(told(events('0 write 1', '0 ok', '1 read', '1 ok 0'), register)).toBe(
-      'violation; 0 was never written, and read → 0 came after an acknowledged write: it is not taken for the initial value (--initial 0 says that it is)',
+    expect(summaryOf(events('0 write 1', '0 ok', '1 read', '1 ok 0'), register)).toBe(
+      'violation; 0 was never written, but it is not treated as the initial value because read → 0 came after an acknowledged write (pass --initial 0 if it is)',
     );
     const elsewhere = events('0 read.x', '0 ok 0', '0 write.y 1', '0 ok', '1 read.y', '1 ok 7');
-    expect(told(elsewhere, kv)).toBe(`violation; x ${says('0', 'read x → 0')}`);
+    expect(summaryOf(elsewhere, kv)).toBe(`violation; x ${says('0', 'read x → 0')}`);
     const again = events('1 read', '1 ok 0', '0 write 1', '0 ok', '1 read', '1 ok 0');
-    expect(told(again, register)).toBe(`violation; ${says('0', 'read → 0')}`);
+    expect(summaryOf(again, register)).toBe(`violation; ${says('0', 'read → 0')}`);
     expect(judge(again, register).judgement.text()).toContain('returned after write=1 was acknowledged');
   });
   test('a value that only a failed write wrote is a dirty read', () => {
-    expect(told(events('0 write 5', '0 fail', '1 read', '1 ok 5'), register)).toBe('violation');
-    expect(told(events('0 write 5', '0 fail', '1 read', '1 ok 5', '0 cas [5, 6]', '0 ok'), casRegister)).toBe(
+    expect(summaryOf(events('0 write 5', '0 fail', '1 read', '1 ok 5'), register)).toBe('violation');
+    expect(summaryOf(events('0 write 5', '0 fail', '1 read', '1 ok 5', '0 cas [5, 6]', '0 ok'), casRegister)).toBe(
       'violation',
     );
   });
   test('a value that is written once is attributed to that write, even if it is read too early', () => {
-    expect(told(events('0 read', '0 ok 5', '1 write 5', '1 ok'), register)).toBe('violation');
+    expect(summaryOf(events('0 read', '0 ok 5', '1 write 5', '1 ok'), register)).toBe('violation');
     // As in Jepsen's register test, 0 is written repeatedly, so reading it does not identify a write.
     const jepsen = events('0 read', '0 ok 0', '1 write 0', '1 ok', '1 write 3', '1 ok', '1 write 0', '1 ok');
-    expect(told(jepsen, register)).toBe(`ok; ${says('0', 'read → 0')}`);
+    expect(summaryOf(jepsen, register)).toBe(`ok; ${says('0', 'read → 0')}`);
   });
   test('each key has its own initial value, and keys without evidence use the common one', () => {
     const both = events('0 read.x', '0 ok 1', '0 read.y', '0 ok 2');
-    expect(told(both, kv)).toMatch(/^undecided; pass --initial null if the store starts empty/);
+    expect(summaryOf(both, kv)).toMatch(/^undecided; pass --initial null if the store starts empty/);
     const lost = ['0 write.y 0', '1 read.y', '1 ok 0', '1 write.y 2', '1 ok', '0 ok', '1 read.y', '1 ok 0'];
-    expect(told(events(...lost), kv)).toBe('violation');
-    expect(told(events('5 read.x', '5 ok 0', ...lost), kv)).toBe(`ok; x ${says('0', 'read x → 0')}`);
+    expect(summaryOf(events(...lost), kv)).toBe('violation');
+    expect(summaryOf(events('5 read.x', '5 ok 0', ...lost), kv)).toBe(`ok; x ${says('0', 'read x → 0')}`);
     const txn = events('0 txn [["r", "x", null], ["w", "y", 1]]', '0 ok [["r", "x", 0], ["w", "y", 1]]');
-    expect(told(txn, transactionalRegister)).toContain('ok; x starts at 0');
+    expect(summaryOf(txn, transactionalRegister)).toContain('ok; x starts at 0');
   });
   test('an initial value other than empty, or 0 for all keys, is a guess and cannot give ok', () => {
-    expect(told(events('0 read', '0 ok 4', '1 write 1', '1 ok'), register)).toMatch(/^undecided; pass --initial 4 /);
-    expect(told(events('0 read.x', '0 ok 0', '0 read.y', '0 ok 4'), kv)).toMatch(/^undecided/);
+    expect(summaryOf(events('0 read', '0 ok 4', '1 write 1', '1 ok'), register)).toMatch(
+      /^undecided; pass --initial 4 /,
+    );
+    expect(summaryOf(events('0 read.x', '0 ok 0', '0 read.y', '0 ok 4'), kv)).toMatch(/^undecided/);
     const overlapping = (value: number): HistoryEvent[] =>
       events(
         `0 write ${value}`,
@@ -123,21 +127,21 @@ describe('inferring the initial value of a register from its reads', () => {
         '1 read',
         `1 ok ${value}`,
       );
-    expect(told(overlapping(4), casRegister)).toMatch(/^undecided; pass --initial 4 /);
-    expect(told(overlapping(0), casRegister)).toMatch(/^ok; taken to start at 0/);
+    expect(summaryOf(overlapping(4), casRegister)).toMatch(/^undecided; pass --initial 4 /);
+    expect(summaryOf(overlapping(0), casRegister)).toMatch(/^ok; assuming the initial value 0/);
   });
   test('a key that was read empty shows that all keys start empty', () => {
-    expect(told(events('0 read.x', '0 ok 0', '0 read.y', '0 ok null'), kv)).toBe(
-      'violation; 0 is not taken for an initial value, because read y → null shows that keys start empty; --initial overrides it',
+    expect(summaryOf(events('0 read.x', '0 ok 0', '0 read.y', '0 ok null'), kv)).toBe(
+      'violation; 0 is not treated as an initial value, because read y → null shows that keys start empty; --initial overrides it',
     );
-    expect(told(events('0 read.x', '0 ok ""', '0 read.y', '0 ok "a"'), kv)).toMatch(/^violation/);
+    expect(summaryOf(events('0 read.x', '0 ok ""', '0 read.y', '0 ok "a"'), kv)).toMatch(/^violation/);
     const txn = events('0 txn [["r", "x", null], ["r", "y", null]]', '0 ok [["r", "x", 0], ["r", "y", null]]');
     const { judgement } = judgeTransactionsWithout(txn, undefined, (initial) => judgeTransactions(txn, { initial }));
     expect([judgement.verdict, judgement.text()]).toEqual(['violation', expect.stringContaining('garbage-read')]);
   });
   test.each(['sequential', 'causal', 'eventual', 'regular'])('%s infers the same value', (level) => {
     const history = events('0 read', '0 ok 0', '1 write 1', '1 ok', '0 read', '0 ok 1');
-    expect(told(history, register, {}, level)).toBe(`ok; ${says('0', 'read → 0')}`);
+    expect(summaryOf(history, register, {}, level)).toBe(`ok; ${says('0', 'read → 0')}`);
   });
 });
 
@@ -217,14 +221,14 @@ describe('transactional registers', () => {
 describe('a read that returns null', () => {
   const stale = events('0 write 1', '0 ok', '1 read', '1 ok null');
   test('is reported as meaning absent or unknown, if that affects the verdict', () => {
-    expect(told(stale, register)).toBe(
-      'violation; a read that was answered with null is taken to have found nothing there; --nil unknown: it tells nothing',
+    expect(summaryOf(stale, register)).toBe(
+      'violation; a read that returned null is assumed to have found no value; pass --nil unknown to ignore such reads',
     );
-    expect(told(stale, register, { nil: 'unknown' })).toBe(
-      'ok; reads that were answered with null are taken to tell nothing; --nil absent: nothing was there',
+    expect(summaryOf(stale, register, { nil: 'unknown' })).toBe(
+      'ok; reads that returned null are ignored; pass --nil absent if null means that the key is absent',
     );
     const other = events('1 read', '1 ok null', '0 write 1', '0 ok', '1 read', '1 ok 2');
-    expect(told(other, register)).toMatch(/^violation; 2 was never written/);
-    expect(told(events('0 write 1', '0 ok', '1 read', '1 ok 1'), register, { nil: 'unknown' })).toBe('ok');
+    expect(summaryOf(other, register)).toMatch(/^violation; 2 was never written/);
+    expect(summaryOf(events('0 write 1', '0 ok', '1 read', '1 ok 1'), register, { nil: 'unknown' })).toBe('ok');
   });
 });

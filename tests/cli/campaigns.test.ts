@@ -26,7 +26,7 @@ const fuzz = (line: string): string[] => [
 ];
 
 /** Parses a campaign's report, dropping its duration and the folder of its files. */
-function told(stdout: string, folder: string): object {
+function summaryOf(stdout: string, folder: string): object {
   const report = JSON.parse(stdout.replaceAll(`${folder}/`, '')) as object;
   return { ...report, seconds: 0 };
 }
@@ -35,7 +35,7 @@ describe('a resumed campaign', () => {
   const runs = '--runs 500 --workers 2';
   let whole: object;
   beforeAll(async () => {
-    whole = told((await place.run(fuzz(`${runs} --out whole`))).stdout, 'whole');
+    whole = summaryOf((await place.run(fuzz(`${runs} --out whole`))).stdout, 'whole');
     expect((whole as FuzzReport).failures.length).toBeGreaterThan(1);
   });
 
@@ -55,7 +55,7 @@ describe('a resumed campaign', () => {
     expect(isOver).toBe(tally.runs === 500);
     expect(tally.runs).toBeGreaterThan(0);
     const { status, stdout } = await place.run(fuzz(`${runs} --out killed --resume`));
-    expect([status, told(stdout, 'killed')]).toEqual([1, whole]);
+    expect([status, summaryOf(stdout, 'killed')]).toEqual([1, whole]);
   });
 
   it('also works after Ctrl-C, and can be given more runs', async () => {
@@ -64,13 +64,15 @@ describe('a resumed campaign', () => {
     expect([status, interrupted]).toEqual([130, true]);
     const more = await place.run(fuzz(`--runs ${before + 10} --out cut --resume`));
     const all = await place.run(fuzz(`--runs ${before + 10} --out all`));
-    expect(told(more.stdout, 'cut')).toEqual(told(all.stdout, 'all'));
+    expect(summaryOf(more.stdout, 'cut')).toEqual(summaryOf(all.stdout, 'all'));
   });
 
   it('is rejected if its options or code have changed', async () => {
     await place.run(fuzz('--runs 5 --out other --set until=100ms'));
     const refusal = (line: string): Promise<string> => place.refusal(fuzz(`--out other --resume ${line}`));
-    expect(await refusal('--runs 9')).toMatch(/toy-ts-until-100ms\.campaign has --set until=100ms, not no --set\n/);
+    expect(await refusal('--runs 9')).toMatch(
+      /toy-ts-until-100ms\.campaign has --set until=100ms instead of the default settings\n/,
+    );
     expect(await refusal('--set until=100ms --shard 1/2')).toMatch(/is unsharded, not shard 1\/2\n/);
     expect(await refusal('--set until=100ms --seed 7')).toMatch(/starts at seed 1, not 7\n/);
 
@@ -118,8 +120,8 @@ describe('merge', () => {
   it('reports the same for shards as a single machine would, and writes all repros', async () => {
     const whole = await place.run(fuzz('--runs 150 --out one'));
     const merged = await place.run(['merge', file(3), file(1), file(2), '--out', 'merged', '--json']);
-    const { campaign: _, ...alone } = told(whole.stdout, 'one') as FuzzReport;
-    const { shards, missing, ...together } = told(merged.stdout, 'merged') as MergeReport;
+    const { campaign: _, ...alone } = summaryOf(whole.stdout, 'one') as FuzzReport;
+    const { shards, missing, ...together } = summaryOf(merged.stdout, 'merged') as MergeReport;
     expect([merged.status, together]).toEqual([whole.status, alone]);
     expect([shards.map(({ shard }) => shard), missing]).toEqual([['1/3', '2/3', '3/3'], []]);
     const repros = (folder: string): string[] =>

@@ -52,7 +52,10 @@ describe('check --certify', () => {
   });
   it('confirms an isolation level with a commit order', async () => {
     const holds = await check('skew.edn', '-c', 'snapshot-isolation', '--certify');
-    expect([holds.status, holds.stdout]).toEqual([0, expect.stringContaining('certified: confirmed by an independent checker')]);
+    expect([holds.status, holds.stdout]).toEqual([
+      0,
+      expect.stringContaining('certified: confirmed by an independent checker'),
+    ]);
     const json: unknown = JSON.parse((await check('skew.edn', '--certify', '--json')).stdout);
     expect(checkShape.parse(json)).toEqual(json);
     expect(json).toMatchObject({ verdict: 'violation', certified: false });
@@ -66,7 +69,9 @@ describe('check --explain', () => {
     const { status, stdout } = await check(...argv);
     expect([status, stdout]).toEqual([
       0,
-      expect.stringContaining('what was seen\n    x: write x=1; write x=2; read x → 2; read x → 2\n'),
+      expect.stringContaining(
+        'an order that explains the results\n    x: write x=1; write x=2; read x → 2; read x → 2\n',
+      ),
     ]);
     expect((await check(...argv, '-c', 'causal')).stdout).toContain(
       'causal is not defined by a single order of all operations',
@@ -87,7 +92,7 @@ describe('information that a history lacks', () => {
     const guessed = await check(...argv, '--certify');
     expect([guessed.status, guessed.stdout]).toEqual([
       0,
-      expect.stringMatching(/^✓ linearizable.*\n {2}starts at 0, as read → 0 shows; --initial says otherwise\n/),
+      expect.stringMatching(/^✓ linearizable.*\n {2}starts at 0, as read → 0 shows; --initial overrides it\n/),
     ]);
     const json: unknown = JSON.parse((await check(...argv, '--json')).stdout);
     expect(checkShape.parse(json)).toEqual(json);
@@ -99,7 +104,7 @@ describe('information that a history lacks', () => {
   it('--nil sets the meaning of null', async () => {
     place.write('null.edn', OPPOSITE.replace(/value 1}\n$/, 'value nil}\n').replaceAll(':key :x ', ''));
     const argv = ['null.edn', '--model', 'register'];
-    expect((await check(...argv)).stdout).toContain('--nil unknown: it tells nothing');
+    expect((await check(...argv)).stdout).toContain('pass --nil unknown to ignore such reads');
     expect((await check(...argv, '--nil', 'unknown')).status).toBe(0);
     expect((await check(...argv, '--nil', 'none')).stderr).toContain('expected absent or unknown, got "none"');
   });
@@ -141,7 +146,7 @@ describe('check --history', () => {
 
     const refused = await check('opposite.edn', '--model', 'kv', '--history', 'x.log');
     expect([refused.status, refused.stdout]).toEqual([2, '']);
-    expect(refused.stderr).toContain('x.log: event 0 has a key: this log has one register only');
+    expect(refused.stderr).toContain('x.log: event 0 has a key, but this log format only supports a single register');
     expect(existsSync(place.path('x.log'))).toBe(false);
   });
 });
@@ -159,7 +164,7 @@ describe('check --consistency', () => {
     expect(all.status).toBe(1);
     expect(all.stdout).toMatch(/\n {2}✓ causal {15}/);
     expect(all.stdout).not.toContain('causal-memory');
-    expect(all.stdout).toContain('✗ sequential           falls with causal-convergence');
+    expect(all.stdout).toContain('✗ sequential           implies causal-convergence, which is violated');
     const json: unknown = JSON.parse((await check('opposite.edn', '--model', 'kv', '-c', 'all', '--json')).stdout);
     expect(checkShape.parse(json)).toEqual(json);
     expect(json).toMatchObject({
@@ -174,10 +179,10 @@ describe('check --consistency', () => {
     expect((await check('opposite.edn', '-m', 'kv', '-c', 'bounded-staleness', '--staleness', '1us')).status).toBe(1);
   });
   it.each([
-    [['opposite.edn', '-m', 'kv', '-c', 'casual'], /no consistency level "casual"\n {2}did you mean causal/],
-    [['opposite.edn', '-m', 'kv', '-c', 'serializable'], /serializable is a level of transactions/],
-    [['skew.edn', '-c', 'causal-memory'], /causal-memory is a level of single operations/],
-    [['opposite.edn'], /the model of the operations is missing/],
+    [['opposite.edn', '-m', 'kv', '-c', 'casual'], /unknown consistency level "casual"\n {2}did you mean causal/],
+    [['opposite.edn', '-m', 'kv', '-c', 'serializable'], /serializable is a level for transactions/],
+    [['skew.edn', '-c', 'causal-memory'], /causal-memory is a level for single operations/],
+    [['opposite.edn'], /no model was given for the operations/],
     [['opposite.edn', '-m', 'kv', '--staleness', 'some'], /expected a number of versions or a duration such as 200ms/],
   ])('rejects %s', async (argv, message) => {
     const { status, stdout, stderr } = await check(...argv);
@@ -197,7 +202,7 @@ describe('check --model with a workload', () => {
     const found = await check('bank.edn', '--model', 'bank:100', '--svg', 'bank.svg');
     expect([found.status, found.stdout]).toEqual([
       1,
-      '✗ bank: wrong-total   2 operations\n  wrong-total: the read 2 of process 0 shows 95 in all, and should show 100\n',
+      '✗ bank: wrong-total   2 operations\n  wrong-total: read 2 by process 0 shows a total of 95, expected 100\n',
     ]);
     expect(readFileSync(place.path('bank.svg'), 'utf8')).toContain('bank: wrong-total');
     const json: unknown = JSON.parse((await check('bank.edn', '--model', 'bank:95', '--json')).stdout);
@@ -211,9 +216,9 @@ describe('check --model with a workload', () => {
   });
   it.each([
     [['--model', 'bank:much'], /bank has no parameter "much"/],
-    [['--model', 'bank', '-c', 'serializable'], /bank is a workload, and has no levels/],
+    [['--model', 'bank', '-c', 'serializable'], /bank is a workload and has no consistency levels/],
     [['--model', 'bnak'], /Did you mean bank/],
-    [['--model', 'kafka'], /bank.edn:1: read is no operation of kafka; expected send, poll, txn/],
+    [['--model', 'kafka'], /bank.edn:1: read is not an operation of the kafka workload; expected send, poll, txn/],
   ])('rejects %s', async (argv, message) => {
     place.write('bank.edn', READS);
     const { status, stderr } = await check('bank.edn', ...argv);
@@ -226,8 +231,8 @@ describe('check --steps and --memory', () => {
   it('give an undecided result with the budget used, as text and as JSON', async () => {
     const few = await check('opposite.edn', '--model', 'kv', '-c', 'all', '--steps', '3');
     expect(few.status).toBe(3);
-    expect(few.stdout).toContain('? undecided; nothing is known to hold   4 operations, model kv');
-    expect(few.stdout).toContain('? causal               the budget of steps ended after 0 steps and 0.0 MB');
+    expect(few.stdout).toContain('? undecided; no level is known to hold   4 operations, model kv');
+    expect(few.stdout).toContain('? causal               the step budget ran out after 0 steps and 0.0 MB');
     const argv = ['skew.edn', '-c', 'serializable', '--memory', '0KB', '--json'];
     const open = await check(...argv);
     expect(open.status).toBe(3);
@@ -334,8 +339,8 @@ describe('check of transactions', () => {
   it('checks all isolation levels, with minimal evidence for each violation', async () => {
     const { status, stdout } = await check('skew.edn', '-c', 'all');
     expect(status).toBe(1);
-    expect(stdout).toMatch(/^✗ may still be: strong-snapshot-isolation {3}2 transactions, list-append\n/);
-    expect(stdout).toMatch(/\n {2}✗ serializable +falls with repeatable-read\n/);
+    expect(stdout).toMatch(/^✗ strongest not ruled out: strong-snapshot-isolation {3}2 transactions, list-append\n/);
+    expect(stdout).toMatch(/\n {2}✗ serializable +implies repeatable-read, which is violated\n/);
     expect(stdout).toMatch(/\n {2}✓ causal +follows from strong-snapshot-isolation/);
     expect(stdout).toMatch(/\n {2}✗ repeatable-read +G2-item, write skew {3}SQL: write skew \(A5B\), phantom \(P3\)\n/);
     expect(stdout).toContain('not seen: P0, P1, P2, P4, A5A\n');
@@ -351,7 +356,7 @@ describe('check of transactions', () => {
   it('draws its evidence', async () => {
     expect((await check('skew.edn', '-c', 'all', '--html', 'skew.html', '--svg', 'skew.svg')).status).toBe(1);
     const picture = readFileSync(place.path('skew.svg'), 'utf8');
-    expect(picture).toContain('may still be: strong-snapshot-isolation');
+    expect(picture).toContain('strongest not ruled out: strong-snapshot-isolation');
     expect(picture).toContain('G2-item, write skew, SQL: write skew (A5B), phantom (P3)');
     // Expect one bar per transaction, and a labelled arrow in each direction.
     expect(picture.match(/marker-end/g)).toHaveLength(2);
@@ -380,7 +385,7 @@ describe('check reads histories from other tools', () => {
     expect([found.status, found.stdout]).toEqual([1, expect.stringMatching(/^✗ not strong session serializable/)]);
     expect((await check('SESSIONS.TXT', '-c', 'serializable')).status).toBe(0);
     expect(await place.refusal(['check', 'SESSIONS.TXT', '-c', 'strict-serializable'])).toContain(
-      'the strongest level for it is strong-session-serializable',
+      'the strongest level that can be checked is strong-session-serializable',
     );
   });
 

@@ -12,7 +12,7 @@ it("is undecided, with a reason, if none of the model's servers maps to a node",
   const { status, stdout } = await place.run(['follow', 'tlc.out', '--map', 'map.yaml']);
   expect(status).toBe(3);
   expect(stdout).toContain(
-    '? tlc.out   undecided: nothing was compared with term\n  checked      nothing\n  not checked  term: its keys are s1',
+    '? tlc.out   undecided: these variables were never compared: term\n  checked      nothing\n  not checked  term: its keys are s1',
   );
 });
 

@@ -37,11 +37,13 @@ describe('shrink', () => {
     const { repro, faults, operations } = JSON.parse(shrunk.stdout) as ShrinkReport;
     expect([shrunk.status, repro, faults + operations]).toEqual([0, failure!.repro.replace('.json', '-small.json'), 3]);
     const explained = await place.run(['explain', repro]);
-    expect(explained.stdout).toMatch(/what it needs\n +1 fault and 2 operations: it does not fail without any/);
-    expect(explained.stdout).toMatch(/how it came about\n(.*\n)*.*read/);
+    expect(explained.stdout).toMatch(
+      /needed to reproduce\n +1 fault and 2 operations; removing any one of them makes the failure disappear/,
+    );
+    expect(explained.stdout).toMatch(/causal chain\n(.*\n)*.*read/);
     const replayed = await place.run(['replay', repro, '--trace', 'small.jsonl', '--json']);
     expect([replayed.status, JSON.parse(replayed.stdout)]).toMatchObject([1, { failure: 'there' }]);
-    expect((await place.run(['replay', 'small.jsonl'])).stdout).toContain('the same run, event by event');
+    expect((await place.run(['replay', 'small.jsonl'])).stdout).toContain('identical to the recorded run');
   });
   it('rejects a repro that does not fail', async () => {
     place.write(

@@ -107,7 +107,7 @@ describe('grade', () => {
   it('tells a student how to view the failure and repeat the grading', async () => {
     const { feedback, look } = graded('=1+1');
     const text = readFileSync(place.path(feedback), 'utf8');
-    expect(text).toContain(`look: ${look!}\n`);
+    expect(text).toContain(`visualize: ${look!}\n`);
     expect(text).toContain('npx splitbrain grade =1+1.ts --exercise greet.ts --seeds 3\n');
     const failure = look!.replace('npx splitbrain open ', '');
     expect((await place.run(['replay', failure])).status).toBe(1);
@@ -157,11 +157,7 @@ describe('grade rejects', () => {
   it.each([
     ['a missing folder', ['grade', 'nowhere'], /cannot read nowhere: no such file/],
     ['a folder without protocols', ['grade', 'notes'], /no submissions found in notes/],
-    [
-      'an unknown exercise',
-      ['grade', 'class', '--exercise', 'electoin'],
-      /unknown exercise "electoin"[^]*election/,
-    ],
+    ['an unknown exercise', ['grade', 'class', '--exercise', 'electoin'], /unknown exercise "electoin"[^]*election/],
     ['a file without an exercise', ['grade', 'class', '--exercise', 'class/Ben.ts'], /Ben\.ts exports no exercise/],
   ])('%s', async (_, words, message) => expect(await place.refusal(words)).toMatch(message));
 

@@ -14,7 +14,7 @@ it('a failure log becomes a runnable scenario', async () => {
   const wishes = ['--nodes', 'a,b,c', '--speed', '3600', '--out', 'relived.yaml'];
   const imported = await place.run(['import', 'small.log', ...wishes]);
   expect(imported.stderr).toBe('');
-  expect(imported.stdout).toContain('up for');
+  expect(imported.stdout).toContain('uptime');
   expect(imported.stdout).toContain('wrote        relived.yaml: 1 fault in 10 s');
   const run = await place.run(['run', 'relived.yaml']);
   expect([run.status, run.stdout]).toEqual([0, expect.stringContaining('1.000 s  crash n2')]);
@@ -32,7 +32,9 @@ it('each group of nodes gets a client', async () => {
 it('measured latencies become a network', async () => {
   place.write('far.csv', 'from,a,b,c\na,0,100,50\nb,100,0,15\nc,50,15,0\n');
   const imported = await place.run(['import', 'far.csv', '--nodes', 'a,c,b', '--round-trip', '--out', 'far.yaml']);
-  expect(imported.stdout).toContain('2 ways are longer than by a third place: from a to b by c saves 17.5 ms');
+  expect(imported.stdout).toContain(
+    '2 routes would be faster through a third site; from a to b, going through c saves 17.5 ms',
+  );
   const run = await place.run(['run', 'far.yaml', '--json']);
   expect(JSON.parse(run.stdout)).toMatchObject({ nodes: 3, verdict: 'ok' });
 });

@@ -89,7 +89,7 @@ describe('real outputs', () => {
     expect(await output('follow', [...asked, 'map.yaml'], 0)).toMatchObject({ steps: 1, departure: null });
     const { departure } = (await output('follow', [...asked, 'shy.yaml'], 1)) as z.infer<typeof followShape>;
     expect(departure).toMatchObject({ step: 1, action: 'stand (1: n1)', did: ['deliver n1>n2'] });
-    expect(await place.refusal(['follow', 'steps.txt', '--map', 'map.yaml'])).toContain('there is no node n9');
+    expect(await place.refusal(['follow', 'steps.txt', '--map', 'map.yaml'])).toContain('unknown node n9');
   });
   it('run: ok, and its trace and history', async () => {
     const report = await output('run', ['run', 'raft/leader-crash', '--trace', 't.jsonl', '--history', 'h.jsonl'], 0);
@@ -132,16 +132,12 @@ describe('real outputs', () => {
     expect(report.violations[0]?.message).toMatch(/^toy's onMessage\.Ping at n\d .*has not returned after 1 s/);
   });
   it('import: a failure log, a latency matrix and a history', async () => {
-    const outages = Array.from(
-      { length: 30 },
-      (_, i) => `web${i % 2},${i * i * 100},${i * i * 100 + 7 * (i + 1)},disk`,
-    );
-    place.write('outages.csv', ['node,start,end,cause', ...outages].join('\n'));
+    const outages = Array.from({ length: 30 }, (_, i) => `web${i % 2},${i * i * 100},${i * i * 100 + 7 * (i + 1)},1`);
+    place.write('outages.csv', ['service,start time,end time,status', ...outages].join('\n'));
     expect(await output('import', ['import', 'outages.csv'], 0)).toMatchObject({
       nodes: 2,
       outages: 30,
       downSeconds: { law: { name: expect.any(String) as string } },
-      causes: [['disk', 30]],
     });
     place.write('far.csv', 'from,a,b,c\na,0,10,90\nb,10,0,10\nc,90,10,0\n');
     expect(await output('import', ['import', 'far.csv'], 0)).toMatchObject({ format: 'latencies', worst: { by: 'b' } });

@@ -72,13 +72,13 @@ async function reportOf(...argv: readonly string[]): Promise<MutateReport & { re
   return { status, ...(JSON.parse(stdout) as MutateReport) };
 }
 
-const told = ({ mutants }: MutateReport): string[] =>
+const summaryOf = ({ mutants }: MutateReport): string[] =>
   mutants.map(({ file, line, fate, from, to }) => `${file}:${line} ${fate}: ${from} → ${to}`);
 
 describe('mutate', () => {
   it('reports the result for each mutant in handler code, and for no other code', async () => {
     const report = await reportOf('js/scenario.js');
-    expect(told(report)).toMatchInlineSnapshot(`
+    expect(summaryOf(report)).toMatchInlineSnapshot(`
       [
         "js/scenario.js:24 killed: node.setTimer('tick', 10_000) → ",
         "js/scenario.js:28 killed: !isNewer(told, node.durable.known) → isNewer(told, node.durable.known)",
@@ -122,7 +122,7 @@ describe('mutate', () => {
       '--kinds',
       'compare',
     );
-    expect(told(report)).toEqual([
+    expect(summaryOf(report)).toEqual([
       "ts/scenario.ts:38 unnoticed: node.id === 'n1' → node.id !== 'n1'",
       'ts/scenario.ts:38 killed: node.durable.known < 9 → node.durable.known <= 9',
       'ts/rule.ts:1 unnoticed: told > known → told >= known',

@@ -74,7 +74,8 @@ describe('an output file', () => {
       columns: 100,
     } as const;
     const run = (eventsMax?: number): Promise<unknown> => executeRun(job, loadScenario, {}, () => {}, eventsMax);
-    const what = 'the run has more than 50 events, too many for the visualizer: shorten it (--set until=…), or plot its latencies';
+    const what =
+      'the run has more than 50 events, too many for the visualizer: shorten it (--set until=…), or plot its latencies';
     const why = `cannot write ${job.htmlFile}: ${what} (--set history=measured)`;
     expect(await run(50)).toMatchObject({ verdict: 'ok', files: [], notWritten: [why] });
     expect(told.mock.calls).toEqual([[`splitbrain: ${why}\n`]]);
@@ -117,9 +118,7 @@ describe('an output file', () => {
 
   it('never overwrites an input', async () => {
     expect(await refusal('run', 'mine.yaml', '--trace', './mine.yaml')).toContain('it is also an input');
-    expect(await refusal('check', 'h.jsonl', '--model', 'kv', '--html', 'h.jsonl')).toContain(
-      'it is also an input',
-    );
+    expect(await refusal('check', 'h.jsonl', '--model', 'kv', '--html', 'h.jsonl')).toContain('it is also an input');
     expect(readFileSync(place.path('mine.yaml'), 'utf8')).toBe(yaml);
     expect(readFileSync(place.path('h.jsonl'), 'utf8')).toBe(history);
   });
@@ -143,12 +142,12 @@ describe('an unreasonably large number', () => {
   it('is rejected if it would exhaust the memory', async () => {
     expect(await refusal('run', 'mine.yaml', '--seeds', '99999999999')).toContain('expected at most 1000000,');
     expect(await refusal('verify', 'mine.yaml', '--seeds', '99999999999')).toContain('expected at most 1000000,');
-    expect(await refusal('cap', 'abd', '--seeds', '99999999999')).toContain('--seeds: expected at most 10000, got "99999999999"');
-    expect(await refusal('run', 'mine.yaml', '--set', 'nodes=1e9')).toContain(
-      'at most 10000 was expected, found 1000000000',
+    expect(await refusal('cap', 'abd', '--seeds', '99999999999')).toContain(
+      '--seeds: expected at most 10000, got "99999999999"',
     );
+    expect(await refusal('run', 'mine.yaml', '--set', 'nodes=1e9')).toContain('expected at most 10000, got 1000000000');
     const clients = 'clients: { count: 1000000000, operations: [{ request: read }] }';
     place.write('many.yaml', `${yaml}${clients}\n`);
-    expect(await refusal('run', 'many.yaml')).toContain('many.yaml:6:19: clients.count: at most 100000 was expected');
+    expect(await refusal('run', 'many.yaml')).toContain('many.yaml:6:19: clients.count: expected at most 100000,');
   });
 });

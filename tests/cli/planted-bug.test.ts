@@ -9,7 +9,7 @@ beforeAll(() => {
 afterAll(() => place.remove());
 
 /** Extracts a suggested command from the output, as arguments. */
-function told(stdout: string, label: 'reproduce' | 'look'): string[] {
+function suggestedCommand(stdout: string, label: 'reproduce' | 'visualize'): string[] {
   const [, words = ''] = new RegExp(`${label}: npx splitbrain (.*?)(?: {6}|\\n|$)`).exec(stdout) ?? [];
   return words.split(' ');
 }
@@ -25,17 +25,26 @@ describe('a scenario that shows a planted bug', () => {
     const { status, stdout } = await place.run(['run', 'raft/bug-stale-read']);
     expect(status).toBe(1);
     expect(stdout).toMatch(/^✗ raft\/bug-stale-read {3}seed 1 {3}bug reads-local {3}violation: not linearizable/);
-    expect(stdout.replace(/\s+/g, ' ')).toContain('enables the planted bug reads-local; use --bug none to run without it');
+    expect(stdout.replace(/\s+/g, ' ')).toContain(
+      'enables the planted bug reads-local; use --bug none to run without it',
+    );
     const digest = /digest (\w+)/.exec(stdout)![1]!;
-    expect((await place.run(told(stdout, 'reproduce'))).stdout).toContain(digest);
-    expect(told(stdout, 'look')).toEqual(['open', 'raft/bug-stale-read', '--seed', '1', '--bug', 'reads-local']);
+    expect((await place.run(suggestedCommand(stdout, 'reproduce'))).stdout).toContain(digest);
+    expect(suggestedCommand(stdout, 'visualize')).toEqual([
+      'open',
+      'raft/bug-stale-read',
+      '--seed',
+      '1',
+      '--bug',
+      'reads-local',
+    ]);
   });
 
   it('runs without the bug with --bug none, and prints a command that does the same', async () => {
     const { status, stdout } = await place.run(['run', 'raft/bug-stale-read', '--bug', 'none']);
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^✓ raft\/bug-stale-read {3}seed 1 {3}ok/)]);
-    expect((await place.run(told(stdout, 'reproduce'))).stdout).toBe(stdout);
-    expect(told(stdout, 'look').slice(-2)).toEqual(['--bug', 'none']);
+    expect((await place.run(suggestedCommand(stdout, 'reproduce'))).stdout).toBe(stdout);
+    expect(suggestedCommand(stdout, 'visualize').slice(-2)).toEqual(['--bug', 'none']);
   });
 
   it('has its own bug field disabled by --bug none, also when the run is repeated', async () => {

@@ -7,7 +7,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
 
 /** Returns the stderr output for a one-year run that is 25% done after `ms` milliseconds. */
-function told(isTTY: boolean, json: boolean, ms: number): string {
+function stderrAfter(isTTY: boolean, json: boolean, ms: number): string {
   let text = '';
   const stderr = { isTTY, columns: 200, write: (part: string) => void (text += part) };
   const progress = new RunProgress('year.yaml', terminalOf({ stdout: { write: () => {} }, stderr, env: {} }), json);
@@ -18,14 +18,16 @@ function told(isTTY: boolean, json: boolean, ms: number): string {
 }
 
 it('a terminal shows the progress and the remaining time', () => {
-  expect(told(true, false, 400)).toBe('');
-  expect(told(true, false, 60_000)).toContain('year.yaml   25 %   91.25 d, 131,400× real time   60 s, 3 min left');
-  expect(told(false, false, 60_000)).toBe('');
+  expect(stderrAfter(true, false, 400)).toBe('');
+  expect(stderrAfter(true, false, 60_000)).toContain(
+    'year.yaml   25 %   91.25 d, 131,400× real time   60 s, 3.0 min left',
+  );
+  expect(stderrAfter(false, false, 60_000)).toBe('');
 });
 
 it('--json prints a progress line every ten seconds', () => {
-  expect(told(false, true, 9_000)).toBe('');
-  const lines = told(false, true, 15_000).trimEnd().split('\n');
+  expect(stderrAfter(false, true, 9_000)).toBe('');
+  const lines = stderrAfter(false, true, 15_000).trimEnd().split('\n');
   expect(lines.map((line) => JSON.parse(line) as unknown)).toEqual([
     {
       progress: {

@@ -22,7 +22,7 @@ describe('terminal output', () => {
     const [figures] = stdout.slice(stdout.indexOf('  clients ')).split('  reproduce:');
     expect(figures!.split('\n').filter((line) => line.length > 43)).toEqual([]);
     expect(figures).toMatch(
-      /\n {2}latency .* p90 .*\n {15}p99 .*\n {2}availability asked, served, silent for\n {2}0 s – 2 s /,
+      /\n {2}latency .* p90 .*\n {15}p99 .*\n {2}availability sent, served, longest gap\n {2}0\.00 s – 2\.00 s /,
     );
     expect(figures).toMatch(/\n {6}crash n\d\n/);
   });
@@ -38,7 +38,7 @@ describe('terminal output', () => {
     expect(phases.map(([, from]) => Number(from))).toEqual(
       phases.map(([, from]) => Number(from)).toSorted((a, b) => a - b),
     );
-    expect(stdout).toMatch(/… and \d+ phases with shorter silences/);
+    expect(stdout).toMatch(/… and \d+ phases with shorter gaps/);
   });
   it('for a planted bug that caused no violation names the scenario that exposes it', async () => {
     const { stdout } = await place.run([
@@ -72,6 +72,6 @@ describe('terminal output', () => {
       '--set',
       'until=1s',
     ]);
-    expect(stdout).toContain('no failure in 2 runs: too few to say how rare failures are');
+    expect(stdout).toContain('no failures in 2 runs: too few to estimate a failure rate');
   });
 });

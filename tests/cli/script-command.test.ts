@@ -35,7 +35,7 @@ it('is undecided if a script compares nothing, unless another script fails', asy
   const { status, stdout } = await place.run(['script', 'silent.txt']);
   expect([status, stdout]).toEqual([
     3,
-    '? silent.txt   undecided: no action with an expected answer matched anything\n' +
+    '? silent.txt   undecided: none of the actions with expected output matched anything\n' +
       '  not checked  line 4, deliver all: it matched no message\n',
   ]);
   expect(await place.run(['script', 'silent.txt', 'own.txt'])).toMatchObject({ status: 1 });
@@ -59,13 +59,15 @@ it('writes a trace that replays identically without the script', async () => {
   const replay = await place.run(['replay', 'vote.jsonl']);
   expect(replay).toMatchObject({ status: 0, stderr: '' });
   expect(replay.stdout).toContain('identical to the recorded run');
-  expect(await place.refusal(['script', 'vote.txt', 'own.txt', ...outputs])).toContain('apply to a single script, but 2 were given');
+  expect(await place.refusal(['script', 'vote.txt', 'own.txt', ...outputs])).toContain(
+    'apply to a single script, but 2 were given',
+  );
   expect(await place.refusal(['run', 'vote.txt'])).toContain('to run a script, use: splitbrain script vote.txt');
 });
 
 it('reports the line of an invalid action', async () => {
   expect(await place.refusal(['script', 'wrong.txt'])).toContain(
-    'wrong.txt:4:1: there is no action settel; did you mean settle?',
+    'wrong.txt:4:1: unknown action settel; did you mean settle?',
   );
   expect(await place.refusal(['script', 'none.txt'])).toContain('cannot read none.txt: no such file');
 });

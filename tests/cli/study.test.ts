@@ -41,10 +41,10 @@ describe('a study', () => {
     await place.run(['study', 'small.yaml']);
     const old = file('runs.jsonl').replace(/"build":"\w+"/, '"build":"older"');
     place.write('small/runs.jsonl', old);
-    const { status, stdout } = await place.run(['study', 'small.yaml']);
+    const { status, stdout, stderr } = await place.run(['study', 'small.yaml']);
     const kept = readdirSync(join(place.folder, 'small')).find((name) => name.startsWith('earlier-'))!;
     expect([status, file(`${kept}/runs.jsonl`)]).toEqual([0, old]);
-    expect(stdout).toContain(kept);
+    expect(stderr).toContain(kept);
     expect(stdout).not.toContain('runs reused');
   });
 
@@ -100,9 +100,12 @@ describe('a study', () => {
   it.each([
     ['name: x', 'x.yaml:1:1: scenarios: missing; a study needs a list of scenarios or experiments'],
     ['name: x\nscenarios: [a]\nseed: 3', 'x.yaml:3:1: seed: unknown key "seed"; did you mean seeds?'],
-    ['name: x\nexperiments: [a]\nset: { b: 1 }', 'x.yaml:3:6: set: this applies only to scenarios; for an experiment, write'],
+    [
+      'name: x\nexperiments: [a]\nset: { b: 1 }',
+      'x.yaml:3:6: set: this applies only to scenarios; for an experiment, write',
+    ],
     ['name: x\nexperiments: [{ name: a, sets: {} }]', 'did you mean set?'],
-    ['name: x\nscenarios: [a]\nseeds: 1', 'x.yaml:3:8: seeds: at least 2 was expected, found 1'],
+    ['name: x\nscenarios: [a]\nseeds: 1', 'x.yaml:3:8: seeds: expected at least 2, got 1'],
   ])('reports the position of an error', (text, message) => {
     expect(() => readStudy(text, 'x.yaml')).toThrow(message);
   });

@@ -23,7 +23,7 @@ describe('zoo', () => {
     expect(rows[0]).toMatchObject({ found: false, seedsMedian: null, property: null, undecided: 0 });
     expect(rows[0]!.campaigns).toHaveLength(2);
     expect(rows[1]).toMatchObject({ found: true, seedsMedian: 1, scenario: 'lcr/stormy', withoutBug: false });
-    expect(rows[1]!.says).toMatch(/^n\d \(\d+\) takes itself for the leader/);
+    expect(rows[1]!.says).toMatch(/^n\d \(identity \d+\) considers itself the leader/);
   });
   it('starts each campaign at a different seed', async () => {
     const seedsOf = async (line: string): Promise<(number | null)[]> =>
@@ -43,7 +43,7 @@ describe('zoo', () => {
     const line = ['zoo', 'relays-smaller', '--budget', '1', '--campaigns', '1', '--no-shrink'];
     const { stdout } = await place.run(line);
     expect(stdout).toMatch(
-      /relays-smaller +1 of 1 +1 +\d+\.\d s +0 +lcr\/stormy +1\n +n\d .* takes itself for the leader/,
+      /relays-smaller +1 of 1 +1 +\d+\.\d s +0 +lcr\/stormy +1\n +n\d .* considers itself the leader/,
     );
     expect(stdout).toContain('1 of 1 planted bug found in storms');
     expect((await place.run([...line, '--markdown'])).stdout).toMatch(

@@ -15,7 +15,7 @@ beforeAll(() => {
 afterAll(() => place.remove());
 
 /** Returns the error for a scenario that imports the given file, with paths reduced to file names. */
-async function told(imported: string, by = `import './${imported}';\n`): Promise<string> {
+async function errorFor(imported: string, by = `import './${imported}';\n`): Promise<string> {
   const file = place.path(place.write('mine.ts', by));
   const jiti = createJiti(import.meta.url, { moduleCache: false, fsCache: false });
   const error: unknown = await jiti.import(file).catch((found: unknown) => found);
@@ -30,14 +30,14 @@ describe('an error in a file that a scenario imports', () => {
     ['throws.ts', 'throws.ts:3:7: cannot be loaded (imported by mine.ts): it threw Error: boo'],
     ['lost.ts', 'lost.ts:2:16: cannot find module "./nowhere.js"'],
     ['broken.json', 'broken.json: cannot be loaded (imported by mine.ts): Unexpected token'],
-  ])('is reported with its position: %s', async (file, message) => expect(await told(file)).toContain(message));
+  ])('is reported with its position: %s', async (file, message) => expect(await errorFor(file)).toContain(message));
 
   it('is reported through indirect imports', async () => {
     place.write('between.ts', "import './broken.ts';\n");
-    expect(await told('between.ts')).toContain('broken.ts:2:18: ');
+    expect(await errorFor('between.ts')).toContain('broken.ts:2:18: ');
   });
   it('names no importer if it is in the scenario file itself', async () => {
-    expect(await told('', 'export const z = ;\n')).toMatch(/^mine\.ts:1:18: cannot be loaded: syntax error/);
-    expect(await told('', 'throw "a text";\n')).toBe('mine.ts cannot be loaded: it threw a text');
+    expect(await errorFor('', 'export const z = ;\n')).toMatch(/^mine\.ts:1:18: cannot be loaded: syntax error/);
+    expect(await errorFor('', 'throw "a text";\n')).toBe('mine.ts cannot be loaded: it threw a text');
   });
 });

@@ -44,7 +44,9 @@ class LastInFirstOut implements Executor {
   }
 }
 
-/** Runs the work with the pool alone and with the other executor, in the same empty folder, and compares the results. */
+/**
+ * Runs the work with the pool alone and with the other executor, in the same empty folder, and compares the results.
+ */
 async function expectSameResults(work: (out: string, options: TaskOptions) => Promise<object>): Promise<Set<string>> {
   const out = place.path('out');
   const resultWith = async (options: TaskOptions): Promise<unknown> => {

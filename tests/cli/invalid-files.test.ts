@@ -15,11 +15,11 @@ describe('traces', () => {
     lines = readFileSync(place.path('good.jsonl'), 'utf8').split('\n');
   });
   it.each([
-    ['cut', (all: string[]) => all.slice(0, 50), /bad\.jsonl:50:1: the file ends without a footer/],
+    ['truncated', (all: string[]) => all.slice(0, 50), /bad\.jsonl:50:1: the footer is missing/],
     [
       'truncated within a line',
       (all: string[]) => [...all.slice(0, 49), all[49]!.slice(0, 30)],
-      /bad\.jsonl:50:1: .* is no JSON .*\n {2}the line has no end: was the file cut off there\?/,
+      /bad\.jsonl:50:1: .* is not valid JSON .*\n {2}the line is incomplete; the file may have been truncated/,
     ],
     [
       'with another version',
@@ -34,15 +34,15 @@ describe('traces', () => {
     [
       'with a very long string as the version',
       (all: string[]) => [all[0]!.replace('"version":1', `"version":"${'9'.repeat(100_000)}"`), ...all.slice(1)],
-      /^.*bad\.jsonl:1:1: the trace has version "9{60}…", this splitbrain reads version 1\n/,
+      /^.*bad\.jsonl:1:1: the trace has version "9{60}…", but this release of splitbrain reads version 1\n/,
     ],
     [
       'with a line that is too long',
       () => [`{"format":"splitbrain-trace","version":1,"more":"${'x'.repeat(17_000_000)}`],
-      /bad\.jsonl:1:1: 170000\d\d characters, from "\{\\"format.*…" on \(at most 16777216 in a line were expected\)/,
+      /bad\.jsonl:1:1: the line is too long: expected at most 16777216 characters, got 170000\d\d characters, starting with "\{\\"format.*…"/,
     ],
     ['with a line removed', (all: string[]) => all.filter((_, i) => i !== 50), /bad\.jsonl:51:1:/],
-    ['with trailing text', (all: string[]) => [...all, 'more'], /something follows the footer/],
+    ['with trailing text', (all: string[]) => [...all, 'more'], /unexpected content after the footer/],
     ['with binary garbage', () => ['\u0000\u0001\u0002'], /bad\.jsonl:1:1:/],
     ['that are empty', () => [], /bad\.jsonl is empty/],
   ])('%s are rejected with a line number', async (_, change, message) => {
@@ -67,7 +67,7 @@ describe('traces', () => {
     const { status, stdout } = await place.run(['replay', 'mine.jsonl']);
     expect([status, stdout]).toEqual([
       1,
-      expect.stringMatching(/event \d+ differs: the trace has ".*" at .*, this run has "/),
+      expect.stringMatching(/event \d+ differs: the trace has ".*" at .*, but this run has "/),
     ]);
   });
   it('are read from standard input', async () => {

@@ -14,7 +14,7 @@ describe('invalid usage', () => {
   it.each([
     [['runn'], /unknown command 'runn'\n.*Did you mean run\?/],
     [['run'], /missing required argument 'scenario'/],
-    [['run', 'raft/leader-crsh'], /there is no scenario "raft\/leader-crsh"\n  did you mean raft\/leader-crash\?/],
+    [['run', 'raft/leader-crsh'], /unknown scenario "raft\/leader-crsh"\n  did you mean raft\/leader-crash\?/],
     [['run', 'raft/leader-crash', '--sed', '4'], /unknown option '--sed'/],
     [['run', 'raft/leader-crash', '--bug', 'reads-locl'], /no planted bug "reads-locl"\n  did you mean reads-local\?/],
     [['run', 'raft/leader-crash', '--seed', ''], /the seed must not be empty/],
@@ -30,10 +30,7 @@ describe('invalid usage', () => {
     [['run', 'folder.ts'], /cannot read folder\.ts: it is a folder/],
     [['run', 'repro.json'], /repro\.json is not a scenario file\n.* a trace, use: splitbrain replay repro\.json/],
     [['replay', '-'], /standard input is empty/],
-    [
-      ['fuzz', 'raft/leader-crash', '--runs', '0'],
-      /^splitbrain: --runs: expected a positive integer, got "0"\n$/,
-    ],
+    [['fuzz', 'raft/leader-crash', '--runs', '0'], /^splitbrain: --runs: expected a positive integer, got "0"\n$/],
     [['run', 'raft/leader-crash', '--trace', 'x', '--history', './x'], /two outputs would be written to/],
     [['check', 'nothing.jsonl', '--model', 'kv'], /cannot read nothing\.jsonl: no such file/],
     [['check', '-', '--model', 'kvv'], /unknown model 'kvv'/],

@@ -1,5 +1,6 @@
 import { ProtocolFault } from '../errors.js';
 import type { System } from '../system.js';
+import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 import { ManualActions } from './hand.js';
 import type { Intervention } from './intervention.js';
@@ -38,7 +39,7 @@ export class Driver {
       const time = Math.min(aim.time, next?.afterTime ?? Infinity);
       if (!this.guarded(() => this.loop.advance(events, time))) return false;
       if (kernel.events >= aim.events) return true;
-      if (next !== undefined && this.isDue(next)) this.makeNext(planned);
+      if (next !== undefined && this.isDue(next, aim.time)) this.makeNext(planned);
       else if (kernel.queue.peekTime() > aim.time) return true;
     }
   }
@@ -62,9 +63,10 @@ export class Driver {
     });
   }
 
-  private isDue({ afterEvent, afterTime }: Intervention): boolean {
+  private isDue({ afterEvent, afterTime }: Intervention, targetTime: Micros): boolean {
     const { kernel } = this.system;
-    return afterEvent === undefined ? kernel.queue.peekTime() > afterTime : kernel.events >= afterEvent;
+    if (afterEvent !== undefined) return kernel.events >= afterEvent;
+    return afterTime <= targetTime && kernel.queue.peekTime() > afterTime;
   }
 
   /** Records violations from protocol code that runs outside a handler, such as `role` or a state initializer. */

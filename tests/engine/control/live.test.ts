@@ -63,6 +63,16 @@ describe('a run that is stepped by its caller', () => {
     expect(simulation.goTo({ time: ms(100) })).toBe(false);
   });
 
+  it('rewinds to before a timed intervention, even if there is no event in between', () => {
+    const simulation = live(calm);
+    simulation.goTo({ time: ms(3) });
+    simulation.intervene({ do: 'crash', whom: 'n2' });
+    simulation.goTo({ time: ms(2) });
+    expect([simulation.now, simulation.node('n2')?.up]).toEqual([ms(2), true]);
+    simulation.goTo({ time: ms(3) });
+    expect(simulation.node('n2')?.up).toBe(false);
+  });
+
   it('stops when a condition holds', () => {
     const simulation = new Simulation(calm);
     expect(

@@ -2,7 +2,7 @@ import { render } from 'preact';
 import { LESSON_ELEMENT_ID, RUN_ELEMENT_ID, type OwnLesson } from '../report/embed/embed-run.js';
 import { readEmbeddedRun } from './source/embedded-run.js';
 import { EngineInPage } from './source/engine-in-page.js';
-import { askedFor } from './source/address.js';
+import { resolveFragment } from './source/address.js';
 import { makePageState, Page } from './app/page.js';
 
 async function start(root: HTMLElement): Promise<void> {
@@ -13,7 +13,7 @@ async function start(root: HTMLElement): Promise<void> {
   // Use the URL from the event, because the view may have overwritten `location` in the meantime.
   addEventListener('hashchange', ({ newURL }) => void shown.follow(new URL(newURL).hash));
   render(<Page shown={shown} />, root);
-  await shown.follow(askedFor(location.search, location.hash, lesson?.file ?? null));
+  await shown.follow(resolveFragment(location.search, location.hash, lesson?.file ?? null));
 }
 
 function ownLesson(page: Document): OwnLesson | null {

@@ -50,7 +50,7 @@ function engineInPage(): Plugin {
   };
 }
 
-/** Writes the script for check result pages, which the CLI embeds in each page it generates. */
+/** Writes the browser script that the CLI embeds in each `check --html` report. */
 function verdictProgram(): Plugin {
   return {
     name: 'verdict-program',

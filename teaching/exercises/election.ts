@@ -22,8 +22,8 @@ export const election: Exercise = {
   name: 'election',
   title: 'Elect a leader',
   task: `Implement leader election for a cluster of four or five nodes. When the leader crashes, another node must
-take over, as long as a majority of the nodes is up. The network may drop or duplicate messages, or deliver them several
-elections late. Your protocol must have two properties:
+take over, as long as a majority of the nodes is up. The network may drop or duplicate messages, or delay them across
+several elections. Your protocol must have two properties:
 
 - **Safety:** there is never more than one leader in a *term* (a numbered election round).
 - **Liveness:** three seconds after the last fault, exactly one node is leader, and it remains the leader.
@@ -90,7 +90,7 @@ export const protocol = defineProtocol<Election>({
   },
 });
 `,
-  // No fault targets the role `leader`, because it would never be injected if a solution did not report roles.
+  // Faults never target the `leader` role, because such a fault would not be injected if a solution reports no roles.
   goals: [
     {
       says: 'elects a leader',
@@ -114,16 +114,16 @@ export const protocol = defineProtocol<Election>({
         ...{ nodes: 5, until: '30s', network, properties },
         faults: [
           { do: 'link', rule: { duplicate: 1 }, at: 0, for: '15s' },
-          // Candidates on both sides of n3 compete for its vote, and paused leaders return with heartbeats of old
-          // terms.
+          // Candidates on both sides of the partition compete for n3's vote. Paused leaders resume and send heartbeats
+          // with outdated terms.
           { do: 'partition', shape: { bridge: 'n3' }, at: 0, for: '1s' },
           { do: 'pause', target: 'subject', when: leads, for: '250ms', times: 10 },
-          // Round trips outlast election timeouts, so votes arrive in later terms. Isolating each winner keeps
-          // elections coming.
+          // Round trips take longer than election timeouts, so votes arrive in later terms. Each new leader is isolated
+          // to force another election.
           { do: 'link', rule: { latency: { uniform: ['1ms', '200ms'] } }, at: '3s', for: '4s' },
           { do: 'link', rule: { loss: 1 }, at: '3s', for: '300ms' },
           { do: 'partition', shape: { isolate: 'subject' }, when: { ...leads, from: '3s' }, for: '300ms', times: 8 },
-          // Repeat with longer delays, for solutions whose timeouts are up to a second.
+          // Repeat these faults with longer delays, to test solutions with election timeouts of up to one second.
           { do: 'link', rule: { latency: { uniform: ['200ms', '600ms'] } }, at: '7s', for: '8s' },
           { do: 'link', rule: { loss: 1 }, at: '7s', for: '1s' },
           { do: 'partition', shape: { isolate: 'subject' }, when: { ...leads, from: '7s' }, for: '1s', times: 4 },
@@ -135,14 +135,14 @@ export const protocol = defineProtocol<Election>({
       scenario: {
         ...{ nodes: 4, until: '13s', network, properties },
         faults: [
-          // n1 and n2 cannot reach each other. Their voters restart between receiving the two vote requests of one
-          // term.
+          // n1 and n2 cannot reach each other, so both can be candidates in the same term. n3 and n4 restart after
+          // voting for the first candidate and before the second candidate's request arrives.
           { do: 'link', from: 'n1', to: 'n2', bothWays: true, rule: { loss: 1 }, at: 0, for: '2s' },
           { do: 'crash', target: ['n3', 'n4'], when: leads, for: '5ms' },
           { do: 'link', rule: { latency: { uniform: ['1ms', '60ms'] } }, at: '2s', for: '3s' },
           { do: 'crash', target: { random: 1 }, at: '2s', for: '5ms', times: 24, every: '120ms' },
-          // All nodes restart twice. After the first restart, two halves hold elections for the same term and neither
-          // has a majority. After the second, all vote requests are lost.
+          // All nodes restart twice. After the first restart, the cluster is split in half, so both halves hold an
+          // election in the same term and neither has a majority. After the second restart, all vote requests are lost.
           { do: 'crash', target: 'all', at: '6s', for: '5ms', times: 2, every: '2s' },
           { do: 'partition', shape: { halves: true }, at: '6s', for: '1s' },
           { do: 'link', rule: { loss: 1 }, at: '8s', for: '1s' },

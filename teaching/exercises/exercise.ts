@@ -20,7 +20,7 @@ export interface Goal {
   readonly scenario: Omit<ScenarioInput, 'name' | 'summary'>;
 }
 
-/** Default budget, far more than a correct solution needs. A goal can override it. */
+/** The default event budget, which is far more than a correct solution needs. A goal can override it. */
 const BUDGET = { events: 200_000 };
 
 /** Returns the scenario name for a goal, such as `election/elects-a-leader`. */

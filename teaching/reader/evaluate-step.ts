@@ -10,8 +10,8 @@ const DELAY_US = 100_000;
 const BEFORE = /^before\s+/;
 
 /**
- * Resolves a step's `until` to the index of the last event that has happened, and the time. Returns null if no event
- * matches.
+ * Resolves a step's `until` to a position in the run: the time, and the index of the last event that has happened by
+ * then. Returns null if no event matches.
  */
 export function placeOf(model: RunModel, until: string): { readonly at: number; readonly time: number } | null {
   const time = parseDuration(until);
@@ -25,7 +25,7 @@ export function placeOf(model: RunModel, until: string): { readonly at: number; 
 /** The outcome of a student's intervention. */
 export interface Attempt {
   readonly events: readonly TraceEvent[];
-  /** The number of events before the intervention, and the number just after it was applied. */
+  /** The run's event count just before the intervention (`sameEvents`) and just after it (`changedEvents`). */
   readonly sameEvents: number;
   readonly changedEvents: number;
   readonly verdict: string;
@@ -48,7 +48,8 @@ export function isDone(check: Check, done: Attempt): boolean {
 }
 
 /**
- * Converts a solution step to an action at event index `at`. Returns null if no matching message is in flight there.
+ * Converts one item of a sample solution to an action to apply at event index `at`. Returns null if the item refers to
+ * a message that is not in flight at that point.
  */
 export function actionOf(solution: Solution, model: RunModel, at: number): PageAction | null {
   if (!('message' in solution)) return solution;
@@ -67,11 +68,11 @@ export function actionOf(solution: Solution, model: RunModel, at: number): PageA
 }
 
 /**
- * Returns the index of the first matching event at or after `from`. A message's content is matched on its delivery as
- * well as on its send.
+ * Returns the index of the first matching event at or after `from`. A search for a message's content matches the
+ * delivery event as well as the send event.
  */
-function firstMatch(events: readonly TraceEvent[], sought: string, from: number): number | null {
-  const search = parseSearch(sought);
+function firstMatch(events: readonly TraceEvent[], query: string, from: number): number | null {
+  const search = parseSearch(query);
   const contents = new Map<number, Plain>();
   for (const [at, event] of events.entries()) {
     const { kind, msg, body } = event;

@@ -5,14 +5,14 @@ import { PANELS, type Step } from './lesson.js';
 /** Returns an error message for each event, node or message that a step refers to but its run does not contain. */
 export function missingIn(model: RunModel, { until, focus, task }: Step): readonly string[] {
   const place = until === null ? undefined : placeOf(model, until);
-  const nowhere = place === null ? [`until: no event in this run matches ${JSON.stringify(until)}`] : [];
-  const unknown = focus
+  const untilErrors = place === null ? [`until: no event in this run matches ${JSON.stringify(until)}`] : [];
+  const focusErrors = focus
     .filter((name) => !PANELS.includes(name) && !model.nodes.includes(name))
     .map((name) => `focus: ${JSON.stringify(name)} is neither a node nor a panel (${PANELS.join(', ')})`);
-  const gone = (task?.solution ?? []).flatMap((one) =>
+  const solutionErrors = (task?.solution ?? []).flatMap((one) =>
     place && 'message' in one && actionOf(one, model, place.at) === null
       ? [`solution: no message in flight at this step matches ${JSON.stringify(one.message)}`]
       : [],
   );
-  return [...nowhere, ...unknown, ...gone];
+  return [...untilErrors, ...focusErrors, ...solutionErrors];
 }

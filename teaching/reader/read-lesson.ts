@@ -114,9 +114,9 @@ function taskOf(input: StepInput, fail: (message: string) => void): Task | null 
   if ([says, check, solution, done].every((given) => given === undefined)) return null;
   if (says === undefined)
     fail('try is missing (a step with check, solution or done needs instructions for the student)');
-  if (check === undefined) fail('check is missing (a task needs a condition that shows it is complete)');
+  if (check === undefined) fail('check is missing (a task needs a condition that determines when it is complete)');
   const { hand, action = hand, ...conditions } = check ?? {};
-  // A fault may name its nodes with `target` or `whom`, but a request has a `target` field of its own.
+  // In a fault, `target` is an alias for `whom`. A request has its own `target` field, which must not be renamed.
   const actions = (solution ?? []).map((one) => (one.do === 'request' ? one : withWhomKey(one)));
   return {
     says: inlineRichText(says ?? ''),

@@ -67,8 +67,8 @@ export async function open(browser: InstalledBrowser, url: string): Promise<() =
   if (browser === FIREFOX) await writeFile(join(profile, 'user.js'), settings.join('\n'));
   const child = spawn(browser.path, browser.arguments(profile, url), {
     stdio: 'ignore',
-    // Firefox also writes to the home directory. Use a process group, so that helper processes are killed with the
-    // browser.
+    // Set the home directory too, because Firefox writes to it. Use a process group, so that child processes are killed
+    // along with the browser.
     env: { ...process.env, HOME: folder },
     detached: true,
   });

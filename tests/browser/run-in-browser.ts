@@ -1,11 +1,11 @@
 import { openRun, runScenario, scenarioNamed, type Scenario } from '../../scenarios/index.js';
 
 /**
- * The first `LIVE` runs are also tested with an intervention, and the first `WHOLE` in both execution modes and in a
- * worker.
+ * The first `INTERVENTION_RUNS` runs are repeated with an intervention. The first `ALL_MODES_RUNS` runs are repeated in
+ * recorded mode and in a worker.
  */
-export const LIVE = 2;
-export const WHOLE = 5;
+export const INTERVENTION_RUNS = 2;
+export const ALL_MODES_RUNS = 5;
 
 export type Speed = 'direct' | 'recorded' | 'live';
 export type Run = readonly [name: string, seed: string, speed: Speed];
@@ -29,7 +29,8 @@ function digestAfterChange(scenario: Scenario, seed: string): string {
   return `${verdict} ${result.digest} ${result.events}`;
 }
 
-// The same bundle is the page script and the worker. DOM types are not available here, so declare what is needed.
+// The same bundle serves as both the page script and the worker. DOM types are not available here, so the required
+// types are declared below.
 interface WorkerLike {
   onmessage: ((event: { data: string }) => void) | null;
   onerror: ((error: { message: string }) => void) | null;
@@ -63,8 +64,8 @@ async function report(runs: NonNullable<Scope['RUNS']>): Promise<void> {
     for (const [i, [name, seed]] of runs.entries()) {
       digests.push([
         digestOf(name, seed, 'direct'),
-        ...(i < WHOLE ? [digestOf(name, seed, 'recorded'), await inWorker([name, seed, 'direct'])] : []),
-        ...(i < LIVE ? [await inWorker([name, seed, 'live'])] : []),
+        ...(i < ALL_MODES_RUNS ? [digestOf(name, seed, 'recorded'), await inWorker([name, seed, 'direct'])] : []),
+        ...(i < INTERVENTION_RUNS ? [await inWorker([name, seed, 'live'])] : []),
       ]);
     }
     body = JSON.stringify({ digests });

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BROWSERS, isMissing, open, type InstalledBrowser } from './browsers.js';
 import { catalogue } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
-import { digestOf, LIVE, WHOLE } from './run-in-browser.js';
+import { digestOf, INTERVENTION_RUNS, ALL_MODES_RUNS } from './run-in-browser.js';
 
 const CHOSEN: readonly (readonly [name: string, seed: string])[] = [
   ['raft/leader-crash', '42'],
@@ -23,7 +23,10 @@ const others = scenarios.filter(
 );
 const RUNS = [...CHOSEN, ...others.map(({ name }): [string, string] => [name, '1'])];
 
-/** The results for each run: direct mode, recorded mode and in a worker, plus an intervention for the first few. */
+/**
+ * The browser's results for each run. Every run has a result for direct mode. The first few also have results for
+ * recorded mode, a worker and an intervention.
+ */
 interface Report {
   readonly digests?: readonly (readonly string[])[];
   readonly error?: string;
@@ -90,8 +93,8 @@ describe.each(BROWSERS)('$name and Node', (browser) => {
       expect(error).toBe(undefined);
       RUNS.forEach(([name, seed], i) => {
         const expected = digestOf(name, seed, 'direct');
-        const changed = i < LIVE ? [digestOf(name, seed, 'live')] : [];
-        const whole = i < WHOLE ? [expected, expected] : [];
+        const changed = i < INTERVENTION_RUNS ? [digestOf(name, seed, 'live')] : [];
+        const whole = i < ALL_MODES_RUNS ? [expected, expected] : [];
         expect([name, ...digests![i]!]).toEqual([name, expected, ...whole, ...changed]);
       });
     },

@@ -11,7 +11,7 @@ const [ELECTS, SURVIVES, NEVER_TWO, CRASHES] = election.goals as [Goal, Goal, Go
 const SAFETY = 'one leader per term';
 const LIVENESS = 'there is exactly one leader';
 
-/** For each mistake, a goal that it fails and the property that it violates there. */
+/** For each mistake, a goal that detects it and the property that is violated in that goal's scenario. */
 const FOUND_BY: Readonly<Record<Mistake, readonly [Goal, string]>> = {
   'never-elects': [ELECTS, LIVENESS],
   'fixed-timeout': [ELECTS, LIVENESS],
@@ -41,7 +41,8 @@ const FOUND_BY: Readonly<Record<Mistake, readonly [Goal, string]>> = {
 };
 
 /**
- * Returns the violated property, or the reason for an undecided verdict, of the first failing seed; null if all pass.
+ * Runs seeds until one fails, and returns the violated property or the reason for an undecided verdict. Returns null if
+ * every seed passes.
  */
 function firstMiss(goal: Goal, solution: AnyProtocol, seeds: number, bug?: string): string | null {
   const scenario = scenarioOfGoal(election, goal, solution);
@@ -53,7 +54,7 @@ function firstMiss(goal: Goal, solution: AnyProtocol, seeds: number, bug?: strin
 }
 
 describe('the election exercise', () => {
-  // The playground's test runs the reference solution with all seeds.
+  // Five seeds are enough here, because the playground test runs the reference solution with all seeds.
   it.each(Object.entries({ reference: protocol, ...otherSolutions }))(
     'accepts a correct solution: %s',
     (_, solution) => {
@@ -61,7 +62,7 @@ describe('the election exercise', () => {
     },
   );
 
-  // A tenth of the seeds must be enough, so that variants of each mistake are found too.
+  // Each mistake must be detected with a tenth of the seeds. This margin lets the full set detect its variants too.
   it.each(Object.entries(FOUND_BY))('rejects a wrong solution: %s', (mistake, [goal, property]) => {
     expect(firstMiss(goal, protocol, GOAL_SEEDS / 10, mistake)).toBe(property);
   });

@@ -10,17 +10,17 @@ interface Election {
 interface Style {
   readonly timeoutMs: readonly [min: number, max: number];
   readonly heartbeatMs: number;
-  /** Also reply when rejecting a vote, which tells a stale node the current term. */
+  /** If true, a node also replies when it rejects a vote request, so that a stale node learns the current term. */
   readonly refuses?: boolean;
-  /** A follower ignores candidates until its own election timeout has passed. */
+  /** If true, a follower ignores candidates until its own election timeout has expired. */
   readonly loyal?: boolean;
   /** A constant quorum size, which the task allows: three is a majority of both four and five. */
   readonly quorum?: number;
 }
 
 /**
- * A correct election without `votedFor` and without roles: a node votes only for a term above every term that it has
- * seen.
+ * A correct election protocol that stores neither `votedFor` nor a role. A node grants a vote only if the request's
+ * term is higher than every term that the node has seen.
  */
 function election({ timeoutMs, heartbeatMs, refuses = false, loyal = false, quorum }: Style): AnyProtocol {
   const wait = (node: Node<Election>): void => node.setTimer('timeout', ms(node.random.integer('wait', ...timeoutMs)));
@@ -64,7 +64,7 @@ function election({ timeoutMs, heartbeatMs, refuses = false, loyal = false, quor
         if (!granted || term !== durable.term || !volatile.voters.includes(node.id)) return;
         volatile.voters = [...new Set([...volatile.voters, from])];
         if (volatile.voters.length < (quorum ?? (node.members.length + 1) / 2)) return;
-        // Repeats the mark for each additional vote, which is harmless.
+        // The mark is repeated for each additional vote, which is harmless.
         node.mark('became-leader', { term });
         volatile.leads = true;
         beat(node);

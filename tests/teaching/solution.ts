@@ -3,11 +3,11 @@ import { defineProtocol, ms, type Node } from '../../engine/index.js';
 /** Mistakes that students are likely to make. Each is a planted bug in the solution below. */
 const MISTAKES = {
   'never-elects': 'Never starts an election.',
-  'never-again': 'Elects only one leader.',
+  'never-again': 'Never elects a second leader.',
   'fixed-timeout': 'Uses the same election timeout on every node.',
   'no-heartbeats': 'The leader sends only one heartbeat.',
   'ignores-heartbeats': 'A heartbeat does not reset the election timer.',
-  'leader-stands-again': 'The leader keeps its election timer.',
+  'leader-stands-again': 'The leader does not cancel its election timer.',
   'never-retries': 'A candidate does not retry after a failed election.',
   'keeps-old-vote': 'Does not clear its vote in a new term.',
   'too-many-votes': 'Needs one vote more than a majority.',
@@ -19,12 +19,12 @@ const MISTAKES = {
   'counts-twice': 'Counts a duplicated vote twice.',
   'counts-old-votes': 'Counts votes that were granted in earlier terms.',
   'keeps-old-tally': 'Keeps the votes that it collected in its previous election.',
-  'answers-old-requests': 'Grants a request of an earlier term, with the current term in the reply.',
-  'heartbeat-clears-vote': 'Clears its vote on a heartbeat of the current term.',
+  'answers-old-requests': 'Grants a vote request from an earlier term, and replies with the current term.',
+  'heartbeat-clears-vote': 'Clears its vote when it receives a heartbeat for the current term.',
   'follows-old-leaders': 'Adopts the term of any heartbeat, even a lower one.',
   'never-steps-down': 'The leader ignores higher terms.',
-  'steps-down-silently': 'Steps down without the mark.',
-  'keeps-heartbeats': 'Keeps sending heartbeats after it stepped down.',
+  'steps-down-silently': 'Steps down without recording the `stepped-down` mark.',
+  'keeps-heartbeats': 'Keeps sending heartbeats after stepping down.',
   'forgets-vote': 'Does not persist its vote.',
   'forgets-term': 'Persists neither term nor vote.',
 } as const;
@@ -68,7 +68,7 @@ function votesNeeded(node: Node<Election>): number {
   return Math.floor(length / 2) + (node.bug('too-many-votes') ? 2 : 1);
 }
 
-/** The reference solution of the election exercise. */
+/** The reference solution to the election exercise. */
 export const protocol = defineProtocol<Election>({
   name: 'election',
   summary: 'Elects a leader.',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { askedFor } from '../../visualizer/source/address.js';
+import { resolveFragment } from '../../visualizer/source/address.js';
 
 it.each([
   ['', '', null, ''],
@@ -11,5 +11,5 @@ it.each([
   // The user has moved to another step since opening the link.
   ['?lesson=cap&embed=1&step=3', '#lesson=cap&step=4', null, '#lesson=cap&embed=1&step=4'],
 ])('query %j and fragment %j with embedded lesson %j resolve to %j', (search, hash, own, asked) => {
-  expect(askedFor(search, hash, own)).toBe(asked);
+  expect(resolveFragment(search, hash, own)).toBe(asked);
 });

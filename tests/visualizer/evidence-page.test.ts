@@ -168,7 +168,7 @@ describe.skipIf(browserMissing)('the check --html page', () => {
     };
     expect(await corner('dark')).toEqual([24, 30, 38, 255]);
     expect(await corner('light')).toEqual([255, 255, 255, 255]);
-    // The time axis at the top must be drawn in dark ink.
+    // The time axis at the top must be drawn in a dark colour.
     const inked = await opened.page.evaluate(`(() => {
       const { width } = document.getElementById('time-line');
       const above = document.getElementById('time-line').getContext('2d').getImageData(80, 0, width - 80, 20).data;

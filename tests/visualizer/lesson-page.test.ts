@@ -72,7 +72,7 @@ describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
     expect(await states.isVisible()).toBe(false);
     await page.locator('.question label').last().click();
     expect(await states.innerText()).toContain('x=1');
-    // A clicked answer must not capture the keyboard shortcuts.
+    // Clicking an answer must not stop the keyboard shortcuts from working.
     const time = page.locator('.clock');
     const before = await time.innerText();
     await page.keyboard.press('ArrowRight');

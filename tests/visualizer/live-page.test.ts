@@ -52,7 +52,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await settle(page);
   };
 
-  it('crashes a selected node by key, and the saved branch replays to the same digest', async () => {
+  it('crashes the selected node from the keyboard, and saves a branch that replays to the same digest', async () => {
     const { page, complaints } = opened;
     const before = await digestIn(page);
     await page.getByRole('button', { name: /^n3: / }).click();
@@ -177,7 +177,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await close();
   });
 
-  it('delays a message to the time where its arrowhead is dropped', async () => {
+  it('delays a message when its arrowhead is dragged to a later time', async () => {
     const { result } = openRun(scenario, { seed: '2', trace: 'events' }).finish();
     const { time, node } = [...result.trace!.events(['deliver'])].find(({ name }) => name === 'RequestVote')!;
     // Centre a 20 ms window on the delivery.
@@ -259,7 +259,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await close();
   });
 
-  it("runs a user's protocol, and the saved branch replays", async () => {
+  it("runs a user's protocol and saves a branch that can be replayed", async () => {
     const place = new Workplace();
     await place.run(['new', 'my-register']);
     await place.run(['run', 'my-register/scenario.ts', '--html', 'own.html']);
@@ -277,7 +277,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await place.remove();
   });
 
-  it('shows the catalogue without a run, and restores the time from a link', async () => {
+  it('shows the catalogue if no run is embedded, and restores the time from a link', async () => {
     const { page, close } = await openPage(browser, html);
     await page.getByRole('searchbox').fill('two-generals lossy');
     await page.getByRole('link', { name: 'two-generals/lossy-messengers' }).click();

@@ -6,7 +6,7 @@ const log = (first: number, ...texts: string[]) => ({ first, cells: texts.map((t
 describe('aligned log columns', () => {
   const [old, leader, follower] = [log(1, 'a', 'b'), log(3, 'c', 'd', 'e', 'f'), log(3, 'c', 'x')];
   const rows = [old, leader, follower];
-  // A column takes 0.45 rem per character (at least three), plus 0.975 rem of padding and gap.
+  // A column is 0.45 rem wide per character, with a minimum of three characters, plus 0.975 rem for padding and gap.
   const columns = columnsOf(rows, 3 * (0.45 * 3 + 0.975));
   const texts = (row: typeof old) => cellsIn(row, columns.get('')!).cells.map((cell) => cell?.text ?? null);
 

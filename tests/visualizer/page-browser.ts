@@ -17,7 +17,7 @@ export function shippedPage(): Promise<string> {
   return readFile(new URL('../../dist/visualizer/page.html', import.meta.url), 'utf8');
 }
 
-/** Returns the built script for check result pages. */
+/** Returns the built browser script of the `check --html` report. */
 export function shippedVerdictProgram(): Promise<string> {
   return readFile(new URL('../../dist/visualizer/verdict.js', import.meta.url), 'utf8');
 }

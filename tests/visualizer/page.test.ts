@@ -75,7 +75,7 @@ describe.skipIf(browserMissing)('the visualizer', () => {
       seen.push(await look());
     }
     expect(new Set(seen).size).toBe(20);
-    // Event 6 is n2's election timer: the first step that changes a state after the starts.
+    // Event 6 is n2's election timeout, the first step that changes any state after the nodes have started.
     expect(seen[5]).toContain('n2’s timer election fires');
     expect(seen[5]).toMatch(/currentTerm\s+0 → 1/);
     for (let step = 18; step >= 0; step -= 1) {

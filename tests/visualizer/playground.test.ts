@@ -58,7 +58,7 @@ describe.skipIf(browserMissing)('the exercise playground', () => {
   it('fails a solution that counts votes from earlier terms', async () => {
     await write(SOLUTION.replace("node.bug('counts-old-votes')", 'true'));
     await expect.poll(async () => (await goals())[2], { timeout: 60_000 }).toMatch(/^✗[^]*one leader per term/);
-    // The next test must not start while this run is still going.
+    // Wait for the run to finish, so that it does not overlap with the next test.
     await expect.poll(() => page.locator('.playground [role=status]').innerText(), { timeout: 60_000 }).toBe('');
   });
 
@@ -77,7 +77,7 @@ describe.skipIf(browserMissing)('the exercise playground', () => {
     }
   });
 
-  it('opens a file, and can undo that', async () => {
+  it('opens a file as an undoable edit', async () => {
     const code = page.getByRole('textbox', { name: 'Code' });
     await code.fill('mine');
     await page

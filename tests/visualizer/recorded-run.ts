@@ -32,8 +32,8 @@ const SCRIPT = [
 
 /**
  * A scenario with everything that the visualizer must draw: two elections, a partition during which the old leader
- * serves a read, a crash and restart, lost and duplicated messages, and clients. After 3 s the clients only read, until
- * the run ends.
+ * serves a read, a crash and restart, lost and duplicated messages, and clients. From 3 s until the end of the run, the
+ * clients send only reads.
  */
 export const staleRead = defineScenario({
   ...oneCourse,
@@ -63,8 +63,8 @@ export const staleRead = defineScenario({
 });
 
 /**
- * Runs the scenario with the planted bug that causes the stale read. `settings` are as for `--set`; `until` extends the
- * run.
+ * Runs the scenario with the planted bug that causes the stale read. `settings` works like `--set`; for example,
+ * setting `until` extends the run.
  */
 export function recordedRun(options: Partial<RunOptions> = {}, settings: Settings = {}): RunRecord {
   return recordedSimulation(staleRead, { seed: '4', bug: 'reads-local', ...options }, settings).record;

@@ -31,7 +31,7 @@ export interface AppProps {
   readonly record: PageRecord;
   readonly notices: readonly string[];
   readonly live: LiveRun | null;
-  /** The view to open, from the URL. By default the run opens at its most interesting event. */
+  /** The view to open, parsed from the URL. If null, the run opens at its most interesting event. */
   readonly address: Address | null;
   /** The lesson that this run belongs to. */
   readonly lesson?: LessonPlayer;
@@ -39,7 +39,7 @@ export interface AppProps {
   readonly back?: () => void;
 }
 
-/** In presentation mode, one of these panels fits next to the cluster. */
+/** The panels that presentation mode can show next to the cluster, one at a time. */
 const BESIDE_CLUSTER: ReadonlySet<string> = new Set(['messages', 'clients', 'state', 'event']);
 
 /** The root component for viewing one run. */
@@ -151,7 +151,8 @@ function nextView({ record, fork }: Branch, before: ViewContext): ViewContext {
   const { pinnedNode, stateView, foldsHeartbeats, showsCones, openTool, player, axis, live } = before;
   const isChange = fork?.from.record === before.model.record;
   const shared = { pinnedNode, stateView, foldsHeartbeats, showsCones, openTool, differsAt: fork?.sameEvents ?? null };
-  // Event IDs are identical up to the intervention, so the message stays selected and can be delayed again.
+  // Event IDs are unchanged up to the intervention, so the selected message can stay selected, for example to delay it
+  // a second time.
   const view = {
     ...viewOf(record, live, before.showsFuture, before.model),
     ...shared,
@@ -167,7 +168,11 @@ function nextView({ record, fork }: Branch, before: ViewContext): ViewContext {
   return view;
 }
 
-/** @param like the model of another branch, so that message types keep their colours */
+/**
+ * Creates the view state for a run.
+ *
+ * @param like the model of another branch, passed so that each message type keeps its colour
+ */
 function viewOf(record: PageRecord, live: LiveRun | null, showsFuture: boolean, like?: RunModel): ViewContext {
   const model = buildRunModel(record, like?.messages.types);
   const player = createPlayer(model);
@@ -178,7 +183,7 @@ function viewOf(record: PageRecord, live: LiveRun | null, showsFuture: boolean, 
   return {
     model,
     player,
-    // When future events are hidden, devote more of the window to the past.
+    // When future events are hidden, use more of the visible window for past events.
     axis: createAxis(model, showsFuture ? undefined : 0.8),
     pinnedNode: signal(null),
     pinnedMessage: signal(null),

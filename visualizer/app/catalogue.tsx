@@ -9,8 +9,8 @@ export function Catalogue(props: {
   readonly lessons: readonly ListedLesson[];
   readonly exercises: readonly ListedLesson[];
 }): JSX.Element {
-  const sought = useSignal('');
-  const words = sought.value.toLowerCase().split(/\s+/);
+  const query = useSignal('');
+  const words = query.value.toLowerCase().split(/\s+/);
   const found = props.scenarios.filter(({ name, summary }) => {
     const text = `${name} ${summary}`.toLowerCase();
     return words.every((word) => text.includes(word));
@@ -25,14 +25,14 @@ export function Catalogue(props: {
           type="search"
           aria-label="Search"
           placeholder="raft partition"
-          value={sought.value}
-          onInput={(event) => (sought.value = event.currentTarget.value)}
+          value={query.value}
+          onInput={(event) => (query.value = event.currentTarget.value)}
         />
       </header>
       <p class="quiet">
         Every scenario runs in your browser. You can also drop a trace, repro, history, scenario or lesson file here.
       </p>
-      {sought.value === '' && props.lessons.length > 0 ? (
+      {query.value === '' && props.lessons.length > 0 ? (
         <section class="lessons">
           <h2>Lessons: five to ten minutes each</h2>
           <ol>

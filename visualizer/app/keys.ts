@@ -37,7 +37,7 @@ export function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
       step(view, Infinity);
       return true;
     case ' ':
-      // The space bar activates a focused button.
+      // If a button has focus, let the space bar activate the button.
       if (event.target instanceof HTMLButtonElement) return false;
       player.togglePlay();
       return true;
@@ -74,12 +74,12 @@ export function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
       pinnedMessage.value = null;
       return true;
     default:
-      return changeByKey(event.key, view);
+      return handleInterventionKey(event.key, view);
   }
 }
 
 /** Handles the shortcuts for interventions: `1` to `9` select a node, and letters trigger the action buttons. */
-function changeByKey(key: string, view: ViewContext): boolean {
+function handleInterventionKey(key: string, view: ViewContext): boolean {
   const { live, model, pinnedNode, pinnedMessage } = view;
   if (live === null) return false;
   const node = /^[1-9]$/.test(key) ? model.nodes[Number(key) - 1] : undefined;
@@ -110,8 +110,8 @@ function isTyping(event: KeyboardEvent): boolean {
   const target = event.target;
   if (target instanceof HTMLSelectElement || target instanceof HTMLTextAreaElement) return true;
   if (!(target instanceof HTMLInputElement)) return false;
-  // These keys select an answer in a lesson's question.
+  // In a lesson's question, leave the space bar and the arrow keys to the radio buttons.
   if (target.type === 'radio') return event.key === ' ' || event.key.startsWith('Arrow');
-  // The only slider is the scrubber, where the arrow keys should step by event rather than by microsecond.
+  // The only slider is the playback position. There, the arrow keys should step by one event, not by one microsecond.
   return target.type !== 'range' && target.type !== 'checkbox';
 }

@@ -3,7 +3,7 @@ import { useEffect } from 'preact/hooks';
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { PageRecord } from '../../report/embed/embed-run.js';
 import type { LiveRecord } from '../live/live-engine.js';
-import { readAddress, readLessonAddress, slideParts, type Address } from '../source/address.js';
+import { readAddress, readLessonAddress, slideParameters, type Address } from '../source/address.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
 import { fileText } from '../source/file-text.js';
 import type { RunReading } from '../source/run-reading.js';
@@ -17,7 +17,7 @@ import { Teaching, type Attempt } from '../lesson-panel/teaching.js';
 import { Problem } from './problem.js';
 import { CATALOGUE } from '../header/run-header.js';
 
-/** Longer runs are read-only, because every intervention re-executes the whole run. */
+/** Runs with more events than this are read-only, because every intervention re-executes the whole run. */
 const LIVE_EVENTS_MAX = 200_000;
 
 /** The top-level state: an embedded run, a run named by the URL, a dropped file, or the catalogue. */
@@ -29,7 +29,11 @@ export interface PageState {
   read(file: File): Promise<void>;
 }
 
-/** @param embedded the run embedded in the HTML file, or null if there is none */
+/**
+ * Creates the top-level state.
+ *
+ * @param embedded the run embedded in the HTML file, or null if there is none
+ */
 export function makePageState(engine: EngineInPage, embedded: RunReading | null): PageState {
   const content = signal<Content | null>(null);
   const isBusy = signal(false);
@@ -43,7 +47,7 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
     const [scenarios, lessons] = [await engine.call('list'), await engine.call('lessons')];
     content.value = { scenarios, lessons, exercises: await engine.call('exercises') };
   };
-  // Requests are serialized so that the most recent one determines what is shown.
+  // Handle requests one at a time, in order, so that the most recent request determines what is shown.
   let before = Promise.resolve();
   const attempt: Attempt = (title, work) => (before = before.then(() => show(title, work)));
   const show: Attempt = async (title, work) => {
@@ -61,7 +65,7 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
     content,
     isBusy,
     follow: (hash) => {
-      Object.assign(document.documentElement.dataset, slideParts(hash));
+      Object.assign(document.documentElement.dataset, slideParameters(hash));
       return attempt('This link cannot be opened', async () => {
         const step = readLessonAddress(hash);
         if (step !== null) return teaching.startLesson(await engine.call('lesson', step.lesson), step.index);
@@ -96,16 +100,16 @@ function isReplayable(record: PageRecord): record is LiveRecord {
 /** True if the repro in the URL describes the run that is already embedded in the page. */
 function isSameRun(text: string, { repro }: PageRecord): boolean {
   if (repro === undefined) return false;
-  const [asked, there] = [text, repro].map((one) => {
+  const [requested, embeddedRepro] = [text, repro].map((one) => {
     const { digest: _, property: __, online: ___, ...rest } = JSON.parse(one) as Readonly<Record<string, unknown>>;
     return JSON.stringify(Object.entries(rest).sort(([a], [b]) => (a < b ? -1 : 1)));
   });
-  return asked === there;
+  return requested === embeddedRepro;
 }
 
 export function Page(props: { readonly shown: PageState }): JSX.Element {
   const { shown } = props;
-  useEffect(() => takeDroppedFiles((file) => void shown.read(file)), [shown]);
+  useEffect(() => listenForDroppedFiles((file) => void shown.read(file)), [shown]);
   const content = shown.content.value;
   const running = shown.isBusy.value ? (
     <p role="status" class="running">
@@ -131,7 +135,7 @@ export function Page(props: { readonly shown: PageState }): JSX.Element {
   );
 }
 
-function takeDroppedFiles(take: (file: File) => void): () => void {
+function listenForDroppedFiles(take: (file: File) => void): () => void {
   const listening = new AbortController();
   const { signal } = listening;
   addEventListener('dragover', (event) => event.preventDefault(), { signal });

@@ -10,6 +10,6 @@ export function saveFile(name: string, content: Blob): void {
 }
 
 /** Returns a file name made of the scenario, the seed and an extension. */
-export function nameOfRun({ scenario, seed }: TraceHeader, ending: string): string {
-  return `${`${scenario}-${seed}`.replaceAll(/[^\w.-]+/g, '-')}.${ending}`;
+export function nameOfRun({ scenario, seed }: TraceHeader, extension: string): string {
+  return `${`${scenario}-${seed}`.replaceAll(/[^\w.-]+/g, '-')}.${extension}`;
 }

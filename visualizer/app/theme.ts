@@ -50,8 +50,8 @@ matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
 });
 
 /**
- * Returns the colour of a message type. The five most frequent types have their own; client messages and all other
- * types share a muted one.
+ * Returns the colour of a message type. The five most frequent types each have their own colour. Client messages and
+ * all other types share one muted colour.
  */
 export function messageColourName(types: readonly string[], type: string): ColourName {
   const index = types.indexOf(type);

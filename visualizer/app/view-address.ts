@@ -5,7 +5,7 @@ import { stateViews } from '../state/state-views.js';
 import { isPresenting } from './presentation-mode.js';
 import type { ViewContext } from './view-context.js';
 
-/** Debounce interval for URL updates, which browsers rate-limit. */
+/** The debounce interval for URL updates. Browsers limit how often a page may change its URL. */
 const ADDRESS_MS = 400;
 
 /** Keeps the URL in sync with the run and the view, so that it can be shared as a link. */
@@ -50,9 +50,9 @@ function addressOf(view: ViewContext): AddressedView {
 }
 
 /** Applies the view from a URL. Returns a warning for each parameter that does not match the run. */
-export function openAddress(view: ViewContext, asked: AddressedView): readonly string[] {
-  const missing = [...goToPlace(view, asked), ...select(view, asked)];
-  const { from, to, axis, state, show = '' } = asked;
+export function openAddress(view: ViewContext, requested: AddressedView): readonly string[] {
+  const missing = [...goToPosition(view, requested), ...select(view, requested)];
+  const { from, to, axis, state, show = '' } = requested;
   if (axis === 'time' || axis === 'steps') view.axis.setMode(axis);
   if (from !== undefined && to !== undefined) view.axis.show(from, to);
   else view.axis.reveal(view.axis.ofTime(view.player.now.peek()));
@@ -66,7 +66,7 @@ export function openAddress(view: ViewContext, asked: AddressedView): readonly s
   return missing.map((what) => `the link refers to ${what}`);
 }
 
-function goToPlace({ model, player }: ViewContext, { at, event }: AddressedView): readonly string[] {
+function goToPosition({ model, player }: ViewContext, { at, event }: AddressedView): readonly string[] {
   if (at !== undefined) player.seek(at);
   if (at !== undefined && at > model.endTime)
     return [`time ${formatDuration(at)}, but this run ends at ${formatDuration(model.endTime)}`];

@@ -15,7 +15,7 @@ export interface ViewContext {
   readonly pinnedNode: Signal<string | null>;
   /** The ID of the event that sent the selected message, or null. */
   readonly pinnedMessage: Signal<number | null>;
-  /** One of `stateViews`. */
+  /** The current view of the state panel: one of the names returned by `stateViews`. */
   readonly stateView: Signal<string>;
   readonly helpOpen: Signal<boolean>;
   /** True if heartbeats are collapsed into bands instead of drawn individually. */
@@ -51,7 +51,7 @@ export function useRunComputed<T>(compute: () => T): ReadonlySignal<T> {
   return useMemo(() => computed(compute), [view]);
 }
 
-/** Runs a signal effect that is recreated when the run or one of `others` changes. */
+/** Runs a signal effect, and recreates the effect when the run or any extra dependency changes. */
 export function useRunEffect(act: () => void, ...others: readonly unknown[]): void {
   const view = useRun();
   useEffect(() => effect(act), [view, ...others]);

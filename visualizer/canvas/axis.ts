@@ -22,14 +22,18 @@ export interface Axis {
   lastAt(coordinate: number): number;
   show(from: number, to: number): void;
   fit(): void;
-  pan(share: number): void;
+  pan(fraction: number): void;
   /** Scales the window by `factor` (below 1 zooms in), keeping the coordinate `around` fixed. */
   zoom(factor: number, around: number): void;
   /** Scrolls the window so that it contains a coordinate. */
   reveal(coordinate: number): void;
 }
 
-/** @param past the fraction of the window that `reveal` leaves to the left of the revealed coordinate */
+/**
+ * Creates the axis for a run.
+ *
+ * @param past the fraction of the window that `reveal` leaves to the left of the revealed coordinate
+ */
 export function createAxis(model: RunModel, past = 0.3): Axis {
   const mode = signal<AxisMode>('time');
   const count = model.events.length;
@@ -45,8 +49,8 @@ export function createAxis(model: RunModel, past = 0.3): Axis {
     return at + 1 + (length > 0 ? Math.min(1, (time - begin) / length) : 0);
   };
   const show = (first: number, last: number): void => {
-    const least = mode.value === 'time' ? 200 : 8;
-    const width = Math.max(least, Math.min(end.value * 1.02, last - first));
+    const widthMin = mode.value === 'time' ? 200 : 8;
+    const width = Math.max(widthMin, Math.min(end.value * 1.02, last - first));
     const left = Math.max(-0.01 * end.value, Math.min(first, end.value * 1.01 - width));
     batch(() => {
       from.value = left;
@@ -82,7 +86,8 @@ export function createAxis(model: RunModel, past = 0.3): Axis {
       mode.value === 'time' ? firstAbove(model.times, coordinate) - 1 : Math.min(count - 1, Math.floor(coordinate) - 1),
     show,
     fit,
-    pan: (share) => show(from.value + share * (to.value - from.value), to.value + share * (to.value - from.value)),
+    pan: (fraction) =>
+      show(from.value + fraction * (to.value - from.value), to.value + fraction * (to.value - from.value)),
     zoom(factor, around) {
       show(around - (around - from.value) * factor, around + (to.value - around) * factor);
     },

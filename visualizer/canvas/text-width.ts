@@ -1,6 +1,6 @@
-/** The cache size, larger than the number of labels on any screen. */
-const KNOWN_MAX = 5_000;
-const known = new Map<string, number>();
+/** The maximum number of cached widths. This is more than the number of labels that fit on a screen. */
+const CACHE_SIZE_MAX = 5_000;
+const cache = new Map<string, number>();
 
 /**
  * Returns the width of a string in the context's current font. Results are cached, because measuring is slower than
@@ -8,10 +8,10 @@ const known = new Map<string, number>();
  */
 export function widthOf(context: CanvasRenderingContext2D, text: string): number {
   const key = `${context.font} ${text}`;
-  let width = known.get(key);
+  let width = cache.get(key);
   if (width === undefined) {
-    if (known.size >= KNOWN_MAX) known.clear();
-    known.set(key, (width = context.measureText(text).width));
+    if (cache.size >= CACHE_SIZE_MAX) cache.clear();
+    cache.set(key, (width = context.measureText(text).width));
   }
   return width;
 }

@@ -12,8 +12,8 @@ export interface GestureHandlers {
   readonly onHover: (x: number, y: number) => void;
   readonly onLeave: () => void;
   /**
-   * Starts dragging the object at this point. The returned function is called on each move and on release. If the
-   * result is null, the drag pans the window.
+   * Starts dragging the object at this point, and returns a callback to invoke on each move and on release. Returns
+   * null if there is nothing to drag, in which case the gesture pans the window.
    */
   readonly onGrab?: (x: number, y: number) => ((x: number, isOver: boolean) => void) | null;
   /** A drag that starts above this y coordinate moves the cursor instead of panning. */

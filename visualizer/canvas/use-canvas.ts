@@ -17,7 +17,8 @@ export function zoomOf(element: HTMLElement): number {
 /** Tracks the size of an element, in CSS pixels. */
 export function useSize(ref: RefObject<HTMLElement | null>): CanvasSize {
   const [size, setSize] = useState<CanvasSize>({ width: 0, height: 0, ratio: 1 });
-  // Also measure immediately: a ResizeObserver first fires after a frame, and printing may render only one.
+  // Measure once immediately, because a ResizeObserver first fires after a frame and printing may render only one
+  // frame.
   useLayoutEffect(() => {
     const element = ref.current;
     if (element === null) return;
@@ -66,34 +67,34 @@ export function useLayers(size: CanvasSize, model: unknown, lower: Layer, upper:
     const context = canvas === null || size.width === 0 ? null : prepareCanvas(canvas, size);
     if (context !== null) layer.draw(context);
   };
-  const askUpper = useFrame(() => paint(upper));
-  const askLower = useFrame(() => {
+  const scheduleUpper = useFrame(() => paint(upper));
+  const scheduleLower = useFrame(() => {
     paint(lower);
-    // Paint in the same frame, because the upper layer may mask part of the lower one.
+    // Repaint the upper layer in the same frame, because it may hide part of the lower layer.
     paint(upper);
   });
-  const follow = (watch: () => void, ask: () => void): (() => void) =>
+  const follow = (watch: () => void, schedule: () => void): (() => void) =>
     effect(() => {
       watch();
-      ask();
+      schedule();
     });
-  useEffect(() => follow(lower.watch, askLower), [size, model]);
-  useEffect(() => follow(upper.watch, askUpper), [size, model]);
-  return askLower;
+  useEffect(() => follow(lower.watch, scheduleLower), [size, model]);
+  useEffect(() => follow(upper.watch, scheduleUpper), [size, model]);
+  return scheduleLower;
 }
 
 /** Returns a function that schedules `draw` for the next frame. Calls within one frame are coalesced. */
 function useFrame(draw: () => void): () => void {
   const latest = useRef(draw);
   latest.current = draw;
-  const asked = useRef(0);
-  const ask = useRef(() => {
-    if (asked.current !== 0) return;
-    asked.current = requestAnimationFrame(() => {
-      asked.current = 0;
+  const frameId = useRef(0);
+  const schedule = useRef(() => {
+    if (frameId.current !== 0) return;
+    frameId.current = requestAnimationFrame(() => {
+      frameId.current = 0;
       latest.current();
     });
   });
-  useEffect(() => () => cancelAnimationFrame(asked.current), []);
-  return ask.current;
+  useEffect(() => () => cancelAnimationFrame(frameId.current), []);
+  return schedule.current;
 }

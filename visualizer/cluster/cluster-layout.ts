@@ -3,7 +3,7 @@ export const CLUSTER_WIDTH = 440;
 export const CLUSTER_HEIGHT = 336;
 const MIDDLE = { x: CLUSTER_WIDTH / 2, y: CLUSTER_HEIGHT / 2 - 8 };
 const NODE_RADIUS_MAX = 31;
-/** Nodes up to this radius have no role label, so they can be placed closer together. */
+/** Nodes with at most this radius have no role label, so they can be placed closer together. */
 export const SMALL_RADIUS_MAX = 20;
 
 export interface Place {
@@ -14,9 +14,11 @@ export interface Place {
 
 /** The radii of the ellipse on which the nodes are placed. */
 const RING = { x: 132, y: 112 };
-/** Larger clusters fill the inside of the ellipse, because the nodes would overlap on its edge. */
+/**
+ * The maximum number of nodes placed on the ellipse itself. More would overlap, so larger clusters fill its interior.
+ */
 const ON_RING_MAX = 36;
-/** Rotating each node by the golden angle spreads the nodes evenly (Vogel's sunflower model, 1979). */
+/** Placing each node one golden angle after the previous one spreads them evenly (Vogel's sunflower model, 1979). */
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 
 /**
@@ -43,7 +45,7 @@ export function placeAll(nodes: readonly string[], clients: readonly string[]): 
     for (const [index, client] of members.entries()) {
       const y = (CLUSTER_HEIGHT * (index + 0.5)) / members.length;
       const size = Math.max(5, Math.min(13, CLUSTER_HEIGHT / members.length / 2 - 1));
-      // Keep a lone client away from the vertical centre, where the ellipse is widest.
+      // If a side has only one client, keep it away from the vertical centre, where the ellipse is widest.
       places.set(client, { x: side === 0 ? 22 : CLUSTER_WIDTH - 22, y: members.length === 1 ? 42 : y, radius: size });
     }
   }
@@ -77,7 +79,7 @@ export function convexHull(points: readonly Point[]): readonly Point[] {
   return [...half(sorted), ...half([...sorted].reverse())];
 }
 
-/** A slightly curved path between two nodes, so that the two directions do not overlap. */
+/** The path between two nodes. It is slightly curved so that messages in opposite directions do not overlap. */
 export interface Route {
   at(share: number): Point;
   readonly path: string;

@@ -20,7 +20,7 @@ import { recentLosses, Traffic } from './traffic.js';
 import { useRun } from '../app/view-context.js';
 
 const LOSSES_SHOWN_MAX = 2;
-/** Smaller nodes are labelled only when they are selected or handle the current event. */
+/** A node with a smaller radius shows its name only while it is selected or is handling the current event. */
 const NAMED_RADIUS_MIN = 9;
 
 /** The cluster panel: nodes, their roles, and the messages in flight at the current time. */
@@ -152,7 +152,7 @@ function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
   const up = status === 'up' || status === 'paused';
   const small = place.radius <= SMALL_RADIUS_MAX;
   const words = status === 'down' ? 'down' : status === 'unstarted' ? 'not started' : (role?.name ?? 'up');
-  // Omit the label for a placeholder without digits, such as a ballot that has not been assigned yet.
+  // Omit the term label if the term is a placeholder without digits, such as a ballot that is not yet assigned.
   const term = role?.term === undefined || !up || !/\d/.test(String(role.term)) ? '' : `${model.termName} ${role.term}`;
   const choose = (): void => {
     pinnedNode.value = name;
@@ -208,7 +208,11 @@ function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
   );
 }
 
-/** @param props.y the vertical offset in nodes that are large enough for a second line */
+/**
+ * Draws a node's name.
+ *
+ * @param props.y the vertical offset of the name, used only if the node is large enough for a second line of text
+ */
 function NodeName({ name, radius, y }: Record<'radius' | 'y', number> & { readonly name: string }): JSX.Element {
   const isSmall = radius <= SMALL_RADIUS_MAX;
   const size = isSmall ? `font-size: ${Math.max(11, 0.95 * radius).toFixed(1)}px` : '';

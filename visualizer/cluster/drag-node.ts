@@ -6,7 +6,7 @@ import { pointOf } from './partition-line.js';
 import { intervene } from '../interactive/manual-actions.js';
 import type { ViewContext } from '../app/view-context.js';
 
-/** A shorter drag counts as a click. */
+/** A drag shorter than this, in SVG units, counts as a click. */
 const CLICK_SLACK = 12;
 /** A node must be dragged at least this far to change the partition. */
 const REGROUP_DISTANCE = 55;
@@ -63,12 +63,14 @@ export function nodeDragHandlers(
 
 function regroup(view: ViewContext, node: string, to: Point): void {
   const { model, player } = view;
-  const cut = activeAt(model.faults, player.cursor.value).findLast(({ groups }) => groups.length > 0);
-  if (cut === undefined) return intervene(view, { do: 'partition', shape: { isolate: node } });
+  const partition = activeAt(model.faults, player.cursor.value).findLast(({ groups }) => groups.length > 0);
+  if (partition === undefined) return intervene(view, { do: 'partition', shape: { isolate: node } });
   const places = placeAll(model.nodes, model.clients);
   const others = model.nodes.filter((other) => other !== node);
-  const nearest = others.reduce((best, other) => (apart(places, other, to) < apart(places, best, to) ? other : best));
-  const groups = cut.groups
+  const nearest = others.reduce((best, other) =>
+    distanceTo(places, other, to) < distanceTo(places, best, to) ? other : best,
+  );
+  const groups = partition.groups
     .map((group) => [...group.filter((other) => other !== node), ...(group.includes(nearest) ? [node] : [])])
     .filter((group) => group.length > 0);
   const heal = { do: 'heal' } as const;
@@ -76,7 +78,7 @@ function regroup(view: ViewContext, node: string, to: Point): void {
   else intervene(view, heal, { do: 'partition', shape: { groups } });
 }
 
-function apart(places: ReadonlyMap<string, Place>, node: string, { x, y }: Point): number {
+function distanceTo(places: ReadonlyMap<string, Place>, node: string, { x, y }: Point): number {
   const place = places.get(node)!;
   return Math.hypot(place.x - x, place.y - y);
 }

@@ -5,8 +5,8 @@ import { intervene } from '../interactive/manual-actions.js';
 import { useRun } from '../app/view-context.js';
 import { updateSignal } from '../app/update-signal.js';
 
-/** A shorter line counts as a click. */
-const SHORTEST = 30;
+/** A line shorter than this, in SVG units, counts as a click. */
+const LENGTH_MIN = 30;
 
 interface Line {
   readonly from: Point;
@@ -21,10 +21,10 @@ export function PartitionLine(props: { readonly places: ReadonlyMap<string, Plac
   const view = useRun();
   const line = useSignal<Line | null>(null);
   if (view.live === null) return null;
-  const cut = (): void => {
+  const applyPartition = (): void => {
     const drawn = line.value;
     line.value = null;
-    if (drawn === null || Math.hypot(drawn.to.x - drawn.from.x, drawn.to.y - drawn.from.y) < SHORTEST) return;
+    if (drawn === null || Math.hypot(drawn.to.x - drawn.from.x, drawn.to.y - drawn.from.y) < LENGTH_MIN) return;
     const groups = sidesOf(drawn, view.model.nodes, props.places);
     if (groups.every((group) => group.length > 0)) intervene(view, { do: 'partition', shape: { groups } });
   };
@@ -43,7 +43,7 @@ export function PartitionLine(props: { readonly places: ReadonlyMap<string, Plac
             if (drawn !== null) drawn.to = pointOf(event);
           });
         }}
-        onPointerUp={cut}
+        onPointerUp={applyPartition}
         onPointerCancel={() => (line.value = null)}
       />
       {line.value === null ? null : (
@@ -60,7 +60,7 @@ export function pointOf({ currentTarget, clientX, clientY }: TargetedEvent<SVGGr
   return { x, y };
 }
 
-/** Splits the nodes by which side of the infinitely extended line they are on. */
+/** Splits the nodes into two groups, one on each side of the line. The line is treated as infinitely long. */
 export function sidesOf(
   { from, to }: Line,
   nodes: readonly string[],

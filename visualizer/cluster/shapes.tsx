@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { RoleStyle } from '../../report/model/role-style.js';
 
-/** Returns the polygon for a role's shape, centred on the origin. A circle has no points. */
+/** Returns the vertices of a role's shape, centred on the origin. Returns an empty list for a circle. */
 export function shapePoints(shape: RoleStyle['shape'], radius: number): readonly (readonly [number, number])[] {
   switch (shape) {
     case 'hexagon':

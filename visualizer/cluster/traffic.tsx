@@ -5,7 +5,7 @@ import { CLUSTER_WIDTH, CLUSTER_HEIGHT, routeBetween, type Place, type Point } f
 import { messageColourName } from '../app/theme.js';
 import { useRun } from '../app/view-context.js';
 
-/** Drawing more dots would make the panel unreadable. */
+/** The maximum number of messages drawn. More would make the panel unreadable. */
 const DOTS_MAX = 240;
 const NAMED_DOTS_MAX = 10;
 const CROSSES_MAX = 40;
@@ -152,7 +152,10 @@ function trafficAt(model: RunModel, cursor: number, now: number): TrafficNow {
   return { moving, lost: recentLosses(model, cursor, now), hidden };
 }
 
-/** Returns the messages lost within one typical message latency before `now`, including a loss at the cursor. */
+/**
+ * Returns the messages that were lost shortly before `now`, meaning within one typical message latency. This includes a
+ * message lost by the event at the cursor.
+ */
 export function recentLosses(model: RunModel, cursor: number, now: number): readonly MessageLeg[] {
   const lost: MessageLeg[] = [];
   for (let at = cursor; at >= 0 && lost.length < CROSSES_MAX && cursor - at < 500; at -= 1) {

@@ -9,7 +9,7 @@ import { SearchBox } from '../app/search-box.js';
 import { useRunComputed, useRun } from '../app/view-context.js';
 
 const NO_PATHS: ReadonlySet<string> = new Set();
-/** A longer causal chain is truncated, with a button that jumps to its start. */
+/** The maximum number of causes shown. A longer causal chain is truncated and gets a button that jumps to its start. */
 const LINKS_MAX = 12;
 
 /** The event panel: the event at the cursor and its causal chain. */
@@ -65,7 +65,7 @@ function CausalChain(): JSX.Element {
   const all = links.value;
   if (all.length === 0)
     return (
-      <p class="quiet">This event has no earlier cause: it was scheduled, injected manually, or starts the run.</p>
+      <p class="quiet">This event has no earlier cause: it was scheduled or injected manually, or it starts the run.</p>
     );
   const first = all.at(-1);
   const causes = withoutRepeats(all, (at) => describeEvent(model.events[at]!));

@@ -4,15 +4,15 @@ import { describeEvent } from '../../report/model/sentences.js';
 import { goTo } from '../playback/go-to.js';
 import { useRun } from '../app/view-context.js';
 
-const AROUND = 12;
+const CONTEXT_EVENTS = 12;
 
 /** A visually hidden table of the events around the cursor, for screen readers. */
 export function EventTable(): JSX.Element {
   const view = useRun();
   const { model, player } = view;
   const cursor = player.cursor.value;
-  const first = Math.max(0, cursor - AROUND);
-  const events = player.playing.value ? [] : model.events.slice(first, cursor + AROUND + 1);
+  const first = Math.max(0, cursor - CONTEXT_EVENTS);
+  const events = player.playing.value ? [] : model.events.slice(first, cursor + CONTEXT_EVENTS + 1);
   return (
     <section class="visually-hidden" aria-label="Events near the cursor, as a table">
       <table>

@@ -2,10 +2,12 @@ import { signal, type ReadonlySignal } from '@preact/signals';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { StoryItem } from '../../report/model/story.js';
 
-/** Timing of story mode: how quickly to skip an idle period, and how long to show an entry. */
+/**
+ * Story mode timing: the time taken to skip an idle period, and the base and per-character times for showing an entry.
+ */
 const APPROACH_SECONDS = 0.5;
-const LINE_SECONDS = 1;
-const LETTER_SECONDS = 0.035;
+const ENTRY_SECONDS = 1;
+const CHARACTER_SECONDS = 0.035;
 
 /** Drives playback in story mode: it fast-forwards through idle periods and pauses at each story entry. */
 export class StoryPlayer {
@@ -13,7 +15,7 @@ export class StoryPlayer {
   private toRead = 0;
   private slowUntil = 0;
 
-  /** @param usualRate simulated microseconds per second, slow enough to follow messages */
+  /** @param usualRate the normal playback rate in simulated microseconds per second, slow enough to follow messages */
   constructor(
     private readonly model: RunModel,
     private readonly usualRate: number,
@@ -50,8 +52,8 @@ export class StoryPlayer {
     const us = seconds * (isSlow ? this.usualRate : Math.max(this.usualRate, gap / APPROACH_SECONDS));
     if (next === undefined || us < gap) return now + us;
     this.line.value = next;
-    this.toRead = LINE_SECONDS + LETTER_SECONDS * next.text.length;
-    // Play slowly for a while, so that the consequences are visible.
+    this.toRead = ENTRY_SECONDS + CHARACTER_SECONDS * next.text.length;
+    // Play slowly for a while after the entry, so that the viewer can see its consequences.
     this.slowUntil = timeOf(next.at) + 2 * flightUs;
     return next;
   }

@@ -72,7 +72,10 @@ function exportsOf({ hasStates, record }: RunModel): readonly RunExport[] {
   );
 }
 
-/** Returns null for a scenario loaded from a file, because only the CLI knows how a test should import it. */
+/**
+ * Returns the source of a Vitest test for a repro. Returns null if the scenario was loaded from a file, because only
+ * the CLI knows how the test should import that file.
+ */
 function testOf(repro: string): string | null {
   const read = JSON.parse(repro) as Repro;
   return read.file === undefined ? testCode(read) : null;

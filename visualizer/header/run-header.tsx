@@ -124,19 +124,19 @@ function VerdictBadge(): JSX.Element {
           {isExpected ? ', as expected' : ''}
         </strong>
         {properties.length === 0
-          ? endingWords(footer)
+          ? verdictSuffix(footer)
           : `: ${properties.slice(0, 2).join(', ')}${properties.length > 2 ? ' …' : ''}`}
       </span>
     </p>
   );
 }
 
-function endingWords({ verdict, ending, notChecked = [] }: TraceFooter): string {
+function verdictSuffix({ verdict, ending, notChecked = [] }: TraceFooter): string {
   if (ending !== 'finished' && ending !== 'violation') return ` (${ending.replaceAll('-', ' ')})`;
   return verdict === 'ok' && notChecked.length === 0 ? ': every property held' : '';
 }
 
-/** Lists the checks that did not apply to a run without violations. */
+/** Lists the checks that had no input in this run. The list is hidden if the run has a violation. */
 function NotCheckedList(): JSX.Element | null {
   const { verdict, notChecked = [] } = useRun().model.record.footer;
   if (verdict === 'violation' || notChecked.length === 0) return null;
@@ -176,7 +176,10 @@ function Copyable(props: { readonly label: string; readonly text: string; readon
   );
 }
 
-/** Falls back to `execCommand`, because some browsers deny the Clipboard API to `file:` pages. */
+/**
+ * Copies text to the clipboard. Falls back to `execCommand`, because some browsers block the Clipboard API on `file:`
+ * pages.
+ */
 async function copyText(text: string): Promise<void> {
   try {
     await navigator.clipboard.writeText(text);

@@ -43,7 +43,11 @@ export function historyFrame(axis: Axis, width: number, height: number, top: num
   return { width, height, top, x: (coordinate) => GUTTER + (coordinate - from) * scale };
 }
 
-/** @param until responses after this event index are drawn as not yet known */
+/**
+ * Draws the client history.
+ *
+ * @param until an event index; operations that complete after this event are drawn as still pending
+ */
 export function drawHistory(
   context: CanvasRenderingContext2D,
   model: RunModel,

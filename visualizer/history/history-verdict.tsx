@@ -16,8 +16,8 @@ type CheckResult = { readonly page: string } | { readonly problem: string };
 
 /** Shows a dropped history file: selectors for the model and consistency level, and the check result. */
 export function HistoryVerdict({ file, models, levels, check }: HistoryVerdictProps): JSX.Element {
-  // Do not guess the model. Adds and reads could belong to a set or a counter, and the wrong model could reject a
-  // correct history.
+  // If several models match, let the user choose. For example, `add` and `read` could be operations on a set or on a
+  // counter, and the wrong model could reject a correct history.
   const offered = models.length > 1 ? [UNCHOSEN, ...models] : models;
   const model = useSignal(offered[0] ?? '');
   const level = useSignal(levels[0] ?? '');

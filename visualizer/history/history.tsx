@@ -7,7 +7,7 @@ import { readEvidence } from '../../report/model/evidence.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 import { drawHistory, historyFrame, historyRows, HISTORY_ROW, operationAt, type HistoryFrame } from './history-draw.js';
 import { GUTTER } from '../space-time/space-time-geometry.js';
-import { coverAhead, cursorCoordinate } from '../space-time/space-time-overlay.js';
+import { hideFuture, cursorCoordinate } from '../space-time/space-time-overlay.js';
 import { theme } from '../app/theme.js';
 import { useLayers, useSize } from '../canvas/use-canvas.js';
 import { useAxisGestures, type GestureHandlers } from '../canvas/use-axis-gestures.js';
@@ -142,7 +142,7 @@ function HistoryCanvas(props: { readonly rows: ReturnType<typeof historyRows> })
       draw(context) {
         const x = frame.current?.x(cursorCoordinate(model, axis, player)) ?? 0;
         if (frame.current !== null && !showsFuture)
-          coverAhead(context, model, axis, player, frame.current, theme.value);
+          hideFuture(context, model, axis, player, frame.current, theme.value);
         if (x < GUTTER) return;
         context.fillStyle = theme.value['--accent'];
         context.fillRect(x - 1, 0, 2, size.height);
@@ -158,7 +158,7 @@ function HistoryCanvas(props: { readonly rows: ReturnType<typeof historyRows> })
       onScroll={redraw}
       tabIndex={0}
       role="group"
-      aria-label={`Client history: ${model.operations.length} operations of ${rows.length} processes, on the same axis as the messages.`}
+      aria-label={`Client history: ${model.operations.length} operations by ${rows.length} processes, on the same axis as the messages.`}
     >
       <div class="surface sticky-canvases" ref={surface} style={`height: ${rows.length * HISTORY_ROW}px`}>
         <div class="stick">

@@ -3,11 +3,14 @@ import type { ColourName, Theme } from '../app/theme.js';
 import { shortened, widthOf } from '../canvas/text-width.js';
 
 export const OPERATION_BAR = 20;
-/** Narrower bars are drawn without an outline, which would hide the fill when they are adjacent. */
-const WIDE = 8;
-/** The minimum width, in pixels, for a truncated label to be useful. */
-const PART_MIN = 40;
-/** The minimum width of any label, in pixels. Formatting labels that cannot fit would dominate the frame time. */
+/** Bars narrower than this, in pixels, have no outline, because the outlines of adjacent bars would hide the fill. */
+const OUTLINE_WIDTH_MIN = 8;
+/** The minimum space, in pixels, in which a truncated label is still useful. */
+const TRUNCATED_LABEL_MIN = 40;
+/**
+ * The minimum space for any label, in pixels. Without this limit, formatting labels that cannot fit would dominate the
+ * frame time.
+ */
 const TEXT_MIN = 16;
 
 /** Colours by outcome, used for history bars and for client lanes in the space-time diagram. */
@@ -38,7 +41,7 @@ export interface OperationBar {
 export function drawOperationBar(context: CanvasRenderingContext2D, bar: OperationBar, theme: Theme): void {
   const { outcome, isMarked, x0, x1, room, y } = bar;
   const alpha = context.globalAlpha;
-  const isNarrow = x1 - x0 < WIDE && !isMarked;
+  const isNarrow = x1 - x0 < OUTLINE_WIDTH_MIN && !isMarked;
   context.fillStyle = context.strokeStyle = theme[isMarked ? '--bad' : OUTCOME_COLOURS[outcome]];
   context.globalAlpha = alpha * (isNarrow ? 0.5 : outcome === 'fail' ? 0.1 : 0.24);
   context.fillRect(x0, y - OPERATION_BAR / 2, x1 - x0, OPERATION_BAR);
@@ -79,11 +82,11 @@ function drawText(context: CanvasRenderingContext2D, bar: OperationBar, theme: T
   const beside = (text: string): boolean => isMarked || room - x1 - 6 > widthOf(context, text) + 4;
   const texts = bar.texts().map((one) => sign + one);
   const whole = texts.find((one) => within(one) || beside(one));
-  const text = whole ?? (x1 - inside < PART_MIN ? '' : shortened(context, texts.at(-1)!, x1 - inside - 5));
+  const text = whole ?? (x1 - inside < TRUNCATED_LABEL_MIN ? '' : shortened(context, texts.at(-1)!, x1 - inside - 5));
   if (text === '') return;
   const fits = within(text);
-  const isCut = isMarked && x1 + 6 + widthOf(context, text) > bar.most;
-  const at = fits ? inside : isCut ? x0 - 6 - widthOf(context, text) : x1 + 6;
+  const isClipped = isMarked && x1 + 6 + widthOf(context, text) > bar.most;
+  const at = fits ? inside : isClipped ? x0 - 6 - widthOf(context, text) : x1 + 6;
   if (!fits) {
     context.lineWidth = 4;
     context.strokeStyle = theme['--panel'];

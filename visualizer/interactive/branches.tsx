@@ -11,7 +11,8 @@ import { useRun } from '../app/view-context.js';
 /**
  * The branch bar, with one button per branch. It appears once there are two branches.
  *
- * @param props.areExpected show the bar from the start, so that the first intervention does not shift the layout
+ * @param props.areExpected if true, the bar is shown from the start, so that the first intervention does not shift the
+ *   layout
  */
 export function Branches(props: { readonly areExpected: boolean }): JSX.Element | null {
   const { live } = useRun();
@@ -74,8 +75,8 @@ function branchLabel({ record, fork }: Branch, index: number): string {
 }
 
 /**
- * Labels an intervention that produced no event yet. A client that is waiting for a response sends its next request
- * afterwards.
+ * Returns the label for a branch whose intervention produced no immediate event. This happens when a client is still
+ * waiting for a response, so that the new request is queued.
  */
 function queuedLabel(repro: string, index: number): string {
   const { interventions = [] } = JSON.parse(repro) as Pick<Repro, 'interventions'>;

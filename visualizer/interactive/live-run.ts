@@ -7,8 +7,8 @@ import type { EngineInPage } from '../source/engine-in-page.js';
 import { updateSignal } from '../app/update-signal.js';
 
 /**
- * The point where a branch forks from its parent: `sameEvents` events are shared, and there are `changedEvents` just
- * after the intervention.
+ * The point where a branch forks from its parent. The first `sameEvents` events are shared with the parent, and
+ * `changedEvents` is the event count just after the intervention.
  */
 export interface Fork {
   readonly from: Branch;
@@ -54,10 +54,11 @@ export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
   const checkDigest = async (): Promise<void> => {
     if (isChecked) return;
     const { digest } = (await engine.call('open', record.repro)).footer;
-    // A run that stopped early at a violation runs to completion here, so its digest differs.
+    // If the recorded run stopped early at a violation, skip the comparison: the engine runs it to completion, so the
+    // digests differ.
     if (record.footer.ending !== 'stopped' && digest !== record.footer.digest)
       throw new Error(
-        `re-running this run gives a different digest (${digest}); it was recorded with another version of splitbrain`,
+        `re-executing this run gives a different digest (${digest}); it was recorded with another version of splitbrain`,
       );
     isChecked = true;
   };

@@ -31,7 +31,10 @@ export function nodeActions(node: string, status: NodeStatus): readonly ManualAc
   ];
 }
 
-/** Returns the event that sent a message. The engine identifies a duplicate by the original send event too. */
+/**
+ * Returns the event that sent a message. For a duplicated message this is the original send event, which is how the
+ * engine identifies both copies.
+ */
 export function senderOf({ messages, events }: RunModel, leg: MessageLeg): TraceEvent {
   return events[messages.sends.get(leg.msg) ?? leg.sentAt]!;
 }
@@ -55,7 +58,7 @@ export function pinnedLeg({ model, player, pinnedMessage }: ViewContext): Messag
   return leg === undefined || leg.sentAt > cursor || leg.endedAt <= cursor ? null : leg;
 }
 
-/** Returns the actions available for the selection and for the network. */
+/** Returns the actions currently available for the selected node or message, and for the network. */
 export function actionsNow(view: ViewContext): readonly ManualAction[] {
   const { model, player, pinnedNode } = view;
   const leg = pinnedLeg(view);
@@ -63,8 +66,8 @@ export function actionsNow(view: ViewContext): readonly ManualAction[] {
   const status = node === null ? undefined : player.image.value.get(node)?.status;
   const selected =
     leg !== null ? messageActions(view, leg) : node !== null && status !== undefined ? nodeActions(node, status) : [];
-  const isCut = activeAt(model.faults, player.cursor.value).some(({ family }) => family === 'partition');
-  return isCut ? [...selected, { key: 'h', says: 'heal network', does: { do: 'heal' } }] : selected;
+  const isPartitioned = activeAt(model.faults, player.cursor.value).some(({ family }) => family === 'partition');
+  return isPartitioned ? [...selected, { key: 'h', says: 'heal network', does: { do: 'heal' } }] : selected;
 }
 
 /** Opens or closes a tool below the cluster. */

@@ -11,7 +11,7 @@ export function ManualControls(): JSX.Element | null {
   const { live, model, pinnedNode, player, openTool } = view;
   const leg = pinnedLeg(view);
   const selected = leg === null ? pinnedNode.value : `${leg.type} ${leg.from} → ${leg.to}`;
-  // An error applies only to the position and selection at which it occurred.
+  // Clear the error message when the position or the selection changes, because it no longer applies.
   useEffect(() => {
     if (live !== null) live.problem.value = null;
   }, [view, player.cursor.value, selected]);

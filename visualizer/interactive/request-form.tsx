@@ -13,20 +13,20 @@ const REQUEST = 'request:';
 export function RequestForm(): JSX.Element {
   const view = useRun();
   const { model, live } = view;
-  const patterns = useMemo(() => requestsIn(model), [model]);
-  // A client has one outstanding request at a time, so offer a new client for concurrent requests.
+  const templates = useMemo(() => requestsIn(model), [model]);
+  // A client can have only one outstanding request, so also offer a new client, which can send a concurrent request.
   const newClient = `c${model.clients.length + 1}`;
   const client = useSignal(model.clients[0] ?? 'c1');
   const target = useSignal('');
-  const request = useSignal(patterns.keys().next().value ?? '');
-  const given = useSignal(JSON.stringify(patterns.get(request.value) ?? {}));
+  const request = useSignal(templates.keys().next().value ?? '');
+  const argsJson = useSignal(JSON.stringify(templates.get(request.value) ?? {}));
   const submit = (event: Event): void => {
     event.preventDefault();
     let args: Plain;
     try {
-      args = JSON.parse(given.value) as Plain;
+      args = JSON.parse(argsJson.value) as Plain;
     } catch {
-      live!.problem.value = `the arguments are not valid JSON: ${given.value}`;
+      live!.problem.value = `the arguments are not valid JSON: ${argsJson.value}`;
       return;
     }
     const to = target.value === '' ? {} : { target: target.value };
@@ -54,10 +54,10 @@ export function RequestForm(): JSX.Element {
           aria-label="Request"
           onChange={(event) => {
             request.value = event.currentTarget.value;
-            given.value = JSON.stringify(patterns.get(request.value) ?? {});
+            argsJson.value = JSON.stringify(templates.get(request.value) ?? {});
           }}
         >
-          {[...patterns.keys()].map((name) => (
+          {[...templates.keys()].map((name) => (
             <option key={name}>{name}</option>
           ))}
         </select>
@@ -66,8 +66,8 @@ export function RequestForm(): JSX.Element {
         rows={2}
         spellcheck={false}
         aria-label="Arguments, as JSON"
-        value={given.value}
-        onInput={(event) => (given.value = event.currentTarget.value)}
+        value={argsJson.value}
+        onInput={(event) => (argsJson.value = event.currentTarget.value)}
         onKeyDown={(event) => {
           if (event.key !== 'Enter') return;
           event.preventDefault();

@@ -1,15 +1,15 @@
-const STEP = '  ';
-const OPENS = /[{([]$/;
+const INDENT = '  ';
+const OPENS_BLOCK = /[{([]$/;
 
 /**
- * Adds code-editor keys to a text area: Enter keeps the indentation, and Tab indents. Escape removes focus, so that Tab
- * can be used for navigation again.
+ * Handles code-editor keys in a text area: Enter keeps the indentation, and Tab indents. Escape removes focus, so that
+ * Tab can be used for navigation again.
  *
  * @returns true if the key was handled
  */
 export function typeCode(field: HTMLTextAreaElement, { key, shiftKey }: KeyboardEvent): boolean {
   if (key === 'Escape') field.blur();
-  else if (key === 'Tab' && !shiftKey) insert(STEP);
+  else if (key === 'Tab' && !shiftKey) insert(INDENT);
   else if (key === 'Enter') insert(`\n${indentAfter(field.value.slice(0, field.selectionStart))}`);
   else return false;
   return true;
@@ -19,7 +19,7 @@ export function typeCode(field: HTMLTextAreaElement, { key, shiftKey }: Keyboard
 function indentAfter(text: string): string {
   const line = text.slice(text.lastIndexOf('\n') + 1);
   const indent = /^ */.exec(line)![0];
-  return OPENS.test(line.trimEnd()) ? indent + STEP : indent;
+  return OPENS_BLOCK.test(line.trimEnd()) ? indent + INDENT : indent;
 }
 
 /** Replaces the content of a text area as an undoable edit. */

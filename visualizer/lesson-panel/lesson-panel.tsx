@@ -22,7 +22,7 @@ export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Eleme
     // When embedded in a slide deck, do not take keyboard focus until the user interacts with the lesson.
     if (!player.hasMoved.peek() && 'embed' in document.documentElement.dataset) return;
     // Scroll to the top, because phones show the cluster above the text. Focus the heading so that screen readers start
-    // there.
+    // reading from it.
     scrollTo(0, 0);
     heading.current?.focus();
   }, [index]);

@@ -11,15 +11,17 @@ export interface LessonPlayer {
   readonly answers: Signal<ReadonlyMap<number, string>>;
   /** True if the current step has an unanswered question. */
   readonly isAsking: ReadonlySignal<boolean>;
-  /** True once the user has navigated between steps. */
+  /** True once the user has navigated to any step. */
   readonly hasMoved: Signal<boolean>;
   /** Shows a step with its original run. */
   goTo(index: number): void;
 }
 
 /**
- * @param show displays a step. If `opens` is true, it reloads the original run even when the step has no run of its
- *   own.
+ * Creates the player for a lesson.
+ *
+ * @param show a callback that displays a step. If `opens` is true, the callback must reload the original run, even if
+ *   the step does not specify a run.
  */
 export function makeLessonPlayer(
   lesson: Lesson,

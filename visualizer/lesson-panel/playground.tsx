@@ -244,7 +244,7 @@ function Goals({ exercise, work, viewRun }: PlaygroundProps): JSX.Element {
   );
 }
 
-/** Saves the code locally. Some browsers deny `localStorage` to `file:` pages. */
+/** Saves the code in `localStorage`. Some browsers block `localStorage` on `file:` pages. */
 function saveCode(exercise: string, code: string): void {
   try {
     localStorage.setItem(`splitbrain exercise ${exercise}`, code);

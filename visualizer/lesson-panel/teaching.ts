@@ -1,6 +1,6 @@
 import { batch, type Signal } from '@preact/signals';
 import type { Lesson } from '../../teaching/reader/lesson.js';
-import { lessonAddress, slideParts } from '../source/address.js';
+import { lessonAddress, slideParameters } from '../source/address.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
 import type { Content } from '../app/content.js';
 import { makeLessonPlayer, stepOfRun, type LessonPlayer } from './lesson-player.js';
@@ -45,7 +45,7 @@ export class Teaching {
 
   private async showStep(player: LessonPlayer, index: number, opens: boolean): Promise<void> {
     const { lesson } = player;
-    const parts = Object.entries(slideParts(location.hash)).map(([name, value]) => `&${name}=${value}`);
+    const parts = Object.entries(slideParameters(location.hash)).map(([name, value]) => `&${name}=${value}`);
     history.replaceState(null, '', lessonAddress(lesson.name, index) + parts.join(''));
     if (!opens && lesson.steps[index]!.run === null) return void (player.index.value = index);
     const run = stepOfRun(lesson, index)?.run;

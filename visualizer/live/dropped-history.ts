@@ -23,9 +23,9 @@ export interface HistoryChoices {
   readonly levels: readonly string[];
 }
 
-/** The number of events used to test whether a model accepts the history's operations. */
-const TRIED_EVENTS = 1_000;
-/** After this time the verdict is `undecided`. The CLI can check for longer. */
+/** To test whether a model supports the history's operations, only this many events are checked. */
+const SAMPLE_EVENTS = 1_000;
+/** The time limit for a check, after which the verdict is `undecided`. The CLI can check for longer. */
 const CHECK_MS_MAX = 20_000;
 
 /** A history file dropped onto the visualizer, checked in the same way as by `splitbrain check`. */
@@ -61,7 +61,10 @@ export class DroppedHistory {
     );
   }
 
-  /** `model` and `level` come from `choices()`; pass an empty string if the list is empty. */
+  /**
+   * Checks the history and returns the data for its report. `model` and `level` come from `choices()`; pass an empty
+   * string if the corresponding list is empty.
+   */
   evidence(model: string, level: string): EvidenceData {
     const end = performance.now() + CHECK_MS_MAX;
     const checked = this.check(this.read, model, level, () => performance.now() > end);
@@ -70,7 +73,7 @@ export class DroppedHistory {
 
   private fits(model: string): boolean {
     try {
-      this.check({ ...this.read, history: this.read.history.slice(0, TRIED_EVENTS) }, model, '', () => true);
+      this.check({ ...this.read, history: this.read.history.slice(0, SAMPLE_EVENTS) }, model, '', () => true);
       return true;
     } catch (error) {
       if (error instanceof UsageError || error instanceof CheckError) return false;

@@ -29,20 +29,20 @@ interface Scope {
   onLoopIteration(line: number): void;
   /** Lesson sources by name, appended to this script by the build. */
   lessons?: Readonly<Record<string, string>>;
-  /** The script for check result pages, also appended by the build. */
+  /** The browser script of the `check --html` report, also appended by the build. */
   verdictProgram?: string;
 }
 
 /**
- * The limit on loop iterations per run. An election needs less than a thousandth of this, and a runaway loop that
- * exhausts memory would crash the tab.
+ * The limit on loop iterations per run. It stops a runaway loop before the loop exhausts memory and crashes the tab.
+ * The election exercise needs less than a thousandth of this limit.
  */
 const ITERATIONS_MAX = 10_000_000;
 const LOOPS_MS_MAX = 2_000;
 
 const scope = self as unknown as Scope;
 let started: LiveEngine | null = null;
-/** Created lazily, because the code appended to this script must run first. */
+/** Returns the engine. It is created lazily, because the code appended to this script must run first. */
 const engineOf = (): LiveEngine => (started ??= new LiveEngine(scope.lessons, scope.verdictProgram));
 
 scope.ownCode = (modules, file) => {

@@ -64,13 +64,13 @@ export interface ListedLesson {
   readonly title: string;
 }
 
-/** An exercise as the playground needs it, with a repro for each goal. */
+/** An exercise in the form that the playground uses, with a repro for each goal. */
 export interface ShownExercise {
   readonly name: string;
   readonly title: string;
   readonly task: readonly TextNode[];
   readonly start: string;
-  /** Each goal must be reached with the seeds from 1 to this number. */
+  /** The number of seeds, starting from 1, with which each goal is tested. */
   readonly seeds: number;
   readonly goals: readonly { readonly says: string; readonly run: string }[];
 }
@@ -102,7 +102,7 @@ export class LiveEngine {
 
   /**
    * @param texts the Markdown source of the available lessons, by name
-   * @param verdictProgram the script for check result pages
+   * @param verdictProgram the browser script of the `check --html` report
    */
   constructor(
     private readonly texts: Readonly<Record<string, string>> = {},
@@ -202,7 +202,9 @@ export class LiveEngine {
     return verdictPage(this.history.evidence(model, level), this.verdictProgram);
   }
 
-  /** Registers a user's scenario by name. Repros record its file, so that the CLI can find it again. */
+  /**
+   * Registers a user's scenario under its name. Repros record the scenario's file path, so that the CLI can load it.
+   */
   register(scenario: Scenario): void {
     this.own.set(scenario.name, scenario);
   }
@@ -284,7 +286,8 @@ function reproOf(scenario: string): string {
 const PLAIN_WORD = /^[\w./=:+-]+$/;
 
 /**
- * Returns the command line for a run defined only by a scenario, seed, bug and settings. Other runs need a repro file.
+ * Returns the command that reproduces a run, if the run is fully defined by its scenario, seed, bug and settings. Any
+ * other run needs a repro file.
  */
 function reproduceLine({ scenario, seed, bug, added }: ScenarioRun, settings: Settings): Pick<PageRecord, 'reproduce'> {
   const set = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
@@ -295,14 +298,20 @@ function reproduceLine({ scenario, seed, bug, added }: ScenarioRun, settings: Se
     : {};
 }
 
-/** A trace of a built-in scenario can be re-executed. Any other trace is read-only. */
+/**
+ * Converts a trace to a run for display. The run can be re-executed if its scenario is built in; otherwise it is
+ * read-only.
+ */
 function ofTrace(trace: TraceFile): PageRecord {
   const { header, events, history, footer } = trace;
   const record = { header, events, history, footer };
   return header.file === undefined ? { ...record, repro: JSON.stringify(reproOfTrace(trace)) } : record;
 }
 
-/** Drops `requireChecks`, so that a check without input is reported as it is by `run` rather than by `replay`. */
+/**
+ * Returns a repro's run options without `requireChecks: false`. As in `splitbrain run`, a check that had no input can
+ * then make the verdict `undecided`.
+ */
 function runOptionsOf(repro: Parameters<typeof optionsOf>[0]): ReturnType<typeof optionsOf> {
   const { requireChecks: _, ...options } = optionsOf(repro);
   return options;

@@ -4,24 +4,28 @@ import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
 import type { ViewContext } from '../app/view-context.js';
 
-/** The initial window, in events before and after the point of interest. More would clutter the diagram. */
+/**
+ * The number of events that the initial window shows before and after the point of interest. More would clutter the
+ * diagram.
+ */
 const BEFORE = 90;
 const AFTER = 160;
-/** The fraction of the window reserved for the consequences of an intervention. */
+/** The fraction of the window kept to the right of an intervention, to show its consequences. */
 const AFTER_CHANGE = 0.4;
 /** For a violation, show more of the events that led up to it. */
 const BEFORE_VIOLATION = 260;
 const AFTER_VIOLATION = 60;
-/** The run is divided into this many time slices to detect whether its events cluster in a few of them. */
+/** To detect whether events are concentrated at a few instants, the run is divided into this many time slices. */
 const SLICES = 200;
 const CROWDED = 0.35;
 const CROWDED_EVENTS_MAX = 2_000;
-/** If one idle gap would fill more than this fraction of the window, the axis switches to steps. */
-const PAUSE_MAX = 0.3;
+/** If a single idle period would fill more than this fraction of the window, the axis switches to `steps` mode. */
+const IDLE_FRACTION_MAX = 0.3;
 
 /**
- * Moves the cursor to the most interesting point of a run: the violation, or just before the first fault or first
- * leader, or the first mark. If events cluster at a few instants, the axis switches to one step per event.
+ * Moves the cursor to the most interesting point of a run. In order of preference, this is the violation, the event
+ * before the first fault, the event before the first leader is elected, or the first mark. If events are concentrated
+ * at a few instants, the axis switches to `steps` mode.
  */
 export function showPointOfInterest({ model, player, axis }: ViewContext): void {
   if (isCrowded(model)) axis.setMode('steps');
@@ -40,8 +44,8 @@ export function showPointOfInterest({ model, player, axis }: ViewContext): void 
 }
 
 /**
- * Moves the cursor to the position given by a lesson step. The window ends there so that students can predict what
- * follows.
+ * Moves the cursor to the position given by a lesson step. The visible window ends at that position, so that students
+ * can predict what follows.
  */
 export function openStep(
   { model, player, axis, pinnedNode }: ViewContext,
@@ -53,7 +57,7 @@ export function openStep(
     if (place.at >= 0 && model.timeOf(place.at) === place.time) player.goTo(place.at);
     else player.seek(place.time);
     const first = Math.max(0, place.at - BEFORE);
-    if (longestPause(model, first, place.at) > PAUSE_MAX) axis.setMode('steps');
+    if (longestIdleFraction(model, first, place.at) > IDLE_FRACTION_MAX) axis.setMode('steps');
     axis.show(axis.of(first), axis.ofTime(player.now.peek()));
   }
   pinnedNode.value = focus.find((name) => model.nodes.includes(name)) ?? null;
@@ -67,7 +71,7 @@ export function leaveRoomAfter(axis: Axis, change: number): void {
 }
 
 /** Returns the longest gap between events in `first..last`, as a fraction of that range's duration. */
-function longestPause({ timeOf }: RunModel, first: number, last: number): number {
+function longestIdleFraction({ timeOf }: RunModel, first: number, last: number): number {
   let longest = 0;
   for (let at = first; at < last; at++) longest = Math.max(longest, timeOf(at + 1) - timeOf(at));
   return longest / Math.max(1, timeOf(last) - timeOf(first));

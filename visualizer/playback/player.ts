@@ -38,12 +38,12 @@ export interface Player {
   readonly image: ReadonlySignal<ClusterImage>;
   /** The cluster state one event earlier, used to show what changed. */
   readonly before: ReadonlySignal<ClusterImage>;
-  /** The cursor's causal chain, nearest first; empty while playing. */
+  /** The causal chain of the event at the cursor, most recent event first. Empty during playback. */
   readonly chain: ReadonlySignal<readonly number[]>;
   readonly playing: Signal<boolean>;
   /** An index into `SPEEDS`, or `STORY`. */
   readonly speed: Signal<number>;
-  /** The index of an event at which playback pauses once. */
+  /** The index of an event at which playback will pause. It is reset to null once playback has paused there. */
   readonly stopsAt: Signal<number | null>;
   /** The story entry at which playback is currently waiting. */
   readonly currentEntry: ReadonlySignal<StoryItem | null>;
@@ -88,7 +88,7 @@ export function createPlayer(model: RunModel): Player {
     let us = seconds * (SPEEDS[speed.value]?.rate ?? 1);
     const next = model.timeOf(cursor.value + 1) - now.value;
     const slowest = (seconds / QUIET_SECONDS) * next;
-    if (slowest > us && !somethingMoves(model, cursor.value)) us = slowest;
+    if (slowest > us && !hasMessageInFlight(model, cursor.value)) us = slowest;
     seek(now.value + us);
   };
   return {
@@ -116,17 +116,17 @@ export function createPlayer(model: RunModel): Player {
       const from = cursor.value;
       pass(seconds);
       const stop = stopsAt.value;
-      const isThere = stop !== null && from < stop && stop <= cursor.value;
-      if (isThere) {
+      const hasReachedStop = stop !== null && from < stop && stop <= cursor.value;
+      if (hasReachedStop) {
         goTo(stop);
         stopsAt.value = null;
       }
-      if (isThere || now.value >= model.endTime) playing.value = false;
+      if (hasReachedStop || now.value >= model.endTime) playing.value = false;
     },
   };
 }
 
-function somethingMoves(model: RunModel, cursor: number): boolean {
+function hasMessageInFlight(model: RunModel, cursor: number): boolean {
   let moves = false;
   model.messages.overlapping(cursor, cursor, (leg) => {
     if (leg.sentAt <= cursor && leg.endedAt > cursor && leg.outcome !== 'open') moves = true;

@@ -1,6 +1,6 @@
 /**
- * The parsed URL fragment. It identifies a run (scenario, seed, settings, interventions) and a view of it (time,
- * selection, window). Example: `#scenario=raft/leader-crash&seed=42&set.network.loss=0.1&at=2000000&node=n2`.
+ * The parsed URL fragment. It identifies a run (scenario, seed, settings, interventions) and a view of that run (time,
+ * selection, visible window). Example: `#scenario=raft/leader-crash&seed=42&set.network.loss=0.1&at=2000000&node=n2`.
  */
 export interface Address {
   /** The run's repro, as JSON text. */
@@ -8,10 +8,15 @@ export interface Address {
   readonly view: AddressedView;
 }
 
-/** Omitted fields take their defaults. Times are in microseconds, and events are given by ID. */
+/**
+ * The view parameters of a URL. Omitted fields take their defaults. Times are in microseconds, and events are
+ * identified by ID.
+ */
 export interface AddressedView {
   readonly at?: number;
-  /** Needed only if several events happen at time `at` and the cursor is not on the last of them. */
+  /**
+   * The event at the cursor. Needed only if several events happen at time `at` and the cursor is not on the last one.
+   */
   readonly event?: number;
   readonly node?: string;
   /** The event that sent the selected message. */
@@ -27,23 +32,26 @@ export interface AddressedView {
 }
 
 const VIEW_NUMBERS = ['at', 'event', 'message', 'from', 'to'] as const;
-const VIEW_WORDS = ['node', 'axis', 'state', 'show'] as const;
-const SLIDE_PARTS = ['embed', 'panel'] as const;
+const VIEW_STRINGS = ['node', 'axis', 'state', 'show'] as const;
+const SLIDE_PARAMETERS = ['embed', 'panel'] as const;
 /** Parameters that affect the view but do not identify the run. */
-const NOT_OF_RUN: ReadonlySet<string> = new Set([...VIEW_NUMBERS, ...VIEW_WORDS, ...SLIDE_PARTS]);
+const VIEW_PARAMETERS: ReadonlySet<string> = new Set([...VIEW_NUMBERS, ...VIEW_STRINGS, ...SLIDE_PARAMETERS]);
 
 const REPRO = { format: 'splitbrain-repro', version: 1 };
 const SETTING = 'set.';
 /** Repro fields that are written as plain strings. All others are written as JSON. */
-const TEXTS: ReadonlySet<string> = new Set(['scenario', 'seed', 'bug', 'others']);
-/** Repro fields that are not copied to the URL directly: metadata, results, and the settings, which use `set.NAME`. */
-const RESULTS: ReadonlySet<string> = new Set(['format', 'version', 'property', 'digest', 'online', 'settings']);
+const STRING_FIELDS: ReadonlySet<string> = new Set(['scenario', 'seed', 'bug', 'others']);
+/**
+ * Repro fields that are not copied to the URL: metadata, results and `settings`. Each setting gets its own `set.NAME`
+ * parameter instead.
+ */
+const OMITTED_FIELDS: ReadonlySet<string> = new Set(['format', 'version', 'property', 'digest', 'online', 'settings']);
 
 /**
- * Merges the query string into the fragment, which takes precedence. If neither names anything to open, the embedded
- * lesson `own` is used.
+ * Merges the query string into the URL fragment; the fragment takes precedence. If neither names a lesson, exercise or
+ * scenario, the result opens `own`, the lesson embedded in the page.
  */
-export function askedFor(search: string, hash: string, own: string | null): string {
+export function resolveFragment(search: string, hash: string, own: string | null): string {
   const fields = new URLSearchParams(search);
   if (fields.size === 0 && (hash !== '' || own === null)) return hash;
   for (const [name, value] of new URLSearchParams(hash.slice(1))) fields.set(name, value);
@@ -62,9 +70,9 @@ export function readAddress(hash: string): Address | null {
   const repro: Record<string, unknown> = { ...REPRO, seed: '1' };
   const settings: Record<string, string> = {};
   for (const [name, text] of fields) {
-    if (NOT_OF_RUN.has(name)) continue;
+    if (VIEW_PARAMETERS.has(name)) continue;
     if (name.startsWith(SETTING)) settings[name.slice(SETTING.length)] = text;
-    else repro[name] = TEXTS.has(name) ? text : (JSON.parse(text) as unknown);
+    else repro[name] = STRING_FIELDS.has(name) ? text : (JSON.parse(text) as unknown);
   }
   if (Object.keys(settings).length > 0) repro['settings'] = settings;
   return { repro: JSON.stringify(repro), view: viewIn(fields) };
@@ -72,7 +80,7 @@ export function readAddress(hash: string): Address | null {
 
 function viewIn(fields: URLSearchParams): AddressedView {
   const numbers = VIEW_NUMBERS.map((name) => [name, Number(fields.get(name) ?? Number.NaN)] as const);
-  const words = VIEW_WORDS.flatMap((name) => (fields.has(name) ? [[name, fields.get(name)!] as const] : []));
+  const words = VIEW_STRINGS.flatMap((name) => (fields.has(name) ? [[name, fields.get(name)!] as const] : []));
   return Object.fromEntries<number | string>([...numbers.filter(([, value]) => Number.isFinite(value)), ...words]);
 }
 
@@ -81,8 +89,8 @@ export function writeAddress({ repro, view }: Address): string {
   const settings = Object.entries((parts['settings'] ?? {}) as Readonly<Record<string, string>>);
   const fields = [
     ...Object.entries(parts)
-      .filter(([name]) => !RESULTS.has(name))
-      .map(([name, value]) => [name, TEXTS.has(name) ? String(value) : JSON.stringify(value)]),
+      .filter(([name]) => !OMITTED_FIELDS.has(name))
+      .map(([name, value]) => [name, STRING_FIELDS.has(name) ? String(value) : JSON.stringify(value)]),
     ...settings.map(([name, value]) => [SETTING + name, value]),
     ...Object.entries(view).map(([name, value]) => [name, String(value)]),
   ];
@@ -108,10 +116,10 @@ export function lessonAddress(lesson: string, index: number): string {
 }
 
 /**
- * Returns the parameters for embedding in slides: `embed=1` hides everything around the panels, and `panel=cluster`
+ * Returns the URL parameters for embedding in slides: `embed=1` hides everything except the panels, and `panel=cluster`
  * shows a single panel.
  */
-export function slideParts(hash: string): { readonly embed?: string; readonly panel?: string } {
+export function slideParameters(hash: string): { readonly embed?: string; readonly panel?: string } {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
-  return Object.fromEntries(SLIDE_PARTS.flatMap((name) => (fields.has(name) ? [[name, fields.get(name)!]] : [])));
+  return Object.fromEntries(SLIDE_PARAMETERS.flatMap((name) => (fields.has(name) ? [[name, fields.get(name)!]] : [])));
 }

@@ -1,9 +1,11 @@
 import { decodeWithStrayBytes } from '../../checkers/formats/stray-bytes.js';
 
-/** For these files, the history parser decides whether invalid UTF-8 is an error. */
+/**
+ * Matches the names of history files. For these files, the history parser decides whether invalid UTF-8 is an error.
+ */
 const HISTORY_NAME = /\.(?:log|txt|edn)(?:\.gz)?$/i;
 
-/** Close to the maximum string length in browsers. */
+/** The file size limit, which is close to the maximum string length in browsers. */
 const BYTES_MAX = 500_000_000;
 
 /**
@@ -35,13 +37,13 @@ function notTooLarge<T extends { readonly size: number }>(file: T): T {
 
 async function unpacked(file: Blob): Promise<Blob> {
   const reader = file.stream().pipeThrough(new DecompressionStream('gzip')).getReader();
-  const pieces: Uint8Array<ArrayBuffer>[] = [];
+  const chunks: Uint8Array<ArrayBuffer>[] = [];
   for (let size = 0; ;) {
     const { value } = await reader.read().catch(() => {
       throw new Error('the gzip file is corrupt or truncated');
     });
-    if (value === undefined) return new Blob(pieces);
-    pieces.push(value);
+    if (value === undefined) return new Blob(chunks);
+    chunks.push(value);
     size = notTooLarge({ size: size + value.length }).size;
   }
 }

@@ -2,7 +2,7 @@ import type { Change, Micros, Plain, Role, TraceEvent, TraceKind } from '../../e
 import { isMessage, type EventContent } from '../../report/embed/packed-events.js';
 import { fromJson } from '../../engine/content/plain.js';
 
-/** The number of chunks kept in parsed form. */
+/** The maximum number of chunks that are kept in parsed form. */
 const PARSED_MAX = 8;
 
 /** The message bodies and state changes of one chunk of events, kept as JSON text until first accessed. */
@@ -68,7 +68,9 @@ export class PackedEvent implements TraceEvent {
     return this.contents.at(this.index).changes!;
   }
 
-  /** Serializes only this event when a run is saved as HTML, not the whole chunk that it refers to. */
+  /**
+   * Serializes the event when a run is saved as HTML. Without this method, each event would include its whole chunk.
+   */
   toJSON(): object {
     const { contents: _, index: __, own: ___, ...outline } = this;
     return { ...outline, body: this.body, changes: this.changes };

@@ -68,7 +68,10 @@ function readAbout(about: unknown): Pick<PageRecord, 'about'> {
   return { about: { summary, ...texts, expected: expected === true } };
 }
 
-/** The data is untrusted and `url` becomes a link, so only HTTP and HTTPS URLs are accepted. */
+/**
+ * Parses the reference to a published incident. The data is untrusted and `url` becomes a link, so only HTTP and HTTPS
+ * URLs are accepted.
+ */
 function readPublished(given: unknown): Published | undefined {
   if (!isObject(given) || !Array.isArray(given['events'])) return undefined;
   const { source, url, assumed } = given;
@@ -109,8 +112,8 @@ function readHeader(header: JsonObject, events: readonly TraceEvent[]): TraceHea
 }
 
 /**
- * Adds participants that appear in events but not in the header, so that each gets a lane. A participant whose first
- * event is an invocation is a client; any other is a node that joined later.
+ * Adds participants that appear in events but not in the header, so that each gets a lane. A participant is treated as
+ * a client if its first event is an invocation, and otherwise as a node that joined later.
  */
 function withUnlisted(
   nodes: readonly string[],

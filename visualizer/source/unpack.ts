@@ -1,6 +1,6 @@
 import { EventContents } from './packed-event.js';
 
-/** A chunk of a run: the events without their contents, and the contents as unparsed text. */
+/** A chunk of a run's events. Message bodies and state changes are stored separately, as unparsed JSON text. */
 export class EventChunk {
   constructor(
     readonly outlines: readonly unknown[],
@@ -26,12 +26,13 @@ export async function inflate(packed: string): Promise<string> {
   return new Response(bytes.stream().pipeThrough(new DecompressionStream('deflate-raw'))).text();
 }
 
-const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
+const BASE64_ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 const VALUES = new Uint8Array(128);
-for (let value = 0; value < LETTERS.length; value += 1) VALUES[LETTERS.charCodeAt(value)] = value;
+for (let value = 0; value < BASE64_ALPHABET.length; value += 1) VALUES[BASE64_ALPHABET.charCodeAt(value)] = value;
 
 /**
- * Decodes directly, because reading the characters of the string that `atob` returns is ten times slower in browsers.
+ * Decodes base64 without `atob`. In browsers, reading the characters of the string that `atob` returns is ten times
+ * slower.
  */
 function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   const end = text.indexOf('=');

@@ -18,8 +18,8 @@ export interface DraggedMessage {
 const REACH = 9;
 
 /**
- * Starts dragging a message by its arrowhead. Releasing it creates a branch in which the message is delivered at that
- * time.
+ * Starts dragging a message by its arrowhead. Releasing the arrowhead creates a branch in which the message is
+ * delivered at the time under the pointer.
  */
 export function dragMessage(
   { model, axis, live, player }: ViewContext,

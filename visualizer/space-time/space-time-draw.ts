@@ -8,21 +8,27 @@ import { GUTTER, legSegment, type Geometry } from './space-time-geometry.js';
 import { messageColourName, type ColourName, type Theme } from '../app/theme.js';
 import { widthOf } from '../canvas/text-width.js';
 
-/** More lines would be indistinguishable. Above this limit only every k-th message is drawn, and a footnote says so. */
+/**
+ * The maximum number of message lines drawn; more would be indistinguishable. Above this limit only every k-th message
+ * is drawn, and a footnote says so.
+ */
 const LINES_MAX = 4_000;
 const LOST_MAX = 1_500;
-/** With more events in view, the timer ticks would merge into a solid band. */
+/** Timer ticks are omitted if more events than this are in view, because the ticks would merge into a solid band. */
 const TICKS_EVENTS_MAX = 6_000;
-/** Messages that span fewer pixels horizontally are not labelled, because the near-vertical labels would overlap. */
-const UPRIGHT = 24;
-/** More flags would hide the diagram. The story panel still lists every mark. */
+/** A message line that is narrower than this, in pixels, has no label, because near-vertical labels would overlap. */
+const LABELLED_WIDTH_MIN = 24;
+/**
+ * Flags are omitted if there are more than this, because they would hide the diagram. The story panel still lists every
+ * mark.
+ */
 const FLAGS_MAX = 300;
 /** Flags closer than this, in pixels, are drawn as one. */
 const FLAG_WIDTH = 10;
-/** An upper bound on the width of a diagram. */
+/** An upper bound on the width of a diagram, in pixels. */
 const PIXELS_MAX = 1 << 16;
 
-/** With more messages in view, classifying heartbeats would be too slow. */
+/** Heartbeats are not collapsed if more messages than this are in view, because identifying them would be too slow. */
 const FOLDED_MAX = 12_000;
 
 /** Statistics about the messages in view. */
@@ -73,7 +79,7 @@ function drawDifference(context: CanvasRenderingContext2D, x: number, geometry: 
   const says = 'first difference';
   context.font = `600 12px ${theme.sans}`;
   const width = widthOf(context, says) + 10;
-  // Offset the label, because the cursor is on this line just after an intervention.
+  // Offset the label so that the cursor, which is on this line just after an intervention, does not cover it.
   const left = Math.min(x + 7, geometry.width - width);
   context.fillRect(left, 3, width, 18);
   context.fillStyle = theme['--on-role'];
@@ -212,7 +218,7 @@ function drawLegNames(
     if (segment === undefined) continue;
     const length = Math.hypot(segment.x1 - segment.x0, segment.y1 - segment.y0);
     const width = widthOf(context, leg.type);
-    if (length < width + 40 || Math.abs(segment.x1 - segment.x0) < UPRIGHT) continue;
+    if (length < width + 40 || Math.abs(segment.x1 - segment.x0) < LABELLED_WIDTH_MIN) continue;
     const middle = {
       x: segment.x0 + (segment.x1 - segment.x0) * 0.42,
       y: segment.y0 + (segment.y1 - segment.y0) * 0.42,
@@ -230,8 +236,8 @@ function drawLegNames(
 }
 
 /**
- * Draws timers as ticks, marks as flags, and violations as lines across all lanes. At most one tick or flag is drawn
- * per pixel and lane.
+ * Draws timers as ticks, marks as flags, and violations as lines across all lanes. Ticks or flags that fall on the same
+ * spot in a lane are drawn only once.
  */
 function drawPoints(
   context: CanvasRenderingContext2D,

@@ -19,7 +19,7 @@ export interface Geometry {
   readonly lanesTop: number;
   readonly laneHeight: number;
   readonly lanes: readonly string[];
-  /** The indexes of the first and last events to draw, including one beyond each edge. */
+  /** The indexes of the first and last events to draw. The range includes one event beyond each edge of the window. */
   readonly first: number;
   readonly last: number;
   x(coordinate: number): number;

@@ -70,8 +70,8 @@ export function drawFaults(
 }
 
 /**
- * Draws a band's label, keeping it visible when the band starts left of the window. The label is omitted if it does not
- * fit.
+ * Draws a band's label, keeping it visible when the band starts to the left of the window. The label is truncated or
+ * omitted if it does not fit.
  */
 function labelInside(
   context: CanvasRenderingContext2D,
@@ -172,7 +172,7 @@ function drawRoles(
   }
 }
 
-/** Draws the role and status labels on the lanes. Call this last, so that no line crosses them. */
+/** Draws the role and status labels on the lanes. Call this last, so that no line is drawn over the labels. */
 export function drawLaneLabels(
   context: CanvasRenderingContext2D,
   model: RunModel,

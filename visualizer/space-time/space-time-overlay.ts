@@ -44,7 +44,7 @@ export function drawOverlay(
 }
 
 /** Hides the future events to the right of the cursor. */
-export function coverAhead(
+export function hideFuture(
   context: CanvasRenderingContext2D,
   model: RunModel,
   axis: Axis,
@@ -54,7 +54,7 @@ export function coverAhead(
 ): void {
   const from = Math.max(GUTTER, x(cursorCoordinate(model, axis, player)));
   context.fillStyle = theme['--panel'];
-  // Overshoot the right edge to cover any fractional pixel.
+  // Extend the rectangle past the right edge, so that it also covers a fractional last pixel.
   context.fillRect(from, 0, width, height);
 }
 
@@ -163,7 +163,7 @@ function drawLaneNames(
     const node = image.get(lane);
     const down = node?.status === 'down' || node?.status === 'unstarted';
     context.font = `600 14px ${theme.sans}`;
-    // Use a smaller font for a long name such as "payment" before truncating it.
+    // For a long name such as "payment", try a smaller font before truncating.
     if (widthOf(context, lane) > NAME_WIDTH) context.font = `600 12px ${theme.sans}`;
     context.textAlign = 'left';
     context.fillStyle = down ? theme['--ink-2'] : theme['--ink'];

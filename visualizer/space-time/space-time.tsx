@@ -6,7 +6,7 @@ import { describeEvent } from '../../report/model/sentences.js';
 import { geometryOf, GUTTER, LANE_MIN, lanesHeight, type Geometry } from './space-time-geometry.js';
 import { drawCones } from './draw-cones.js';
 import { drawSpaceTime, type Drawn } from './space-time-draw.js';
-import { coverAhead, drawOverlay, hitTest, type Hit } from './space-time-overlay.js';
+import { hideFuture, drawOverlay, hitTest, type Hit } from './space-time-overlay.js';
 import { drawDraggedMessage, dragMessage, type DraggedMessage } from './drag-message.js';
 import { messageColourName, theme } from '../app/theme.js';
 import { useLayers, useSize } from '../canvas/use-canvas.js';
@@ -55,7 +55,7 @@ export function SpaceTime(props: { readonly title?: string; readonly isSecond?: 
         void [player.now.value, player.cursor.value, player.playing.value, tip.value, dragged.value, showsCones.value],
       draw(context) {
         if (geometry.current === null) return;
-        if (!showsFuture) coverAhead(context, model, axis, player, geometry.current, theme.value);
+        if (!showsFuture) hideFuture(context, model, axis, player, geometry.current, theme.value);
         if (showsCones.value) drawCones(context, model, axis, player, geometry.current, theme.value);
         drawOverlay(context, model, axis, player, geometry.current, theme.value, tip.value?.hit ?? null);
         if (dragged.value !== null) drawDraggedMessage(context, axis, geometry.current, theme.value, dragged.value);

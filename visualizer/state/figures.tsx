@@ -9,11 +9,11 @@ import { RoleGlyph } from '../cluster/shapes.js';
 import { useSize } from '../canvas/use-canvas.js';
 import { useRun } from '../app/view-context.js';
 
-/** An unnumbered row renders only its last cells. This limit is more than fits in the panel. */
+/** The maximum number of cells rendered in an unnumbered row, counted from the end. The panel has space for fewer. */
 const CELLS_MAX = 16;
 const GROUP_COLOURS = 6;
 /** The horizontal padding of a node's section, in pixels. */
-const BESIDE = 6;
+const PADDING = 6;
 
 /** Returns the input for a protocol's figure, or null if the node has no state. */
 export function picturedNode(id: string, image: NodeImage | undefined): PicturedNode<never> | null {
@@ -29,13 +29,13 @@ function figureOf(protocol: string, id: string, image: NodeImage | undefined): F
   try {
     return node && (figures.get(protocol)?.(node) ?? null);
   } catch {
-    // A user's protocol may share its name with a built-in one. The fields view still works.
+    // The figure may throw if a user's protocol has the same name as a built-in one. The fields view still works.
     return null;
   }
 }
 
 /** Scrolls the panel to the selected node, without scrolling the page. */
-function showChosen(list: HTMLElement): void {
+function scrollToSelected(list: HTMLElement): void {
   const chosen = list.querySelector('.is-chosen')?.getBoundingClientRect();
   const panel = list.parentElement!;
   if (chosen === undefined) return;
@@ -51,11 +51,11 @@ export function Figures(): JSX.Element {
   const { protocol } = model.record.header;
   const list = useRef<HTMLDivElement>(null);
   const { width } = useSize(list);
-  useEffect(() => showChosen(list.current!), [pinnedNode.value]);
+  useEffect(() => scrollToSelected(list.current!), [pinnedNode.value]);
   const drawn = model.nodes.map((node) => [node, figureOf(protocol, node, images.get(node))] as const);
   const rows = drawn.flatMap(([, figure]) => figure?.rows ?? []);
   const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
-  const logs = columnsOf(rows, (width - 2 * BESIDE) / rem);
+  const logs = columnsOf(rows, (width - 2 * PADDING) / rem);
   const numbered = rowsWithNumbers(rows, logs);
   return (
     <div class="figures" ref={list}>
@@ -97,7 +97,7 @@ export function Figures(): JSX.Element {
 }
 
 /**
- * Draws a log, with its entries aligned by index with the logs of other nodes. Only the first log shows the indexes.
+ * Draws a node's log so that entries with the same index line up across nodes. Only the first log shows the indexes.
  */
 function LogCells(props: {
   readonly row: FigureRow & { readonly first: number };
@@ -165,7 +165,10 @@ function Cell(props: { readonly cell: FigureCell; readonly number?: number; read
   );
 }
 
-/** Returns a colour index that differs between consecutive terms. Each cell also shows its group as text. */
+/**
+ * Returns the colour index for a cell's group, such as its term. Consecutive terms get different colours, and each cell
+ * also shows its group as text.
+ */
 export function colourOf(group: string | number | undefined): string {
   if (group === undefined) return 'none';
   const number = typeof group === 'number' ? group : [...group].reduce((sum, letter) => sum + letter.charCodeAt(0), 0);

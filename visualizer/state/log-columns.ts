@@ -9,16 +9,17 @@ export interface LogColumns {
 }
 
 /** The width of one character and the padding of a cell, in rem. */
-const LETTER = 0.45;
-const AROUND = 0.85;
+const CHARACTER_WIDTH = 0.45;
+const CELL_PADDING = 0.85;
 /** The gap between cells, in rem. */
 const GAP = 0.125;
-const LETTERS_MAX = 9;
+const CHARACTERS_MAX = 9;
 /** The width of a row label, such as a partition name, in rem. */
-const NAME = 3.9;
+const LABEL_WIDTH = 3.9;
 
 /**
- * Chooses the columns for each log: the highest indexes on any node, as many as fit.
+ * Chooses the columns for each log. They cover the highest indexes found on any node, as many as fit in the available
+ * width.
  *
  * @param rows the rows of all nodes; rows with the same name are replicas of one log
  * @param room the available width, in rem
@@ -29,17 +30,17 @@ export function columnsOf(rows: readonly FigureRow[], room: number): ReadonlyMap
     const copies = rows.filter(isNumbered).filter((row) => (row.name ?? '') === name);
     const last = Math.max(...copies.map(lastOf));
     const start = Math.min(...copies.map(({ first }) => first));
-    const texts = copies.flatMap(({ cells }) => cells.slice(-LETTERS_MAX).map((cell) => cell?.text.length ?? 0));
-    const width = LETTER * Math.min(LETTERS_MAX, Math.max(3, ...texts)) + AROUND;
-    const count = Math.max(2, Math.floor((room - (name === '' ? 0 : NAME)) / (width + GAP)));
+    const texts = copies.flatMap(({ cells }) => cells.slice(-CHARACTERS_MAX).map((cell) => cell?.text.length ?? 0));
+    const width = CHARACTER_WIDTH * Math.min(CHARACTERS_MAX, Math.max(3, ...texts)) + CELL_PADDING;
+    const count = Math.max(2, Math.floor((room - (name === '' ? 0 : LABEL_WIDTH)) / (width + GAP)));
     columns.set(name, { first: Math.max(start, last - count + 1), last, width });
   }
   return columns;
 }
 
 /**
- * Returns a node's cells in these columns, with null for missing entries. If its log ends before the first column,
- * returns the end of that log and sets `isBehind`.
+ * Returns a node's cells for the given columns, with null for missing entries. If the node's log ends before the first
+ * column, returns the last entries of that log instead and sets `isBehind`.
  */
 export function cellsIn(
   row: FigureRow & { readonly first: number },

@@ -7,7 +7,10 @@ import { GraphPicture } from './graph-picture.js';
 import { RingPicture } from './ring-picture.js';
 import { useRun, type ViewContext } from '../app/view-context.js';
 
-/** How many events `PicturedSystem.sent` looks back. The limit avoids scanning the whole run in every frame. */
+/**
+ * The number of recent events that `PicturedSystem.sent` searches. The limit avoids scanning the whole run in every
+ * frame.
+ */
 const LOOK_BACK_MAX = 5_000;
 const GRAPHS_MAX = 12;
 
@@ -38,7 +41,7 @@ function overviewOf(name: string, { model, player }: ViewContext): Drawn | null 
   try {
     return overviews.get(model.record.header.protocol)?.[name]?.(system) ?? null;
   } catch {
-    // A user's protocol may share its name with a built-in one but have different state.
+    // The diagram may throw if a user's protocol has the same name as a built-in one but different state.
     return null;
   }
 }

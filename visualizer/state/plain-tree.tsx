@@ -5,7 +5,7 @@ import { formatPlain } from '../../engine/content/format-plain.js';
 
 /** Values up to this many characters are shown on one line. */
 const INLINE_MAX = 44;
-/** A longer list shows only its last items, because logs grow at the end. */
+/** The maximum number of list items shown. A longer list shows its last items, because logs grow at the end. */
 const ITEMS_MAX = 24;
 
 export interface PlainTreeProps {
@@ -46,7 +46,8 @@ function childrenOf(value: Plain): readonly Child[] | null {
 }
 
 /**
- * Renders plain data as a collapsible tree, with small values inline. Changed values are marked by colour and a bar.
+ * Renders plain data as a collapsible tree, with small values inline. Changed values are highlighted with a colour and
+ * a bar.
  */
 export function PlainTree(props: PlainTreeProps): JSX.Element {
   const { value, name, path, changed, open } = props;
@@ -73,7 +74,7 @@ export function PlainTree(props: PlainTreeProps): JSX.Element {
           {isOpen ? '▾' : '▸'}
         </span>
         <span class="key">{name}</span>
-        <span class="value quiet">{isOpen ? countWords(value, children.length) : line}</span>
+        <span class="value quiet">{isOpen ? describeSize(value, children.length) : line}</span>
       </button>
       {isOpen ? (
         <div class="children">
@@ -93,7 +94,7 @@ export function PlainTree(props: PlainTreeProps): JSX.Element {
   );
 }
 
-function countWords(value: Plain, count: number): string {
+function describeSize(value: Plain, count: number): string {
   if (Array.isArray(value)) return `${count} ${count === 1 ? 'element' : 'elements'}`;
   if (value instanceof Map || value instanceof Set) return `${count} ${count === 1 ? 'entry' : 'entries'}`;
   return '';

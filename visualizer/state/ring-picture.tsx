@@ -5,13 +5,19 @@ import { colourOf } from './figures.js';
 import { useRun } from '../app/view-context.js';
 
 const RADIUS = 62;
-/** With more virtual nodes than this, owners are identified by colour only. */
+/**
+ * If the ring has more virtual nodes than this, they are not labelled, and only their colour identifies the physical
+ * node.
+ */
 const NAMED_MAX = 16;
 /** The minimum distance between labels outside and inside the ring, as a fraction of a full turn. */
-const APART = { places: 0.04, keys: 0.09 };
+const LABEL_SPACING = { places: 0.04, keys: 0.09 };
 const LISTED_MAX = 40;
 
-/** Draws a consistent-hashing ring: an arc for each virtual node, in its owner's colour, with the keys inside. */
+/**
+ * Draws a consistent-hashing ring. Each virtual node is an arc in the colour of its physical node, and the keys are
+ * drawn inside the ring.
+ */
 export function RingPicture({ ring: { places, keys } }: { readonly ring: RingOverview }): JSX.Element {
   const chosen = useRun().pinnedNode.value;
   const owners = [...new Set(places.map(({ owner }) => owner))].sort((a, b) =>
@@ -32,7 +38,7 @@ export function RingPicture({ ring: { places, keys } }: { readonly ring: RingOve
             <path class="place" d={`M${pointAt(at, RADIUS - 6)}L${pointAt(at, RADIUS + 6)}`} />
           </g>
         ))}
-        {(places.length > NAMED_MAX ? [] : apart(places, APART.places)).map(({ at, owner }) => (
+        {(places.length > NAMED_MAX ? [] : spacedApart(places, LABEL_SPACING.places)).map(({ at, owner }) => (
           <Label key={at} at={at} radius={RADIUS + 18} text={owner} />
         ))}
         {keys.map(({ at, name }) => (
@@ -40,7 +46,7 @@ export function RingPicture({ ring: { places, keys } }: { readonly ring: RingOve
             <title>{name}</title>
           </circle>
         ))}
-        {apart(keys, APART.keys).map(({ at, name }) => (
+        {spacedApart(keys, LABEL_SPACING.keys).map(({ at, name }) => (
           <Label key={name} at={at} radius={RADIUS - 26} text={shortName(name)} />
         ))}
       </svg>
@@ -77,8 +83,8 @@ function Label({
   return <text transform={`translate(${pointAt(at, radius)})`}>{text}</text>;
 }
 
-/** Keeps the items that are at least `distance` away from every item kept so far. */
-function apart<T extends { readonly at: number }>(all: readonly T[], distance: number): T[] {
+/** Filters the items in order, dropping any that is closer than `distance` to an item already kept. */
+function spacedApart<T extends { readonly at: number }>(all: readonly T[], distance: number): T[] {
   const kept: T[] = [];
   for (const one of all)
     if (kept.every(({ at }) => Math.abs(((one.at - at + 1.5) % 1) - 0.5) >= distance)) kept.push(one);
@@ -94,7 +100,9 @@ function pointAt(share: number, radius: number): string {
   return `${(radius * Math.sin(angle)).toFixed(2)} ${(-radius * Math.cos(angle)).toFixed(2)}`;
 }
 
-/** Returns a clockwise arc in two halves, because a single SVG arc cannot form a full circle. */
+/**
+ * Returns the SVG path of a clockwise arc. It is drawn in two halves, because one SVG arc cannot form a full circle.
+ */
 function arcOf(from: number, to: number): string {
   const length = to > from ? to - from : to - from + 1;
   const halves = [from + length / 2, to].map((end) => `A${RADIUS} ${RADIUS} 0 0 1 ${pointAt(end, RADIUS)}`);

@@ -13,7 +13,7 @@ import { useRunComputed, useRun } from '../app/view-context.js';
 
 const ALL = '*';
 const CHANGES_MAX = 12;
-/** How many events to search backwards for one that involves a node. */
+/** The maximum number of events to search backwards when looking for an event that involves a node. */
 const LOOK_BACK_MAX = 500;
 
 /** The state panel: each node's state at the cursor, and the changes made by the last step. */
@@ -177,7 +177,7 @@ function NodeState(props: { readonly node: string; readonly named: boolean }): J
   return (
     <div class="node-state">
       <p class="node-line">
-        {named ? <strong>{node}</strong> : null} <span>{statusWords(image, model.termName)}</span>
+        {named ? <strong>{node}</strong> : null} <span>{describeStatus(image, model.termName)}</span>
       </p>
       {changes.length > 0 ? <ChangeList changes={changes} before={player.before.value.get(node)?.state} /> : null}
       {image?.state === undefined || image.state === null
@@ -189,7 +189,7 @@ function NodeState(props: { readonly node: string; readonly named: boolean }): J
   );
 }
 
-function statusWords(image: NodeImage | undefined, termName: string): string {
+function describeStatus(image: NodeImage | undefined, termName: string): string {
   const role = image?.role === null || image === undefined ? '' : image.role.name;
   const term = image?.role?.term === undefined ? '' : `, ${termName} ${image.role.term}`;
   switch (image?.status) {

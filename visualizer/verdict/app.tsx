@@ -9,7 +9,7 @@ interface ViewProps {
   readonly view: EvidenceView;
 }
 
-/** The check result page: the verdict, the violations and the full history. */
+/** The `check --html` report: the verdict, the violations and the full history. */
 export function App({ view }: ViewProps): JSX.Element {
   const { verdict, title, bars, lanes } = view.data;
   return (
@@ -56,7 +56,7 @@ function KeyChoice({ view: { data, key } }: ViewProps): JSX.Element | null {
   );
 }
 
-/** Lists only the outcomes that occur in the history. */
+/** The legend. It lists only the outcomes that occur in the history. */
 function Legend({ data: { bars, findings } }: { readonly data: EvidenceData }): JSX.Element {
   const has = (outcome: EvidenceBar['outcome']): boolean => bars.some((bar) => bar.outcome === outcome);
   const items = [

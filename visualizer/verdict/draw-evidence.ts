@@ -5,14 +5,14 @@ import { axisLabel, multiplesOf, roundStep } from '../../report/html/scale.js';
 import { drawOperationBar, OPERATION_BAR } from '../history/operation-bar.js';
 import { shortened, widthOf } from '../canvas/text-width.js';
 import type { Theme } from '../app/theme.js';
-import { AXIS, NAMES, STRIP, type EvidenceView } from './evidence-view.js';
+import { AXIS, NAME_COLUMN_WIDTH, STRIP, type EvidenceView } from './evidence-view.js';
 
 const TICK_WIDTH = 110;
 const OUTCOMES = { ok: 'ok', failed: 'fail', unknown: 'unknown' } as const;
 
 /**
- * Draws the time axis, leaders, faults and operations. A violation adds dependency arrows, and a certificate adds
- * linearization points.
+ * Draws the time axis, leaders, faults and operations. Also draws the dependency arrows of the selected violation or,
+ * if there is none, the linearization points of the valid order.
  */
 export function drawEvidence(context: CanvasRenderingContext2D, view: EvidenceView, theme: Theme): void {
   const { width, height, head } = view;
@@ -20,8 +20,8 @@ export function drawEvidence(context: CanvasRenderingContext2D, view: EvidenceVi
   context.fillRect(0, 0, width, height);
   drawTimes(context, view, theme);
   drawBands(context, view, theme);
-  clipped(context, [0, head, NAMES - 6, height - head], () => drawNames(context, view, theme));
-  clipped(context, [NAMES - 4, head, width - NAMES + 4, height - head], () => {
+  clipped(context, [0, head, NAME_COLUMN_WIDTH - 6, height - head], () => drawNames(context, view, theme));
+  clipped(context, [NAME_COLUMN_WIDTH - 4, head, width - NAME_COLUMN_WIDTH + 4, height - head], () => {
     view.lanes.value.forEach((lane, at) => {
       const y = view.y(at) + view.row / 2;
       if (y > head - view.row && y < height + view.row) drawLane(context, view, lane, y, theme);
@@ -32,9 +32,9 @@ export function drawEvidence(context: CanvasRenderingContext2D, view: EvidenceVi
 }
 
 /** Outlines the selected and hovered bars. */
-export function drawChosen(context: CanvasRenderingContext2D, view: EvidenceView, theme: Theme): void {
+export function drawSelection(context: CanvasRenderingContext2D, view: EvidenceView, theme: Theme): void {
   const { selected, hovered, head, width, height } = view;
-  clipped(context, [NAMES - 4, head, width - NAMES + 4, height - head], () => {
+  clipped(context, [NAME_COLUMN_WIDTH - 4, head, width - NAME_COLUMN_WIDTH + 4, height - head], () => {
     for (const [bar, line] of [[hovered.value, 1] as const, [selected.value, 2.5] as const]) {
       if (bar === null) continue;
       const [x0, x1] = [view.x(bar.from), view.x(view.endOf(bar))];
@@ -61,7 +61,7 @@ function clipped(
 
 function drawTimes(context: CanvasRenderingContext2D, view: EvidenceView, theme: Theme): void {
   const { data, from, to, width, height } = view;
-  const step = roundStep(to.value - from.value, (width - NAMES) / TICK_WIDTH, 1);
+  const step = roundStep(to.value - from.value, (width - NAME_COLUMN_WIDTH) / TICK_WIDTH, 1);
   context.font = `12px ${theme.sans}`;
   context.textBaseline = 'middle';
   context.textAlign = 'center';
@@ -81,9 +81,9 @@ function drawBands(context: CanvasRenderingContext2D, view: EvidenceView, theme:
   const { data, width, height, head, strips } = view;
   context.textAlign = 'left';
   for (const { from, to, row, kind, text } of data.bands) {
-    const left = Math.max(NAMES, view.x(from));
+    const left = Math.max(NAME_COLUMN_WIDTH, view.x(from));
     const right = to === null ? width : Math.min(width, view.x(to));
-    if (right < NAMES || left > width) continue;
+    if (right < NAME_COLUMN_WIDTH || left > width) continue;
     const wide = Math.max(2, right - left);
     context.fillStyle = theme[kind === 'leader' ? '--leader' : '--fault'];
     context.globalAlpha = 0.07;
@@ -102,12 +102,14 @@ function drawNames(context: CanvasRenderingContext2D, view: EvidenceView, theme:
   context.fillStyle = theme['--ink'];
   view.data.lanes.forEach((name, lane) => {
     const y = view.y(lane);
-    if (y > -view.row && y < view.height) context.fillText(shortened(context, name, NAMES - 14), 4, y + view.row / 2);
+    if (y > -view.row && y < view.height)
+      context.fillText(shortened(context, name, NAME_COLUMN_WIDTH - 14), 4, y + view.row / 2);
   });
 }
 
 /**
- * Dims the operations that are not part of the violation, and skips bars that end within a pixel of the previous one.
+ * Draws one client's operations. Operations that are not part of the violation are dimmed, and a bar that ends within a
+ * pixel of the previous one is skipped.
  */
 function drawLane(
   context: CanvasRenderingContext2D,
@@ -124,7 +126,7 @@ function drawLane(
     const x1 = Math.max(x0 + 2, view.x(view.endOf(bar)));
     if (x0 > width) break;
     const isMarked = bar.id === finding?.fitsNowhere;
-    if (x1 < NAMES || (!isMarked && x1 < drawnTo + 1)) continue;
+    if (x1 < NAME_COLUMN_WIDTH || (!isMarked && x1 < drawnTo + 1)) continue;
     drawnTo = x1;
     const next = lane[i + 1];
     const number = numbers.get(bar.id);
@@ -133,7 +135,7 @@ function drawLane(
     context.globalAlpha = finding === undefined || part.has(bar.id) ? 1 : 0.4;
     drawOperationBar(
       context,
-      { texts, outcome: OUTCOMES[bar.outcome], isMarked, x0, x1, room, y, least: NAMES, most: width },
+      { texts, outcome: OUTCOMES[bar.outcome], isMarked, x0, x1, room, y, least: NAME_COLUMN_WIDTH, most: width },
       theme,
     );
   }
@@ -185,7 +187,7 @@ function drawArrow(context: CanvasRenderingContext2D, view: EvidenceView, arrow:
   context.moveTo(...start);
   context.quadraticCurveTo(...bend, ...end);
   context.stroke();
-  drawTip(context, ...end, Math.atan2(end[1] - bend[1], end[0] - bend[0]));
+  drawArrowhead(context, ...end, Math.atan2(end[1] - bend[1], end[0] - bend[0]));
   context.font = `600 12px ${theme.sans}`;
   context.textAlign = 'center';
   context.textBaseline = 'middle';
@@ -196,7 +198,7 @@ function drawArrow(context: CanvasRenderingContext2D, view: EvidenceView, arrow:
   context.fillText(arrow.label, ...name);
 }
 
-function drawTip(context: CanvasRenderingContext2D, x: number, y: number, angle: number): void {
+function drawArrowhead(context: CanvasRenderingContext2D, x: number, y: number, angle: number): void {
   context.beginPath();
   context.moveTo(x, y);
   for (const side of [-0.4, 0.4]) context.lineTo(x - 9 * Math.cos(angle + side), y - 9 * Math.sin(angle + side));

@@ -3,21 +3,21 @@ import { formatSeconds } from '../../engine/time.js';
 import type { EvidenceBar, EvidenceData, EvidenceFinding, EvidenceOrder } from '../../checkers/report/evidence-data.js';
 
 /** The width of the column of client names. */
-export const NAMES = 70;
+export const NAME_COLUMN_WIDTH = 70;
 export const AXIS = 24;
 export const STRIP = 18;
 const STRIPS_MAX = 8;
 const ROW = 30;
-/** A taller row leaves space for an arrow and its label. */
+/** The row height when dependency arrows are drawn. It leaves space for an arrow and its label. */
 const ROW_WITH_ARROWS = 48;
 const RIGHT = 12;
 
 /**
- * The view state of a check result page: the visible range of the history and the selection. Times use the same unit as
- * the bars.
+ * The view state of the `check --html` report: the visible range of the history and the selection. Times are in the
+ * same unit as in `EvidenceBar`.
  */
 export class EvidenceView {
-  /** Sorted by invocation time. */
+  /** The operations, sorted by invocation time. */
   readonly bars: readonly EvidenceBar[];
   readonly byId: ReadonlyMap<number, EvidenceBar>;
   readonly strips: number;
@@ -31,7 +31,7 @@ export class EvidenceView {
   readonly from = signal(0);
   readonly to = signal(1);
   readonly top = signal(0);
-  /** Indexes into `data`, or -1 for none. */
+  /** The selected key, violation and order, as indexes into the lists in `data`. -1 means that nothing is selected. */
   readonly key = signal(-1);
   readonly findingAt = signal(-1);
   readonly orderAt = signal(0);
@@ -40,7 +40,10 @@ export class EvidenceView {
   readonly lanes = computed(() => this.lanesOf(this.key.value));
   /** The operations involved in the selected violation. */
   readonly part = computed(() => new Set(this.finding?.operations));
-  /** Each operation's position in the displayed order: a valid prefix for a violation, or the certificate. */
+  /**
+   * Each operation's position in the displayed order. The order is a valid prefix if a violation is selected, and
+   * otherwise the valid order that the checker found.
+   */
   readonly numbers = computed(() =>
     numbered(this.finding?.orders[this.orderAt.value], this.finding ? [] : this.orders),
   );
@@ -67,18 +70,24 @@ export class EvidenceView {
     return this.data.findings[this.findingAt.value];
   }
 
-  /** The orders in the certificate, filtered by the selected key. */
+  /** The valid orders that the checker found, filtered by the selected key. */
   get orders(): readonly EvidenceOrder[] {
     const { orders = [], keys } = this.data;
     return this.key.value === -1 ? orders : orders.filter(({ of }) => of === keys[this.key.value]);
   }
 
   x(at: number): number {
-    return NAMES + ((at - this.from.value) / (this.to.value - this.from.value)) * (this.width - NAMES - RIGHT);
+    return (
+      NAME_COLUMN_WIDTH +
+      ((at - this.from.value) / (this.to.value - this.from.value)) * (this.width - NAME_COLUMN_WIDTH - RIGHT)
+    );
   }
 
   timeAt(x: number): number {
-    return this.from.value + ((x - NAMES) / (this.width - NAMES - RIGHT)) * (this.to.value - this.from.value);
+    return (
+      this.from.value +
+      ((x - NAME_COLUMN_WIDTH) / (this.width - NAME_COLUMN_WIDTH - RIGHT)) * (this.to.value - this.from.value)
+    );
   }
 
   /** Returns the y coordinate of the top of a row. */
@@ -86,14 +95,14 @@ export class EvidenceView {
     return this.head + lane * this.row - this.top.value;
   }
 
-  /** An operation without a response extends to the end of the history. */
+  /** Returns the time at which a bar ends. An operation without a response extends to the end of the history. */
   endOf(bar: EvidenceBar): number {
     return bar.to ?? Math.max(this.end, bar.from);
   }
 
   barAt(x: number, y: number): EvidenceBar | null {
     const lane = this.lanes.value[Math.floor((y - this.head + this.top.value) / this.row)];
-    if (x < NAMES || y < this.head || lane === undefined) return null;
+    if (x < NAME_COLUMN_WIDTH || y < this.head || lane === undefined) return null;
     return lane.findLast((bar) => this.x(bar.from) - 3 <= x && this.x(this.endOf(bar)) + 3 >= x) ?? null;
   }
 
@@ -104,7 +113,7 @@ export class EvidenceView {
     const end = { ok: `returned at ${clock(bar.to ?? bar.from)}`, failed: 'failed', unknown: 'received no response' };
     const number = finding === undefined ? this.numbers.value.get(bar.id) : undefined;
     const place = finding?.fitsNowhere === bar.id ? ' It is inconsistent with the rest of the history.' : '';
-    const order = number === undefined ? '' : ` It is number ${number} in the valid order.`;
+    const order = number === undefined ? '' : ` It is at position ${number} in the valid order.`;
     return `${data.lanes[bar.lane]}: ${bar.text}. Invoked at ${clock(bar.from)}, ${end[bar.outcome]}.${place}${order}`;
   }
 
@@ -213,7 +222,10 @@ export class EvidenceView {
   }
 }
 
-/** An operation that appears in several orders gets its number from the first. */
+/**
+ * Maps each operation to its position in an order, counting from 1. If an operation appears in several orders, the
+ * first order is used.
+ */
 function numbered(
   chosen: Pick<EvidenceOrder, 'operations'> | undefined,
   proof: readonly EvidenceOrder[],

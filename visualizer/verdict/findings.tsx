@@ -9,7 +9,7 @@ interface ViewProps {
   readonly view: EvidenceView;
 }
 
-/** Lists the violations, or shows the certificate if there are none. */
+/** Lists the violations or, if there are none, shows the valid order that the checker found. */
 export function Findings({ view }: ViewProps): JSX.Element {
   const { data, findingAt, finding } = view;
   return (
@@ -69,8 +69,8 @@ function textOf({ byId }: EvidenceView, operations: readonly number[]): string {
 }
 
 /**
- * The certificate for an `ok` verdict: its assumptions, and a valid order of all operations or of each key's
- * operations.
+ * Shows the evidence for an `ok` verdict: the checker's assumptions, and a valid order of the operations, either for
+ * the whole history or for each key.
  */
 function Certificate({ view }: ViewProps): JSX.Element {
   const { data, orders, byId } = view;
@@ -89,7 +89,7 @@ function Certificate({ view }: ViewProps): JSX.Element {
               : 'Each operation takes effect at its linearization point, between its invocation and its response.'}
           </p>
           {orders.length > 1 ? (
-            <p>{orders.length} keys each have their own order. Choose a key to see it.</p>
+            <p>{orders.length} keys were checked, each with its own order. Choose a key to see its order.</p>
           ) : (
             <ol>
               {order.operations.slice(0, LISTED_MAX).map((id) => (

@@ -2,7 +2,7 @@ import type { JSX, RefObject } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { theme } from '../app/theme.js';
 import { useLayers, useSize } from '../canvas/use-canvas.js';
-import { drawChosen, drawEvidence } from './draw-evidence.js';
+import { drawSelection, drawEvidence } from './draw-evidence.js';
 import type { EvidenceView } from './evidence-view.js';
 
 /** The maximum pointer movement, in pixels, that still counts as a click. */
@@ -46,7 +46,7 @@ export function Timeline({ view }: { readonly view: EvidenceView }): JSX.Element
     {
       canvas: over,
       watch: () => void [selected, hovered].map((each) => each.value),
-      draw: (context) => drawChosen(context, view, theme.value),
+      draw: (context) => drawSelection(context, view, theme.value),
     },
   );
   useGestures(frame, view);

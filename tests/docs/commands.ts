@@ -1,5 +1,5 @@
 import { makeProgram } from '../../cli/main.js';
-import { Pool } from '../../node/pool/pool.js';
+import { WorkerPool } from '../../node/pool/pool.js';
 import { terminalOf } from '../../node/terminal.js';
 import { catalogue, scenarioNamed, withSettings } from '../../scenarios/index.js';
 import { fencesOf, unfenced } from '../tidy/repository.js';
@@ -42,8 +42,8 @@ export async function problemWith({ words, named }: ShownCommand): Promise<strin
   let printed = '';
   const stream = { write: (text: string) => void (printed += text) };
   const terminal = terminalOf({ stdout: stream, stderr: stream, env: {} });
-  const pool = new Pool();
-  const program = await makeProgram({ terminal, pool, interrupted: () => false }, () => undefined);
+  const pool = new WorkerPool();
+  const program = await makeProgram({ terminal, pool, signal: new AbortController().signal }, () => undefined);
   let complaint: string | null = null;
   for (const command of program.commands) {
     command.action((target: unknown, flags: Flags) => {

@@ -24,7 +24,7 @@ interface Figures {
 
 const experiments: Readonly<Record<string, readonly Figures[]>> = {
   'split-brain/side-by-side': [
-    { page: 'protocols/split-brain/README.md', head: '| met with |', table: 0, columns: [1, 2, 3, 4, 5] },
+    { page: 'protocols/split-brain/README.md', head: '| defence |', table: 0, columns: [1, 2, 3, 4, 5] },
   ],
   'three-phase-commit/against-two-phase-commit': [
     { page: 'protocols/three-phase-commit/README.md', head: '| when it crashes |', table: 1, columns: [2] },

@@ -28,6 +28,6 @@ describe('docs/guides/lessons.md', () => {
   it('explains how to start an exercise', async () => {
     expect(await place.run(['new', 'exercise', 'election'])).toMatchObject({ status: 0 });
     const { status, stdout } = await place.run(['grade', 'election.ts']);
-    expect([status, stdout]).toEqual([1, expect.stringContaining('the file that everybody begins with, unchanged')]);
+    expect([status, stdout]).toEqual([1, expect.stringContaining('is the unchanged starter file')]);
   });
 });

@@ -6,7 +6,7 @@
 
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { catalogue, protocols, runScenario, scenarioNamed } from '../../dist/package/scenarios.js';
+import { catalogue, protocols, runScenario, scenarioNamed } from '../../dist/api/scenarios.js';
 
 const options = readOptions();
 const soaked = options.soak.flatMap(readSoak);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { makeProgram } from '../../cli/main.js';
-import { Pool } from '../../node/pool/pool.js';
+import { WorkerPool } from '../../node/pool/pool.js';
 import { terminalOf } from '../../node/terminal.js';
 import { readTree } from './repository.js';
 
@@ -13,7 +13,7 @@ const FLAG = /(?<![\w[-]|\w\()--[a-z][a-z\d-]+(?![\w-]|\.\w)/g;
 
 const silent = { write: () => {} };
 const terminal = terminalOf({ stdout: silent, stderr: silent, env: {} });
-const program = await makeProgram({ terminal, pool: new Pool(), interrupted: () => false }, () => {});
+const program = await makeProgram({ terminal, pool: new WorkerPool(), signal: new AbortController().signal }, () => {});
 const flagsByCommand = new Map(
   program.commands.map((command) => [command.name(), ['--help', ...command.options.map(({ long }) => long)]]),
 );

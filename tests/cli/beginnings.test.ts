@@ -224,7 +224,10 @@ describe('a read that returns null', () => {
     expect(summaryOf(stale, register)).toBe(
       'violation; a read that returned null is assumed to have found no value; pass --nil unknown to ignore such reads',
     );
-    expect(summaryOf(stale, register, { nil: 'unknown' })).toBe(
+    // Once the null read is ignored, the history needs another read, or there is nothing to check.
+    expect(summaryOf(stale, register, { nil: 'unknown' })).toMatch(/^undecided; reads that returned null are ignored/);
+    const readAgain = events('0 write 1', '0 ok', '1 read', '1 ok null', '1 read', '1 ok 1');
+    expect(summaryOf(readAgain, register, { nil: 'unknown' })).toBe(
       'ok; reads that returned null are ignored; pass --nil absent if null means that the key is absent',
     );
     const other = events('1 read', '1 ok null', '0 write 1', '0 ok', '1 read', '1 ok 2');

@@ -77,7 +77,7 @@ describe('check --explain', () => {
       'causal is not defined by a single order of all operations',
     );
     expect((await check('skew.edn', '-c', 'snapshot-isolation', '--explain')).stdout).toMatch(
-      /seen\n {4}T\d: .*; T\d: /,
+      /explains the results\n {4}T\d: .*; T\d: /,
     );
   });
 });

@@ -65,7 +65,7 @@ describe('traces', () => {
     await place.run(['run', 'mine.yaml', '--trace', 'mine.jsonl']);
     place.write('mine.yaml', yaml('2ms'));
     const { status, stdout } = await place.run(['replay', 'mine.jsonl']);
-    expect([status, stdout]).toEqual([
+    expect([status, stdout.replace(/\s+/g, ' ')]).toEqual([
       1,
       expect.stringMatching(/event \d+ differs: the trace has ".*" at .*, but this run has "/),
     ]);

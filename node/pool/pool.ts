@@ -320,6 +320,3 @@ export class WorkerPool implements Executor {
     for (const file of this.outputs) removeIfThere(partialName(file));
   }
 }
-
-// Removed once tests/docs and tests/tidy use the new name.
-export { WorkerPool as Pool };

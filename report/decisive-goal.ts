@@ -4,9 +4,9 @@ interface Result {
 }
 
 /**
- * Picks the most informative failed goal: the first one whose failure rate is at least half of the highest. For
- * example, a protocol that never elects a second leader may fail the first goal with one seed in a hundred because of a
- * split vote, and the second goal with every seed. The second goal is the one to report.
+ * Picks the most informative failed goal: the first goal whose failure rate is at least half of the highest failure
+ * rate. For example, a protocol that never elects a second leader may fail the first goal with one seed in a hundred
+ * because of a split vote, and the second goal with every seed. The second goal is the one to report.
  */
 export function tellingGoal<T extends Result>(goals: readonly T[]): T | undefined {
   const share = ({ runs, missed }: Result): number => missed / runs;

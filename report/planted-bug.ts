@@ -5,7 +5,7 @@ export const NO_BUG = 'none';
 
 /**
  * True if `target` is a catalogue scenario that demonstrates a planted bug, such as `raft/bug-stale-read`. Paths with a
- * file extension never match: a scenario file enables a bug only on request.
+ * file extension never match, because a scenario file enables a bug only when the user asks for one.
  */
 export function isBugScenario(target: string): boolean {
   return /^[^.]+\/bug-[^.]+$/.test(target);
@@ -27,6 +27,6 @@ export function showingLine(bugs: AnyProtocol['bugs'], bug: string, scenario: st
  * Returns the `--bug` value that reproduces a run: the bug's name, or `none` for a bug scenario that ran without its
  * bug.
  */
-export function bugToName(target: string, bug: string | undefined): string | undefined {
+export function bugFlagValue(target: string, bug: string | undefined): string | undefined {
   return bug ?? (isBugScenario(target) ? NO_BUG : undefined);
 }

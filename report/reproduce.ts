@@ -1,6 +1,6 @@
 import { legible } from '../checkers/report/legible.js';
 import type { Settings } from '../scenarios/index.js';
-import { bugToName } from './planted-bug.js';
+import { bugFlagValue } from './planted-bug.js';
 
 /**
  * Quotes a string as one POSIX shell word. A string with control characters uses `$'…'` quoting, which needs bash, zsh
@@ -12,7 +12,8 @@ export function shellWord(text: string): string {
 }
 
 /**
- * Builds the command that repeats a run. `open` shows the run in the visualizer, and `fuzz` includes the seed's swarm.
+ * Builds the command that repeats a run. With `open`, the command shows the run in the visualizer; with `fuzz`, it also
+ * applies the seed's swarm configuration.
  */
 export function commandLine(
   verb: 'run' | 'open' | 'fuzz',
@@ -26,7 +27,7 @@ export function commandLine(
   const seedWords = seed.startsWith('-') ? `--seed=${shellWord(seed)}` : `--seed ${shellWord(seed)}`;
   const words = [`npx splitbrain ${verb}`, shellWord(target), seedWords];
   for (const [key, value] of Object.entries(settings)) words.push('--set', shellWord(`${key}=${value}`));
-  const named = bugToName(target, bug);
+  const named = bugFlagValue(target, bug);
   if (named !== undefined) words.push('--bug', shellWord(named));
   if (online === true) words.push('--online');
   if (verb === 'fuzz') words.push('--runs 1');

@@ -4,14 +4,14 @@ import { toSafeJson } from './safe-json.js';
 
 /** A run record, plus the extra information that the visualizer shows. */
 export interface PageRecord extends RunRecord {
-  /** The command that reproduces the run, from its scenario or from a file. */
+  /** The command that reproduces the run, either from its scenario or from a file. */
   readonly reproduce?: string;
   readonly about?: AboutRun;
-  /** The text of a repro, which lets the visualizer re-run the scenario. */
+  /** The contents of a repro file, which the visualizer uses to re-run the scenario. */
   readonly repro?: string;
   /**
-   * Bundled code that registers a user-defined scenario with the visualizer's engine. Without it, such a run can be
-   * viewed but not re-run.
+   * Bundled code that registers a user-defined scenario with the visualizer's engine. Without this code, a run of a
+   * user-defined scenario can be viewed but not re-run.
    */
   readonly own?: string;
   /** Remarks about the run, such as settings that had no effect. */
@@ -77,7 +77,7 @@ export function* embedLongRun(pageHtml: string, record: LongRecord, pack?: Pack)
   }
   const [element, open = '', , close = ''] = place;
   yield pageHtml.slice(0, place.index) + open;
-  yield* runInPieces(record, pack);
+  yield* runJsonChunks(record, pack);
   yield close + pageHtml.slice(place.index + element.length);
 }
 
@@ -97,10 +97,10 @@ export function embedLesson(pageHtml: string, lesson: OwnLesson): string {
 
 /** Serializes a run as JSON that is safe inside an HTML `<script>` element. */
 export function runToJson(record: PageRecord): string {
-  return [...runInPieces(record)].join('');
+  return [...runJsonChunks(record)].join('');
 }
 
-function* runInPieces({ events, ...rest }: LongRecord, pack?: Pack): Generator<string> {
+function* runJsonChunks({ events, ...rest }: LongRecord, pack?: Pack): Generator<string> {
   yield toSafeJson(rest).slice(0, -1);
   yield ',"events":[';
   let separator = '';

@@ -2,7 +2,7 @@ import type { Change, Plain, TraceEvent } from '../../engine/index.js';
 import { jsonText } from './safe-json.js';
 
 /** The number of events in each compressed chunk. */
-const PIECE_EVENTS = 2_048;
+const CHUNK_EVENTS = 2_048;
 
 /** Compresses a string with raw deflate and encodes the result as base64. */
 export type Pack = (text: string) => string;
@@ -14,8 +14,8 @@ export interface EventContent {
 }
 
 /**
- * Compresses events in chunks. Each chunk has two lines of JSON: the events without their content, which are enough to
- * draw the diagrams, and the much larger content.
+ * Compresses events in chunks. Each chunk has two lines of JSON. The first holds the events without their content,
+ * which is enough to draw the diagrams; the second holds the content, which is much larger.
  */
 export function* packedEvents(events: Iterable<TraceEvent>, pack: Pack): Generator<string> {
   let outlines: object[] = [];
@@ -27,7 +27,7 @@ export function* packedEvents(events: Iterable<TraceEvent>, pack: Pack): Generat
     const message = isMessage(event);
     outlines.push(message ? outline : rest);
     contents.push({ ...(message && { body }), ...(changes !== undefined && { changes }) });
-    if (outlines.length < PIECE_EVENTS) continue;
+    if (outlines.length < CHUNK_EVENTS) continue;
     yield piece();
     outlines = [];
     contents = [];

@@ -1,9 +1,10 @@
 import { toJson } from '../../engine/content/plain.js';
 import type { Plain } from '../../engine/index.js';
 
-/** Serializes a value that may contain maps, sets and bigints. */
+/** Serializes a value to JSON. The value may contain maps, sets and bigints. */
 export function jsonText(value: unknown): string {
-  // Convert only those parts, so that `toJSON` methods (such as that of a lazily decoded event) still apply.
+  // Convert only maps, sets and bigints, so that the `toJSON` methods of other values (such as lazily decoded events)
+  // are still called.
   return JSON.stringify(value, (_, part: unknown) =>
     part instanceof Map || part instanceof Set || typeof part === 'bigint' ? toJson(part as Plain) : part,
   );

@@ -8,17 +8,17 @@ export interface RaftState {
 }
 
 /** The server state in a trace line: the middle fields of `TracingEvent` in etcd-io/raft's state_trace.go. */
-interface Shown {
+interface TracedState {
   readonly state: { readonly term: number; readonly vote: string; readonly commit: number };
   readonly role: 'StateFollower' | 'StateCandidate' | 'StateLeader';
-  /** The index of the last entry. */
+  /** The index of the last log entry. */
   readonly log: number;
   /** The voters, and the outgoing voters during a joint configuration change. */
   readonly conf: readonly [readonly string[], readonly string[]];
 }
 
 interface Server {
-  shown: Shown;
+  shown: TracedState;
   /**
    * Self-addressed messages. In etcd, a candidate sends itself its vote and a leader acknowledges its own new entries.
    * Both are delivered once the state is on disk.
@@ -27,7 +27,7 @@ interface Server {
   isReady: boolean;
   /** The commit index at the latest `Ready`. etcd persists the commit index, unlike the Raft paper. */
   commitOnDisk: number;
-  /** The commit index in the latest message from a leader. */
+  /** The commit index in the latest message received from a leader. */
   heardCommit: number;
 }
 
@@ -57,7 +57,7 @@ export class EtcdLines {
   start(id: string, state: RaftState): void {
     const commitOnDisk = this.#servers.get(id)?.commitOnDisk ?? 0;
     this.#servers.set(id, {
-      shown: shownOf(state, commitOnDisk),
+      shown: tracedStateOf(state, commitOnDisk),
       toItself: [],
       isReady: true,
       commitOnDisk,
@@ -67,16 +67,16 @@ export class EtcdLines {
   }
 
   /**
-   * True if the message only contains entries that the follower knows to be committed, so nothing changes. Our follower
-   * replies as usual, whereas etcd's replies with its commit index. Such a message is left out of the trace, which is
-   * valid because the model allows message loss.
+   * True if the message contains only entries that the follower already knows to be committed, so the follower's state
+   * does not change. Our follower replies to such a message as usual, whereas an etcd follower replies with its commit
+   * index. The message is therefore left out of the trace, which is valid because etcd's model allows message loss.
    *
    * @param state the state after the step, or undefined if it did not change
    */
   isOldNews(id: string, { type, term, index }: EtcdMessage, state: RaftState | undefined): boolean {
     const { shown } = this.#servers.get(id)!;
     if (type !== 'MsgApp' || term !== shown.state.term || index >= shown.state.commit) return false;
-    return state === undefined || JSON.stringify(shownOf(state, shown.state.commit)) === JSON.stringify(shown);
+    return state === undefined || JSON.stringify(tracedStateOf(state, shown.state.commit)) === JSON.stringify(shown);
   }
 
   receive(id: string, message: EtcdMessage): void {
@@ -86,13 +86,13 @@ export class EtcdLines {
     server.heardCommit = message.commit;
   }
 
-  /** @returns the message as it was written to the trace */
+  /** Records that a server sent a message, and returns the message as it was written to the trace. */
   send(id: string, message: EtcdMessage): EtcdMessage {
     const server = this.#servers.get(id)!;
     const { commit } = server.shown.state;
     const { type, index, entries, reject } = message;
-    // An etcd leader never advertises a commit index beyond the entries it sends. After a crash its commit index can be
-    // higher than ours, because etcd persists it.
+    // An etcd leader never advertises a commit index beyond the entries it sends. After a crash, its commit index can
+    // be higher than our leader's, because etcd persists the commit index.
     const msg = type === 'MsgApp' ? { ...message, commit: Math.min(commit, index + entries) } : message;
     if (type === 'MsgAppResp' && !reject && server.heardCommit > commit)
       server.shown = { ...server.shown, state: { ...server.shown.state, commit: server.heardCommit } };
@@ -101,7 +101,7 @@ export class EtcdLines {
     return msg;
   }
 
-  /** Records a `Ready`: the state is on disk and pending messages are sent. */
+  /** Records an etcd `Ready` event: the server's state is written to disk and its pending messages are sent. */
   ready(id: string): void {
     const server = this.#servers.get(id);
     if (server === undefined || server.isReady) return;
@@ -114,7 +114,7 @@ export class EtcdLines {
   step(id: string, state: RaftState): void {
     const server = this.#servers.get(id)!;
     const before = server.shown;
-    const after = shownOf(state, before.state.commit);
+    const after = tracedStateOf(state, before.state.commit);
     this.#changeRole(id, server, after);
     if (after.role === 'StateLeader') {
       this.#append(id, server, state, after.log);
@@ -129,7 +129,7 @@ export class EtcdLines {
     server.shown = after;
   }
 
-  #changeRole(id: string, server: Server, { state: { term, vote }, role }: Shown): void {
+  #changeRole(id: string, server: Server, { state: { term, vote }, role }: TracedState): void {
     const { commit, ...before } = server.shown.state;
     const isNewTerm = term > before.term;
     const stands = isNewTerm && vote === id;
@@ -187,8 +187,12 @@ export class EtcdLines {
 /** Timestamps start here so that they all have the same length and sort correctly as strings. */
 const FIRST_TS = 1_000_000_000;
 
-/** @param known the previous commit index, which the server may have forgotten in a crash */
-function shownOf({ durable, volatile }: RaftState, known: number): Shown {
+/**
+ * Converts a server's state to the form used in etcd trace lines.
+ *
+ * @param known the previous commit index, which the server may have forgotten in a crash
+ */
+function tracedStateOf({ durable, volatile }: RaftState, known: number): TracedState {
   const { currentTerm, votedFor } = durable;
   const log = lastLogIndex(durable);
   const commit = Math.min(log, Math.max(known, volatile.commitIndex));
@@ -209,7 +213,7 @@ const ROLES = {
   leader: 'StateLeader',
 } as const;
 
-function confOf({ voters, oldVoters }: Configuration): Shown['conf'] {
+function confOf({ voters, oldVoters }: Configuration): TracedState['conf'] {
   return [voters, oldVoters ?? []];
 }
 

@@ -22,9 +22,9 @@ const NOTHING = { entries: 0, logTerm: 0, index: 0, commit: 0, vote: '0', reject
  * Converts a sent message to etcd's format. Returns undefined for messages that etcd's model does not have: pre-votes,
  * leadership transfers and client traffic.
  *
- * @param known the receiver's commit index at delivery. When entries are resent, our follower appends the ones it
- *   lacks, but etcd's appends none if the first is already committed. The result therefore includes only the entries
- *   after this index.
+ * @param known the receiver's commit index at delivery. When entries are resent, our follower appends any that it
+ *   lacks, but an etcd follower appends nothing if the first entry is already committed. The result therefore includes
+ *   only the entries after this index.
  */
 export function etcdMessage({ node, peer, body }: TraceEvent, known = 0): EtcdMessage | undefined {
   const message = body as unknown as Message<Raft>;

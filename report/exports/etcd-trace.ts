@@ -11,7 +11,7 @@ import type { Stretch } from './stretch.js';
 export function etcdTraceText(model: RunModel, { until }: Stretch): string {
   const { events, nodes } = model;
   const lines = new EtcdLines();
-  const known = knownAtArrival(model);
+  const known = commitIndexAtDelivery(model);
   const sends = sendsByStep(model);
   /**
    * Sent messages in etcd's format, by id. Excludes replies to stale messages (see `isOldNews`) and replies that were
@@ -47,8 +47,8 @@ function stateAt({ events, states }: RunModel, at: number): RaftState | undefine
 }
 
 /**
- * Groups node-to-node messages by the step that sent them. The model has no network duplication, so a duplicated
- * request is exported as a second send and a duplicated reply is dropped.
+ * Groups node-to-node messages by the step that sent them. In etcd's model the network never duplicates messages, so a
+ * duplicated request is exported as a second send and a duplicated reply is dropped.
  */
 function sendsByStep({ events, messages }: RunModel): ReadonlyMap<number, readonly TraceEvent[]> {
   const sends = new Map<number, TraceEvent[]>();
@@ -65,7 +65,7 @@ function sendsByStep({ events, messages }: RunModel): ReadonlyMap<number, readon
 }
 
 /** Maps each message id to its receiver's commit index at delivery. */
-function knownAtArrival(model: RunModel): ReadonlyMap<number, number> {
+function commitIndexAtDelivery(model: RunModel): ReadonlyMap<number, number> {
   const commits = new Map<string, number>();
   const known = new Map<number, number>();
   for (const [at, { kind, node, msg }] of model.events.entries()) {

@@ -15,9 +15,9 @@ export interface RunExport {
   readonly type: string;
   /** True if the format needs a trace that includes node states. */
   readonly needsStates?: true;
-  /** True if the target tool rejects a file without events. */
+  /** True if the target tool rejects files that contain no events. */
   readonly needsEvents?: true;
-  /** The only protocol that the format supports, if it is restricted to one. */
+  /** If set, the format supports only this protocol. */
   readonly protocol?: string;
   /** Returns the file's contents, in chunks if they may exceed the maximum string length. */
   text(model: RunModel, stretch: Stretch): string | readonly string[];
@@ -62,7 +62,7 @@ export const EXPORTS = {
   },
 } as const satisfies Readonly<Record<string, RunExport>>;
 
-/** True if the export would have no events although the format requires some. */
+/** True if the format requires at least one event and the time range contains none. */
 export function isEmptyFor({ needsEvents }: RunExport, { events }: RunModel, { from, until }: Stretch): boolean {
   return needsEvents === true && !events.some(({ node, time }) => node !== null && time >= from && time <= until);
 }

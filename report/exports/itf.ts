@@ -27,7 +27,7 @@ export function itfText(model: RunModel, { from, until }: Stretch): readonly str
   for (let at = 0; at <= events.length; at++) {
     const event = events[at];
     if (event !== undefined && isPartOfStep(event)) {
-      noteMessages(model, at, flying);
+      updateInFlight(model, at, flying);
       continue;
     }
     if (step !== null && step.time >= from) {
@@ -41,7 +41,7 @@ export function itfText(model: RunModel, { from, until }: Stretch): readonly str
       );
     }
     if (event === undefined || event.time > until) break;
-    noteMessages(model, at, flying);
+    updateInFlight(model, at, flying);
     step = STEPS.has(event.kind) && nodes.includes(event.node!) ? event : null;
   }
   return [...pieces, '\n]}\n'];
@@ -68,7 +68,7 @@ function fieldsOf({ status, role, state }: NodeImage): Plain {
 }
 
 /** Updates the set of in-flight messages between nodes. */
-function noteMessages({ events, nodes, messages }: RunModel, at: number, flying: Map<MessageLeg, string>): void {
+function updateInFlight({ events, nodes, messages }: RunModel, at: number, flying: Map<MessageLeg, string>): void {
   const ended = messages.endedBy.get(at);
   if (ended !== undefined) flying.delete(ended);
   const begun = messages.begunBy.get(at);

@@ -3,12 +3,12 @@ import { inWords } from '../../search/explain/words.js';
 import type { RunModel } from '../model/run-model.js';
 import type { Stretch } from './stretch.js';
 
-/** Larger diagrams are unreadable, and GitHub refuses to render them. */
+/** The maximum number of events in a diagram. Larger diagrams are unreadable, and GitHub refuses to render them. */
 const LINKS_MAX = 150;
 
 /**
- * Exports a time range as a Mermaid sequence diagram: messages other than heartbeats, faults, role changes, marks and
- * violations.
+ * Exports a time range as a Mermaid sequence diagram that shows faults, role changes, marks, violations and all
+ * messages except heartbeats.
  */
 export function mermaidText(
   { events, messages, heartbeats, story, timeOf }: RunModel,

@@ -4,11 +4,14 @@ import { describeOperation } from '../model/operations.js';
 import { describeEvent } from '../model/sentences.js';
 import type { Stretch } from './stretch.js';
 
-/** The length of a slice that has no duration of its own, unless the next slice starts or ends sooner. */
-const MOMENT_US = 20;
 /**
- * Simultaneous events are drawn inside one another, and Perfetto drops slices that are nested several hundred levels
- * deep.
+ * The duration, in microseconds, given to the slice of an instantaneous event. The slice is shorter if another slice
+ * starts or ends within this time.
+ */
+const INSTANT_US = 20;
+/**
+ * The maximum number of simultaneous events shown on one thread. Simultaneous events are drawn nested inside one
+ * another, and Perfetto drops slices that are several hundred levels deep.
  */
 const SIMULTANEOUS_MAX = 100;
 
@@ -19,8 +22,8 @@ interface Slice {
 }
 
 /**
- * Chrome's Trace Event Format: a thread for each node and client, slices for roles, operations and downtime, a short
- * slice for each event, and a flow arrow for each delivered message.
+ * Exports a run in Chrome's Trace Event Format. Each node and client is a thread; roles, operations and downtime are
+ * slices; each event is a short slice; and each delivered message is a flow arrow.
  */
 export function perfettoText(model: RunModel, stretch: Stretch): string {
   const { messages, timeOf } = model;
@@ -36,7 +39,8 @@ export function perfettoText(model: RunModel, stretch: Stretch): string {
   for (const [lane, slices] of lanes)
     for (const { name, begin, end } of nested(slices))
       written.push({ ph: 'X', name, pid: 1, tid: threads.get(lane), ts: begin, dur: end - begin });
-  // A flow binds to the innermost slice at its timestamp, which belongs to the step that sent or received the message.
+  // Perfetto attaches a flow arrow to the innermost slice at its timestamp, which is the slice of the step that sent or
+  // received the message.
   for (const [id, { msg, type, from, to, endedAt, outcome }] of messages.legs.entries()) {
     const [sent, arrived] = [timeOf(messages.sends.get(msg) ?? endedAt), timeOf(endedAt)];
     if (outcome !== 'delivered' || sent < stretch.from || arrived > stretch.until) continue;
@@ -76,7 +80,7 @@ function operationSpans({
   events,
   operations,
 }: RunModel): { name: string; lane: string; first: number; last: number }[] {
-  // An operation with an unknown outcome ends where its client gave up.
+  // The slice of an operation with an unknown outcome ends when its client gives up.
   const abandonedAt = new Map<unknown, number>();
   for (const [at, { kind, body }] of events.entries())
     if (kind === 'info' && isObject(body)) abandonedAt.set(body['process'], at);
@@ -101,7 +105,7 @@ function nested(slices: readonly Slice[]): Slice[] {
   const simultaneous = new Map(boundaries.map((time): [number, string[]] => [time, []]));
   for (const { name, begin, end } of slices) if (begin === end) simultaneous.get(begin)!.push(name);
   const moments = boundaries.flatMap((begin, i) => {
-    const end = Math.min(begin + MOMENT_US, boundaries[i + 1] ?? Infinity);
+    const end = Math.min(begin + INSTANT_US, boundaries[i + 1] ?? Infinity);
     const names = simultaneous.get(begin)!;
     const more = names.splice(SIMULTANEOUS_MAX).length;
     return [...names, ...(more === 0 ? [] : [`${more} more at this time`])].map((name) => ({ name, begin, end }));

@@ -13,8 +13,8 @@ const HEADER = [String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`, ''];
  * Exports a ShiViz log with two lines per event: its description, then its host and vector clock.
  *
  * ShiViz requires each host's clock to start at 1, and every clock entry to refer to an event in the log. The clocks
- * therefore count only the events in the time range. This preserves happened-before, because a causal chain between two
- * events in the range never leaves it.
+ * therefore count only the events in the time range. This preserves the happened-before relation, because a causal
+ * chain between two events in the range lies entirely within the range.
  */
 export function shivizText({ events }: RunModel, { from, until }: Stretch): string {
   const lines = [...HEADER];

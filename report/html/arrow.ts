@@ -20,8 +20,8 @@ export interface Arrow {
 const BELOW = 24;
 
 /**
- * Routes an arrow from the right part of one bar to the left part of another. It runs between the rows, or below the
- * row if both bars share one.
+ * Routes an arrow from the right part of one bar to the left part of another. The arrow runs between the two rows, or
+ * dips below the row if both bars are in the same row.
  */
 export function arrowBetween(from: BarPlace, to: BarPlace): Arrow {
   const [ax, bx] = [from.left + (from.right - from.left) * 0.75, to.left + (to.right - to.left) * 0.25];

@@ -35,7 +35,7 @@ export function capPage(reports: readonly CapReport[]): string {
       <h1>{TITLE}</h1>
       <Introduction seeds={reports[0]?.seeds.length ?? 0} />
       <table class="stores">
-        <Heads titles={['store', 'class', ...cuts, 'lost writes', 'without faults']} />
+        <TableHeader titles={['store', 'class', ...cuts, 'lost writes', 'without faults']} />
         {reports.map((report) => (
           <Store report={report} />
         ))}
@@ -132,8 +132,8 @@ function CutPicture({ cut: { sides, bySide, verdict } }: { readonly cut: CutRepo
 }
 
 /**
- * The details behind the charts: the sides of each partition, results by node, errors, longer time bounds, operation
- * counts and evidence.
+ * Renders the data behind the charts: the sides of each partition, results by node, errors, results for longer time
+ * bounds, operation counts and evidence.
  */
 function Figures({ report: { cuts, seeds, pacelc } }: { readonly report: CapReport }): JSX.Element {
   const found = cuts.filter(({ evidence }) => evidence !== null);
@@ -141,13 +141,13 @@ function Figures({ report: { cuts, seeds, pacelc } }: { readonly report: CapRepo
     <details>
       <summary>{found.length === 0 ? 'details' : 'details and evidence of violations'}</summary>
       <p>
-        Percentage of reads/writes answered. The “sides” and “by node” columns are from seed {seeds[0] ?? ''}; the
-        others show the worst result over all seeds. Contended operations were sent during the partition, for keys that
-        the other side also wrote.
+        Each pair of numbers is the percentage of reads/writes answered. The “sides” and “by node” columns are from seed{' '}
+        {seeds[0] ?? ''}; the others show the worst result over all seeds. Contended operations were sent during the
+        partition, for keys that the other side also wrote.
       </p>
       <div class="wide">
         <table>
-          <Heads
+          <TableHeader
             titles={[
               'partition',
               'sides',
@@ -223,7 +223,7 @@ function Latencies({ pacelc: { medians = [] } }: Pick<CapReport, 'pacelc'>): JSX
   );
 }
 
-function Heads({ titles }: { readonly titles: readonly string[] }): JSX.Element {
+function TableHeader({ titles }: { readonly titles: readonly string[] }): JSX.Element {
   return (
     <thead>
       <tr>
@@ -239,7 +239,10 @@ function both({ reads, writes }: Availability): string {
   return `${percentAnswered(reads)}/${percentAnswered(writes)}`;
 }
 
-/** Splits the requests that were not answered within the longest bound into errors and timeouts. */
+/**
+ * Formats how many of the requests that did not succeed within the longest time bound were errors, and how many timed
+ * out.
+ */
 function unanswered({ ok, failed, asked }: Answered): string {
   return `${Math.round(failed * asked)} errors and ${Math.round((1 - ok - failed) * asked)} timeouts out of ${asked}`;
 }

@@ -5,7 +5,7 @@ import type { ChainLink } from '../../search/index.js';
 
 interface ChainProps {
   readonly chain: readonly ChainLink[];
-  /** The violation message, shown at the end. */
+  /** The violation message, shown in the last row of the diagram. */
   readonly message: string;
 }
 

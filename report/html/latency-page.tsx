@@ -22,7 +22,10 @@ const PERCENTILES = [
   { name: 'p99', of: 'p99' },
   { name: 'p99.9', of: 'p999' },
 ] as const;
-/** With more fault markers than this, they would obscure the plot. */
+/**
+ * The maximum number of fault markers. If there are more faults, no markers are drawn, because they would obscure the
+ * plot.
+ */
 const MARKS_MAX = 40;
 const SIZE = { width: 720, height: 220 };
 
@@ -38,7 +41,8 @@ export function latencyPage(props: LatencyPageProps): string {
       <h1>{title}</h1>
       <p>{summary}</p>
       <p class="quiet">
-        Each point covers a window of {formatLongDuration(window)}. An operation is counted in the window in which it completed. Percentiles are accurate to within 0.4 %. {faultsText(faults.length, marks.length)}
+        Each point covers a window of {formatLongDuration(window)}. An operation is counted in the window in which it
+        completed. Percentiles are accurate to within 0.4 %. {faultsText(faults.length, marks.length)}
       </p>
       {requests.map(({ request }) => {
         const own = windows.filter((one) => one.request === request);
@@ -120,7 +124,10 @@ function RequestPlots({ request, windows, x, marks, unit }: RequestPlotsProps): 
   );
 }
 
-/** The axis is logarithmic, because latency during an outage can be a thousand times higher than normal. */
+/**
+ * Maps a latency to its y value. The axis is logarithmic, because latency during an outage can be a thousand times
+ * higher than normal.
+ */
 function heightOf(latency: Micros | null): number | null {
   return latency === null ? null : Math.log10(Math.max(1, latency));
 }
@@ -143,7 +150,7 @@ const UNITS = [
   { name: 'seconds', us: 1_000_000 },
 ] as const;
 
-/** Returns the largest unit that fits at least three times into the run. */
+/** Returns the largest time unit such that the run lasts at least three units. */
 function unitOf(until: Micros): (typeof UNITS)[number] {
   return UNITS.find(({ us }) => until >= 3 * us) ?? UNITS.at(-1)!;
 }

@@ -39,7 +39,7 @@ export interface PlotBar {
   readonly from: number;
   readonly to: number;
   readonly y: number;
-  /** The total that `y` is a part of, drawn as a pale bar behind it. */
+  /** The total, of which `y` is a part. It is drawn as a pale bar behind the main bar. */
   readonly of?: number;
 }
 
@@ -53,7 +53,7 @@ export interface PlotMark {
 const DIGIT = 7.2;
 const LINE = 15;
 
-/** Plots a few series. It uses the page's colours and stays readable without colour. */
+/** Plots up to four series. The plot uses the page's colours and remains readable in black and white. */
 export function Plot({ says, x, y, series, marks = [], width = 420, height = 190 }: PlotProps): JSX.Element {
   const [columns, rows] = [ticksOf(x, width / 90), ticksOf(y, height / 45)];
   const left = Math.max(1, ...rows.map((tick) => tick.says.length * DIGIT + 8));
@@ -102,7 +102,6 @@ export function Plot({ says, x, y, series, marks = [], width = 420, height = 190
   );
 }
 
-/** The legend of a plot. */
 export function PlotLegend({ series }: Pick<PlotProps, 'series'>): JSX.Element {
   return (
     <ul class="plot-legend">
@@ -133,7 +132,7 @@ function Curve({ points, across, up }: Scales & { readonly points: readonly Plot
   return (
     <>
       {edge.length === 0 ? null : <polygon class="plot-band" points={edge.join(' ')} />}
-      {stretchesOf(points).map((stretch) => (
+      {segmentsOf(points).map((stretch) => (
         <>
           <polyline class="plot-line" points={stretch.map(({ x, y }) => place(x, y)).join(' ')} />
           {stretch.map(({ x, y }) => (
@@ -146,7 +145,7 @@ function Curve({ points, across, up }: Scales & { readonly points: readonly Plot
 }
 
 /** Splits a series into segments at its gaps. */
-function stretchesOf(points: readonly PlotPoint[]): { readonly x: number; readonly y: number }[][] {
+function segmentsOf(points: readonly PlotPoint[]): { readonly x: number; readonly y: number }[][] {
   const stretches: { x: number; y: number }[][] = [[]];
   for (const { x, y } of points) {
     if (y === null) stretches.push([]);

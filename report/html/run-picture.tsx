@@ -13,13 +13,15 @@ const GUTTER = 70;
 const RIGHT = WIDTH - 16;
 const LANE = 46;
 const TOP = 64;
-/** With more messages than this, the diagram is unreadable. Heartbeats are dropped first. */
+/**
+ * The maximum number of messages to draw, since more would make the diagram unreadable. Heartbeats are omitted first.
+ */
 const MESSAGES_MAX = 400;
 
-interface Places {
+interface Layout {
   readonly model: RunModel;
   readonly stretch: Stretch;
-  /** Maps an event's position to its x coordinate. */
+  /** Maps an event's index in the trace to its x coordinate. */
   readonly x: Scale;
   readonly y: (name: string) => number;
   readonly bottom: number;
@@ -31,7 +33,7 @@ export function runPicture(model: RunModel, stretch: Stretch): string {
   const names = [...model.nodes, ...model.clients];
   const bottom = TOP + names.length * LANE;
   const ofTime = scaleOf(from, until, GUTTER, RIGHT);
-  const places: Places = {
+  const places: Layout = {
     model,
     stretch,
     x: (event) => ofTime(model.timeOf(event)),
@@ -47,7 +49,7 @@ export function runPicture(model: RunModel, stretch: Stretch): string {
       </Label>
       <TimeAxis from={from} until={until} x={ofTime} top={TOP} y={bottom + 8} />
       {model.faults
-        .filter((fault) => isSeen(places, fault.beginsAt, fault.endsAt))
+        .filter((fault) => isVisible(places, fault.beginsAt, fault.endsAt))
         .map((fault) => faultOf(places, fault))}
       {names.map((name) => laneOf(places, name))}
       {legsIn(places).map((leg) => messageOf(places, leg))}
@@ -57,11 +59,11 @@ export function runPicture(model: RunModel, stretch: Stretch): string {
   );
 }
 
-function isSeen({ model, stretch }: Places, begin: number, end: number): boolean {
+function isVisible({ model, stretch }: Layout, begin: number, end: number): boolean {
   return model.timeOf(end) >= stretch.from && model.timeOf(begin) <= stretch.until;
 }
 
-function faultOf({ x, bottom }: Places, { says, beginsAt, endsAt }: FaultBand): JSX.Element {
+function faultOf({ x, bottom }: Layout, { says, beginsAt, endsAt }: FaultBand): JSX.Element {
   const [left, right] = [x(beginsAt), x(endsAt)];
   return (
     <>
@@ -80,7 +82,7 @@ function faultOf({ x, bottom }: Places, { says, beginsAt, endsAt }: FaultBand): 
   );
 }
 
-function laneOf(places: Places, name: string): JSX.Element {
+function laneOf(places: Layout, name: string): JSX.Element {
   const { model, x, y } = places;
   const { roles = [], statuses = [] } = model.lanes.get(name) ?? {};
   const at = y(name);
@@ -91,12 +93,12 @@ function laneOf(places: Places, name: string): JSX.Element {
       </Label>
       <path d={`M${GUTTER} ${at}H${RIGHT}`} stroke={INK.line} />
       {roles
-        .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isSeen(places, from, to))
+        .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isVisible(places, from, to))
         .map(({ from, to }) => (
           <path d={`M${x(from)} ${at}H${x(to)}`} stroke={INK.leader} stroke-width="9" />
         ))}
       {statuses
-        .filter(({ status, from, to }) => status === 'down' && isSeen(places, from, to))
+        .filter(({ status, from, to }) => status === 'down' && isVisible(places, from, to))
         .map(({ from, to }) => (
           <path d={`M${x(from)} ${at}H${x(to)}`} stroke="#ffffff" stroke-width="4" stroke-dasharray="5 4" />
         ))}
@@ -105,10 +107,10 @@ function laneOf(places: Places, name: string): JSX.Element {
 }
 
 /** Draws the leader labels, on top of the messages. */
-function leadersOf(places: Places, name: string): JSX.Element[] {
+function leadersOf(places: Layout, name: string): JSX.Element[] {
   const { model, x, y } = places;
   return (model.lanes.get(name)?.roles ?? [])
-    .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isSeen(places, from, to))
+    .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isVisible(places, from, to))
     .map(({ role, from }) => (
       <Label x={x(from) + 4} y={y(name) - 8}>
         {`${role.name}${role.term === undefined ? '' : `, ${model.termName} ${role.term}`}`}
@@ -116,14 +118,17 @@ function leadersOf(places: Places, name: string): JSX.Element[] {
     ));
 }
 
-function legsIn({ model: { messages, heartbeats, lastAt }, stretch }: Places): readonly MessageLeg[] {
+function legsIn({ model: { messages, heartbeats, lastAt }, stretch }: Layout): readonly MessageLeg[] {
   const legs: MessageLeg[] = [];
   messages.overlapping(lastAt(stretch.from), lastAt(stretch.until), (leg) => void legs.push(leg));
   return (legs.length > MESSAGES_MAX ? legs.filter((leg) => !heartbeats.has(leg)) : legs).slice(0, MESSAGES_MAX);
 }
 
-/** Draws a line from sender to receiver. A lost message is dashed and stops two thirds of the way. */
-function messageOf({ model, x, y }: Places, leg: MessageLeg): JSX.Element {
+/**
+ * Draws a message as a line from sender to receiver. The line of a lost message is dashed and stops two thirds of the
+ * way across.
+ */
+function messageOf({ model, x, y }: Layout, leg: MessageLeg): JSX.Element {
   const { type, from, to, sentAt, endedAt, outcome } = leg;
   const isLost = outcome === 'lost';
   const end = { x: x(endedAt), y: isLost ? tenths((y(from) + 2 * y(to)) / 3) : y(to) };

@@ -30,16 +30,18 @@ export interface StudyResults {
   readonly figures: readonly FigureTable[];
 }
 
-/** The most series that can be distinguished in one plot. */
+/** The maximum number of series that can be told apart in one plot. */
 const SERIES_MAX = 4;
 
 /** Renders a study: a plot for each metric, a table of all metrics, and the results of each experiment. */
 export function studyPage({ name, seeds, metrics, rows, figures, ...made }: StudyResults): string {
-  const over = settingOver(rows);
+  const over = xAxisSetting(rows);
   const body = (
     <main>
       <h1>{name}</h1>
-      <p class="quiet">{seeds} seeds per configuration. Values are means with 95 % confidence intervals (Student’s t).</p>
+      <p class="quiet">
+        {seeds} seeds per configuration. Values are means with 95 % confidence intervals (Student’s t).
+      </p>
       <p class="quiet">
         splitbrain {made.version}, build {made.build}. Digest of all runs: <code>{made.digest.slice(0, 16)}</code>
       </p>
@@ -90,7 +92,7 @@ function MetricTable({ metrics, rows }: Pick<StudyResults, 'metrics' | 'rows'>):
 }
 
 /** Chooses the setting for the x axis: the first numeric setting with more than one value. */
-function settingOver(rows: readonly StudyRow[]): string | null {
+function xAxisSetting(rows: readonly StudyRow[]): string | null {
   const names = Object.keys(rows[0]?.settings ?? {});
   const valuesOf = (name: string): Set<number> => new Set(rows.map(({ settings }) => Number(settings[name])));
   return names.find((name) => valuesOf(name).size > 1 && !valuesOf(name).has(Number.NaN)) ?? null;

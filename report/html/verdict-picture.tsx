@@ -10,7 +10,7 @@ const WIDTH = 1000;
 const LEFT = 70;
 const RIGHT = WIDTH - 20;
 const ROW = 26;
-/** The row height when rows need space for arrows and their labels. */
+/** The height of a row when space is needed for arrows and their labels. */
 const ROW_WITH_ARROWS = 46;
 const BAR = 18;
 const STRIP = 18;
@@ -20,7 +20,9 @@ const COLUMNS = 150;
 const LETTER = 7;
 const BARS_MAX = 200;
 
-/** Draws the operations involved in each violation, or all operations if there is none. */
+/**
+ * Draws the operations involved in each violation. If there are no violations, draws the first `BARS_MAX` operations.
+ */
 export function VerdictPicture({ data }: { readonly data: EvidenceData }): JSX.Element {
   const title = `${MARKS[data.verdict]} ${data.title}`;
   let y = 34;
@@ -166,8 +168,8 @@ function boxOf({ to }: EvidenceBar, { a, b, top }: Place, isMarked: boolean): JS
 }
 
 /**
- * Draws a bar's label. It is centred if it fits; otherwise it starts at the bar's left edge, or goes before the bar if
- * it would run off the image.
+ * Draws a bar's label, centred if it fits inside the bar. A longer label starts at the bar's left edge, or is placed to
+ * the left of the bar if it would otherwise run off the image.
  */
 function labelOf({ text, outcome }: EvidenceBar, { a, b, top }: Place, isMarked: boolean): JSX.Element {
   const content = `${text}${outcome === 'unknown' ? ' ?' : outcome === 'failed' ? ' (failed)' : ''}`;

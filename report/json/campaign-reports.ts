@@ -7,11 +7,19 @@ export const fuzzShape = z.object({
   bug: z.string().optional(),
   verdict: z
     .enum(['ok', 'violation', 'undecided'])
-    .describe('Undecided if any run is undecided, or if a required check had no input in any run'),
+    .describe(
+      'The overall verdict. It is undecided if any run is undecided, or if a required check never had any data to examine',
+    ),
   runs: count,
   undecided: count,
   undecidedFor: z
-    .array(z.object({ reason: z.string(), runs: count, first: z.string().describe('The first seed with this reason') }))
+    .array(
+      z.object({
+        reason: z.string(),
+        runs: count,
+        first: z.string().describe('The first seed that was undecided for this reason'),
+      }),
+    )
     .readonly()
     .describe('Undecided runs, grouped by reason. Includes runs in which splitbrain or a worker crashed'),
   events: count,
@@ -30,11 +38,11 @@ export const fuzzShape = z.object({
         small: z
           .object(small)
           .optional()
-          .describe('The minimized repro. Only present for the first failure of each cause'),
+          .describe('The minimized repro. Present only for the first failure with each cause'),
       }),
     )
     .readonly()
-    .describe('The first 100 failures, followed by the first failure of each additional cause, in seed order'),
+    .describe('The first 100 failures, followed by the first failure for each cause not among them, in seed order'),
   causes: z
     .array(
       z.object({
@@ -46,7 +54,9 @@ export const fuzzShape = z.object({
       }),
     )
     .readonly()
-    .describe('Failures grouped by cause: the same property and the same message, ignoring names and numbers'),
+    .describe(
+      'Failures grouped by cause. Two failures have the same cause if their property and message match, ignoring names and numbers',
+    ),
   failingAtMost: z
     .number()
     .nullable()
@@ -55,10 +65,13 @@ export const fuzzShape = z.object({
     ),
   checked: z
     .array(
-      z.object({ check: z.string(), runs: count.describe('The number of runs in which the check compared something') }),
+      z.object({
+        check: z.string(),
+        runs: count.describe('The number of runs in which the check had data to examine'),
+      }),
     )
     .readonly(),
-  notChecked: notChecked.describe('Checks that were disabled, had no input or compared nothing in every run'),
+  notChecked: notChecked.describe('Checks that were disabled or had no data to examine in any run'),
   marks,
   missed: z
     .object({

@@ -24,7 +24,7 @@ export const capRowShape = z.object({
       .array(z.object({ delay: micros, reads: micros, writes: micros }))
       .readonly()
       .optional()
-      .describe('The median latencies from which the slopes are computed, for each delay between nodes'),
+      .describe('The median latencies for each delay between nodes. The slopes are computed from these'),
     refuted: z.boolean(),
   }),
   losses: z.object({ acknowledged: count, lost: count }).nullable(),
@@ -42,14 +42,18 @@ export const capRowShape = z.object({
         byNode: z
           .array(available)
           .readonly()
-          .describe('Availability of each node for the first seed, which is the run that sides describes'),
+          .describe(
+            'The availability of each node in the run with the first seed. The `sides` field describes the same run',
+          ),
         verdict: z.enum(['refuted', 'not refuted', 'undecided']),
         operations: count,
         contended: count.describe('Operations sent during the partition for keys that the other side also wrote'),
         evidence: z.object({ seed: z.string(), text: z.string() }).nullable(),
         converged: micros
           .nullable()
-          .describe('The time from healing until the nodes agreed; null if they still disagreed at the end'),
+          .describe(
+            'The time from the end of the partition until the nodes agreed; null if they still disagreed at the end of the run',
+          ),
       }),
     )
     .readonly(),
@@ -64,6 +68,8 @@ export const capShape = z.object({
   settlingUs: micros.describe('Requests sent within this time after the partition begins are not counted'),
   control: z
     .boolean()
-    .describe('True if a violation was found in the control store. If false, the other rows are not meaningful'),
+    .describe(
+      'True if a violation was found in the control store, which is known to be inconsistent. If false, the workload is too weak and the other rows are not meaningful',
+    ),
 });
 export type CapListing = z.infer<typeof capShape>;

@@ -28,7 +28,7 @@ export const checkShape = z.object({
     .string()
     .nullable()
     .describe(
-      'For an undecided result: the budget that ran out, no-answers (nothing was compared) or initial-value (the initial value is unknown)',
+      'The cause of an undecided result: the name of the budget that ran out, no-answers (there were no responses to check) or initial-value (the initial value is unknown)',
     ),
   reason: z.string().optional().describe('A description of why the verdict is undecided'),
   interrupted: z
@@ -38,7 +38,9 @@ export const checkShape = z.object({
   certificate: z
     .object({ order: z.array(count).readonly(), snapshots: z.array(count).readonly().optional() })
     .optional()
-    .describe('For transactions: a commit order that proves the level, as invocation indices'),
+    .describe(
+      'For transactions: a commit order that proves that the isolation level holds, as a list of invocation indices',
+    ),
   assumed: z
     .object({
       says: z.array(z.string()).readonly(),
@@ -63,7 +65,7 @@ export const checkShape = z.object({
         .describe('How null results were interpreted, if this affects the verdict'),
     })
     .optional()
-    .describe('Assumptions behind the verdict that the history does not state'),
+    .describe('Assumptions that the verdict depends on but that the history does not state'),
   takenForPairs: z
     .boolean()
     .optional()
@@ -75,12 +77,12 @@ export const checkShape = z.object({
       z.looseObject({
         level: z.string(),
         verdict,
-        follows: z.string().optional().describe('The level whose result implies this one'),
+        follows: z.string().optional().describe('The level whose result implies the result of this level'),
         unjudged: z.string().optional().describe('The reason why the level is undecided'),
         longest: z
           .object({ operations: count, of: count, waiting: z.array(count).readonly() })
           .optional()
-          .describe('If undecided: the longest order found, and the next operation of each client'),
+          .describe('For an undecided level: the longest valid order found, and the next operation of each client'),
         spent: spent.optional().describe('The resources spent on this level'),
         evidence: z.unknown().optional(),
       }),
@@ -104,7 +106,9 @@ export const checkShape = z.object({
     .object({ keysRead: count, keys: count, us: count })
     .nullable()
     .optional()
-    .describe('How long after the last write to a key a read still returned something other than the final value'),
+    .describe(
+      'Convergence: how long after the last write to a key reads still returned a value other than the final one',
+    ),
   isolation: z
     .object({
       graph: z
@@ -125,7 +129,7 @@ export const checkShape = z.object({
     .object({ counts: z.record(z.string(), count), notes: z.array(z.string()).readonly(), open: z.string().nullable() })
     .optional()
     .describe(
-      'For a workload: the count of each anomaly, other observations, and the reason if the verdict is undecided',
+      'For a workload checker: the count of each anomaly, other observations and, if the verdict is undecided, the reason',
     ),
 });
 

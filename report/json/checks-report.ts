@@ -8,8 +8,8 @@ export function checksReport(run: ScenarioRun): Pick<RunReport, 'checked' | 'not
 }
 
 /**
- * Lists the checks that compared something. A consistency level includes its model and history size, and a violated
- * property is flagged.
+ * Lists the checks that had data to examine. The entry for a consistency level includes the model and the history size,
+ * and the entry for a violated property is marked `(violation)`.
  */
 function checkedBy({ scenario, coverage, judgement, properties }: ScenarioRun): string[] {
   const violated = new Set(properties.filter(({ verdict }) => verdict === 'violation').map(({ property }) => property));

@@ -49,5 +49,5 @@ export const explainShape = z.object({
       withoutBug: z.array(says).readonly().describe("The step's effects that occur only without the bug"),
     })
     .nullable()
-    .describe('For a run with a planted bug: the last step in which the failure needs the bug'),
+    .describe('For a run with a planted bug: the last step at which the bug must be enabled for the failure to occur'),
 });

@@ -8,7 +8,7 @@ export const verdict = z.enum(['ok', 'violation', 'undecided']);
 export const digest = z
   .string()
   .regex(/^[0-9a-f]{16}$/)
-  .describe('A hash of everything that happened. Identical runs have identical digests');
+  .describe('A hash of everything that happened in the run. Identical runs have identical digests');
 export const marks = z.record(z.string(), count).describe('How many times each mark was reached');
 
 export const violation = z.object({
@@ -23,4 +23,4 @@ export const violation = z.object({
 export const notChecked = z
   .array(z.object({ check: z.string(), reason: z.string() }))
   .readonly()
-  .describe('Checks that were disabled, had no input or compared nothing');
+  .describe('Checks that were disabled or had no data to examine');

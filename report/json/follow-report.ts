@@ -3,7 +3,7 @@ import { notChecked } from './fields.js';
 
 const texts = z.array(z.string()).readonly();
 
-/** The output of `follow --json`: whether a protocol behaved like its formal model. */
+/** The output of `follow --json`, which reports whether a protocol conforms to a trace of its formal model. */
 export const followShape = z.object({
   trace: z.string(),
   verdict: z.enum(['ok', 'violation', 'undecided']),

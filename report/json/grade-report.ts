@@ -6,7 +6,7 @@ import { count } from './fields.js';
 const goal = z.object({
   goal: z.string(),
   reached: z.boolean(),
-  runs: count.describe('The number of seeds run. Less than `seeds` if a handler hung'),
+  runs: count.describe('The number of seeds that were run. This is less than `seeds` if a handler hung'),
   missed: count.describe('The number of seeds that failed'),
   seed: z.string().nullable().describe('The first seed that failed'),
   message: z.string().nullable().describe('The violation message for that seed'),
@@ -29,12 +29,14 @@ export const gradeShape = z.object({
         problem: z.string().nullable().describe('The reason why the file could not be fully graded'),
         goals: z.array(goal).readonly().describe('The goals that were graded'),
         look: z.string().nullable().describe('The command that opens the most informative failure in the visualizer'),
-        explanation: explainShape.nullable().describe('An explanation of that failure, after shrinking'),
+        explanation: explainShape
+          .nullable()
+          .describe("An explanation of the student's most informative failure, after shrinking"),
         feedback: z.string().describe("The path of the student's feedback file"),
       }),
     )
     .readonly(),
-  leftOut: z.array(z.string()).readonly().describe('Other files in the folder, which were ignored'),
+  leftOut: z.array(z.string()).readonly().describe('Files in the submissions folder that were ignored'),
   seconds: z.number(),
   interrupted: z.boolean(),
 });

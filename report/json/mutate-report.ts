@@ -19,7 +19,7 @@ const mutant = z.object({
     .object({ scenario: z.string(), seed: z.string(), property: z.string(), message: z.string() })
     .nullable()
     .describe('A run that kills the mutant'),
-  why: z.string().nullable().describe('The explanation in mutants.yaml'),
+  why: z.string().nullable().describe('The explanation in mutants.yaml of why the mutant survives'),
 });
 
 /** The output of `mutate --json`. Scripts can rely on it: fields may be added but are never removed. */
@@ -29,8 +29,8 @@ export const mutateShape = z.object({
   seeds: count.describe('The number of seeds per scenario'),
   total: count,
   killed: count,
-  explained: count.describe('Survivors that mutants.yaml explains'),
-  surviving: count.describe('Survivors without an explanation'),
+  explained: count.describe('The number of surviving mutants that mutants.yaml explains'),
+  surviving: count.describe('The number of surviving mutants that have no explanation'),
   mutants: z.array(mutant).readonly(),
   stale: z
     .array(z.object({ file: z.string(), code: z.string(), becomes: z.string().optional(), problem: z.string() }))

@@ -10,7 +10,9 @@ import { publishedShape } from './published-report.js';
 export { checkShape, type CheckReport } from './check-report.js';
 export { listShape, type Listing } from './list-report.js';
 
-const served = count.describe('The ok operations, plus each compare-and-set that was correctly refused');
+const served = count.describe(
+  'The number of successful operations, plus compare-and-set operations that were correctly rejected',
+);
 
 const phase = z.object({
   from: micros,
@@ -51,7 +53,10 @@ export const added = z
     nodes: count.optional().describe("The number of nodes, overriding the scenario's"),
     options: z.record(z.string(), z.unknown()).optional().describe('Protocol options'),
     faults: times.optional().describe('The number of faults, by family'),
-    lateMessages: z.literal(true).optional().describe('A few messages were heavily delayed during part of the run'),
+    lateMessages: z
+      .literal(true)
+      .optional()
+      .describe('Present if a few messages were heavily delayed during part of the run'),
     network: z
       .looseObject({ loss: share, duplicate: share })
       .optional()
@@ -59,7 +64,7 @@ export const added = z
     disk: z.looseObject({ syncLatency: z.unknown().optional(), torn: share }).optional(),
     requests: times.optional().describe('The number of administrative requests, by type'),
   })
-  .describe("The swarm's additions to the scenario");
+  .describe('The faults, requests and settings that the swarm added to the scenario');
 
 export const placedEvent = z.object({ event: count, time: z.int().describe('In microseconds'), says: z.string() });
 
@@ -85,18 +90,23 @@ export const runShape = z.object({
   notChecked,
   online: z
     .object({
-      judged: z.array(z.string()).readonly().describe('Checks that ran during the run'),
-      afterwards: z.array(z.string()).readonly().describe('Checks that ran only after the run'),
+      judged: z.array(z.string()).readonly().describe('Checks that were evaluated while the run was in progress'),
+      afterwards: z.array(z.string()).readonly().describe('Checks that were evaluated only after the run ended'),
       refuted: z
         .object({ property: z.string(), event: count, timeUs: micros })
         .nullable()
         .describe('The violated property, and the trace event at which the run was stopped'),
-      untilUs: micros.describe('The time at which the run would otherwise have ended'),
-      gaveUp: z.boolean().describe('True if a key had too many possible states and was only checked after the run'),
+      untilUs: micros.describe('The time at which the run would have ended if it had not been stopped early'),
+      gaveUp: z
+        .boolean()
+        .describe('True if a key had too many possible states to check online, so it was checked only after the run'),
     })
     .nullable()
     .describe('Results of online checking, if --online or the scenario enables it'),
-  /** The scenario's own properties, besides invariants and history checks. Each has a message unless it is `ok`. */
+  /**
+   * Results for the properties that the scenario defines in addition to invariants and history checks. Each result has
+   * a message unless its verdict is `ok`.
+   */
   properties: z
     .array(
       z.strictObject({
@@ -113,7 +123,7 @@ export const runShape = z.object({
     unknown: count,
     served,
     inFlight: count.describe(
-      'Unknown operations that were still pending at the end of the run, and had waited no longer than the slowest served operation',
+      'The number of operations with an unknown outcome that were still pending at the end of the run and had waited no longer than the slowest served operation',
     ),
   }),
   throughput: z.number().describe('Successful operations per second of virtual time'),
@@ -143,7 +153,7 @@ export const runShape = z.object({
         .array(z.object({ what: z.string(), usual: z.number(), slowest: z.number() }))
         .readonly()
         .describe(
-          'The mean time spent in each part, in microseconds, for all requests (usual) and for the slowest group',
+          'The mean time that a request spent in each stage, in microseconds, over all requests (usual) and over the slowest group (slowest)',
         ),
     })
     .nullable()
@@ -213,7 +223,7 @@ export const experimentShape = z.object({
   reproduce: z.string(),
 });
 
-/** The report for a handler that hung or kept running after the run ended. There is no run result in that case. */
+/** The report for a handler that hung or kept running after the run ended. In that case the run produces no result. */
 export const strayShape = z.object({
   kind: z.literal('stray'),
   scenario: z.string(),

@@ -18,7 +18,7 @@ export const scriptReportShape = z.object({
     .nullable()
     .describe('The first action whose output differs from the expected output; null if there is none'),
   undecided: z.string().nullable().describe('Why the verdict is undecided; null for other verdicts'),
-  notChecked: notChecked.describe('The actions that matched nothing, and the checks that compared nothing'),
+  notChecked: notChecked.describe('Script actions that had nothing to act on, and checks that had no data to examine'),
   text: z.string().describe('The script, updated with the actual output'),
 });
 

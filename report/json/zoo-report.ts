@@ -5,8 +5,13 @@ import { count } from './fields.js';
 
 export const zooRowShape = z.object({
   protocol: z.string(),
-  bug: z.string().nullable().describe('Null for the protocol without planted bugs, which should never fail'),
-  found: z.boolean().describe('True if any campaign found a failure in a storm'),
+  bug: z
+    .string()
+    .nullable()
+    .describe(
+      'The name of the planted bug; null in the row for the protocol with no bug enabled, which should never fail',
+    ),
+  found: z.boolean().describe('True if any campaign found a failure in one of the storm scenarios'),
   seedsMedian: count
     .nullable()
     .describe(
@@ -26,7 +31,7 @@ export const zooRowShape = z.object({
     .string()
     .nullable()
     .describe(
-      "The scenario of the failure that the following fields describe: a storm or, if no storm failed, the bug's own scenario",
+      'The scenario in which the reported failure occurred: a storm scenario or, if no storm failed, the scenario written to demonstrate the bug',
     ),
   seed: z.string().nullable(),
   property: z.string().nullable(),
@@ -41,7 +46,9 @@ export type ZooRow = z.infer<typeof zooRowShape>;
 
 export const zooShape = z.object({
   rows: z.array(zooRowShape).readonly(),
-  budget: count.describe('The maximum number of seeds per campaign. Each seed runs in every storm of the protocol'),
+  budget: count.describe(
+    'The maximum number of seeds per campaign. Each seed is run in every storm scenario of the protocol',
+  ),
   campaigns: count,
   seconds: z.number(),
   interrupted: z.boolean(),

@@ -1,11 +1,14 @@
 import type { TraceEvent } from '../../engine/index.js';
 
-/** Longer chains are truncated, because readers only look at the most recent causes. */
+/**
+ * The maximum length of a causal chain. Older causes are dropped, because readers look only at the most recent ones.
+ */
 const CHAIN_MAX = 200;
 
 /**
- * Returns the position of an event followed by those of its causes, newest first. A message's send event is always
- * included between its delivery and the sending step, even if the trace links those two directly.
+ * Returns the position of an event, followed by the positions of its causes, newest first. A message's send event is
+ * always included between the delivery and the step that sent the message, even if the trace links the delivery
+ * directly to that step.
  */
 export function causalChain(
   events: readonly TraceEvent[],
@@ -22,7 +25,8 @@ export function causalChain(
     const sent: number | undefined =
       event.msg !== undefined && event.kind !== 'send' ? sends.get(event.msg) : undefined;
     const next: number | undefined = sent ?? (event.cause > 0 ? positionOf(event.cause) : undefined);
-    // A cause always precedes its effect. Stop otherwise, so that a corrupt trace cannot cause an infinite loop.
+    // In a valid trace, a cause precedes its effect. Stop if it does not, so that a corrupt trace cannot cause an
+    // infinite loop.
     here = next !== undefined && next < here ? next : undefined;
   }
   return chain;

@@ -3,12 +3,15 @@ import type { Messages } from './messages.js';
 
 /** The causal past and future of an event under the happened-before relation (Lamport 1978). */
 export interface Cones {
-  /** Positions of events. */
+  /** The positions of the events in the causal past. */
   readonly past: ReadonlySet<number>;
   readonly future: ReadonlySet<number>;
 }
 
-/** Computes the cones of the event at position `at`, considering only events between positions `from` and `to`. */
+/**
+ * Computes the causal past and future of the event at position `at`, considering only events between positions `from`
+ * and `to`.
+ */
 export function conesOf(
   events: readonly TraceEvent[],
   messages: Messages,

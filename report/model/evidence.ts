@@ -3,7 +3,7 @@ import { isObject } from './json-object.js';
 
 /** The fields of `Violation.evidence` that the visualizer uses. A checker may add others. */
 export interface PageEvidence {
-  /** The operations that cannot be ordered, by the history `index` of their invocation. */
+  /** The operations that cannot be ordered, each identified by the `index` of its invocation in the history. */
   readonly operations?: readonly number[];
   /** The key that the violation is about. */
   readonly key?: unknown;

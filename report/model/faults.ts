@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../engine/index.js';
 import { isObject, isStrings } from './json-object.js';
 
-/** The period during which a fault is active, in event positions. */
+/** The period during which a fault is active, as a range of positions in the trace. */
 export interface FaultBand {
   readonly fault: number;
   readonly family: string;
@@ -13,15 +13,18 @@ export interface FaultBand {
   /** For a partition, the groups of nodes that can still communicate; otherwise empty. */
   readonly groups: readonly (readonly string[])[];
   readonly beginsAt: number;
-  /** The number of events if the fault never ended, or `beginsAt + 1` if it is instantaneous. */
+  /**
+   * The position at which the fault ends. This is the total number of events if the fault never ends, or `beginsAt + 1`
+   * if the fault is instantaneous.
+   */
   readonly endsAt: number;
 }
 
 type Band = { -readonly [K in keyof FaultBand]: FaultBand[K] };
 
 /**
- * Pairs the start and end of each fault. A fault without its own end event lasts until something undoes it (a heal,
- * restart or resume), lasts for the rest of the run (a link fault or clock drift), or is instantaneous.
+ * Pairs the start and end of each fault. A fault that has no end event either lasts until a heal, restart or resume
+ * undoes it, lasts for the rest of the run (link faults and clock drift), or is instantaneous.
  */
 export function findFaults(events: readonly TraceEvent[]): readonly FaultBand[] {
   const ended = new Set(events.flatMap((event) => (isFault(event, 'end') ? [faultNumber(event)] : [])));
@@ -80,7 +83,10 @@ function isHeal(band: FaultBand): boolean {
   return band.family === 'partition' && band.groups.length === 0 && band.says.includes('heal');
 }
 
-/** True if `heal` ends this partition. Its description is `all partitions heal` or `partition NAME heals`. */
+/**
+ * True if the fault `heal` ends the partition `band`. A heal's description is either `all partitions heal` or
+ * `partition NAME heals`.
+ */
 function healedBy(band: FaultBand, heal: FaultBand): boolean {
   if (band.family !== 'partition') return false;
   const name = /^partition (.+) heals$/.exec(heal.says)?.[1];

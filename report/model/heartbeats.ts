@@ -2,9 +2,9 @@ import type { TraceEvent } from '../../engine/index.js';
 import type { MessageLeg, Messages } from './messages.js';
 
 /**
- * Identifies heartbeat messages. A message is a heartbeat if a timer sent it, the sending step had no role change or
- * mark, and it changed no role or durable state at its receiver. Replies to heartbeats count too, under the same
- * conditions. A run has thousands of heartbeats, which would hide the few messages that matter.
+ * Identifies heartbeat messages, since a run has thousands of them and they would hide the few messages that matter. A
+ * message is a heartbeat if it was sent by a timer step with no role change or mark, and it changed neither the role
+ * nor the durable state of its receiver. A reply to a heartbeat is also a heartbeat, under the same conditions.
  */
 export class Heartbeats {
   private readonly known = new Map<MessageLeg, boolean>();
@@ -36,7 +36,7 @@ export class Heartbeats {
     return answered !== undefined && this.has(answered);
   }
 
-  /** A message that was never delivered also counts as changing nothing. */
+  /** True if the message changed neither the role nor the durable state of its receiver, or was never delivered. */
   private changedNothing({ endedAt, outcome }: MessageLeg): boolean {
     if (outcome !== 'delivered') return true;
     const { role, changes } = this.events[endedAt]!;

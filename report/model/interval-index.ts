@@ -3,8 +3,8 @@ const BLOCK = 64;
 
 /**
  * Finds the intervals that overlap a window. Intervals are sorted by start, and the index stores the latest end in each
- * block of 64. A query checks each block before the window's end and scans those that may overlap, which takes about
- * 1,500 comparisons for 100,000 intervals.
+ * block of 64 intervals. A query checks every block that starts before the window ends, and scans only the blocks that
+ * may overlap the window. For 100,000 intervals, this takes about 1,500 comparisons.
  */
 export class IntervalIndex {
   readonly #blockEnd: Float64Array;

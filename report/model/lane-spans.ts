@@ -13,7 +13,7 @@ export interface StatusSpan {
   readonly to: number;
 }
 
-/** The role and status periods of one node, as ascending event positions. */
+/** The periods that one node spent in each role and status, as ranges of trace positions in ascending order. */
 export interface LaneSpans {
   readonly roles: readonly RoleSpan[];
   readonly statuses: readonly StatusSpan[];

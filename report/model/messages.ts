@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../engine/index.js';
 import { IntervalIndex } from './interval-index.js';
 
-/** The journey of one copy of a message. Positions are indices into the run's events. */
+/** One copy of a message, from its send to its delivery or loss. Positions are indices into the run's events. */
 export interface MessageLeg {
   readonly msg: number;
   readonly type: string;
@@ -21,7 +21,7 @@ export interface Messages {
   readonly legs: readonly MessageLeg[];
   /** Maps each message id to the position of its send event. */
   readonly sends: ReadonlyMap<number, number>;
-  /** These two map an event's position to the leg that it ended or began. */
+  /** `endedBy` maps an event's position to the leg that the event ended, and `begunBy` to the leg that it began. */
   readonly endedBy: ReadonlyMap<number, MessageLeg>;
   readonly begunBy: ReadonlyMap<number, MessageLeg>;
   /** Message types, most frequent first, with node-to-node types before client types. */
@@ -35,7 +35,8 @@ type OpenLeg = { -readonly [K in keyof MessageLeg]: MessageLeg[K] };
 /**
  * Pairs each send, and each duplicate made by the network, with its delivery or drop.
  *
- * @param known message types to list first, in this order, so that they keep their colours across branches of a run
+ * @param known message types to list first, in this order, so that each type has the same colour in every branch of a
+ *   run
  */
 export function pairMessages(events: readonly TraceEvent[], known: readonly string[] = []): Messages {
   const legs: OpenLeg[] = [];
@@ -78,7 +79,7 @@ export function pairMessages(events: readonly TraceEvent[], known: readonly stri
       const original = legs[legIndexOf(legs, sends.get(msg))];
       if (original !== undefined) begunBy.set(at, begin(msg, original.from, original.to, original.type, at, true));
     } else if (event.kind === 'deliver' || event.kind === 'drop') {
-      // A message dropped when sent is recorded at the sender; all other outcomes are recorded at the receiver.
+      // A message dropped at send time is recorded at the sender; all other outcomes are recorded at the receiver.
       const [from, to] = event.kind === 'drop' && event.place === 'sending' ? [node, peer] : [peer, node];
       const waiting = open.get(msg)?.shift();
       const leg = waiting ?? begin(msg, from, to, event.name ?? 'message', at, false);
@@ -113,8 +114,8 @@ export function pairMessages(events: readonly TraceEvent[], known: readonly stri
 }
 
 /**
- * Sorts message types by frequency, with client traffic last. Only the first few types get their own colour, and a vote
- * matters more than a client request even though it is rarer.
+ * Sorts message types by frequency, with client traffic last. Only the first few types get their own colour, and
+ * protocol messages such as votes matter more than client requests even when they are rarer.
  */
 function typesByWeight(counts: ReadonlyMap<string, number>): readonly string[] {
   const isClients = (type: string): number => Number(/^(request|reply):/.test(type));

@@ -1,6 +1,6 @@
 import { applyChanges, type Change, type Plain, type Role, type TraceEvent } from '../../engine/index.js';
 
-/** The number of events between checkpoints. A jump replays at most this many events. */
+/** The number of events between checkpoints. Seeking to a position replays at most this many events. */
 const CHECKPOINT_EVERY = 256;
 
 export type NodeStatus = 'unstarted' | 'up' | 'down' | 'paused';
@@ -19,7 +19,7 @@ const UNSTARTED: NodeImage = { status: 'unstarted', role: null, state: undefined
 
 /** Reconstructs the state of every node at any event of a run. */
 export class NodeStates {
-  /** `#checkpoints[k]` is the image after the first `k * CHECKPOINT_EVERY` events. */
+  /** `#checkpoints[k]` is the state of the cluster after the first `k * CHECKPOINT_EVERY` events. */
   readonly #checkpoints: ClusterImage[];
   #latest: { readonly after: number; readonly image: ClusterImage };
 
@@ -32,7 +32,7 @@ export class NodeStates {
     this.#latest = { after: 0, image: start };
   }
 
-  /** @param at the position of the last event to apply, or -1 for the initial state */
+  /** Returns the state of every node after the event at position `at`, or the initial state if `at` is -1. */
   at(at: number): ClusterImage {
     const wanted = Math.max(0, Math.min(this.events.length, at + 1));
     let from = this.#nearest(wanted);

@@ -7,7 +7,7 @@ export type Outcome = 'ok' | 'fail' | 'unknown';
 
 /** A client operation, from invocation to response. */
 export interface Operation {
-  /** Index of its `invoke` in the history. */
+  /** The index of the operation's `invoke` entry in the history. */
   readonly invoke: number;
   readonly process: ProcessId;
   readonly client: string | null;
@@ -30,7 +30,7 @@ export function knownAt(operation: Operation, at: number): Operation {
 
 /** Pairs invocations with responses. The outcome is unknown if an operation has no response or ended with `info`. */
 export function findOperations(history: readonly HistoryEvent[], events: readonly TraceEvent[]): readonly Operation[] {
-  const places = placesOf(history, events);
+  const places = historyLocator(history, events);
   const operations: { -readonly [K in keyof Operation]: Operation[K] }[] = [];
   const open = new Map<ProcessId, (typeof operations)[number]>();
   for (const entry of history) {
@@ -68,8 +68,11 @@ export function findOperations(history: readonly HistoryEvent[], events: readonl
   return operations;
 }
 
-/** Returns a function that locates a history entry in the trace: at the event that recorded it, or else by its time. */
-function placesOf(
+/**
+ * Returns a function that finds the trace position of a history entry. It uses the event that recorded the entry if
+ * there is one, and the entry's timestamp otherwise.
+ */
+function historyLocator(
   history: readonly HistoryEvent[],
   events: readonly TraceEvent[],
 ): (entry: HistoryEvent) => { readonly at: number; readonly client: string | null } {

@@ -5,8 +5,8 @@ import { describeEvent } from './sentences.js';
 const LINKS = 2;
 
 /**
- * Explains why a node rejected something (such as a vote, a log entry or a ballot) in the step that `event` is or
- * replies to. Returns null if nothing was rejected or the protocol gives no reason.
+ * Explains why a node rejected something, such as a vote, a log entry or a ballot. `event` is either the step that made
+ * the decision or the reply that reports it. Returns null if nothing was rejected or the protocol gives no reason.
  */
 export function refusalBehind(
   events: readonly TraceEvent[],
@@ -18,7 +18,8 @@ export function refusalBehind(
   for (let link = 0; link <= LINKS && at !== undefined; link++) {
     const step: TraceEvent | undefined = events[at];
     if (step === undefined) return null;
-    // Use the last reason: a transaction that first waited for a lock and then became a deadlock victim was aborted.
+    // Use the step's last reason. For example, if a transaction first waited for a lock and then became a deadlock
+    // victim, the abort is what matters.
     const mark = marksOf(events, at).findLast(({ why }) => why !== undefined);
     if (mark !== undefined) return describeEvent(mark);
     if (!['deliver', 'send', 'ok', 'fail'].includes(step.kind) || (step.kind === 'deliver' && link > 0)) return null;
@@ -27,7 +28,9 @@ export function refusalBehind(
   return null;
 }
 
-/** Returns the marks of the step at position `at`. They follow the step directly in the trace. */
+/**
+ * Returns the marks recorded by the step at position `at`. In the trace, a step's marks come directly after the step.
+ */
 function marksOf(events: readonly TraceEvent[], at: number): readonly TraceEvent[] {
   const { id, time } = events[at]!;
   const marks: TraceEvent[] = [];

@@ -35,8 +35,8 @@ export interface RunModel {
   readonly operations: readonly Operation[];
   readonly marked: ReadonlySet<number>;
   /**
-   * The positions of marks, and of marks and timers. Precomputed so that drawing a whole run does not scan every event
-   * in each frame.
+   * `marksAt` holds the positions of mark events, and `marksAndTimersAt` the positions of mark and timer events. Both
+   * are precomputed, so that drawing a whole run does not scan every event in each frame.
    */
   readonly marksAt: readonly number[];
   readonly marksAndTimersAt: readonly number[];
@@ -75,7 +75,7 @@ export function buildRunModel(record: PageRecord, knownTypes?: readonly string[]
   const placeOf = (violation: Violation): number => {
     const noticed = violation.event === undefined ? undefined : positionOf(violation.event);
     if (noticed !== undefined) return noticed;
-    // An operation is seen to be wrong at its response, not at its invocation.
+    // An incorrect operation is detected at its response, not at its invocation.
     const [first] = readEvidence(violation.evidence).operations ?? [];
     const operation = operations.find(({ invoke }) => invoke === first);
     if (operation !== undefined) return operation.endsAt < events.length ? operation.endsAt : operation.beginsAt;

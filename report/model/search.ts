@@ -31,8 +31,8 @@ function parseWord(word: string): Search {
 }
 
 /**
- * Words that earlier versions used to describe events. They stay searchable, because lesson files locate events by
- * them.
+ * Phrases that earlier versions used to describe events. They remain searchable, because lesson files use them to
+ * locate events.
  */
 const SYNONYMS: Readonly<Partial<Record<TraceEvent['kind'], string>>> = {
   halt: 'stops itself',

@@ -12,7 +12,7 @@ export function describeEvent(event: TraceEvent): string {
   const node = event.node ?? 'the system';
   const peer = event.peer ?? '?';
   const name = event.name ?? 'message';
-  // The reason `lost` would only repeat the sentence.
+  // Omit the reason `lost`, which adds nothing to a sentence that already says the message was dropped.
   const because = event.why === undefined || event.why === '' || event.why === 'lost' ? '' : `: ${event.why}`;
   switch (event.kind) {
     case 'start':

@@ -24,7 +24,11 @@ export interface StoryItem {
 
 const FAULT_KINDS: ReadonlySet<string> = new Set(['fault', 'crash', 'halt', 'pause', 'resume', 'disk', 'connection']);
 
-/** @param describe returns null for an event that should be left out */
+/**
+ * Yields a story item for each fault, mark and violation, together with its event.
+ *
+ * @param describe returns the item's text, or null if the event should be omitted
+ */
 function* storyEntries(
   events: Iterable<TraceEvent>,
   describe: (event: TraceEvent) => string | null,
@@ -50,7 +54,7 @@ export function storyOf(events: Iterable<TraceEvent>): StoryLine[] {
   return Array.from(entries, ([{ text }, event]) => ({ timeUs: event.time, kind: lineKind(event), text }));
 }
 
-/** Returns the brief story of a run that has no trace, which is limited to its faults and violations. */
+/** Returns the brief story of a run that has no trace. It lists only faults and violations. */
 export function storyOfFaults({ struckFaults, violations }: RunResult): StoryLine[] {
   return [
     ...struckFaults.map((fault): StoryLine => ({ timeUs: fault.at ?? 0, kind: 'fault', text: actionInWords(fault) })),
@@ -71,9 +75,7 @@ function lineKind({ kind, name }: TraceEvent): StoryLine['kind'] {
 const MAJOR_MARKS =
   /^(became-leader|became-coordinator|elected|decided|blocked|view-change|stepped-down|took-over|gave-way)/;
 
-/**
- * For each log partition, the nodes that consider themselves its leader, and their terms. Used to report split brain.
- */
+/** For each log partition, maps each node that considers itself the leader to its term. Used to report split brain. */
 type Leaders = Map<unknown, Map<string, string>>;
 
 function describeBriefly(event: TraceEvent, leaders: Leaders): string | null {
@@ -95,7 +97,7 @@ function describeBriefly(event: TraceEvent, leaders: Leaders): string | null {
     return `${node} becomes leader of ${partition === undefined ? '' : `partition ${String(partition)}, `}${term}${rivals}`;
   }
   if (name === 'stepped-down') {
-    // Candidates step down all the time, so report only leaders.
+    // Candidates step down frequently, so report only leaders that step down.
     if (from === 'candidate') return null;
     leaders.get(partition)?.delete(node);
   }
@@ -114,7 +116,8 @@ export function detailedStory(source: StorySource): readonly StoryItem[] {
   const last = events.length - 1;
   const published = (about?.published?.events ?? []).map(({ at, says }): StoryItem => ({
     kind: 'published',
-    // Place the item at the first event of that instant, so that it precedes the fault that it announces.
+    // Place the published event at the first trace event with that timestamp, so that it precedes the fault it
+    // describes.
     at: at === undefined ? last : Math.min(last, lastAt(at - 1) + 1),
     text: at === undefined ? `Later: ${says}` : says,
     node: null,
@@ -144,7 +147,7 @@ function* roleChanges({ record, roles, termName }: StorySource): Generator<Story
     if (role === undefined || node === null) continue;
     const before = latest.get(node);
     latest.set(node, role);
-    // Skip each node's initial role, and term changes of nodes that do not lead.
+    // Skip each node's initial role, and skip term changes unless the node is a leader.
     if (before === undefined || (before.name === role.name && roles.get(role.name)?.leads !== true)) continue;
     const term = role.term === undefined ? '' : `, ${termName} ${role.term}`;
     yield { kind: 'role', at, text: `${node} is ${role.name}${term}`, node, times: 1 };
@@ -163,7 +166,10 @@ function collapseRepeats(items: readonly StoryItem[]): readonly StoryItem[] {
   return collapsed;
 }
 
-/** Merges the same mark on consecutive nodes, such as votes for one candidate, into one item that names them all. */
+/**
+ * Merges consecutive items in which different nodes record the same mark, such as votes for one candidate, into a
+ * single item that lists all the nodes.
+ */
 export function nodesTogether(items: readonly StoryItem[]): readonly StoryItem[] {
   const merged: StoryItem[] = [];
   let nodes: string[] = [];

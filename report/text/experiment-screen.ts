@@ -3,7 +3,7 @@ import type { Terminal } from './terminal.js';
 import { copyLines, label, paragraph, roundText, table } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
-/** If there are more comparisons than this, only the failing ones are listed. */
+/** The maximum number of comparisons to list in full. If there are more, only the failing comparisons are listed. */
 const COMPARISONS_MAX = 16;
 
 /** Formats the tables and comparisons of an experiment. */

@@ -54,8 +54,8 @@ export function explanationLines(
 }
 
 /**
- * True if an event is worth a line in a shortened chain. A message that changed nothing at its receiver is skipped,
- * unless it was lost, delayed or decisive, or is client traffic.
+ * True if an event should be kept when a causal chain is shortened. A message that changed nothing at its receiver is
+ * omitted, unless it was lost, delayed or decisive, or is a client request or response.
  */
 export function isNotable({ message, did }: ChainLink): boolean {
   if (message === undefined || did !== '' || message.isLost === true) return true;

@@ -63,7 +63,7 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   if (marks.length > 0) lines.push(...wrapped('reached', marks, terminal));
   else lines.push(label('reached', 'no marks: the protocol has none, or no run reached one', terminal));
   lines.push(...faultLines(report, terminal));
-  // Coverage gaps only matter if the campaign found no failure.
+  // Gaps in coverage matter only if the campaign found no failure.
   if (failures.length === 0)
     lines.push(...missedLines(report, terminal), ...(isUnchecked ? [] : failureBoundLines(report, terminal)));
   return lines.join('\n');
@@ -89,7 +89,7 @@ function causeLines({ causes }: Pick<FuzzReport, 'causes'>, terminal: Terminal):
   return more <= 0 ? lines : [...lines, label('', `and ${more} more, in the same folder`, terminal)];
 }
 
-/** Lists the marks and handlers that no run reached, and that the campaign therefore did not test. */
+/** Lists the marks and handlers that no run reached. The campaign did not test this code. */
 function missedLines({ missed }: Pick<FuzzReport, 'missed'>, terminal: Terminal): string[] {
   return [
     ...wrapped('not reached', missed?.marks ?? [], terminal),

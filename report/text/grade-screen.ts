@@ -5,13 +5,16 @@ import { eventLines, explanationLines, isNotable } from './explain-screen.js';
 import { counted, paragraph, table } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
-/** How many events of the causal chain to show in the class summary and in one student's feedback. */
+/**
+ * The number of causal chain events shown per student in the class summary. `LINKS_MAX` is the number shown in a
+ * student's own feedback.
+ */
 const LINKS_BRIEF = 4;
 const LINKS_MAX = 16;
 
 /**
- * Formats the output of `grade`. For a class, failures come first and the table last, so that the table stays on
- * screen. For a single student, it prints the full feedback.
+ * Formats the output of `grade`. For a whole class, the failures come first and the results table last, so that the
+ * table stays on screen. For a single student, the output is the full feedback.
  */
 export function gradeScreen(given: GradeReport, asked: number, terminal: Terminal): string {
   const report = legibleReport(given);
@@ -75,8 +78,8 @@ function briefLines(student: GradedStudent, terminal: Terminal): string[] {
 }
 
 /**
- * Names the most informative failed goal and its violation. The message comes from the minimized run, so its nodes and
- * times match the causal chain.
+ * Formats the most informative failed goal and its violation message. The message comes from the minimized run, so that
+ * its nodes and times match the causal chain.
  */
 function missLines({ goals, explanation }: GradedStudent, terminal: Terminal): string[] {
   const missed = tellingGoal(goals);

@@ -43,7 +43,8 @@ export function wrapped(name: string, items: readonly string[], terminal: Termin
 }
 
 /**
- * Formats a label and a string. If the string does not fit, it wraps at runs of spaces first and then at single spaces.
+ * Formats a label followed by a string. A string that is too long for one line is wrapped at gaps of two or more spaces
+ * where possible, and otherwise at single spaces.
  */
 export function flowed(name: string, text: string, terminal: Terminal): string[] {
   const width = proseWidth(terminal) - LABEL_WIDTH - 2;

@@ -1,6 +1,9 @@
 import { legible } from '../../checkers/report/legible.js';
 
-/** The checkers escape this field themselves, and its line breaks and colour codes must be preserved. */
+/**
+ * The one report field that is not escaped here. The checkers escape it themselves, and its line breaks and colour
+ * codes must be preserved.
+ */
 const DRAWN = 'drawing';
 
 /**
@@ -8,14 +11,14 @@ const DRAWN = 'drawing';
  * scenarios and files. Escaping happens before layout, so that column widths are computed from the final text.
  */
 export function legibleReport<T>(report: T): T {
-  return walked(report) as T;
+  return escapeStrings(report) as T;
 }
 
-function walked(part: unknown): unknown {
+function escapeStrings(part: unknown): unknown {
   if (typeof part === 'string') return legible(part);
   if (typeof part !== 'object' || part === null) return part;
-  if (Array.isArray(part)) return part.map(walked);
+  if (Array.isArray(part)) return part.map(escapeStrings);
   return Object.fromEntries(
-    Object.entries(part).map(([key, value]) => [legible(key), key === DRAWN ? value : walked(value)]),
+    Object.entries(part).map(([key, value]) => [legible(key), key === DRAWN ? value : escapeStrings(value)]),
   );
 }

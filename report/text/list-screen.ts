@@ -6,9 +6,9 @@ import { linesOf, widthOf } from './layout.js';
 const NAME_WIDTH_MAX = 44;
 
 /**
- * Formats the output of `list`: an overview of names or, if there is a search text, the details of each match.
+ * Formats the output of `list`: an overview of all names or, if a search term was given, the details of each match.
  *
- * @param judges the models and consistency levels that match the search
+ * @param judges the models and consistency levels that match the search term
  */
 export function listScreen(
   listing: Listing,
@@ -99,7 +99,7 @@ function details(listing: Listing, text: string, judges: Listing['models'], term
   return lines;
 }
 
-/** Lists a protocol's options if the search text is exactly its name. */
+/** Lists a protocol's options if the search term is exactly the protocol's name. */
 function optionLines({ protocols }: Listing, text: string, terminal: Terminal): string[] {
   const { name, options = [] } = protocols.find((protocol) => protocol.name === text.toLowerCase()) ?? {};
   if (options.length === 0) return [];

@@ -5,7 +5,7 @@ import { spanText } from './layout.js';
 import type { Terminal } from './terminal.js';
 
 const NODES_MAX = 12;
-/** Shades from always up to always down. */
+/** Shading characters, ordered from "always up" to "always down". */
 const SHADES = '·░▒▓█';
 
 /** Formats the statistics of a failure trace and a timeline of its outages. */

@@ -21,7 +21,7 @@ import { storyLines } from './story-lines.js';
 import { timeSpentLines } from './time-spent-lines.js';
 
 const PHASES_MAX = 12;
-/** A response gap longer than this fraction of its phase is highlighted. */
+/** A gap in responses is highlighted if it lasts longer than this fraction of its phase. */
 const LONG_SILENCE = 0.15;
 
 /** Formats the output of `run`: the evidence for any violation, then the timeline, then the statistics. */
@@ -36,7 +36,7 @@ function headline(report: RunReport, terminal: Terminal): string {
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
   const about = `${paint('bold', report.scenario)}   seed ${report.seed}${bug}`;
   if (report.verdict === 'violation') {
-    const broken = [...new Set(report.violations.map(brokenInWords))].join(', ');
+    const broken = [...new Set(report.violations.map(violationName))].join(', ');
     const mark = report.expected ? paint('magenta', '✓') : paint('red', '✗');
     const expected = report.expected ? ', as expected' : '';
     return `${mark} ${about}   ${paint(report.expected ? 'magenta' : 'red', `violation: ${broken}${expected}`)}`;
@@ -49,10 +49,10 @@ function headline(report: RunReport, terminal: Terminal): string {
 }
 
 /**
- * Names a violation for the headline. A prefix such as `not linearizable (key x)` is more informative than the property
- * name.
+ * Returns the name of a violation for the headline. If the message starts with a phrase such as `not linearizable (key
+ * x)`, that phrase is used, because it is more informative than the property name.
  */
-function brokenInWords({ property, message }: RunReport['violations'][number]): string {
+function violationName({ property, message }: RunReport['violations'][number]): string {
   return /^not [\w-]+( \(key [^)]*\))?/.exec(message)?.[0] ?? property;
 }
 
@@ -72,7 +72,8 @@ function failureScreen(report: RunReport, terminal: Terminal): string[] {
   const story = storyLines(described, report.published, terminal);
   if (story.length > 0) lines.push('', ...story);
   lines.push(...publishedLines(report, terminal));
-  // If a published outage made clients wait, their statistics are part of the failure.
+  // When the scenario reproduces a real outage and clients had long waits, the client statistics help to describe the
+  // failure.
   const waited = report.availability.some(({ from, to, longestSilence }) => longestSilence > (to - from) / 2);
   if (report.published !== undefined && waited) lines.push('', ...clientLines(report, terminal));
   if (report.causes !== undefined)
@@ -92,7 +93,7 @@ function evidence(drawing: string): string[] {
   return lines[0]!.includes('✗') ? lines.slice(1) : lines;
 }
 
-/** Returns the timeline up to the last violation. Later events cannot explain it. */
+/** Returns the timeline up to the last violation, since later events cannot have caused it. */
 function beforeViolation(report: RunReport): readonly StoryLine[] {
   const times = report.violations.map(({ time }) => time);
   if (times.some((time) => time === undefined)) return report.story;

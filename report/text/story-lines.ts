@@ -7,7 +7,10 @@ const LINES_MAX = 14;
 /** The column at which text starts, after the timestamp. */
 const INDENT = 13;
 
-/** A formatted timeline entry. `timeUs` is infinite for published events that happened after the run ended. */
+/**
+ * A formatted timeline entry. `timeUs` is infinite for an event of a published outage report that happened after the
+ * run ended.
+ */
 interface TimelineEntry {
   readonly timeUs: number;
   readonly lines: readonly string[];

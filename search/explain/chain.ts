@@ -26,7 +26,7 @@ export interface CausalChain {
   readonly links: readonly ChainLink[];
   /** The violation message. */
   readonly message: string;
-  /** The step in which a planted bug caused the failure; null if the failure does not need one. */
+  /** The step in which a planted bug caused the failure; null if the failure does not depend on a planted bug. */
   readonly mistake: Mistake | null;
 }
 
@@ -40,7 +40,8 @@ export async function chainOf(
   options: Pick<RunOptions, 'host'> = {},
 ): Promise<CausalChain> {
   const planned = scenarioOf(scenario, repro);
-  // The plan is now part of the scenario, so it is applied once instead of in every run.
+  // The repro's plan is now part of the scenario. Remove it from the repro, so that it is not applied again in every
+  // run.
   const { plan: _, ...rest } = repro;
   const run = runRepro(planned, rest, { ...options, ...WITH_STATES });
   const trace = run.result.trace!;
@@ -95,12 +96,18 @@ function linksOf(run: ScenarioRun, selected: readonly number[], options: Narrato
   return isLong ? withoutRepeats(links, options.decisive ?? new Set()) : links;
 }
 
-/** The end of a crash needs no entry, because each node's restart is already listed. */
+/**
+ * True if the event ends a crash fault. Such an event needs no entry in the chain, because each node's restart is
+ * already listed.
+ */
 function endsCrash({ kind, name, why = '' }: TraceEvent): boolean {
   return kind === 'fault' && name === 'end' && why.startsWith('crash ');
 }
 
-/** Returns the transactions that the violation names. In `T3 read [1]`, 3 is the history index of the invocation. */
+/**
+ * Returns the transactions named in the violation message, by the history index of their invocation. For example, `T3
+ * read [1]` names transaction 3.
+ */
 function namedIn({ judgement, violations: [violation] }: ScenarioRun): ReadonlySet<number> {
   const names = judgement?.kind === 'transactions' ? violation!.message.matchAll(/\bT(\d+)\b/g) : [];
   return new Set(Array.from(names, ([, number]) => Number(number)));
@@ -126,7 +133,8 @@ function eventsOfSubject(run: ScenarioRun): number[] {
 /**
  * Selects the events to show for a safety violation.
  *
- * @param needed the deliveries that the failure needs; if null or empty, all steps with a mark are used instead
+ * @param needed the message deliveries that are necessary for the failure; if null or empty, all steps that recorded a
+ *   mark are used instead
  */
 function relevantEvents(trace: TraceLog, last: number, needed: ReadonlySet<number> | null): number[] {
   const selected = new Set([last, ...inOperations(trace), ...silentTimers(trace), ...fewLosses(trace)]);
@@ -140,8 +148,8 @@ function relevantEvents(trace: TraceLog, last: number, needed: ReadonlySet<numbe
 }
 
 /**
- * Returns the messages that the network dropped at random. In a minimized run each loss matters; if there are many,
- * they are background noise and none is returned.
+ * Returns the messages that the network dropped at random. In a minimized run there are few losses and each one
+ * matters. If there are many, they are background noise, so the result is empty.
  */
 function fewLosses(trace: TraceLog, until: Micros = Infinity): number[] {
   const lost = [...trace.events(['drop'])].filter(({ why, time }) => why === 'lost' && time <= until);
@@ -149,8 +157,8 @@ function fewLosses(trace: TraceLog, until: Micros = Infinity): number[] {
 }
 
 /**
- * Selects the events to show for a liveness violation: marked steps, faults and the last successful response, plus
- * client operations and deliveries if there are few of them.
+ * Selects the events to show for a liveness violation: steps that recorded a mark, faults and the last successful
+ * response. Client operations and message deliveries are included if there are only a few.
  */
 function markedEvents(run: ScenarioRun): number[] {
   const trace = run.result.trace!;
@@ -162,13 +170,13 @@ function markedEvents(run: ScenarioRun): number[] {
   return [...selected].sort((a, b) => a - b);
 }
 
-/** The largest number of events of one kind that is still easy to read. */
+/** The maximum number of events of one kind that a reader can easily follow. */
 const FEW = 16;
-/** If the failure needs fewer messages than this, its cause is probably a message that was never sent. */
+/** If fewer messages than this are necessary for the failure, its cause is probably a message that was never sent. */
 const NEEDED_MIN = 3;
 const DETAILED_MAX = 19;
 const LOSSES_MAX = 8;
-/** A run with this many events is too long to describe in full. */
+/** A run with at least this many events is too long to describe in full. */
 const LONG = 10_000;
 
 function markedSteps(trace: TraceLog): Set<number> {

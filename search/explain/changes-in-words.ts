@@ -14,7 +14,7 @@ import {
 
 const CHANGES_MAX = 2;
 const ALL_MAX = 4;
-/** Counters that nodes use to generate request and transaction ids. */
+/** Matches the names of counters that nodes use to generate request and transaction ids. */
 const COUNTERS = /^(callsMade|lastId|lastNumber|served|busy)$/;
 
 /** The input for describing a step's state changes. */
@@ -22,17 +22,17 @@ export interface StepChanges {
   readonly changes: readonly Change[];
   readonly before: Plain;
   readonly after: Plain;
-  /** The text of the step's marks. */
+  /** The description of the marks that the step recorded, or undefined if there are none. */
   readonly marked: string | undefined;
-  /** The text of the message that the step handled. */
+  /** The description of the message that the step handled. */
   readonly message?: string;
   readonly isTimer?: boolean;
 }
 
 /**
- * Describes the most important state changes of a step: durable values that were overwritten or lost, and volatile
- * variables. If the step has a mark, changes to variables (such as the term) and log entries are omitted, because the
- * mark already covers them.
+ * Describes the most important state changes of a step: durable values that were overwritten or lost, and changed
+ * volatile variables. If the step recorded a mark, changes to variables (such as the term) and to log entries are
+ * omitted, because the mark already describes them.
  */
 export function changesInWords({ changes, before, after, marked }: StepChanges): string[] {
   const places = new Map(
@@ -40,7 +40,8 @@ export function changesInWords({ changes, before, after, marked }: StepChanges):
   );
   const [stored, variables]: [string[], string[]] = [[], []];
   /**
-   * For each durable list, whether its prefix was removed. Such a change is reported once instead of once per index.
+   * For each durable list, whether items were removed from its front. Such a change is reported once, instead of once
+   * per index.
    */
   const isShifted = new Map<string, boolean>();
   for (const place of places.values()) {
@@ -55,7 +56,8 @@ export function changesInWords({ changes, before, after, marked }: StepChanges):
     if (isShifted.get(key) === true) continue;
     const [was, is] = [valueAt(before, place), valueAt(after, place)];
     const name = formatPath(place.slice(1));
-    // Skip changes to the whole state (when a node starts), to noise fields, and to values that print the same.
+    // Skip changes that replace the whole state (when a node starts), changes to uninformative fields such as ids and
+    // timestamps, and changes where the old and new values print identically.
     if (place.length < 2 || isNoise(place) || valueInWords(was ?? null) === valueInWords(is ?? null)) continue;
     const areVariables = isVariable(was) && isVariable(is);
     const isCovered = marked !== undefined && (areVariables || place.length > 2 || repeats(marked, is));
@@ -94,8 +96,8 @@ function replacedInWords(name: string, was: Plain, is: Plain): string {
 }
 
 /**
- * Describes a list that lost its first items, as a log does after a snapshot. Compared index by index, every remaining
- * item would appear to be overwritten.
+ * Describes a list whose first items were removed, as happens to a log after a snapshot. An index-by-index comparison
+ * would report every remaining item as overwritten.
  *
  * @returns null for any other kind of change
  */
@@ -128,8 +130,8 @@ export function allChangesInWords({
   const [news, gone, counted, rounds]: [string[], string[], string[], string[]] = [[], [], [], []];
   for (const place of places.values()) {
     const [was, is] = [valueAt(before, place), valueAt(after, place)];
-    // Keep a primitive value even if the message contains it, because it can mean something different in the state: the
-    // receiver may store a message's `index 5` as its `matchIndex`.
+    // Report a primitive value even if it also appears in the message, because it can mean something different in the
+    // state. For example, the receiver may store a message's `index 5` as its `matchIndex`.
     const described = isVariable(is) ? marked : `${marked} ${message} ${place.at(-1)}`;
     if (isNoise(place) || repeats(described, added(was, is))) continue;
     const name = formatPath(place.slice(1));
@@ -162,8 +164,8 @@ function added(was: Plain, is: Plain): Plain {
 }
 
 /**
- * True if the path goes through a map. An increment inside a map, such as a per-transaction counter, is more
- * informative than one of a node-wide round counter.
+ * True if the path leads into a map. Incrementing a value in a map, such as a per-transaction counter, is more
+ * informative than incrementing a node-wide round counter.
  */
 function isInMap(place: Change['path'], state: Plain): boolean {
   return place.some((_, depth) => valueAt(state, place.slice(0, depth)) instanceof Map);
@@ -183,13 +185,13 @@ function listOrItemPath(path: Change['path'], before: Plain, after: Plain): Chan
   return depth < 0 ? path : path.slice(0, depth);
 }
 
-/** Truncates a path to the unit that is reported: a field, or one entry of a list or map. */
+/** Truncates a path to the level at which changes are reported: a field, or one entry of a list or map. */
 function reportedPath(path: Change['path'], state: Plain): Change['path'] {
   let depth = 2;
   for (; depth < path.length; depth++) {
     const field = valueAt(state, path.slice(0, depth));
     if (Array.isArray(field) || field instanceof Map) return path.slice(0, depth + 1);
-    // Report a small record as a whole. In a large one, such as a database, descend to the part that changed.
+    // Report a small record as a whole. In a large record, such as a database, descend to the part that changed.
     if (!valueInWords(field ?? null).endsWith('…')) break;
   }
   return path.slice(0, depth);

@@ -39,7 +39,8 @@ export function neededText({ faults, operations }: Omit<Needed, 'settings'>): st
 }
 
 /**
- * Formats the size of a minimized failure. A repro that keeps the scenario's own workload has no explicit operations.
+ * Formats the size of a minimized failure as its number of faults and operations. A repro that still uses the
+ * scenario's random workload has no explicit operations to count.
  */
 export function partsText(faults: number, operations: number): string {
   const parts = [
@@ -51,19 +52,17 @@ export function partsText(faults: number, operations: number): string {
 }
 
 /**
- * Describes the sufficient sets of faults as one sentence, followed by the alternatives if there are several. Faults
- * common to all sets are listed once.
+ * Describes the sets of faults that are each sufficient to cause the failure. Returns one sentence, followed by one
+ * string per alternative if there are several sets. Faults common to all sets are listed only once, in the sentence.
  */
 export function sufficientText(sets: readonly SufficientSet[]): readonly [sentence: string, ...sets: string[]] {
   const [first] = sets;
   if (first === undefined) return ['no subset of the faults reproduces the failure'];
   const texts = sets.map((set) => set.map(({ says }) => says));
   if (first.length === 0) return ['none: the run fails without any faults'];
-  if (sets.length === 1) return [`${first.length === 1 ? 'this fault alone' : 'these faults together'}: ${texts[0]!.join('; and ')}`];
+  if (sets.length === 1)
+    return [`${first.length === 1 ? 'this fault alone' : 'these faults together'}: ${texts[0]!.join('; and ')}`];
   const common = texts[0]!.filter((says) => texts.every((set) => set.includes(says)));
   const others = texts.map((set) => set.filter((says) => !common.includes(says)).join('; and '));
-  return [
-    common.length === 0 ? 'any one of these:' : `${common.join('; and ')}; plus any one of these:`,
-    ...others,
-  ];
+  return [common.length === 0 ? 'any one of these:' : `${common.join('; and ')}; plus any one of these:`, ...others];
 }

@@ -34,27 +34,27 @@ export function collapseRepeats(links: readonly ChainLink[]): ChainLink[] {
   return links.flatMap((link) => {
     const { message } = link;
     const equal = same.get(keyOf(link) ?? '');
-    if (message === undefined || equal === undefined || equal.length <= OFTEN_MAX) return link;
+    if (message === undefined || equal === undefined || equal.length <= REPEATS_MAX) return link;
     return link === equal[0]
       ? linkOf({ ...link, message: { ...message, says: `${message.says} (×${equal.length})` } })
       : [];
   });
 }
 
-const OFTEN_MAX = 3;
+const REPEATS_MAX = 3;
 
 /**
- * Shortens the chain of a liveness violation, where the run repeats the same steps. Keeps the first event of each kind
- * and ends with the most frequently repeated ones.
+ * Shortens the causal chain of a liveness violation, in which the run repeats the same steps many times. The result has
+ * the first event of each kind, followed by the events that repeat most often.
  *
- * @param decisive events that are always kept
+ * @param decisive the ids of events that must be kept
  */
 export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySet<number>): ChainLink[] {
   const kinds = grouped(links, ({ at, message, did }) => {
     if (did.startsWith('no response to ')) return 'no response';
-    // The key consists of the nodes, the message type and the first effect.
+    // Events are grouped by their nodes, their message type and their first effect.
     const first = did.replace(/^timer [^;]+; /, '').split(/ \(|;/)[0];
-    // A response is identified by its operation: `response: read`.
+    // The type of a response includes its operation, as in `response: read`.
     const name = /^(?:response[^:]*: )?\S+/.exec(message?.says ?? '')?.[0];
     return [at, message?.from, name, first].join();
   });
@@ -67,12 +67,12 @@ export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySe
     .map((same) => ({ link: same.at(-1)!, times: same.length }))
     .filter(({ link }) => link.event > lastNewEvent);
   const last = repeating
-    .slice(0, OFTEN_MAX)
+    .slice(0, REPEATS_MAX)
     .map(({ link: { says: _, ...parts }, times }) => linkOf({ ...parts, did: `${parts.did} (×${times})`.trimStart() }));
   return [...first, ...last.sort((a, b) => a.event - b.event)];
 }
 
-/** The number of steps to show before a node halts. */
+/** The number of steps to show leading up to a node's halt. */
 const STEPS_MAX = 3;
 
 /** Returns the last steps of each node that halted, including any crash. */
@@ -86,7 +86,7 @@ function stepsBeforeHalts(links: readonly ChainLink[]): ReadonlySet<ChainLink> {
   );
 }
 
-/** @param keyOf returns null for links that belong to no group */
+/** Groups links by key. Links for which `keyOf` returns null are omitted. */
 function grouped(links: readonly ChainLink[], keyOf: (link: ChainLink) => string | null): Map<string, ChainLink[]> {
   const groups = new Map<string, ChainLink[]>();
   for (const link of links) {

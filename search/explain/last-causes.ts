@@ -24,8 +24,8 @@ export function lastCauses(run: FailedRun, most: number): ChainLink[] {
 const EFFECT_KINDS: ReadonlySet<TraceKind> = new Set(['send', 'mark', 'drop', 'duplicate', 'corrupt', 'violation']);
 
 /**
- * Returns the step in which a property was violated. A violation in the history has no event id, so the response is
- * found by its time.
+ * Returns the id of the step in which a property was violated. A violation found in the client history has no event id,
+ * so in that case the offending response is located by its timestamp.
  */
 export function failingStep({ violations: [violation], result }: FailedRun): number | null {
   const trace = result.trace!;

@@ -10,7 +10,7 @@ export type DiagramLink = Pick<ChainLink, 'time' | 'at' | 'did' | 'message'>;
 
 interface Diagram {
   readonly links: readonly DiagramLink[];
-  /** The violation message, shown at the end. */
+  /** The violation message, shown at the end of the diagram. */
   readonly message?: string;
 }
 
@@ -31,7 +31,7 @@ export function mermaidOf({ links, message }: Diagram): string {
           `${id(from)}${sent!.isLost === true ? '--x' : '->>'}${id(to)}: ${plainText(shorten(sent!.says, MESSAGE_MAX))}`,
         );
     if (did === '') continue;
-    // Use one note per node, because a shared note would also cover the nodes in between.
+    // Use one note per node, because a note that spans several nodes would also cover the nodes between them.
     const places = sent === undefined ? [at] : at.map((one) => [one]);
     for (const place of places) lines.push(`Note over ${over(place)}: ${note(`${when}: ${did}`)}`);
   }
@@ -46,7 +46,7 @@ export function participantsOf(links: readonly DiagramLink[]): string[] {
   return [...names].sort((a, b) => isNode(a) - isNode(b) || a.length - b.length || (a < b ? -1 : 1));
 }
 
-/** Wraps the text of a note, because Mermaid does not wrap it. */
+/** Inserts line breaks into a note, because Mermaid does not wrap long notes. */
 function note(text: string): string {
   const lines = [''];
   for (const word of text.split(' ')) {

@@ -22,12 +22,12 @@ const DIFFERENCES_MAX = 3;
 const SHORT = 30;
 
 /**
- * Finds, by binary search, the last step that needs the planted bug: the run still fails if the bug is disabled after
- * this step, but not if it is disabled just before. A bug affects many steps, most of them harmlessly, so the first
- * step that differs is rarely the cause.
+ * Uses binary search to find the last step at which the planted bug is necessary: the run still fails if the bug is
+ * disabled after this step, but not if it is disabled just before. A bug affects many steps, most of them harmlessly,
+ * so the first step that behaves differently is rarely the cause of the failure.
  *
  * @param scenario the scenario with the repro's plan applied
- * @returns null if the run has no planted bug, or also fails without it
+ * @returns null if the run has no planted bug, or also fails without the bug
  */
 export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'> = {}): Mistake | null {
   const { bug } = repro;
@@ -65,8 +65,8 @@ function differences(wrong: TraceLog, right: TraceLog, step: number): Pick<Mista
 }
 
 /**
- * Returns the paths at which two states differ. A short value is reported whole (`votedFor = 4 n2`) and a long one by
- * its differing parts. Timestamps are reported only if nothing else differs.
+ * Returns the paths at which two states differ. A short value is reported as a whole (`votedFor = 4 n2`); for a long
+ * value, only the parts that differ are reported. Timestamps are reported only if nothing else differs.
  */
 function differingPaths(a: Plain, b: Plain): Change['path'][] {
   const isShort = (place: Change['path']): boolean => {
@@ -85,7 +85,7 @@ function differingPaths(a: Plain, b: Plain): Change['path'][] {
   return [...new Map(places.map((place) => [formatPath(place), place])).values()];
 }
 
-/** Lists a step's marks, whether it halted its node, and the messages it sent. */
+/** Describes the effects of a step: the marks it recorded, whether it halted its node, and the messages it sent. */
 function effectsOf(trace: TraceLog, step: number): string[] {
   const own = [...trace.events(['mark', 'send', 'halt'])].filter(({ cause }) => cause === step);
   const receivers = new Map<string, string[]>();

@@ -21,7 +21,10 @@ export interface PlacedEvent {
   readonly says: string;
 }
 
-/** An event of a causal chain, with the details needed to draw it. Identical consecutive messages share one link. */
+/**
+ * An event in a causal chain, with the details needed to draw it. Identical consecutive messages are merged into one
+ * `ChainLink`.
+ */
 export interface ChainLink extends PlacedEvent {
   /** The nodes or clients at which the event happened; empty if it affects the whole system. */
   readonly at: readonly string[];
@@ -35,12 +38,12 @@ export interface ChainLink extends PlacedEvent {
 export const WITH_STATES = { trace: 'states', speed: 'recorded' } as const;
 
 /** A message is reported as delayed if its latency exceeds this multiple of the median. */
-const LATE = 4;
+const DELAY_FACTOR = 4;
 
 export interface NarratorOptions {
-  /** Steps to describe in full: all their changes, or the fact that nothing changed. */
+  /** Steps to describe in full. The description lists every state change, or says that nothing changed. */
   readonly detailed?: ReadonlySet<number>;
-  /** Deliveries that are each necessary for the failure. */
+  /** Message deliveries that are each necessary for the failure. */
   readonly decisive?: ReadonlySet<number>;
   /** Timer events whose handler did not set the timer again. */
   readonly silent?: ReadonlySet<number>;
@@ -50,10 +53,10 @@ export interface NarratorOptions {
 
 /** Describes the events of a run: messages with their content, and each step's marks and state changes. */
 export class Narrator {
-  /** Descriptions of marks and duplicated messages, by the id of their step. */
+  /** Descriptions of marks and duplicated messages, keyed by the id of the step that produced them. */
   private readonly marks = new Map<number, string[]>();
   private readonly changes = new Map<number, readonly string[]>();
-  /** Steps that sent, marked or scheduled something. */
+  /** Steps that sent a message, recorded a mark, set a timer or started a disk sync. */
   private readonly effective = new Set<number>();
   /** Maps the id of a response event to the history index of its invocation. */
   private readonly responses = new Map<number, number>();
@@ -107,7 +110,7 @@ export class Narrator {
       const after = applyChanges(before, changes);
       states.set(node, after);
       if (!ids.has(id) || before === undefined) continue;
-      // A restart records the node's whole state. Report only what its disk lost.
+      // A restart event records the node's whole state. Report only the durable state that was lost in the crash.
       const lost = kind === 'start' ? changesBetween(before, after).filter(({ path }) => path[0] === 'durable') : null;
       const step = { changes: lost ?? changes, before, after, marked: this.marks.get(id)?.join(' ') };
       const message = this.message(this.trace.event(id))?.says ?? '';
@@ -127,7 +130,7 @@ export class Narrator {
     return kind === 'deliver' ? time - this.trace.event(cause).time : null;
   }
 
-  /** @returns null if the event has nothing worth reporting */
+  /** Describes the event with this id. Returns null if there is nothing worth reporting. */
   describe(id: number): ChainLink | null {
     const event = this.trace.event(id);
     const { time } = event;
@@ -135,7 +138,7 @@ export class Narrator {
     const did = [...(this.marks.get(id) ?? []), ...(this.changes.get(id) ?? [])].join('; ') || this.noEffectText(event);
     const at = node === null ? [] : [node];
     const message = this.message(event);
-    // A node's message to itself is only worth reporting if it has an effect.
+    // A message that a node sends to itself is worth reporting only if it has an effect.
     if (did === '' && message?.from[0] === node) return null;
     if (message !== null) return linkOf({ event: id, time, at, message, did });
     const happened = this.happened(event);
@@ -170,14 +173,14 @@ export class Narrator {
     }
     if (kind !== 'deliver' || name.startsWith('reply:')) return null;
     const took = this.latencyOf(event)!;
-    const late = took > LATE * this.usual ? `, ${formatDuration(took)} in flight` : '';
+    const late = took > DELAY_FACTOR * this.usual ? `, ${formatDuration(took)} in flight` : '';
     const decisive = this.options.decisive?.has(id) === true ? ', decisive' : '';
     return { from: [peer!], says: contentInWords(name, this.trace.event(cause).body) + late + decisive };
   }
 
   /**
-   * Some histories record only the request's value, so they show `propose = a` even if the node replied b. This adds
-   * the actual result.
+   * Returns a suffix with the actual result of an operation, if the description lacks it. Some histories record only
+   * the request's value, so they show `propose = a` even if the node replied with b.
    */
   private missingResult({ kind, cause }: TraceEvent, text: string): string {
     const { result } = (kind === 'deliver' ? this.trace.event(cause).body : {}) as { readonly result?: Plain };
@@ -218,8 +221,8 @@ export function linkOf(parts: Omit<ChainLink, 'says'>): ChainLink {
 }
 
 /**
- * Describes one event. If the event has nothing to report, such as the completion of a disk sync, describes its cause
- * instead.
+ * Describes one event. If there is nothing to say about the event itself, as with the completion of a disk sync,
+ * describes its cause instead.
  */
 export function stepInWords(trace: TraceLog, event: number): PlacedEvent | null {
   const { kind, time, node, name, body } = trace.event(event);

@@ -6,12 +6,15 @@ import { optionsOf } from '../repro/run-repro.js';
 import { ddmin } from '../shrink/ddmin.js';
 import { inWords } from './words.js';
 
-/** The run budget for the search. If a long run exhausts it, the result includes some unnecessary messages. */
+/**
+ * The maximum number of runs for the search. If a long failure exhausts this budget, the result includes some
+ * unnecessary messages.
+ */
 const RUNS_MAX = 300;
 
 /**
- * Finds a minimal set of node-to-node messages that causes the failure. If nodes ignore all other messages, the run
- * produces the same violation at the same time. If they ignore one more, it does not.
+ * Finds a minimal set of node-to-node messages that causes the failure. If nodes ignore every message outside the set,
+ * the run produces the same violation at the same time. If they also ignore any message in the set, it does not.
  *
  * @param scenario the scenario with the repro's plan applied
  * @param failed the failing run, with its trace
@@ -24,8 +27,8 @@ export async function neededMessages(
   options: Pick<RunOptions, 'host'> = {},
 ): Promise<ReadonlySet<number> | null> {
   const arrivals = arrivalsOf(failed);
-  // Stop each run right after the original violation. A violation in the history has no event, so those runs continue
-  // to the end.
+  // Stop each run right after the time of the original violation. A violation found in the client history is not tied
+  // to an event, so in that case each run continues to the end.
   const [violation] = failed.violations;
   const ended = violation?.event === undefined ? scenario : { ...scenario, until: violation.time! + 1 };
   let runs = 0;
@@ -36,14 +39,17 @@ export async function neededMessages(
   };
   const { arrived } = runFiltered(ended, repro, () => true, options);
   if (arrived.length !== arrivals.length || !failsToo(arrived)) return null;
-  // If either of two messages would be enough, the earlier one was the actual cause, so try removing later messages
-  // first.
+  // If either of two messages is enough to cause the failure, the earlier one was the actual cause, so try removing
+  // later messages first.
   const latestFirst = arrived.toReversed();
   const accepted = new Set(await ddmin(latestFirst, (lists) => Promise.resolve(lists.findIndex(failsToo))));
   return new Set(arrivals.filter((_, i) => accepted.has(arrived[i]!)));
 }
 
-/** If more messages than this seem decisive, ignoring them probably just perturbed the run, so none is reported. */
+/**
+ * The maximum number of decisive messages to report. If more are found, ignoring them probably just perturbed the run,
+ * so no messages are reported.
+ */
 const DECISIVE_MAX = 8;
 const SINGLE_MAX = 100;
 

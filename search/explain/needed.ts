@@ -5,7 +5,10 @@ import { edit } from '../shrink/edit.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 import { clocksInWords, diskInWords, faultInWords, networkInWords, operationInWords } from './plan-in-words.js';
 
-/** The parts of a repro's plan that its failure needs, determined by removing each part in turn. */
+/**
+ * The faults, operations and settings in a repro's plan that are necessary for its failure, determined by removing each
+ * in turn.
+ */
 export interface Needed {
   /** Each fault with its description. `needed` is true if the failure disappears without it. */
   readonly faults: readonly { readonly fault: Fault; readonly needed: boolean; readonly says: string }[];
@@ -26,7 +29,7 @@ export interface Needed {
  */
 export async function neededParts(repro: Repro, cause: string, host: ShrinkHost): Promise<Needed> {
   const { plan } = repro;
-  // The scenario fails on its own, so there is nothing to remove.
+  // The repro has no plan: the scenario fails on its own, so there is nothing to remove.
   if (plan === undefined) return { faults: [], operations: [], settings: [] };
   const { faults = [], script = [] } = plan;
   const settings = settingsOf(plan);

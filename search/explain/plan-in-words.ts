@@ -34,7 +34,7 @@ export function actionInWords(fault: Fault): string {
 }
 
 function lengthInWords({ for: lasts }: Fault): string {
-  // A one-microsecond fault only targets the messages sent at that instant, so its duration is omitted.
+  // A fault that lasts one microsecond exists only to target the messages sent at that instant, so omit its duration.
   return lasts === undefined || lasts === 1 ? '' : ` for ${formatLongDuration(lasts)}`;
 }
 

@@ -10,15 +10,15 @@ export type SufficientSet = readonly { readonly fault: Fault; readonly says: str
 const SETS_MAX = 4;
 const RUNS_MAX = 800;
 /**
- * The number of seeds to try per candidate. Removing a fault changes the rest of the run, so it may only fail with
- * another seed.
+ * The number of seeds to try for each candidate set of faults. Removing a fault changes the rest of the run, so the
+ * candidate might fail only with a different seed.
  */
 const SEEDS_PER_CANDIDATE = 4;
 
 /**
  * Finds minimal sets of faults that are each sufficient for the failure. After finding one set, it excludes each of
- * that set's faults in turn and searches again: if the run still fails without the partition, some other fault has the
- * same effect (Reiter, "A theory of diagnosis from first principles", 1987).
+ * that set's faults in turn and searches again. For example, if the run still fails once a partition is excluded, then
+ * some other fault has the same effect (Reiter, "A theory of diagnosis from first principles", 1987).
  *
  * @param repro a repro whose plan lists every injected fault
  */

@@ -6,11 +6,12 @@ import type { ShrinkHost } from '../shrink/workers.js';
 
 /**
  * The failure rate of runs that are identical up to `event` and then continue with new random choices. A run counts as
- * failed only if it has the same cause and does not fail much later, because many systems fail eventually.
+ * failed only if it fails with the same cause as the original and not much later, because many systems fail eventually
+ * if they run for long enough.
  */
 export interface FailingShare {
   readonly event: number;
-  /** The number of the `runs` that failed. */
+  /** How many of the runs failed. */
   readonly failed: number;
   readonly runs: number;
 }
@@ -42,8 +43,8 @@ export async function turningPoint(
   events: number,
   host: ShrinkHost,
 ): Promise<TurningPoint | null> {
-  // A run that is reseeded before its recovery period does not need the repro's second reseed at the start of that
-  // period.
+  // The repro switches to random choices at the start of its recovery period. A run that is reseeded before then is
+  // already random, so it does not need that switch.
   const recoveryStart = await eventsBeforeRecovery(repro, host);
   const shares = new Map<number, FailingShare>();
   const shareAt = async (event: number): Promise<FailingShare> => {
@@ -75,7 +76,10 @@ async function eventsBeforeRecovery(repro: Repro, host: ShrinkHost): Promise<num
   return outcome!.events;
 }
 
-/** A smaller rise may be noise: with 60 runs, the 95% margin of error is up to 0.13. */
+/**
+ * The minimum increase in failure rate that counts as a turning point. A smaller increase may be noise: with 60 runs,
+ * the 95% margin of error is up to 0.13.
+ */
 const RISE_MIN = 0.25;
 
 function rise(a: FailingShare, b: FailingShare): number {
@@ -93,8 +97,8 @@ function steepest(curve: readonly FailingShare[]): [FailingShare, FailingShare] 
 }
 
 async function failingShare(repro: Repro, failure: Outcome, event: number, host: ShrinkHost): Promise<FailingShare> {
-  // Later failures do not count, so stop the run early. A liveness violation can only be detected by running to the
-  // end.
+  // Failures much later than the original do not count, so stop each run early. The exception is a liveness violation,
+  // which can be detected only by running to the end.
   const plan = repro.plan &&
     !failure.isMissing && { plan: { ...repro.plan, until: Math.ceil(failure.at * LATER_MAX) + 1 } };
   const runs = Array.from({ length: RUNS }, (_, i): Repro => {

@@ -3,7 +3,7 @@ import type { Plain } from '../../engine/index.js';
 
 const FIELDS_MAX = 5;
 const LENGTH_MAX = 80;
-/** The most fields that a command such as `cas x 1 2` can have and still be printed without field names. */
+/** The maximum number of fields in a command that is printed without field names, such as `cas x 1 2`. */
 const UNNAMED_MAX = 4;
 /** Fields omitted from descriptions: the message type, request ids and local timestamps. */
 export const NOISE_FIELD = /^(type|ref|sessions?|call)$|(At|Until|Timeout)$/;
@@ -19,7 +19,10 @@ export function inWords(name: string, detail: Plain): string {
     : `${name} (${fields.map(([key, value]) => `${key} ${valueInWords(value)}`).join(', ')})`;
 }
 
-/** Formats a value compactly. Unlike `formatPlain`, it omits empty fields, noise fields and obvious field names. */
+/**
+ * Formats a value compactly. Unlike `formatPlain`, it omits empty fields, fields that match `NOISE_FIELD`, and field
+ * names that are obvious from the values.
+ */
 export function valueInWords(value: Plain): string {
   return shorten(wholeValue(value), LENGTH_MAX);
 }
@@ -43,7 +46,10 @@ function named(fields: Fields): string {
   return `{${fields.map(([key, part]) => `${key} ${wholeValue(part)}`).join(', ')}}`;
 }
 
-/** False if the values are clear without their field names, as in the ballot `1 n2` or the command `write x 1`. */
+/**
+ * True if the field names must be printed. Some values are clear without them, such as the ballot `1 n2` or the command
+ * `write x 1`.
+ */
 function needNames(fields: Fields): boolean {
   const parts = fields.map(([, part]) => part);
   if (parts.some((part) => typeof part === 'boolean')) return true;
@@ -68,10 +74,10 @@ function isContainer(value: Plain): boolean {
   return Array.isArray(value) || value instanceof Map || value instanceof Set;
 }
 
-/** Returns the fields of a record or map, without empty fields and noise fields. */
+/** Returns the fields of a record or map, except those that are empty or match `NOISE_FIELD`. */
 function fieldsOf(value: object): Fields {
   const fields = value instanceof Map ? [...(value as ReadonlyMap<string, Plain>)] : Object.entries(value as object);
-  // `call` is noise if it is an id, but not if it holds the request itself.
+  // Omit the `call` field if it holds an id, but keep it if it holds the request itself.
   const isInformative = ([key, part]: Fields[number]): boolean =>
     !NOISE_FIELD.test(key) || (key === 'call' && typeof part === 'object');
   return (fields as Fields).filter((field) => !isNothing(field[1]) && field[1] !== '' && isInformative(field));

@@ -13,20 +13,23 @@ export interface CampaignTally {
   /** The total number of simulated events. */
   readonly events: number;
   readonly undecided: readonly UndecidedRuns[];
-  /** The first 100 failures, followed by the first failure of each additional cause. */
+  /** The first 100 failures, followed by the first failure for each cause not among them. */
   readonly failures: readonly SeedOutcome[];
   /** Counts of the failures that were not kept, keyed by the seed of the first failure with the same cause. */
   readonly alike?: Readonly<Record<string, number>>;
   /** How often each mark was reached, over all runs. */
   readonly marks: Readonly<Record<string, number>>;
   readonly faults: FaultOutcome;
-  /** Null if no run finished. */
+  /** The marks and handlers that no run reached. Null if no run finished. */
   readonly missed: Missed | null;
-  /** Absent in files written by versions that did not count checks. */
+  /** The coverage of each check. Absent in campaign files written by earlier versions, which did not record it. */
   readonly checks?: readonly CheckTotal[];
 }
 
-/** Runs that are undecided for the same reason, ignoring names and numbers. */
+/**
+ * A group of runs that are undecided for the same reason. Reasons that differ only in names and numbers count as the
+ * same.
+ */
 export interface UndecidedRuns {
   /** The reason given by the first of these runs. */
   readonly reason: string;
@@ -41,9 +44,12 @@ export const NO_RUNS: CampaignTally = {
 };
 
 const FAILURES_KEPT = 100;
-/** A limit for protocols whose violation messages vary so much that every failure looks like a new cause. */
+/**
+ * The maximum number of failures to keep, for protocols whose violation messages vary so much that every failure looks
+ * like a new cause.
+ */
 const CAUSES_KEPT = 1_000;
-/** The key in `alike` for failures whose cause was found after `CAUSES_KEPT` was reached. */
+/** The key in `alike` that counts failures whose cause first appeared after the `CAUSES_KEPT` limit was reached. */
 const OTHER_CAUSES = '';
 
 /**
@@ -82,7 +88,7 @@ export class TallySum {
     });
   }
 
-  /** True if this failure would be kept rather than only counted. */
+  /** True if this failure would be stored in the tally, rather than just counted. */
   keeps(failure: SeedOutcome): boolean {
     const kept = this.failures.length;
     return kept < FAILURES_KEPT || (kept < CAUSES_KEPT && !this.firsts.has(causeOf(failure)));

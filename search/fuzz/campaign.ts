@@ -5,8 +5,8 @@ import type { SeedOutcome } from './fuzz-seed.js';
 /** The environment of a campaign: workers, and a clock that is used only to decide when to stop. */
 export interface Host {
   /**
-   * Runs the seeds in order on any free worker. It may return outcomes for only the first few seeds; the campaign then
-   * submits the rest again, unless the host has `stopped`.
+   * Runs the seeds in order on any free worker. The result may cover only the first few seeds, in which case the
+   * campaign resubmits the rest unless `stopped()` returns true.
    */
   run(seeds: readonly string[]): Promise<readonly SeedOutcome[]>;
   /** The number of `run` calls that may be in progress at the same time. */
@@ -23,7 +23,10 @@ export interface CampaignOptions {
   readonly prefix: string;
   /** The number of the first seed. */
   readonly first: number;
-  /** The zero-based index of this shard. It runs every `of`-th seed, so that `of` machines can share a campaign. */
+  /**
+   * The zero-based index of this shard. If `of` is 4, each shard runs every fourth seed, so four machines can share a
+   * campaign.
+   */
   readonly shard: number;
   /** The total number of shards; 1 for a campaign on one machine. */
   readonly of: number;
@@ -35,7 +38,10 @@ export interface CampaignOptions {
   readonly failuresMax: number;
   /** The state of an earlier campaign with the same seeds, to resume from. */
   readonly from?: Pick<CampaignState, 'tally' | 'seconds'>;
-  /** Called as soon as a failure is found. The failure may be left out of the result if a lower seed fails later. */
+  /**
+   * Called as soon as a failure is found. The failure may be omitted from the final result if an earlier seed then
+   * turns out to fail too.
+   */
   found?(failure: SeedOutcome): void;
   /** Called with the current state after each batch of seeds. */
   progress?(state: CampaignState): void;
@@ -48,11 +54,11 @@ export interface CampaignState {
   readonly events: number;
   /** The number of failed runs. */
   readonly failed: number;
-  /** The failures that were kept; see `CampaignTally.failures`. */
+  /** The failures that were stored: the first 100, followed by the first failure for each cause not among them. */
   readonly failures: readonly SeedOutcome[];
   /** The number of undecided runs. */
   readonly undecided: number;
-  /** The elapsed wall-clock time, including that of a resumed campaign. */
+  /** The elapsed wall-clock time in seconds, including the time spent before the campaign was resumed. */
   readonly seconds: number;
   /** How often each mark was reached, over all runs. */
   readonly marks: Readonly<Record<string, number>>;
@@ -77,13 +83,13 @@ export function campaignState(tally: CampaignTally, seconds: number): CampaignSt
 
 /**
  * Runs seeds until the limit on failures, runs or time is reached. The result is the same as if one worker had run the
- * seeds in order: it includes everything up to the last counted failure, and nothing that other workers ran beyond it.
- * The number and speed of workers therefore only affect where a time limit stops the campaign.
+ * seeds in order: it includes every seed up to the last counted failure, and no later seeds, even if other workers had
+ * already run them. The number and speed of workers therefore matter only when a time limit stops the campaign.
  */
 export async function runCampaign(host: Host, options: CampaignOptions): Promise<CampaignState> {
   const { from: before = { tally: NO_RUNS, seconds: 0 }, runs, timeMs } = options;
   const begun = host.now() - before.seconds * 1_000;
-  const prefix = new Prefix(before.tally, options.failuresMax);
+  const prefix = new OrderedOutcomes(before.tally, options.failuresMax);
   let next = before.tally.runs;
   const state = (): CampaignState => campaignState(prefix.tally(), (host.now() - begun) / 1_000);
   const isOver = (index: number): boolean =>
@@ -111,8 +117,8 @@ function seedAt(index: number, { prefix, first, shard, of }: CampaignOptions): s
   return `${prefix}${first + shard + index * of}`;
 }
 
-/** Accumulates outcomes in seed order, buffering those that arrive early. */
-class Prefix {
+/** Accumulates outcomes in seed order, buffering any that arrive out of order. */
+class OrderedOutcomes {
   private readonly waiting = new Map<number, SeedOutcome>();
   private readonly failedAt: number[];
   private readonly sum: TallySum;

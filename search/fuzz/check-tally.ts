@@ -3,9 +3,9 @@ import type { CheckCoverage } from '../../scenarios/check/coverage.js';
 /** The coverage of one check over many runs. */
 export interface CheckTotal {
   readonly check: string;
-  /** The number of runs in which the check compared something. */
+  /** The number of runs in which the check had data to examine. */
   readonly runs: number;
-  /** The reason why the check was skipped in one of the other runs; null if it was never skipped. */
+  /** The reason why the check was skipped, taken from one of the runs that skipped it; null if it was never skipped. */
   readonly reason: string | null;
   readonly isRequired: boolean;
 }
@@ -34,10 +34,9 @@ export function addedTotals(one: readonly CheckTotal[], other: readonly CheckTot
 }
 
 /**
- * A single seed may leave a check without input, for example when its last fault ends too late to test progress. A
- * campaign is undecided only if a check that the scenario asks for had no input in any run.
- *
- * @returns the reason, or null if every such check compared something.
+ * Returns the reason why a campaign is undecided, or null if it is not. A single seed may leave a check with nothing to
+ * examine, for example if the last fault ends too late to test progress. The campaign is undecided only if a check that
+ * the scenario requires had nothing to examine in any run.
  */
 export function whyCampaignUndecided(totals: readonly CheckTotal[] = []): string | null {
   const idle = totals.find(({ isRequired, runs }) => isRequired && runs === 0);

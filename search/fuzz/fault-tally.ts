@@ -6,10 +6,14 @@ import { whyNeverStruck } from '../../scenarios/run/notes.js';
 
 /** The number of faults that were injected for one seed. */
 export interface FaultOutcome {
-  /** For each of the scenario's own faults, in order: how often it was injected or, if never, why not. */
+  /**
+   * For each fault that the scenario declares, in order: the number of times it was injected, and the reason if it
+   * never was.
+   */
   readonly own: readonly { readonly family: FaultFamily; readonly struck: number; readonly why?: string }[];
   /**
-   * For each fault family that the swarm may enable: how many faults this seed drew, and how often they were injected.
+   * For each fault family that the swarm may enable: the number of faults generated for this seed, and the number of
+   * times they were injected.
    */
   readonly swarm: Readonly<Partial<Record<FaultFamily, FamilyCount>>>;
 }
@@ -46,7 +50,7 @@ export function faultOutcome(scenario: Scenario, swarm: Swarm, result: RunResult
   return { own, swarm: counts };
 }
 
-/** Accumulates fault outcomes from single seeds or from other tallies. */
+/** Accumulates fault counts from individual seeds or from other tallies. */
 export class FaultTally {
   private readonly own: { family: FaultFamily; struck: number; why: string }[] = [];
   private readonly swarm = new Map<FaultFamily, FamilyCount>();

@@ -8,7 +8,10 @@ import { faultOutcome, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
 import { makeRepro, type Repro } from '../repro/repro.js';
 
-/** The outcome of one seed. It is kept small, because a campaign has many seeds. */
+/**
+ * The outcome of running one seed. It holds only a summary of the run, because a campaign may run a very large number
+ * of seeds.
+ */
 export interface SeedOutcome {
   readonly seed: string;
   readonly verdict: ScenarioRun['verdict'];
@@ -16,17 +19,17 @@ export interface SeedOutcome {
   readonly property: string | null;
   /** The violation message, or the reason why the run is undecided. Null if the run passed. */
   readonly message: string | null;
-  /** Null if a handler hung. */
+  /** The digest of the run, or null if a handler hung. */
   readonly digest: string | null;
   readonly events: number;
   readonly faults: FaultOutcome;
   /** How many times each mark was reached. */
   readonly marks: Readonly<Record<string, number>>;
-  /** Absent if the run did not finish. */
+  /** The marks and handlers that the run did not reach. Absent if the run did not finish. */
   readonly missed?: Missed;
-  /** Absent if the run did not finish. */
+  /** The coverage of each check. Absent if the run did not finish. */
   readonly checks?: readonly CheckTotal[];
-  /** Null unless the run failed. */
+  /** A repro of the failure, or null if the run did not fail. */
   readonly repro: Repro | null;
 }
 
@@ -34,7 +37,10 @@ export interface SeedOutcome {
 export interface FuzzOptions {
   /** The name of a planted bug to enable. */
   readonly bug?: string;
-  /** The `--set` overrides already applied to the scenario. They are only copied into the repro. */
+  /**
+   * The `--set` overrides that were already applied to the scenario. They are recorded in the repro and are not applied
+   * again.
+   */
   readonly settings: Settings;
   readonly host?: HostServices;
   /** Runs the seed in both execution modes, and reports any difference as a failure. */
@@ -42,12 +48,12 @@ export interface FuzzOptions {
 }
 
 /**
- * Runs one seed with the swarm that the seed draws.
+ * Runs one seed, with the swarm configuration that the seed generates.
  *
- * Nearly all runs pass, and checking a history once at the end is faster than checking it online. So only a run that is
- * not `ok` is repeated with online checking, which stops it at the violation. A failure is then run again in recorded
- * mode. If that gives a different digest, the protocol is nondeterministic, and this is reported as the failure
- * instead.
+ * Nearly all runs pass, and checking a history once at the end is faster than checking it online, so the first run
+ * checks only at the end. If its verdict is not `ok`, the run is repeated with online checking, which stops it at the
+ * violation. A failing run is then repeated in recorded mode. If the two digests differ, the protocol is
+ * nondeterministic, and the nondeterminism is reported instead of the original failure.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
   const notes = new HandlerCoverage(given.host);
@@ -61,9 +67,9 @@ export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): 
 }
 
 /**
- * Runs a scenario with a swarm's additions.
+ * Runs a scenario with the faults and settings that a swarm adds to it.
  *
- * @param online whether to stop the run as soon as the history or a property is violated
+ * @param online whether to stop the run as soon as a history check or a property fails
  */
 export function runSwarm(
   scenario: Scenario,
@@ -78,7 +84,8 @@ export function runSwarm(
     speed,
     ...swarm.added,
     evidence: false,
-    // The campaign as a whole must exercise each check, not every seed.
+    // Each check must be exercised at some point in the campaign, but an individual run may leave a check with nothing
+    // to examine.
     requireChecks: false,
     online,
     ...(options.bug === undefined ? {} : { bug: options.bug }),
@@ -87,8 +94,8 @@ export function runSwarm(
 }
 
 /**
- * True if online checking is safe. It is not if the run should demonstrate a particular violation, because another
- * check could stop the run first.
+ * True if online checking is safe to use. It is unsafe if the run is meant to demonstrate a particular violation,
+ * because a different check could stop the run first.
  */
 function canCheckOnline({ expects, protocol, properties = [], check }: Scenario, bug: string | undefined): boolean {
   const level = check !== undefined && 'model' in check ? check.consistency : undefined;

@@ -18,8 +18,8 @@ export interface PageParts {
 }
 
 /**
- * Collects the visualizer's data for a run. The last argument lists the choices that were overridden rather than drawn
- * at random.
+ * Collects the visualizer's data for a run. The last argument gives any choices that were overridden instead of being
+ * drawn at random.
  */
 export function pageParts(
   run: ScenarioRun,

@@ -31,7 +31,10 @@ export interface ZooFinding {
   readonly campaigns: readonly { readonly seeds: number | null; readonly seconds: number }[];
   /** The number of undecided runs. */
   readonly undecided: number;
-  /** The first failure. If no storm fails, it comes from the bug's own scenario. */
+  /**
+   * The first failure found. If no storm scenario fails, the failure comes from the scenario written to demonstrate the
+   * bug.
+   */
   readonly failure: ZooFailure | null;
 }
 
@@ -49,17 +52,22 @@ export interface ZooFailure {
   readonly withoutBug: boolean;
 }
 
-/** Returns the protocol's storms: the scenarios designed for fuzzing. */
+/** Returns the protocol's storms, which are the scenarios with many random faults that are designed for fuzzing. */
 export function stormsOf(protocol: AnyProtocol): readonly Scenario[] {
   return catalogue
     .filter((entry) => entry.kind === 'scenario' && entry.protocol === protocol && /\/stormy(-|$)/.test(entry.name))
     .map(({ name }) => scenarioNamed(name) as Scenario);
 }
 
-/** The number of seeds to try in a bug's own scenario. Some bugs appear with only a few seeds even there. */
+/**
+ * The number of seeds to try in the scenario written to demonstrate a bug. Even in that scenario, some bugs appear with
+ * only a small fraction of seeds.
+ */
 const OWN_SCENARIO_SEEDS = 20;
 
-/** Runs each campaign's seeds in every storm of the protocol until one fails, then shrinks the first failure. */
+/**
+ * Runs each campaign's seeds in every storm scenario of the protocol until a run fails, then shrinks the first failure.
+ */
 export async function examine(specimen: Specimen, options: ZooOptions): Promise<ZooFinding> {
   const storms = stormsOf(specimen.protocol);
   const campaigns: ZooFinding['campaigns'][number][] = [];
@@ -79,7 +87,7 @@ export async function examine(specimen: Specimen, options: ZooOptions): Promise<
       found = i + 1;
       break;
     }
-    // Discard an interrupted campaign, because it does not show how many seeds are needed.
+    // Discard an interrupted campaign, because it does not show how many seeds it takes to find the bug.
     if (found === null && options.stopped()) break;
     campaigns.push({ seeds: found, seconds: (options.now() - begun) / 1_000 });
   }

@@ -1,11 +1,11 @@
 import type { Kind, Mutant } from './mutant.js';
 import { SWITCHES, type Switches } from './switches.js';
-import { deadParts, isFunction, isMember, isNode, isType, leaves, methodOf, type SyntaxNode } from './syntax.js';
+import { deadParts, isFunction, isMember, isNode, isType, endsWithJump, methodOf, type SyntaxNode } from './syntax.js';
 
 type Method = {
   [K in keyof Switches]: Switches[K] extends (id: number, ...rest: never[]) => unknown ? K : never;
 }[keyof Switches];
-/** Wraps a node in a mutant switch, after its children have been instrumented. */
+/** Wraps a syntax node in the switch that enables a mutant. Called after the node's children have been instrumented. */
 type Wrap = (node: SyntaxNode) => SyntaxNode;
 
 const COMPARISONS: Readonly<Record<string, readonly [altered: string, method: Method]>> = {
@@ -35,7 +35,7 @@ const NON_CHILD_FIELDS = new Set([
 ]);
 
 /**
- * Instruments a file's syntax tree with all of its mutants, each behind a switch.
+ * Instruments a file's syntax tree with all of its mutants, each guarded by a run-time switch.
  *
  * @param add registers a mutant and returns its id
  */
@@ -104,7 +104,7 @@ class Alterations {
     };
     // An equality test already has a `compare` mutant that negates it.
     if (!/^[!=]==$/.test(test.operator ?? '')) around('not', this.mutant('negate', test, this.oppositeOf(test)));
-    if (node.type === 'IfStatement' && !node.alternate && leaves(node.consequent))
+    if (node.type === 'IfStatement' && !node.alternate && endsWithJump(node.consequent))
       around('skip', this.mutant('skip', test, 'false'));
     return wraps;
   }
@@ -184,7 +184,7 @@ function onOneLine(code: string): string {
 
 function isDiagnostic(node: SyntaxNode): boolean {
   if (node.type === 'ThrowStatement' || node.type === 'TemplateLiteral') return true;
-  // An `if` that contains only marks cannot change the protocol's behaviour.
+  // An `if` statement that only records marks cannot change the protocol's behaviour.
   if (node.type === 'IfStatement') return !node.alternate && hasOnlyMarks(node.consequent!);
   if (node.type === 'NewExpression') return /Error$/.test(node.callee?.name ?? '');
   return UNMUTATED_CALLS.has(methodOf(node) ?? '');

@@ -1,6 +1,6 @@
 import type { AnyProtocol } from '../../engine/index.js';
 
-/** The variable through which instrumented code reaches its switches. */
+/** The name of the variable through which instrumented code accesses the `Switches` object. */
 export const SWITCHES = 'splitbrainSwitches';
 
 export const NONE = -1;
@@ -9,7 +9,7 @@ export const NONE = -1;
 export const SEEN = {
   /** A handler executed the mutant's code. */
   byHandler: 1,
-  /** Code outside a handler executed it: an invariant, a role function or the module's top level. */
+  /** The mutant's code was executed outside a handler: by an invariant, a role function or the module's top level. */
   elsewhere: 2,
   /** In a handler, the mutated code would have produced a different value. */
   differs: 4,
@@ -18,11 +18,12 @@ export const SEEN = {
 const ELSEWHERE_DIFFERS = 8;
 
 /**
- * Selects the active mutant. The instrumented code contains all mutants, each behind a switch, and at most one is
- * enabled. The code is therefore loaded and JIT-compiled only once. Each operand is evaluated once, as in the original.
+ * Selects the active mutant. The instrumented code contains all mutants, each guarded by a switch, and at most one
+ * mutant is enabled at a time. The code is therefore loaded and JIT-compiled only once. Each operand is evaluated once,
+ * as in the original code.
  *
- * A mutant is enabled only while a handler runs. An invariant that shares a function with the handlers, such as a
- * majority test, therefore uses the original version.
+ * A mutant is enabled only while a handler runs. If an invariant shares a function with the handlers, such as a
+ * majority test, the invariant therefore uses the original version of that function.
  */
 export class Switches {
   /** The `SEEN` flags of each mutant. */
@@ -73,7 +74,10 @@ export class Switches {
     return this.active === id ? !value : Boolean(value);
   }
 
-  /** Removing a guard only makes a difference when its condition is true. */
+  /**
+   * Evaluates a guard's condition, or returns false if the mutant that removes the guard is active. Removing a guard
+   * makes a difference only when its condition is true.
+   */
   skip(id: number, value: unknown): boolean {
     if (!value) {
       this.seen[id]! |= this.executed;

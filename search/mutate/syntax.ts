@@ -30,7 +30,7 @@ export function isFunction({ type }: SyntaxNode): boolean {
   return /Function|^(Object|Class|ClassPrivate)Method$/.test(type);
 }
 
-/** True for type-only syntax. Wrappers around an expression, such as `x as T`, do not count. */
+/** True for type-only syntax. Returns false for type annotations that wrap an expression, such as `x as T`. */
 export function isType({ type }: SyntaxNode): boolean {
   return type.startsWith('TS') && !/^TS(As|Satisfies|NonNull|TypeAssertion|Instantiation)/.test(type);
 }
@@ -46,8 +46,8 @@ export function methodOf(node: SyntaxNode): string | undefined {
 }
 
 /** True if the statement ends with `return`, `throw`, `continue` or `break`. */
-export function leaves(node: SyntaxNode | undefined): boolean {
-  if (node?.type === 'BlockStatement') return leaves((node.body as SyntaxNode[]).at(-1));
+export function endsWithJump(node: SyntaxNode | undefined): boolean {
+  if (node?.type === 'BlockStatement') return endsWithJump((node.body as SyntaxNode[]).at(-1));
   return node !== undefined && /^(Return|Throw|Continue|Break)Statement$/.test(node.type);
 }
 
@@ -68,7 +68,10 @@ export function withoutBugs(node: SyntaxNode): boolean | undefined {
   return values.includes(undefined) ? undefined : !deciding;
 }
 
-/** Returns the planted bug checks in a node, and the branches that never run while those bugs are disabled. */
+/**
+ * Returns the children of a syntax node that must not be mutated: conditions that test for a planted bug, and branches
+ * that never run while planted bugs are disabled.
+ */
 export function deadParts(node: SyntaxNode): readonly unknown[] {
   if (node.type === 'IfStatement' || node.type === 'ConditionalExpression') {
     const value = withoutBugs(node.test!);

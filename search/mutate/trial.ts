@@ -4,8 +4,8 @@ import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 
 /**
- * One seed of one scenario. The limits are many times what the original protocol needs; a mutant that exceeds them
- * counts as non-terminating.
+ * One run of a scenario with one seed. The limits are many times higher than the original protocol needs, so a mutant
+ * that exceeds them counts as non-terminating.
  */
 export interface Trial {
   /** An index into the list of scenarios. */

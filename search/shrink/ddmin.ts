@@ -6,8 +6,8 @@ export type FirstThatFails<T> = (candidates: readonly T[]) => Promise<number>;
  * and smaller chunks of a list as long as the remainder still fails. The result is 1-minimal: no single item can be
  * removed.
  *
- * Unlike the original algorithm, it continues after a removed chunk instead of starting over, which saves a few hundred
- * runs on long lists.
+ * Unlike the original algorithm, this version does not start over after removing a chunk, but continues with the next
+ * chunk. This saves a few hundred runs on long lists.
  *
  * @param finest the smallest chunk size to try
  */

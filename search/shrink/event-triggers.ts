@@ -3,8 +3,9 @@ import type { Fault, TraceLog } from '../../engine/index.js';
 const EVENTS = { deliver: 'delivered', send: 'sent', mark: 'mark' } as const;
 
 /**
- * Returns the injected faults, but keeps event-triggered faults in their original form. A crash in the middle of a
- * write then still hits that write after removing operations has shifted all times.
+ * Returns the injected faults, but keeps event-triggered faults in their original form instead of fixing their times.
+ * For example, a crash that is triggered by a disk write still interrupts that write, even after removing operations
+ * has shifted all event times.
  *
  * @param struck the injected faults, in time order
  * @returns null if no fault was triggered by an event
@@ -20,8 +21,9 @@ export function withOriginalTriggers(
 }
 
 /**
- * Returns the injected faults, with event-triggered ones delayed by one microsecond. A timed fault runs before
- * everything else at its instant, so without the delay it would precede the event that triggered it.
+ * Returns the injected faults, with each event-triggered fault delayed by one microsecond. A timed fault runs before
+ * all other events with the same timestamp, so without the delay it would precede the event that originally triggered
+ * it.
  */
 export function delayedAfterTriggers(struck: readonly Fault[], trace: TraceLog): Fault[] {
   const causes = triggerEvents(trace);

@@ -8,8 +8,8 @@ import { nonDefaultStreams, recordingInto, type TimedChoices } from './timed-cho
 import { delayedAfterTriggers, withOriginalTriggers, triggeredByFirstEvents } from './event-triggers.js';
 
 /**
- * Matches the options that the shrinker may lower. Other numeric options are kept, because some are needed for safety,
- * such as quorum sizes or the bound on clock drift.
+ * Matches the names of protocol options that the shrinker may reduce. Other numeric options are left unchanged, because
+ * some of them are needed for safety, such as quorum sizes or the bound on clock drift.
  */
 const COUNT_OPTION = /(After|Every|PerAppendMax|RoundsMax)$/;
 
@@ -18,19 +18,26 @@ export interface WrittenOut {
   /** The explicit plan, which lists every operation and fault with its time. */
   readonly plan: RunPlan;
   /**
-   * The plan as originally specified: clients draw their operations, and faults draw their targets or wait for events.
+   * The plan as originally specified, in which clients generate random operations, and faults pick random targets or
+   * wait for events.
    */
   readonly drawn: RunPlan;
   /** The random choices that the run made, with their times. */
   readonly choices: TimedChoices;
-  /** The protocol options that count entries or rounds, with their values. */
+  /**
+   * The protocol options that the shrinker may reduce, such as numbers of entries or rounds, with their current values.
+   */
   readonly counts: Readonly<Record<string, number>>;
-  /** The injected faults, with event-triggered ones delayed by one microsecond. */
+  /** The injected faults, with each event-triggered fault delayed by one microsecond. */
   readonly afterEvents: readonly Fault[];
-  /** The injected faults, with event-triggered ones in their original form; null if none was triggered by an event. */
+  /**
+   * The injected faults, with event-triggered faults kept in their original form; null if no fault was triggered by an
+   * event.
+   */
   readonly uponEvents: readonly Fault[] | null;
   /**
-   * Alternatives to the timed faults, each triggered by the first event of the kind that preceded the original fault.
+   * Event-triggered alternatives to the timed faults. Each fires on the first occurrence of the kind of event that
+   * preceded the original fault.
    */
   readonly uponFirstEvents: readonly Fault[];
   /** Nodes that are not interchangeable, because the scenario's properties name them or they have a unique role. */
@@ -40,8 +47,8 @@ export interface WrittenOut {
 /**
  * Runs a repro and converts it to an explicit plan, which lists every operation and fault with its time and nodes.
  *
- * For a progress violation, clients keep drawing random operations. A finite script would leave no client waiting for a
- * response.
+ * For a progress violation, the plan keeps the clients' random workload, because a finite script would end with no
+ * client waiting for a response.
  */
 export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'> = {}): WrittenOut {
   const choices = {};
@@ -69,8 +76,8 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
 }
 
 /**
- * Returns the nodes that start in a unique role. Roles such as cache and store are assigned by position, so removing
- * the store would turn the next node into one.
+ * Returns the nodes whose initial role no other node has. Roles such as cache and store are assigned by position in the
+ * node list, so removing the store would make the next node the store.
  */
 function nodesWithUniqueRole(scenario: Scenario, { seed }: Repro): string[] {
   if (typeof scenario.nodes === 'number') return [];
@@ -108,8 +115,8 @@ function scriptOf(scenario: Scenario, added: Repro): ScriptedOperation[] {
 }
 
 /**
- * Returns the operations, each with all the nodes that it was sent to. A client with random targets retries on another
- * node after a timeout, whereas a scripted operation only uses the targets that it lists.
+ * Returns the operations, each with the list of all nodes that it was sent to. A client with random targets retries on
+ * another node after a timeout, whereas a scripted operation is sent only to the targets that it lists.
  */
 function operationsWithTargets({ operations, trace }: ScenarioRun['result']): ScriptedOperation[] {
   const asked = new Map<string, string[]>();

@@ -13,15 +13,15 @@ type Order = (a: NonDefaultChoice, b: NonDefaultChoice) => number;
 
 const labelOf = ({ stream }: NonDefaultChoice): string => stream.split(' ', 1)[0]!;
 /**
- * Sorts by label and value, so that the few choices that dropped a message are grouped apart from the hundreds that did
- * not.
+ * Sorts choices by label and value, so that the few choices that dropped a message are separated from the hundreds that
+ * did not.
  */
 const byValue: Order = (a, b) => (labelOf(a) === labelOf(b) ? a.value - b.value : labelOf(a) < labelOf(b) ? -1 : 1);
 const byTime: Order = (a, b) => a.time - b.time;
 
 /**
- * Coarse passes for runs with hundreds of choices. Each gives a sort order that groups choices likely to be
- * unnecessary, and a number of chunks.
+ * Coarse ddmin passes for runs with hundreds of choices. Each pass specifies a sort order, which groups together
+ * choices that are likely to be unnecessary, and the number of chunks to split them into.
  */
 const COARSE_PASSES: readonly (readonly [order: Order, parts: number])[] = [
   [byValue, 32],
@@ -29,7 +29,7 @@ const COARSE_PASSES: readonly (readonly [order: Order, parts: number])[] = [
   [byValue, 32],
 ];
 
-/** Resets every random choice to its default, except those that the failure needs. */
+/** Resets every random choice to its default, except the choices that are necessary for the failure. */
 export async function fewerChoices(search: Search): Promise<void> {
   const before = search.checkpoint();
   for (const [order, parts] of COARSE_PASSES) {

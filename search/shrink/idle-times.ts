@@ -12,11 +12,14 @@ interface Cut {
 }
 
 /**
- * Cuts are multiples of this. Common heartbeat intervals divide it, so heartbeats keep their timing relative to the
- * faults.
+ * The length of a removed period is always a multiple of this unit. Common heartbeat intervals divide the unit evenly,
+ * so heartbeats keep their timing relative to the faults.
  */
 const CUT_UNIT: Micros = 300 * US_PER_MS;
-/** How long to let the system settle after a fault or operation before a cut starts. */
+/**
+ * The delays to try between a fault or operation and the start of a removed period, so that the system has time to
+ * settle.
+ */
 const SETTLING: readonly Micros[] = [CUT_UNIT, 2 * CUT_UNIT, 4 * CUT_UNIT];
 const TRIED_MAX = 8;
 
@@ -46,7 +49,7 @@ export function timesOf({ script = [], faults = [] }: RunPlan): Micros[] {
   ].sort((a, b) => a - b);
 }
 
-/** Returns the idle periods that could be cut, longest first. */
+/** Returns the idle periods that could be removed, longest first. */
 export function idleTimes(plan: RunPlan): Cut[] {
   const times = timesOf(plan);
   const cuts = times.slice(1).flatMap((next, i) =>

@@ -5,8 +5,8 @@ import { edit } from './edit.js';
 type LinkFault = Extract<Fault, { do: 'link' }>;
 
 /**
- * Returns plans in which two link faults are merged into one that covers both, and possibly more. For example, n1 → n2
- * and n3 → n2 become {n1, n3} → n2.
+ * Returns plans in which two link faults are merged into one. The merged fault covers the links of both, and possibly
+ * other links. For example, n1 → n2 and n3 → n2 become {n1, n3} → n2.
  */
 export function mergedLinks(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
@@ -22,7 +22,7 @@ export function mergedLinks(plan: RunPlan): RunPlan[] {
   );
 }
 
-/** Returns plans in which one link fault drops its message type filter. */
+/** Returns plans in which the message type filter is removed from one link fault. */
 export function withoutTypeFilter(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((fault, i) => {
@@ -32,8 +32,8 @@ export function withoutTypeFilter(plan: RunPlan): RunPlan[] {
 }
 
 /**
- * Returns plans in which a temporary fault on all links becomes a permanent network setting. The overridden choices
- * then determine which messages it affects.
+ * Returns plans in which a temporary fault on all links becomes a permanent network setting. The repro's overridden
+ * choices then determine which messages the setting affects.
  */
 export function asNetworkSetting(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;

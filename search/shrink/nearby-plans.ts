@@ -9,19 +9,19 @@ import { fewerNodes, withNames } from './node-names.js';
 import type { WrittenOut } from './explicit-plan.js';
 
 /**
- * Constraints on a random change: the nodes that it must keep, and the options and event-triggered faults that it may
- * use.
+ * Constraints on a random change to a plan: the nodes that must be kept, and the options and event-triggered faults
+ * that the change may use.
  */
 export type Constraints = Pick<WrittenOut, 'special' | 'counts' | 'uponFirstEvents'>;
 
-/** @param dice a random source used only by this change */
+/** Applies one random change to a plan. `dice` is a random number generator used only by this change. */
 type Change = (plan: RunPlan, dice: Dice, constraints: Constraints) => RunPlan;
 
 const inMs = (...times: number[]): Micros[] => times.map((ms) => ms * US_PER_MS);
-/** Step sizes for moving a fault or operation. It moves by up to ten steps in either direction. */
+/** Step sizes for moving a fault or operation in time. An entry moves by up to ten steps in either direction. */
 const STEPS = inMs(1, 10, 10, 50);
 const DURATIONS = inMs(5, 100, 300, 600, 1_000);
-/** Delays between a triggering event and its fault, on the order of a disk sync. */
+/** Delays between a triggering event and its fault. They are roughly as long as a disk sync. */
 const DELAYS = inMs(0, 1, 2, 5);
 
 const CHANGES: readonly Change[] = [
@@ -37,8 +37,8 @@ const CHANGES: readonly Change[] = [
 ];
 
 /**
- * Returns a small random variation of the plan. Half of the variations have fewer faults or operations, and none has
- * more.
+ * Returns a small random variation of the plan. Half of the variations have fewer faults or operations than the plan,
+ * and no variation has more.
  */
 export function nearbyPlan(plan: RunPlan, constraints: Constraints, seed: string): RunPlan {
   const dice = new Dice(seed);
@@ -54,8 +54,8 @@ export function nearbyPlan(plan: RunPlan, constraints: Constraints, seed: string
 /**
  * Returns a plan with a random subset of the faults and operations, many of them moved to other times and nodes.
  *
- * For example, with five nodes it may take two partitions to make n3 the highest remaining node. With three nodes and a
- * different seed, one is enough.
+ * This can find smaller failures that removal alone cannot. For example, with five nodes it may take two partitions to
+ * make n3 the highest-numbered reachable node. With three nodes and a different seed, one partition is enough.
  */
 export function randomSubplan(plan: RunPlan, constraints: Constraints, seed: string): RunPlan {
   const dice = new Dice(seed);
@@ -63,7 +63,7 @@ export function randomSubplan(plan: RunPlan, constraints: Constraints, seed: str
     .map((one, i) => ({ one, place: dice.unit(`place ${i}`) }))
     .sort((a, b) => a.place - b.place)
     .map(({ one }) => one);
-  // Take the larger of two draws, because most subsets that still fail are nearly complete.
+  // Use the larger of two random sizes, because most subsets that still fail contain nearly all the entries.
   const count = Math.max(dice.integer('count', 1, all.length - 1), dice.integer('count again', 1, all.length - 1));
   let part = changed(plan, all, (one, i) => {
     if (i >= count) return null;
@@ -80,7 +80,10 @@ function oneMoved(plan: RunPlan, dice: Dice): RunPlan {
   return changed(plan, [dice.pick('one', planEntries(plan))], (one) => moved(one, dice));
 }
 
-/** Shifts all entries from a random time onwards. It favours earlier times, because shorter runs are faster. */
+/**
+ * Picks a random fault or operation and shifts it, and all later entries, by the same amount. Shifts towards earlier
+ * times are more likely, because shorter runs are faster.
+ */
 function restMoved(plan: RunPlan, dice: Dice): RunPlan {
   const timed = planEntries(plan).filter(({ at }) => at !== undefined);
   if (timed.length === 0) return plan;
@@ -104,8 +107,8 @@ function oneRetargeted(plan: RunPlan, dice: Dice, constraints: Constraints): Run
 }
 
 /**
- * Makes a timed fault event-triggered, so that a crash still hits the middle of a write after earlier events have
- * changed.
+ * Converts a timed fault to an event-triggered one. For example, a crash then still interrupts a disk write even if
+ * earlier events have changed.
  */
 function oneTriggered(plan: RunPlan, dice: Dice, { uponFirstEvents }: Constraints): RunPlan {
   const whomOf = (fault: Fault): unknown => ('whom' in fault ? fault.whom : null);

@@ -1,4 +1,7 @@
 import type { Outcome } from './outcome.js';
 
-/** The outcome of an invalid repro. It is in its own file so that the CLI can import it without loading the engine. */
+/**
+ * The outcome used for an invalid repro. This constant has its own file so that the CLI can import it without loading
+ * the engine.
+ */
 export const NO_FAILURE: Outcome = { cause: null, at: 0, isMissing: false, peaceFrom: 0, marks: [], events: 0 };

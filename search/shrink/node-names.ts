@@ -24,8 +24,8 @@ export function fewerNodes(plan: RunPlan, special: readonly string[]): RunPlan[]
 }
 
 /**
- * Renames the nodes in a plan. If `nameOf` returns null, the node is removed, along with any fault or operation that is
- * left without a target.
+ * Renames the nodes in a plan. If `nameOf` returns null for a node, that node is removed, along with any fault or
+ * operation that is left without a target.
  */
 export function withNames(plan: RunPlan, nameOf: (name: string) => string | null): RunPlan {
   const list = (names: readonly Whom[]): Whom[] => names.flatMap((name) => whom(name) ?? []);

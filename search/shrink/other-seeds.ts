@@ -5,17 +5,17 @@ import { OVERRIDES_MAX, overrideCount, type Search } from './search.js';
 const SEEDS_OF_STORM = 100;
 const SEEDS_OF_SMALL_PLAN = 64;
 /** Switch to another seed only if it fails within this fraction of the current time to failure. */
-const SOONER = 0.6;
+const EARLIER_FRACTION = 0.6;
 
 /**
- * Looks for a seed with which the same storm fails earlier. A failure after one second has a tenth of the faults and
- * operations of a failure after ten seconds, and each shrinking run costs a tenth as much.
+ * Looks for a seed with which the same scenario fails earlier. A run that fails after one second has about a tenth as
+ * many faults and operations as a run that fails after ten seconds, and is ten times cheaper to re-run while shrinking.
  *
  * @param drawn the original plan, in which the seed still determines operations and fault targets
  */
 export async function takeEarlierFailure(search: Search, drawn: RunPlan): Promise<void> {
   for (let first = 1; first <= SEEDS_OF_STORM;) {
-    const plan = { ...drawn, until: Math.floor(SOONER * search.outcome.at) };
+    const plan = { ...drawn, until: Math.floor(EARLIER_FRACTION * search.outcome.at) };
     const place = await search.take(range(first, SEEDS_OF_STORM).map((roll) => search.withSeed(roll, plan)));
     if (place < 0) return;
     first += place + 1;

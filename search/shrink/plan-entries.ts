@@ -3,7 +3,7 @@ import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
 
-/** A fault or an operation. The size of a failure is its number of entries. */
+/** An entry in a plan: a fault or an operation. The size of a failure is the number of entries in its plan. */
 export type PlanEntry = Fault | ScriptedOperation;
 
 export function planEntries({ faults = [], script = [] }: RunPlan): PlanEntry[] {

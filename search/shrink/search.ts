@@ -11,7 +11,7 @@ import type { WrittenOut } from './explicit-plan.js';
 
 /** Options for `shrink`. */
 export interface ShrinkOptions {
-  /** The run budget. A long run counts as several runs. */
+  /** The maximum number of runs to spend on shrinking. A long run counts as several runs. */
   readonly runsMax: number;
   /** Called with the current state after each candidate. */
   progress?(state: ShrinkState): void;
@@ -29,21 +29,28 @@ export interface ShrinkState {
 }
 
 /**
- * A run with more events than this counts as several runs. This bounds the search time without depending on a clock.
+ * A run with more events than this counts as several runs against the budget. This bounds the search time without
+ * reading a clock.
  */
 const EVENTS_MAX = 1_100;
-/** The cost of setting up a run, measured in events. */
+/** The cost of setting up a run, expressed as an equivalent number of events. */
 const SETUP_EVENTS = 500;
-/** A repro with more overridden choices than this is no easier to understand than one with just a seed. */
+/**
+ * The maximum number of overridden choices in a readable repro. A repro with more overrides is no easier to understand
+ * than a repro that has only a seed.
+ */
 export const OVERRIDES_MAX = 40;
-/** With more overridden choices than this, changing the plan is almost certain to shift some of their indices. */
+/**
+ * The maximum number of overridden choices to match by index. With more overrides, changing the plan is almost certain
+ * to shift some of their indices.
+ */
 const BY_INDEX_MAX = 20;
 
 const IN_PLAN: ReadonlySet<string> = new Set(['nodes', 'options', 'faults', 'script', 'network', 'disk']);
 
 interface IndexedCandidate {
   readonly candidate: Candidate;
-  /** The candidate's index among all those offered, including skipped ones. */
+  /** The candidate's index in the sequence passed to `take`, counting candidates that were skipped. */
   readonly place: number;
 }
 
@@ -52,30 +59,36 @@ export function overrideCount({ overrides = {} }: Repro): number {
 }
 
 /**
- * Holds the smallest repro found so far. A candidate replaces it only if it shows the same failure, so the search can
- * stop at any time.
+ * Holds the smallest repro found so far. A candidate replaces that repro only if it shows the same failure, so the
+ * search can be stopped at any time.
  */
 export class Search {
   /** The number of seeds to try for each plan. */
   seedsPerPlan = 1;
-  /** If true, each plan is tried with the best run's choices, matched by time, instead of with seeds. */
+  /**
+   * If true, each plan is tried with the random choices of the best run so far, matched by time, instead of with new
+   * seeds.
+   */
   matchesByTime = false;
   private written: { readonly of: Repro; readonly out: WrittenOut } | null = null;
-  /** The accepted repro with the fewest entries and overrides. */
+  /** The accepted repro with the smallest total number of faults, operations and overridden choices. */
   private shortest: Pick<Search, 'best' | 'outcome'> | null = null;
   /** For a liveness violation: whether the original run passes without its faults. */
   private neededFaults: boolean | undefined;
   /**
-   * Which accepted repros are re-run without the planted bug: only the `last` of the current pass, or `each` from now
-   * on. Undefined means each, except inside `checkingLast`.
+   * Controls which accepted repros are re-run without the planted bug, to confirm that they depend on it. `last` checks
+   * only the final repro of the current pass. `each` checks every repro for the rest of the search. Undefined also
+   * checks every repro, but allows `checkingLast` to switch to `last`.
    */
   private checks: 'each' | 'last' | undefined;
   private runs = 1;
-  /** The budget used so far. Like `runs`, but a long run counts as several. */
+  /** The budget used so far. Unlike `runs`, this counts a long run as several runs. */
   private spent = 1;
   /** The latest end time of any accepted plan. */
   private until = 0;
-  /** Rejected candidates, keyed without their end time, with the end time at which each was tried. */
+  /**
+   * Maps each rejected candidate to the end time with which it was tried. The key excludes the end time; see `keyOf`.
+   */
   private readonly rejected = new Map<string, number>();
 
   private constructor(
@@ -87,7 +100,7 @@ export class Search {
     private readonly options: ShrinkOptions,
   ) {}
 
-  /** @returns null if the repro does not fail */
+  /** Starts a search from a failing repro. Returns null if the repro does not fail. */
   static async from(repro: Repro, workers: Workers, options: ShrinkOptions): Promise<Search | null> {
     const repros = repro.bug === undefined ? [repro] : [repro, withoutBug(repro)];
     const [outcome, fixed] = await Promise.all(repros.map((one) => workers.run(one)));
@@ -119,17 +132,17 @@ export class Search {
   }
 
   /**
-   * An interrupted search may be left with thousands of overridden choices. In that case, fall back to the shortest
-   * repro accepted earlier.
+   * Falls back to the shortest repro accepted earlier if the current one has too many overridden choices. An
+   * interrupted search may be left with thousands of them.
    */
   preferReadable(): void {
     if (overrideCount(this.best) > OVERRIDES_MAX && this.shortest !== null) this.restore(this.shortest);
   }
 
   /**
-   * Runs a pass that accepts many repros in a row, and re-runs only the last one without the planted bug. This saves
-   * one run per accepted repro. If the last one also fails without the bug, the pass is repeated, and from then on
-   * every repro is checked.
+   * Runs a pass that accepts many repros in a row, and re-runs only the last of them without the planted bug. This
+   * saves one run per accepted repro. If the last repro turns out to fail even without the bug, the pass is repeated,
+   * and from then on every repro is checked.
    */
   async checkingLast(step: () => Promise<unknown>): Promise<void> {
     if (this.found.isPlanted && this.checks === undefined) {
@@ -150,8 +163,8 @@ export class Search {
   }
 
   /**
-   * Accepts the first candidate that shows the same failure as the new best. Later candidates may already have run in
-   * parallel, but are ignored, so the result does not depend on the number of workers.
+   * Makes the first candidate that shows the same failure the new best repro. Later candidates may already have run in
+   * parallel, but they are ignored, so that the result does not depend on the number of workers.
    *
    * @param runsMax the budget for this call
    * @returns the index of the accepted candidate, or -1
@@ -193,8 +206,8 @@ export class Search {
   }
 
   /**
-   * Adds a recovery period to a candidate; see `recovery-period.ts`. If the user's repro has default choices and no
-   * recovery period, none is added.
+   * Adds a recovery period to a candidate; see `recovery-period.ts`. The candidate is left unchanged if the original
+   * repro uses default choices and has no recovery period.
    */
   private withPeace(candidate: Candidate): Candidate {
     const { repro, outcome } = this.found;
@@ -203,8 +216,8 @@ export class Search {
   }
 
   /**
-   * If the candidate's recovery period should have started earlier, re-runs it with random choices resuming at that
-   * time.
+   * If the candidate switched back to random choices too late to give the system a fair chance to recover, re-runs it
+   * with an earlier switch.
    */
   private async withFairRecovery(candidate: Candidate, outcome: Outcome): Promise<readonly [Candidate, Outcome]> {
     if (outcome.cause !== this.found.outcome.cause || isFair(candidate, outcome)) return [candidate, outcome];
@@ -224,8 +237,9 @@ export class Search {
   }
 
   /**
-   * A run that did not fail will not fail with an earlier end time either, so the key ignores the end time. This does
-   * not hold for liveness violations.
+   * Returns the key under which a rejected candidate is remembered. A run that did not fail will not fail with an
+   * earlier end time either, so the key ignores the end time. For liveness violations this reasoning does not hold, so
+   * the key includes it.
    */
   private keyOf(repro: Repro): string {
     const { plan, ...rest } = repro;
@@ -251,17 +265,20 @@ export class Search {
     return best.others === 'dull' && named <= BY_INDEX_MAX ? [best, timed] : [timed];
   }
 
-  /** Returns the choices that the best run made. */
+  /** Returns the random choices made by the best run so far. */
   async choices(): Promise<TimedChoices> {
     return this.outcome.choices ?? (await this.writeOut()).choices;
   }
 
-  /** Returns the best repro, with each choice copied from the nearest one in time in `like`. */
+  /**
+   * Returns the best repro so far, changed so that each random choice copies the choice in `like` that is closest in
+   * time.
+   */
   withChoices(like: TimedChoices): Candidate {
     return { ...this.best, others: 'dull', overrides: {}, like };
   }
 
-  /** Returns the best repro with this plan, and with all choices drawn from another seed. */
+  /** Returns the best repro so far with the given plan, and with all random choices drawn from another seed. */
   withSeed(roll: number, plan: RunPlan): Repro {
     return edit(this.withPlan(plan), (draft) => {
       draft.seed = this.seedOf(roll);
@@ -270,20 +287,23 @@ export class Search {
     });
   }
 
-  /** Returns the best repro with this plan. The plan replaces the swarm's additions, so those fields are dropped. */
+  /**
+   * Returns the best repro so far with the given plan. The plan supersedes the faults and settings that the swarm
+   * added, so those fields are dropped.
+   */
   withPlan(plan: RunPlan): Repro {
     const rest = Object.entries(this.best).filter(([field]) => !IN_PLAN.has(field));
     return { ...(Object.fromEntries(rest) as unknown as Repro), plan };
   }
 
-  /** Derives an alternative seed from the original one. Roll 0 is the current seed. */
+  /** Derives the alternative seed with the given number from the original seed. Number 0 returns the current seed. */
   seedOf(roll: number): string {
     return roll === 0 ? this.best.seed : `${this.found.repro.seed}/${roll}`;
   }
 
   /**
-   * Converts a candidate's time-matched choices to overrides. Returns null if that turns a few overrides into many,
-   * which happens when one choice is reused for all later choices in its stream.
+   * Converts a candidate's time-matched choices to explicit overrides. Returns null if the best repro has few overrides
+   * and the result would have many. This happens when one choice is reused for all later choices in its random stream.
    */
   private asRepro(candidate: Candidate, { choices = {} }: Outcome): Repro | null {
     const { like, ...rest } = candidate;
@@ -306,8 +326,9 @@ export class Search {
   }
 
   /**
-   * A smaller system can lose liveness for unrelated reasons. Suppose no leader was elected after a crash. A single
-   * remaining node that waits for other nodes' votes never becomes leader either, even without the crash.
+   * True if the failure disappears when all faults are removed. A shrunken system can lose liveness for unrelated
+   * reasons. Suppose the original failure is that no leader was elected after a crash. If only one node is left, it
+   * waits forever for other nodes' votes and never becomes leader, even without the crash.
    */
   private async passesWithoutFaults(candidate: Repro): Promise<boolean> {
     if ((candidate.plan!.faults ?? []).length === 0) return false;
@@ -317,9 +338,9 @@ export class Search {
   }
 
   /**
-   * True if the candidate passes with the planted bug disabled, when run for as long as any earlier plan. A liveness
-   * violation is tolerated if the original failure was a safety violation, because too few operations may be left to
-   * make progress.
+   * True if the candidate passes with the planted bug disabled, when it runs for as long as the longest plan accepted
+   * so far. If the original failure was a safety violation, a liveness violation also counts as passing, because the
+   * plan may have too few operations left to make progress.
    */
   private async needsPlantedBug(candidate: Repro): Promise<boolean> {
     const longer = edit(candidate, ({ plan }) => {
@@ -332,10 +353,11 @@ export class Search {
 }
 
 /**
- * True if the candidate reached only marks that the original run reached. A real bug cannot be disabled like a planted
- * one, so this is the guard against drifting to another failure. Suppose a backup was silent for 0.1 s and its late
- * reply was mistaken for a new one. If the backup stays silent forever, the primary continues without it, which may be
- * unsafe for a different reason. But the primary then reaches a mark that it did not reach before.
+ * True if the candidate reached no marks beyond those that the original run reached. A real bug cannot be disabled like
+ * a planted one, so this test is what keeps the shrinker from drifting to a different failure. Suppose a backup was
+ * silent for 0.1 s and its late reply was mistaken for a new one. If a candidate silences the backup forever, the
+ * primary continues without it, which may be unsafe for a different reason. But the primary then reaches a new mark, so
+ * the candidate is rejected.
  */
 function isSubset(marks: readonly string[], found: readonly string[]): boolean {
   return marks.every((mark) => found.includes(mark));

@@ -4,15 +4,15 @@ import type { RunPlan } from '../../scenarios/index.js';
 import { planEntries, type PlanEntry } from './plan-entries.js';
 
 /**
- * Spacings to try. `gap` is long enough for a response (100 ms) or for a new election (1 s). With `isShort`, a fault
- * ends before the next entry; otherwise it spans as many entries as it did before.
+ * The spacings between entries to try. `gap` is long enough for a response (100 ms) or for a new election (1 s). If
+ * `isShort` is true, each fault ends before the next entry; otherwise it spans as many entries as in the original plan.
  */
 const SPACINGS = [
   { gap: 100 * US_PER_MS, isShort: true },
   { gap: US_PER_SECOND, isShort: true },
   { gap: US_PER_SECOND, isShort: false },
 ];
-/** Plans with up to this many entries are tried in every order (at most 24). */
+/** Plans with up to this many entries are tried in every order (at most 24 permutations). */
 const REORDERED_MAX = 4;
 
 /**

@@ -26,14 +26,20 @@ const COARSE = 8;
 const ENDS: ReadonlySet<Fault['do']> = new Set(['heal', 'restart', 'resume', 'start']);
 const SMALL: readonly number[] = [1, 2, 5, 10];
 /**
- * The number of seeds to try per plan. Removing an operation changes later latencies, so the plan may only fail with
- * another seed.
+ * The number of seeds to try for each plan. Removing an operation changes the latencies of later messages, so the
+ * smaller plan might fail only with a different seed.
  */
 const SEEDS_PER_PLAN = 4;
-/** If at least this many entries remain, the failure depends on timing, and each plan is tried with more seeds. */
+/**
+ * If at least this many faults and operations remain, the failure is assumed to depend on timing, and each plan is
+ * tried with more seeds.
+ */
 const TIMING_DEPENDENT = 8;
 const SEEDS_IF_TIMING_DEPENDENT = 16;
-/** If at least this many entries remain, some may be needed only to reach a protocol threshold or to pass time. */
+/**
+ * If at least this many faults and operations remain, some of them may serve only to reach a protocol threshold or to
+ * let time pass.
+ */
 const SEVERAL = 4;
 
 /**
@@ -54,8 +60,8 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
 }
 
 /**
- * Switches to an explicit plan, giving each random or triggered fault and operation the time and nodes that it had.
- * Falls back to less explicit plans if the run no longer fails.
+ * Switches to an explicit plan, in which each random or event-triggered fault and operation is fixed to the time and
+ * nodes that it had in the failing run. Falls back to less explicit plans if the run no longer fails.
  *
  * @returns null if the search ended before it accepted a plan
  */
@@ -113,8 +119,8 @@ class Shrinker {
   }
 
   /**
-   * A timed crash in the middle of a write misses the write as soon as anything before it is removed. So if the plan is
-   * still large, start over with the original event-triggered faults.
+   * Repeats the coarse pass with the original event-triggered faults. Used when the plan is still large, because a
+   * crash that is timed to interrupt a disk write misses that write as soon as any earlier entry is removed.
    */
   private async coarsePassWithTriggers(): Promise<void> {
     const { search, size } = this;
@@ -156,8 +162,8 @@ class Shrinker {
   }
 
   /**
-   * A random walk leaves irregular times and many overrides, so its result is kept only if it is smaller and still
-   * readable.
+   * Shrinks the plan with a random walk. The walk leaves irregular times and many overridden choices, so its result is
+   * kept only if it is smaller and still readable.
    */
   private async randomWalkPass(): Promise<void> {
     const { search, size } = this;
@@ -182,8 +188,8 @@ class Shrinker {
   }
 
   /**
-   * Tries again to expand repeating faults into individual ones, since one entry may stand for sixty crashes. The first
-   * attempt can fail if the expansion changes the course of the run.
+   * Makes a second attempt to expand repeating faults into individual faults, since a single entry may represent sixty
+   * crashes. The first attempt, in `takeExplicitPlan`, can fail if the expansion changes the course of the run.
    */
   private async expandRepeatingFaults(): Promise<void> {
     const { search } = this;
@@ -194,8 +200,8 @@ class Shrinker {
   }
 
   /**
-   * True if clients still draw random operations. The run then has thousands of choices that cannot be removed along
-   * with an operation.
+   * True if clients still generate random operations. Such a run makes thousands of random choices, which cannot be
+   * eliminated by removing operations from the plan.
    */
   private get hasRandomWorkload(): boolean {
     return (this.plan.clients?.operations.length ?? 0) > 0;
@@ -228,8 +234,8 @@ class Shrinker {
 
   /**
    * Restores the original end time, so that the repro has enough time to pass once the bug is fixed. This does not
-   * lengthen a failing run, which stops at the violation. Faults are also cut off shortly after the violation, so that
-   * the system can recover.
+   * lengthen a failing run, which stops at the violation. Faults are also shortened to end just after the violation, so
+   * that the system can recover.
    */
   private async restoreEndTime(): Promise<void> {
     const { search } = this;
@@ -267,13 +273,13 @@ class Shrinker {
   }
 
   /**
-   * Lowers count options. A protocol that takes a snapshot every 100 entries needs either 100 operations to reach that
-   * code or a lower threshold.
+   * Reduces protocol options that are thresholds. For example, if a protocol takes a snapshot every 100 entries,
+   * reaching the snapshot code requires either 100 operations or a lower threshold.
    */
   private async lowerCounts(): Promise<void> {
     const { search } = this;
-    // Use more seeds: a new value changes the whole run, so failures are rare, but it saves more than removing any
-    // single operation.
+    // Try more seeds than usual. A new option value changes the whole run, so few seeds still fail, but a success
+    // shrinks the plan far more than removing a single operation.
     const { seedsPerPlan } = search;
     search.seedsPerPlan = SEEDS_IF_TIMING_DEPENDENT;
     for (const [name, value] of Object.entries(this.found.counts)) {
@@ -290,7 +296,7 @@ class Shrinker {
     if (this.search.best !== best) await this.removeEntries();
   }
 
-  /** Restores the original options if the remaining operations fail without the lowered counts. */
+  /** Restores the original protocol options if the shrunken plan still fails with them. */
   private async restoreOptions(): Promise<void> {
     const { options: smaller, ...rest } = this.plan;
     const { options } = this.found.plan;
@@ -298,7 +304,10 @@ class Shrinker {
       await this.search.takePlans([{ ...rest, ...(options && { options }) }]);
   }
 
-  /** A liveness violation only counts if a majority of the nodes was available. */
+  /**
+   * For a liveness violation, marks the plan as `survivable`, so that a candidate counts as failing only if a majority
+   * of the nodes was available.
+   */
   private async requireMajority(): Promise<void> {
     if (this.search.outcome.isMissing) await this.search.takePlans([{ ...this.plan, survivable: true }]);
   }
@@ -336,7 +345,7 @@ class Shrinker {
   }
 }
 
-/** True if the repro has only a few overrides and uses the default for every other choice. */
+/** True if the repro overrides only a few random choices and uses the default for all the others. */
 function isFullyExplicit(repro: Repro): boolean {
   return repro.others === 'dull' && overrideCount(repro) <= OVERRIDES_MAX;
 }

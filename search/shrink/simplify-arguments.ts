@@ -40,7 +40,10 @@ export function oneKey(plan: RunPlan): RunPlan[] {
   return [...keys].map((key) => ({ ...plan, script: script.filter((one) => keyOf(one) === key) }));
 }
 
-/** Returns plans with keys renamed: either all to `x`, or to `x`, `y` and `z` in order of appearance. */
+/**
+ * Returns plans with simpler key names: either every key becomes `x`, or keys become `x`, `y` and `z` in order of
+ * appearance.
+ */
 export function simpleKeys(plan: RunPlan): RunPlan[] {
   const names = new Map<string, string>();
   const inOrder = (key: string): string => {
@@ -68,7 +71,9 @@ interface Renaming {
 
 const VALUES: ReadonlySet<string> = new Set(['from', 'to', 'value']);
 
-/** Renames keys and values in all operations. Returns no plan if nothing changes. */
+/**
+ * Renames keys and values in all operations. Returns an array with the new plan, or an empty array if nothing changes.
+ */
 function withArguments(plan: RunPlan, { key = same, value = same }: Renaming): RunPlan[] {
   const renamed = (args: Plain | undefined): Plain | undefined => {
     if (isTransaction(args)) return args.map(([f, name, given]) => [f, key(name), value(given)]);

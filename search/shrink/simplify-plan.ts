@@ -18,7 +18,7 @@ const UNITS: readonly Micros[] = [US_PER_SECOND, 100 * US_PER_MS, 10 * US_PER_MS
 export const COARSE_SIMPLIFICATIONS: readonly Simplification[] = [
   withDurations,
   oneKey,
-  sooner,
+  scaledDownTimes,
   fewerNodes,
   withoutSettings,
   exactClocks,
@@ -51,8 +51,8 @@ const UNDOES: Readonly<Partial<Record<Fault['do'], Fault['do']>>> = {
 };
 
 /**
- * Replaces a pair such as a crash and a restart with one fault that has a duration, so that shrinking cannot remove
- * only the end.
+ * Replaces a pair of faults, such as a crash and a restart, with a single fault that has a duration. This prevents the
+ * shrinker from removing the restart while keeping the crash.
  */
 function withDurations(plan: RunPlan): RunPlan[] {
   const { faults: before = [] } = plan;
@@ -74,8 +74,8 @@ function isEndedBy(fault: Fault, end: Fault): boolean {
 }
 
 /**
- * Resets one group of settings to its default. Protocol options are kept: without an option that is needed for safety,
- * the run would fail for a different reason.
+ * Returns plans in which one group of settings is reset to its defaults. Protocol options are kept, because removing an
+ * option that is needed for safety would make the run fail for a different reason.
  */
 function withoutSettings(plan: RunPlan): RunPlan[] {
   const fields = ['disk', 'network', 'clients', 'standby', 'zones'] as const;
@@ -99,8 +99,8 @@ function fewerSettings(plan: RunPlan): RunPlan[] {
 
 function fewerClients(plan: RunPlan): RunPlan[] {
   const { script = [], clients } = plan;
-  // Clients only draw random operations for a liveness violation, where fewer clients would mean fewer attempts to make
-  // progress.
+  // Keep all clients if they still generate random operations. That happens only for a liveness violation, where fewer
+  // clients would mean fewer attempts to make progress.
   if (clients !== undefined && clients.operations.length > 0) return [];
   const names = [...new Set(script.map(({ client }) => client))].sort(
     (a, b) => Number(a.slice(1)) - Number(b.slice(1)),
@@ -137,8 +137,11 @@ function fewerRepeats(plan: RunPlan): RunPlan[] {
   });
 }
 
-/** Scales all start times down, with or without scaling fault durations. Shorter runs are faster. */
-function sooner(plan: RunPlan): RunPlan[] {
+/**
+ * Returns plans with all start times scaled down, since shorter runs are faster. Each factor is tried both with and
+ * without scaling the fault durations.
+ */
+function scaledDownTimes(plan: RunPlan): RunPlan[] {
   const { script = [], faults = [] } = plan;
   const part = (us: Micros | undefined, of: number): Micros => rounded((us ?? 0) * of, US_PER_MS);
   return [0.1, 0.3, 0.6].flatMap((of) => {

@@ -3,14 +3,14 @@ import { keyIn } from '../../engine/random/choices.js';
 import type { Repro } from '../repro/repro.js';
 
 /*
- * Matches random choices by time instead of by index. A choice is normally identified by its index in its stream, which
- * shifts when anything before it is removed. For example, a Raft follower draws a new timeout for each message from its
- * leader. If one write is removed, the timeout that started the fatal election becomes the 40th instead of the 41st,
- * but its time barely changes. So a candidate can copy each choice from the one that the failing run made at the
- * nearest time.
+ * Matches random choices by time instead of by index. A choice is normally identified by its index in its random
+ * stream, and that index shifts when an earlier choice is removed. For example, a Raft follower draws a new timeout for
+ * each message from its leader. If one write is removed, the timeout that started the fatal election becomes the 40th
+ * instead of the 41st, but its time barely changes. A candidate can therefore reuse the failing run's choices by
+ * copying whichever choice is closest in time.
  */
 
-/** The choices of one stream, in order. */
+/** The choices drawn from one random stream, in order. */
 export interface TimedStream {
   readonly dull: number;
   readonly times: Micros[];
@@ -21,8 +21,8 @@ export interface TimedStream {
 export type TimedChoices = Readonly<Record<string, TimedStream>>;
 
 /**
- * A repro that the shrinker tries. If `like` is set, each choice copies the nearest one in time from `like`; streams
- * that `like` lacks use their default.
+ * A repro that the shrinker tries. If `like` is set, each random choice copies the choice in `like` that is closest in
+ * time. Random streams that do not appear in `like` use their default choice.
  */
 export interface Candidate extends Repro {
   readonly like?: TimedChoices;
@@ -64,8 +64,8 @@ export function recordingInto(noted: Record<string, TimedStream>, first?: Revise
 }
 
 /**
- * Drops the streams that have only default choices. They carry no information, and would be most of the data sent to a
- * worker for a small run.
+ * Drops the random streams that contain only default choices. They carry no information, yet for a small run they would
+ * make up most of the data sent to a worker.
  */
 export function nonDefaultStreams(timed: TimedChoices): TimedChoices {
   return Object.fromEntries(Object.entries(timed).filter(([, { dull, values }]) => values.some((one) => one !== dull)));

@@ -13,23 +13,23 @@ const PATIENCE = 1_200;
 /** The number of runs reserved for simplifying the result of a walk. */
 const RESERVE = 400;
 /**
- * The fraction of candidates that are random subsets of the plan, and the fraction of the others that get a new seed.
- * Both were tuned on the planted bugs.
+ * `PARTS` is the fraction of candidates that are random subsets of the plan. `NEW_SEEDS` is the fraction of the
+ * remaining candidates that get a new seed. Both values were tuned on the planted bugs.
  */
 const [PARTS, NEW_SEEDS] = [0.25, 0.2];
-/** The extra time that a smaller plan is given to fail. */
+/** The extra virtual time that a smaller plan may run for, beyond the time of the current failure. */
 export const SPARE: Micros = 2 * US_PER_SECOND;
-/** The extra time that a slightly changed plan is given to fail. */
+/** The extra virtual time that a slightly changed plan may run for, beyond the time of the current failure. */
 const NEARBY_SPARE: Micros = 500 * US_PER_MS;
 
 /**
- * A random walk over failing plans. It accepts a changed plan even if it is no smaller, because a later change may then
- * make a fault unnecessary.
+ * A random walk over failing plans. The walk accepts a changed plan even if it is no smaller, because a later change
+ * may then make a fault unnecessary.
  *
- * Delta debugging stops at a local minimum, where every fault is needed. Suppose three power failures only serve to
- * fill a log until a snapshot is due, and a fourth crash must hit the snapshot write. The walk may reach a plan in
- * which the snapshot triggers the crash, and then one that takes a snapshot after every entry. Neither plan is smaller,
- * but the three power failures can now be removed.
+ * Delta debugging stops at a local minimum, where every fault is needed. Suppose three power failures serve only to
+ * fill a log until a snapshot is due, and a fourth crash must interrupt the snapshot write. The walk may reach a plan
+ * in which the snapshot triggers the crash, and then a plan that takes a snapshot after every entry. Neither plan is
+ * smaller, but the three power failures can now be removed.
  */
 export class Walk {
   private steps = 0;
@@ -40,7 +40,7 @@ export class Walk {
     private readonly found: RunPlan,
   ) {}
 
-  /** @param small the target number of faults and operations */
+  /** Walks until the plan has at most `small` faults and operations, or until the budget runs out. */
   async downTo(small: number): Promise<void> {
     const { search } = this;
     for (let size = entryCount(search.best); size > small; size = entryCount(search.best)) {
@@ -54,7 +54,10 @@ export class Walk {
     }
   }
 
-  /** Yields more candidates than the budget allows, because those that were already tried are skipped. */
+  /**
+   * Generates random variations of the best plan. It yields more candidates than the budget allows, because candidates
+   * that were already tried are skipped at no cost.
+   */
   private *candidates(constraints: Constraints, choices: TimedChoices): Generator<Candidate> {
     const { search } = this;
     const { network, disk } = this.found;
@@ -67,8 +70,8 @@ export class Walk {
       const seed = search.seedOf(step);
       const dice = new Dice(seed);
       const next = dice.chance('part', PARTS) ? null : nearbyPlan(near, constraints, seed);
-      // For a liveness violation, never move the last entry later: that could fail simply by leaving too little time to
-      // recover.
+      // For a liveness violation, never move the last fault or operation later. The run could then fail simply because
+      // the system has too little time to recover.
       if (next === null || (isMissing && lastTime(next) > lastTime(plan)))
         yield search.withSeed(step, randomSubplan(whole, constraints, seed));
       else if (dice.chance('new seed', NEW_SEEDS)) yield search.withSeed(step, next);

@@ -16,7 +16,7 @@ export interface ShrinkHost {
   readonly workers?: number;
 }
 
-/** How many runs each worker may get ahead while an earlier run is still in progress. */
+/** The maximum number of runs per worker that may be started while waiting for an earlier run to finish. */
 const AHEAD_MAX = 3;
 
 /** Keeps a host's workers busy, without ever submitting more concurrent runs than it has workers. */
@@ -40,8 +40,8 @@ export class Workers {
   }
 
   /**
-   * Yields the outcomes of the candidates in order. A free worker starts the next candidate unless an earlier one has
-   * already failed. That one will probably be accepted, which would waste all later runs.
+   * Yields the outcomes of the candidates in order. A free worker starts the next candidate unless an earlier candidate
+   * has already failed. A failing candidate will probably be accepted, which would make all later runs useless.
    */
   async *inOrder<T extends { readonly candidate: Candidate }>(
     candidates: Iterator<T, void>,
@@ -65,7 +65,7 @@ export class Workers {
     }
   }
 
-  /** Waits for runs whose outcomes are no longer needed. */
+  /** Waits for all runs that are still in progress, even though their outcomes are no longer needed. */
   async idle(): Promise<void> {
     while (this.running.size > 0) await this.anyFinishes();
   }
@@ -83,7 +83,10 @@ export class Workers {
     await Promise.race(this.running);
   }
 
-  /** Rejected work stays in `running`, so that the next wait throws too. */
+  /**
+   * Tracks a promise in `running` until it resolves. A rejected promise stays in the set, so that every later wait
+   * throws its error.
+   */
   private begin<T>(work: Promise<T>): Promise<T> {
     const ended: Promise<unknown> = work.then(() => this.running.delete(ended));
     ended.catch(() => {});

@@ -4,7 +4,7 @@ import { conesOf } from '../../report/model/cones.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { recordedRun } from '../visualizer/recorded-run.js';
 
-it('the causal cones of an event agree with its vector clock', () => {
+it('the causal past and future of an event agree with its vector clock', () => {
   const { events, messages } = buildRunModel(recordedRun());
   const clocks = new Map<number, VectorClock>();
   for (const [event, clock] of vectorClocks(events)) clocks.set(event.id, clock);

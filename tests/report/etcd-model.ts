@@ -80,7 +80,7 @@ class EtcdModel {
     const isAnswer = name.endsWith('Response') && msg!.from !== msg!.to;
     if (isAnswer || name === 'BecomeFollower') return null;
     const why = this.#act(known, event);
-    // These two events record the log as it was before the action.
+    // For these two events, the trace shows the log as it was before the action.
     return why ?? (name === 'Replicate' || name === 'ChangeConf' ? null : differenceOf(known, event));
   }
 

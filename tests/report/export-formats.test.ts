@@ -26,7 +26,10 @@ faults:
   - { do: crash, whom: n1, at: 450ms, for: 7us }`),
 };
 
-/** Checks the whole run, and random time ranges whose ends are at or within microseconds of an event. */
+/**
+ * Calls `check` for the whole run, and for random time ranges that start and end at or within a few microseconds of an
+ * event.
+ */
 function forStretches(model: RunModel, check: (stretch: Stretch) => void): void {
   const times = model.events.filter(({ node }) => node !== null).map(({ time }) => time);
   const margin = fc.constantFrom(0, 1, 7, 500);

@@ -9,7 +9,10 @@ export interface ShivizEvent {
   readonly clock: Readonly<Record<string, number>>;
 }
 
-/** Reads a log as ShiViz reads an upload: the first line is the parser expression, and the second is the delimiter. */
+/**
+ * Parses a log in the same way as ShiViz parses an uploaded file: the first line is the parser expression, and the
+ * second is the delimiter.
+ */
 export function shivizEvents(file: string): ShivizEvent[] {
   const [parser = '', , ...log] = file.split('\n');
   return [...log.join('\n').matchAll(new RegExp(`^${parser}$`, 'gm'))].map(({ groups }) => ({
@@ -42,14 +45,14 @@ export interface PerfettoEvent {
   readonly id?: number;
 }
 
-/** The lowest nesting limit among Perfetto's versions. */
+/** The maximum slice nesting depth in the most restrictive version of Perfetto. */
 const DEPTH_MAX = 255;
 
 export function perfettoEvents(file: string): readonly PerfettoEvent[] {
   return (JSON.parse(file) as { readonly traceEvents: readonly PerfettoEvent[] }).traceEvents;
 }
 
-/** Replays the events by time, and in file order at equal times, with a stack of open slices for each thread. */
+/** Replays the events in time order, breaking ties by file order, and keeps a stack of open slices for each thread. */
 export function perfettoProblems(file: string): string[] {
   const problems: string[] = [];
   const stacks = new Map<number, PerfettoEvent[]>();

@@ -28,7 +28,7 @@ describe('a page', () => {
     expect(html).toContain("default-src 'none'");
     expect(html).toContain('p { color: red }');
   });
-  it('keeps data that looks like markup inside its element', () => {
+  it('escapes embedded data so that it cannot close its script element', () => {
     const data = { name: EVIL, text: '<!-- <script>' };
     const html = pageText({ title: 'x', style: '', body: null, program: { code: 'run()', data } });
     const [, json, code] = /id="data">(.*?)<\/script><script>(.*?)<\/script>/s.exec(html)!;

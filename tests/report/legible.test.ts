@@ -5,7 +5,7 @@ import { shellWord } from '../../report/reproduce.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import { toyScenario, Workplace } from '../cli/workplace.js';
 
-/** ESC, BEL, CR, the 8-bit CSI, a bidi override, a line separator. */
+/** Control characters: ESC, BEL, CR, the 8-bit CSI, a bidirectional override and a line separator. */
 const HOSTILE = '\u001b[31mred\u0007\r\u009b1m\u202eturned\u2028\n';
 const OWN = new RegExp(String.raw`${'\u001b'}\[\d+m|\n`, 'g');
 const actedOn = /[\p{Cc}\p{Zl}\u202e]/u;
@@ -64,7 +64,7 @@ describe('the CLI', () => {
     expect(stderr).toContain(String.raw`\u001b[31mred`);
     expect(stderr.replaceAll('\n', '')).not.toMatch(actedOn);
   });
-  it('prefers NO_COLOR to FORCE_COLOR without printing a warning', () => {
+  it('gives NO_COLOR precedence over FORCE_COLOR without printing a warning', () => {
     // Node prints a warning by default when both are set.
     const { stdout, stderr } = place.spawn(['list', 'raft/happy'], { env: { NO_COLOR: '1', FORCE_COLOR: '1' } });
     expect([stdout.includes('\u001b'), stderr]).toEqual([false, '']);

@@ -84,7 +84,7 @@ describe('messages', () => {
     expect(pairMessages(record.events, [known[0]!]).types).toEqual([known[0], ...types.slice(0, -1)]);
   });
 
-  it('have two legs when the network duplicates them', () => {
+  it('have one leg per copy when the network duplicates them', () => {
     const event = (id: number, kind: TraceEvent['kind'], rest: Partial<TraceEvent>): TraceEvent => ({
       ...{ id, time: id, kind, node: 'n1', cause: 0, msg: 7, name: 'Ping' },
       ...rest,
@@ -205,7 +205,7 @@ describe('story, operations and causes', () => {
     ]);
   });
 
-  it('places published events before simultaneous run events, and later ones at the end', () => {
+  it('places events from a published report before simultaneous run events, and puts events after the run at the end', () => {
     const { time } = record.events.find(({ kind }) => kind === 'fault')!;
     const shown = (url: string): string[] => {
       const events = [{ at: time, says: 'A router restarts.' }, { says: 'All is well.' }];
@@ -215,7 +215,7 @@ describe('story, operations and causes', () => {
     const story = shown('https://example.com/report');
     expect(story[story.indexOf('A router restarts.') + 1]).toBe('partition {n1 n2} | {n3 n4 n5}');
     expect(story.at(-1)).toBe('Later: All is well.');
-    // The URL is rendered as a link, so an account with an unsafe URL is dropped.
+    // The URL is rendered as a link, so a published report with an unsafe URL is ignored.
     expect(shown('javascript:alert(1)')).not.toContain('A router restarts.');
   });
 

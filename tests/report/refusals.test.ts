@@ -43,7 +43,7 @@ describe('reasons for rejection', () => {
     expect(shown.filter((why) => why !== null && !rule.test(why))).toEqual([]);
   });
 
-  it('an uncommitted entry lists the servers that have it', () => {
+  it('the explanation for an uncommitted entry lists the servers that store it', () => {
     const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const states = new NodeStates(events, nodes);
     const said = new Set<string>();

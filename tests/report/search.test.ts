@@ -8,7 +8,7 @@ it.each<[string, string, Partial<TraceEvent>]>([
   ['the network duplicates Vote', 'the network copies Vote', { kind: 'duplicate' }],
   ['Vote dropped when sent', 'Vote is lost at sending', { kind: 'drop', place: 'sending' }],
   ['ended: crash n1', 'over: crash n1', { kind: 'fault', name: 'end', why: 'crash n1' }],
-])('finds "%s" by the wording of older lesson files too: "%s"', (current, older, fields) => {
+])('matches both the current wording "%s" and the wording of older lesson files, "%s"', (current, older, fields) => {
   const send: TraceEvent = { id: 1, time: 0, kind: 'send', node: 'n1', peer: 'n2', cause: 0, name: 'Vote' };
   for (const query of [current, older]) {
     const matches = parseSearch(query)!;

@@ -20,7 +20,7 @@ function faults(count: number): StoryLine[] {
 }
 
 describe('the story of a run', () => {
-  it('interleaves published events, before simultaneous run events or at the end', () => {
+  it('shows events from a published report before simultaneous run events, or at the end if they have no time', () => {
     expect(storyLines(faults(2), published, terminal)).toEqual([
       '    1.000 s  │ A router restarts.',
       '    1.000 s  crash n1',

@@ -81,7 +81,7 @@ describe('etcd-trace', () => {
     expect(firstDeparture(linesOf(scenarioNamed('raft/bug-figure-8') as Scenario))).toBeNull();
   });
 
-  it('the model rejects the trace where a planted bug takes effect', () => {
+  it("etcd's model rejects the trace at the step where a planted bug takes effect", () => {
     const scenario = scenarioNamed('raft/bug-duplicated-vote') as Scenario;
     expect(firstDeparture(linesOf(scenario))).toBeNull();
     expect(firstDeparture(linesOf(scenario, 'counts-votes-not-voters'))).toMatch(

@@ -11,8 +11,9 @@ interface Shape {
 }
 
 /**
- * Fake fault outcomes. Seeds divisible by 3 draw two pauses, one of which is injected. No seed draws a link or disk
- * fault. The scenario's own crash is never injected, and its own disk fault always is.
+ * Returns fake fault counts for a seed. Seeds divisible by 3 generate two pauses, one of which is injected. No seed
+ * generates a link or disk fault. The crash that the scenario declares is never injected, and the disk fault that it
+ * declares is always injected.
  */
 function faultsOf(number: number): SeedOutcome['faults'] {
   const pause = number % 3 === 0 ? { planned: 2, struck: 1 } : { planned: 0, struck: 0 };
@@ -121,7 +122,7 @@ describe('a campaign', () => {
     );
   });
 
-  it('reports a failure immediately, while lower seeds are still running', async () => {
+  it('reports a failure immediately, while earlier seeds are still running', async () => {
     const found: string[] = [];
     const shape = { runs: 100, failuresMax: 1, failing: new Set([5, 30, 35]) };
     const state = await campaign(shape, 6, (seed) => -seed, { found: ({ seed }) => void found.push(seed) });
@@ -154,7 +155,7 @@ describe('a campaign', () => {
     expect([state.failures.map(({ seed }) => seed), state.runs]).toEqual([['5', '30'], 30]);
   });
 
-  it('without a failure limit, keeps 100 failures and the first of each additional cause, and counts the rest', async () => {
+  it('without a failure limit, keeps the first 100 failures and the first failure for each new cause, and counts the rest', async () => {
     const failing = new Set(Array.from({ length: 400 }, (_, i) => i + 1));
     const found: string[] = [];
     const shape = { runs: 300, failuresMax: Infinity, failing };
@@ -171,7 +172,7 @@ describe('a campaign', () => {
     expect([sum.failed, failures.length, failures.at(-1)!.seed, alike]).toEqual([303, 101, '301', { 1: 200, 301: 2 }]);
   });
 
-  it('counts only the seeds that finished before a stop', async () => {
+  it('counts only the seeds that finished before the campaign was stopped', async () => {
     let asked = 0;
     const host = {
       workers: 1,

@@ -50,7 +50,7 @@ const scenario = defineScenario({
   clients: { count: 3, operations: [{ request: 'count', args: {} }], think: '100ms' },
 });
 
-it('a run that differs between execution modes is a failure, and can be shrunk', async () => {
+it('a run that differs between execution modes counts as a failure, and can be shrunk', async () => {
   const { property, repro } = fuzzSeed(scenario, '1', { settings: {} });
   expect([property, repro?.property]).toEqual([DETERMINISM, DETERMINISM]);
   const host: ShrinkHost = {

@@ -78,7 +78,7 @@ it('reports which faults and operations a failure needs', async () => {
 
 it('finds every sufficient set of faults', async () => {
   const { faults = [] } = repro.plan!;
-  // The same partition, specified differently.
+  // A second fault that describes the same partition in a different way.
   const cut = { do: 'partition', shape: { isolate: ['n2', 'n3'] }, at: 0 } as const;
   const sets = await sufficientSets(
     { ...repro, plan: { ...repro.plan!, faults: [...faults, cut] } },
@@ -138,7 +138,10 @@ it('shows why a request was rejected', async () => {
   expect((await chainOf(lock, refused)).links.at(-1)?.says).toBe('c1: acquire fails: held');
 });
 
-/** Explains a reference minimum, and returns its causal chain as text and the settings that it needs. */
+/**
+ * Explains one of the reference repros in `minima/`, and returns its causal chain as text and the settings that its
+ * failure needs.
+ */
 async function explained(name: string): Promise<{ readonly says: string; readonly settings: readonly string[] }> {
   const least = readRepro(readFileSync(new URL(`minima/${name}.yaml`, import.meta.url), 'utf8'), name);
   const protocol = scenarioNamed(least.scenario) as Scenario;

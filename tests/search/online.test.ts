@@ -48,7 +48,7 @@ describe('checking a history online', () => {
       expect(online.violations[0]!.property).toBe('linearizable');
       expect(online.result.events).toBeLessThan(whole.result.events);
       expect(online.result.history).toEqual(whole.result.history.slice(0, online.result.history.length));
-      // Up to the violation, the two runs are identical.
+      // The two runs are identical until the violation.
       const { events, digest } = online.result;
       const same = defineScenario({ ...scenario.input, protocol: scenario.protocol, budget: { events } });
       expect(runScenario(same, options).result.digest).toBe(digest);
@@ -178,7 +178,7 @@ describe('checking properties online', () => {
   };
   /**
    * Combines the properties of one scenario with the workload and faults of another. Invariants are removed, because
-   * they would stop the run first.
+   * they would stop the run before a property fails.
    */
   const inCourseOf = (name: string, other: string): Scenario => {
     const { nodes, nodeOptions = {}, network = {}, script = [], faults = [] } = named(other).input;

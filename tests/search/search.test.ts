@@ -22,7 +22,7 @@ async function searchIn(first: Repro, fails: (repro: Repro) => boolean, how: Par
   return (await Search.from(first, workers, { runsMax: 100 }))!;
 }
 
-it('repeats a pass whose last repro also fails without the planted bug', async () => {
+it('repeats a shrinking pass if its last repro fails even without the planted bug', async () => {
   const search = await searchIn(
     { ...found, bug: 'planted' },
     ({ bug, plan }) => bug !== undefined || plan!.nodes === 1,

@@ -35,11 +35,11 @@ async function shrunk(
 }
 
 const folder = new URL('minima/', import.meta.url);
-/** Model-written reference minima, one for each of these planted bugs. */
+/** Model-written minimal repros that serve as references, one for each of these planted bugs. */
 const minima = readdirSync(folder).map((file) => readRepro(readFileSync(new URL(file, folder), 'utf8'), file));
 
 it.each(minima.map((repro) => [repro.scenario, repro.bug!, repro] as const))(
-  'the reference minimum for %s demonstrates %s',
+  'the reference repro for %s demonstrates %s',
   (name, _, repro) => {
     const scenario = scenarioNamed(name) as Scenario;
     expect(runRepro(scenario, repro).violations[0]?.property).toBe(repro.property);
@@ -55,7 +55,7 @@ const QUICK = [
 ];
 
 describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with $bug', (least) => {
-  it('shrinks to at most 1.5 times the reference minimum', async () => {
+  it('shrinks to at most 1.5 times the size of the reference repro', async () => {
     const [scenario, found, { repro, faults, operations }] = await shrunk(least.scenario, least.bug!, '1');
     const { faults: needed = [], script = [] } = least.plan!;
     expect(faults + operations).toBeLessThanOrEqual(1.5 * (needed.length + script.length));
@@ -104,7 +104,7 @@ it('shrinks a lost update to two reads and two writes', async () => {
   expect(asked.slice(2).sort()).toEqual(['write by c1', 'write by c2']);
 });
 
-it('keeps references to saved results by name in an explicit plan', () => {
+it('an explicit plan still refers to saved results by name', () => {
   const scenario = scenarioNamed('raft/compare-and-set') as Scenario;
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   const written = readRepro(reproText({ ...repro, plan: writtenOut(scenario, repro).plan }), 'written.json');

@@ -39,7 +39,7 @@ const constraints: Constraints = {
   uponFirstEvents: [{ do: 'crash', whom: 'n1', when: { mark: 'compacted-log', node: 'n1' }, for: 50_000 }],
 };
 
-it('draws nearby plans that are never larger, some with lower counts or event-triggered faults', () => {
+it('generates plan variations that are never larger, some with lower thresholds or event-triggered faults', () => {
   const plans = Array.from({ length: 300 }, (_, seed) => nearbyPlan(plan, constraints, String(seed)));
   expect(Math.max(...plans.map(({ faults, script }) => faults!.length + script!.length))).toBe(3);
   expect(new Set(plans.map(({ options }) => options?.['snapshotAfter']))).toEqual(new Set([undefined, 1, 2]));
@@ -56,7 +56,7 @@ it('turns a fault on all links into a network setting, but not a fault on a sing
   ]);
 });
 
-it('draws subplans that are smaller and do not move special nodes', () => {
+it('generates smaller random subplans that leave nodes with a special role unchanged', () => {
   const parts = Array.from({ length: 200 }, (_, seed) => randomSubplan(plan, constraints, String(seed)));
   expect(new Set(parts.map(({ faults, script }) => faults!.length + script!.length))).toEqual(new Set([0, 1, 2]));
   expect(new Set(parts.map(({ nodes }) => nodes))).toEqual(new Set([2, 3, 4]));

@@ -39,7 +39,7 @@ const SEEDS = Array.from({ length: 60 }, (_, i) => `${i + 1}`);
 const drawnBy = (scenario: Scenario): Swarm[] => SEEDS.map((seed) => drawSwarm(scenario, seed));
 
 describe('a swarm', () => {
-  it('draws the same faults for a seed when more features are enabled', () => {
+  it('generates the same faults for a seed when more features are enabled', () => {
     const old = drawnBy(storm({}));
     const more = drawnBy(storm(everything));
     old.forEach(({ added, drawn }, i) => {
@@ -88,7 +88,7 @@ describe('a swarm', () => {
     for (const { added } of drawnBy(scenario)) expect(added.disk).toBeUndefined();
   });
 
-  it('draws only from the enabled fault families', () => {
+  it('generates faults only from the enabled families', () => {
     const scenario = storm({ ...everything, families: ['link', 'crash'] });
     for (const { added, drawn } of drawnBy(scenario)) {
       expect((added.faults ?? []).map(familyOf)).toEqual(drawn);
@@ -99,7 +99,7 @@ describe('a swarm', () => {
   describe('per-seed cluster sizes and options', () => {
     const free = { options: {} };
 
-    it('varies the node count and options without changing any other draw', () => {
+    it('varies the node count and options without changing any other random choice', () => {
       const usual = drawnBy(storm({}, free));
       const own = drawnBy(storm({ nodesMin: 3, options: true }, free));
       expect(own.map(({ added: { nodes: _, options: __, ...rest } }) => rest)).toEqual(usual.map(({ added }) => added));
@@ -109,7 +109,7 @@ describe('a swarm', () => {
       expect(new Set(own.map(({ added }) => added.options?.['snapshotAfter']))).toEqual(new Set([1, 2, 5, undefined]));
     });
 
-    it('keeps the options that the scenario sets, and those that depend on them', () => {
+    it('keeps the options that the scenario sets, and any options that depend on them', () => {
       const options = { heartbeatMs: 20, snapshotAfter: 10 };
       const drawn = drawnBy(storm({ options: true }, { options })).flatMap(({ added }) =>
         Object.keys(added.options ?? {}),
@@ -118,7 +118,7 @@ describe('a swarm', () => {
       for (const kept of ['heartbeatMs', 'electionTimeoutMsMin', 'snapshotAfter']) expect(drawn).not.toContain(kept);
     });
 
-    it('draws options from the values that the scenario lists', () => {
+    it('picks options from the values that the scenario lists', () => {
       const drawn = drawnBy(storm({ options: { snapshotAfter: [3, 4] } }, { options: { snapshotAfter: 10 } }));
       const values = drawn.map(({ added }) => added.options);
       expect(values).toContainEqual({ snapshotAfter: 3 });
@@ -126,7 +126,7 @@ describe('a swarm', () => {
       expect(new Set(values.map((options) => JSON.stringify(options))).size).toBe(2);
     });
 
-    it('records the drawn nodes and options in the repro, and applies them to the run', () => {
+    it('records the chosen node count and options in the repro, and applies them to the run', () => {
       const scenario = storm({ nodesMin: 3, options: true }, free);
       const seed = SEEDS.find((one) => {
         const { nodes, options } = drawSwarm(scenario, one).added;
@@ -194,7 +194,7 @@ describe('a swarm adds only what the scenario allows', () => {
       families === undefined ? family !== 'disk' && family !== 'membership' : families.includes(family);
     for (const { added, drawn } of drawnBy(scenario)) {
       for (const family of drawn) expect(allows(family), family).toBe(true);
-      // Restarts are drawn as part of the membership family.
+      // Restarts are generated as part of the membership fault family.
       for (const fault of added.faults ?? [])
         expect(allows(familyOf(fault)) || fault.do === 'restart', fault.do).toBe(true);
       if (added.network !== undefined) expect(allows('link')).toBe(true);

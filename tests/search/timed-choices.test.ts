@@ -24,7 +24,7 @@ it.each([
   ],
   ['if earlier choices are removed, the last one keeps its value', [38], [0.4]],
   [
-    'an extra choice repeats the previous value without consuming a later one',
+    'an extra choice repeats the previous value and does not consume the next value',
     [10, 12, 21, 41, 90],
     [0.1, 0.1, 0.2, 0.4, 0.4],
   ],
@@ -37,7 +37,7 @@ it('unknown streams and removed choices use the default', () => {
   expect(overridesOf(fewer)).toEqual({ 'timeout#3': 0.3 });
 });
 
-it('a run is reproduced from its own choices, matched by time or by key', () => {
+it('a run is reproduced by replaying its choices, whether they are matched by time or by key', () => {
   const scenario = { ...(scenarioNamed('raft/stormy') as Scenario), until: 1_500_000 };
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   const { choices } = writtenOut(scenario, repro);

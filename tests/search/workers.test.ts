@@ -4,7 +4,7 @@ import type { Repro } from '../../search/index.js';
 import { NO_FAILURE } from '../../search/shrink/no-failure.js';
 import { Workers } from '../../search/shrink/workers.js';
 
-/** Each seed is the number of event loop turns that its run takes, followed by `!` if it fails. */
+/** Each seed encodes a fake run: the number of event loop turns that the run takes, followed by `!` if it fails. */
 function race(seeds: readonly string[]) {
   const seen = { begun: [] as string[], running: 0, mostAtOnce: 0 };
   const workers = new Workers({
@@ -33,10 +33,10 @@ function race(seeds: readonly string[]) {
   return { seen, workers, untilFailure };
 }
 
-it('yields outcomes in candidate order, while one worker continues during a long run', async () => {
+it('yields outcomes in candidate order, and keeps other workers busy during a long run', async () => {
   const { seen, untilFailure } = race(['20!', '1', '2', '3!', '4']);
   expect(await untilFailure()).toEqual(['20!']);
-  // No candidate starts after one that has failed.
+  // No new candidate is started once an earlier candidate has failed.
   expect(seen).toMatchObject({ begun: ['20!', '1', '2', '3!'], mostAtOnce: 2 });
 });
 
